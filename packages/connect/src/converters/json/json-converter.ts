@@ -80,7 +80,8 @@ export class JsonConverter extends BothWays {
   /** Most records begin with the very bytes of the one before. Then their payload is all that has to be read. */
   #readAfterLast(bytes: Uint8Array): SchemaAndValue | undefined {
     const last = this.#last
-    if (last === undefined || last.start.compare(bytes, 0, last.start.length) !== 0) return undefined
+    if (last === undefined || bytes.length <= last.start.length) return undefined
+    if (last.start.compare(bytes, 0, last.start.length) !== 0) return undefined
     const payload = utf8Text(
       Buffer.from(bytes.buffer, bytes.byteOffset + last.start.length, bytes.length - last.start.length),
     )

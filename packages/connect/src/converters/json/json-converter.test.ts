@@ -1,0 +1,31 @@
+import { expect, test } from 'vitest'
+import { DataError } from '../../errors.ts'
+import { JsonConverter } from './json-converter.ts'
+
+const id = { type: 'int32', field: 'id' }
+const note = { type: 'string', optional: true, field: 'note' }
+const envelope = (schema: unknown, payload: unknown) => Buffer.from(JSON.stringify({ schema, payload }))
+const wide = envelope({ type: 'struct', fields: [id, note] }, { id: 1, note: 'größer' })
+const read = (converter: JsonConverter, bytes: Buffer) => converter.toConnectData('orders', bytes)
+
+/** The second record of a schema turns on the shortcut for records that start with the same bytes. */
+function converterAfterWideRecords(): JsonConverter {
+  const converter = new JsonConverter({})
+  read(converter, wide)
+  read(converter, wide)
+  return converter
+}
+
+test('reads a record that is shorter than the schema of the previous record', () => {
+  const converter = converterAfterWideRecords()
+  for (const bytes of [envelope({ type: 'struct', fields: [id] }, { id: 3 }), envelope(null, 7), wide]) {
+    expect(read(converter, bytes)).toEqual(read(new JsonConverter({}), bytes))
+  }
+})
+
+test('rejects a truncated record with a DataError at every length', () => {
+  const converter = converterAfterWideRecords()
+  for (let size = 1; size < wide.length; size++) {
+    expect(() => read(converter, wide.subarray(0, size))).toThrow(DataError)
+  }
+})
