@@ -407,6 +407,9 @@ importers:
       '@ottla/security':
         specifier: workspace:*
         version: link:../../packages/security
+      '@ottla/serdes':
+        specifier: workspace:*
+        version: link:../../packages/serdes
       '@ottla/storage':
         specifier: workspace:*
         version: link:../../packages/storage
@@ -632,9 +635,15 @@ importers:
 
   packages/connect:
     dependencies:
+      '@bufbuild/cel':
+        specifier: 'catalog:'
+        version: 0.6.2(@bufbuild/protobuf@2.17.0)
       '@bufbuild/protobuf':
         specifier: 'catalog:'
         version: 2.17.0
+      '@noble/ciphers':
+        specifier: 'catalog:'
+        version: 2.5.0
       '@ottla/client':
         specifier: workspace:*
         version: link:../client
@@ -647,12 +656,15 @@ importers:
       '@ottla/protocol':
         specifier: workspace:*
         version: link:../protocol
-      '@ottla/schema-registry':
-        specifier: workspace:*
-        version: link:../schema-registry
       '@ottla/security':
         specifier: workspace:*
         version: link:../security
+      '@ottla/serdes':
+        specifier: workspace:*
+        version: link:../serdes
+      jsonata:
+        specifier: 'catalog:'
+        version: 2.3.0
       zod:
         specifier: 'catalog:'
         version: 4.6.7
@@ -660,6 +672,9 @@ importers:
       '@ottla/broker':
         specifier: workspace:*
         version: link:../broker
+      '@ottla/schema-registry':
+        specifier: workspace:*
+        version: link:../schema-registry
       fast-check:
         specifier: 'catalog:'
         version: 4.10.2
@@ -735,9 +750,9 @@ importers:
       '@ottla/protocol':
         specifier: workspace:*
         version: link:../protocol
-      '@ottla/schema-registry':
+      '@ottla/serdes':
         specifier: workspace:*
-        version: link:../schema-registry
+        version: link:../serdes
       csv-parse:
         specifier: 'catalog:'
         version: 7.0.3
@@ -772,6 +787,15 @@ importers:
 
   packages/console:
     dependencies:
+      '@bufbuild/cel':
+        specifier: 'catalog:'
+        version: 0.6.2(@bufbuild/protobuf@2.17.0)
+      '@bufbuild/protobuf':
+        specifier: 'catalog:'
+        version: 2.17.0
+      '@noble/ciphers':
+        specifier: 'catalog:'
+        version: 2.5.0
       '@ottla/client':
         specifier: workspace:*
         version: link:../client
@@ -787,9 +811,12 @@ importers:
       '@ottla/records':
         specifier: workspace:*
         version: link:../records
-      '@ottla/schema-registry':
+      '@ottla/serdes':
         specifier: workspace:*
-        version: link:../schema-registry
+        version: link:../serdes
+      jsonata:
+        specifier: 'catalog:'
+        version: 2.3.0
       ws:
         specifier: 'catalog:'
         version: 8.23.4
@@ -800,6 +827,9 @@ importers:
       '@ottla/broker':
         specifier: workspace:*
         version: link:../broker
+      '@ottla/schema-registry':
+        specifier: workspace:*
+        version: link:../schema-registry
       '@types/ws':
         specifier: 'catalog:'
         version: 8.18.2
@@ -809,15 +839,15 @@ importers:
 
   packages/coordinator:
     dependencies:
+      '@ottla/java-compat':
+        specifier: workspace:*
+        version: link:../java-compat
       '@ottla/platform':
         specifier: workspace:*
         version: link:../platform
       '@ottla/protocol':
         specifier: workspace:*
         version: link:../protocol
-      re2js:
-        specifier: 'catalog:'
-        version: 2.10.0
     devDependencies:
       fast-check:
         specifier: 'catalog:'
@@ -828,6 +858,15 @@ importers:
 
   packages/http:
     dependencies:
+      '@bufbuild/cel':
+        specifier: 'catalog:'
+        version: 0.6.2(@bufbuild/protobuf@2.17.0)
+      '@bufbuild/protobuf':
+        specifier: 'catalog:'
+        version: 2.17.0
+      '@noble/ciphers':
+        specifier: 'catalog:'
+        version: 2.5.0
       '@ottla/client':
         specifier: workspace:*
         version: link:../client
@@ -846,9 +885,12 @@ importers:
       '@ottla/records':
         specifier: workspace:*
         version: link:../records
-      '@ottla/schema-registry':
+      '@ottla/serdes':
         specifier: workspace:*
-        version: link:../schema-registry
+        version: link:../serdes
+      jsonata:
+        specifier: 'catalog:'
+        version: 2.3.0
       ws:
         specifier: 'catalog:'
         version: 8.23.4
@@ -859,6 +901,9 @@ importers:
       '@ottla/broker':
         specifier: workspace:*
         version: link:../broker
+      '@ottla/schema-registry':
+        specifier: workspace:*
+        version: link:../schema-registry
       '@types/ws':
         specifier: 'catalog:'
         version: 8.18.2
@@ -875,6 +920,19 @@ importers:
         specifier: 'catalog:'
         version: 5.12.10
     devDependencies:
+      vitest:
+        specifier: 'catalog:'
+        version: 4.1.12(@opentelemetry/api@1.10.0)(@types/node@20.19.43)(vite@8.3.8(@types/node@20.19.43)(esbuild@0.28.2)(yaml@2.9.1))
+
+  packages/java-compat:
+    dependencies:
+      re2js:
+        specifier: 'catalog:'
+        version: 2.10.0
+    devDependencies:
+      fast-check:
+        specifier: 'catalog:'
+        version: 4.10.2
       vitest:
         specifier: 'catalog:'
         version: 4.1.12(@opentelemetry/api@1.10.0)(@types/node@20.19.43)(vite@8.3.8(@types/node@20.19.43)(esbuild@0.28.2)(yaml@2.9.1))
@@ -1003,9 +1061,6 @@ importers:
       '@ottla/client':
         specifier: workspace:*
         version: link:../client
-      '@ottla/coordinator':
-        specifier: workspace:*
-        version: link:../coordinator
       '@ottla/http-server':
         specifier: workspace:*
         version: link:../http-server
@@ -1018,18 +1073,9 @@ importers:
       '@ottla/security':
         specifier: workspace:*
         version: link:../security
-      ajv:
-        specifier: 'catalog:'
-        version: 8.20.0
-      ajv-draft-04:
-        specifier: 'catalog:'
-        version: 1.0.0(ajv@8.20.0)
-      ajv-formats:
-        specifier: 'catalog:'
-        version: 3.0.1(ajv@8.20.0)
-      avsc:
-        specifier: 'catalog:'
-        version: 5.7.9
+      '@ottla/serdes':
+        specifier: workspace:*
+        version: link:../serdes
       jsonata:
         specifier: 'catalog:'
         version: 2.3.0
@@ -1040,9 +1086,6 @@ importers:
       vitest:
         specifier: 'catalog:'
         version: 4.1.12(@opentelemetry/api@1.10.0)(@types/node@20.19.43)(vite@8.3.8(@types/node@20.19.43)(esbuild@0.28.2)(yaml@2.9.1))
-      zod:
-        specifier: 'catalog:'
-        version: 4.6.7
 
   packages/security:
     dependencies:
@@ -1068,6 +1111,55 @@ importers:
       vitest:
         specifier: 'catalog:'
         version: 4.1.12(@opentelemetry/api@1.10.0)(@types/node@20.19.43)(vite@8.3.8(@types/node@20.19.43)(esbuild@0.28.2)(yaml@2.9.1))
+
+  packages/serdes:
+    dependencies:
+      '@bufbuild/protobuf':
+        specifier: 'catalog:'
+        version: 2.17.0
+      '@ottla/client':
+        specifier: workspace:*
+        version: link:../client
+      '@ottla/java-compat':
+        specifier: workspace:*
+        version: link:../java-compat
+      '@ottla/platform':
+        specifier: workspace:*
+        version: link:../platform
+      '@ottla/protocol':
+        specifier: workspace:*
+        version: link:../protocol
+      '@ottla/security':
+        specifier: workspace:*
+        version: link:../security
+      ajv:
+        specifier: 'catalog:'
+        version: 8.20.0
+      ajv-draft-04:
+        specifier: 'catalog:'
+        version: 1.0.0(ajv@8.20.0)
+      ajv-formats:
+        specifier: 'catalog:'
+        version: 3.0.1(ajv@8.20.0)
+      avsc:
+        specifier: 'catalog:'
+        version: 5.7.9
+    devDependencies:
+      '@bufbuild/cel':
+        specifier: 'catalog:'
+        version: 0.6.2(@bufbuild/protobuf@2.17.0)
+      '@noble/ciphers':
+        specifier: 'catalog:'
+        version: 2.5.0
+      jsonata:
+        specifier: 'catalog:'
+        version: 2.3.0
+      vitest:
+        specifier: 'catalog:'
+        version: 4.1.12(@opentelemetry/api@1.10.0)(@types/node@20.19.43)(vite@8.3.8(@types/node@20.19.43)(esbuild@0.28.2)(yaml@2.9.1))
+      zod:
+        specifier: 'catalog:'
+        version: 4.6.7
 
   packages/storage:
     dependencies:
@@ -1109,6 +1201,9 @@ importers:
       '@ottla/schema-registry':
         specifier: workspace:*
         version: link:../schema-registry
+      '@ottla/serdes':
+        specifier: workspace:*
+        version: link:../serdes
       fast-check:
         specifier: 'catalog:'
         version: 4.10.2
@@ -1219,6 +1314,9 @@ importers:
       '@ottla/security':
         specifier: workspace:*
         version: link:../../packages/security
+      '@ottla/serdes':
+        specifier: workspace:*
+        version: link:../../packages/serdes
       '@ottla/streams':
         specifier: workspace:*
         version: link:../../packages/streams

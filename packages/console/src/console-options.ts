@@ -1,6 +1,6 @@
 import type { ClientOptions } from '@ottla/client'
 import type { Endpoint, Platform, TlsIdentity } from '@ottla/platform'
-import type { RegistryClient } from '@ottla/schema-registry/serde'
+import type { RegistryClient } from '@ottla/serdes'
 
 /** What a user has signed in with. The registry and Connect get the same. */
 export type Credentials = { readonly username: string; readonly password: string } | { readonly token: string }

@@ -3,7 +3,7 @@ import { ConnectionError } from '@ottla/client/connection'
 import { HttpError } from '@ottla/http-server'
 import { errorText, KafkaError } from '@ottla/protocol'
 import { InputError, UsageError } from '@ottla/records'
-import { RegistryClientError } from '@ottla/schema-registry/serde'
+import { RegistryClientError } from '@ottla/serdes'
 import { ZodError } from 'zod'
 
 /** What the user is told of an error. `undefined` for a bug, whose words belong into the log. */

@@ -3,7 +3,7 @@ import { ConnectionError } from '@ottla/client/connection'
 import { HttpError } from '@ottla/http-server'
 import { type ErrorName, errorText, KafkaError } from '@ottla/protocol'
 import { InputError, UsageError } from '@ottla/records'
-import { RegistryClientError } from '@ottla/schema-registry/serde'
+import { RegistryClientError } from '@ottla/serdes'
 
 /** The `error_code`s of Confluent's proxy. The first three digits are the status. */
 export const errorCodes = {

@@ -1,7 +1,6 @@
-import { parseJson } from './json.ts'
+import { parseJson, UnknownSchemaError } from '@ottla/serdes/schemas'
 import { RegistryError } from './registry/registry-error.ts'
 import type { RegistryState } from './registry/state.ts'
-import { UnknownSchemaError } from './schema.ts'
 
 /** Resolves to the text at an address, or to nothing where the operator does not trust the host. */
 export type FetchSchema = (address: string) => Promise<string | undefined>

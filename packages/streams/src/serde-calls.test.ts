@@ -1,7 +1,7 @@
 import { type DiskBroker, startDiskBroker } from '@ottla/broker/testing'
 import { type Client, connect, type Serde, string, topic } from '@ottla/client'
 import { SchemaRegistryServer } from '@ottla/schema-registry'
-import { avro, jsonSchema, protobuf, RegistryClient } from '@ottla/schema-registry/serde'
+import { avro, jsonSchema, protobuf, RegistryClient } from '@ottla/serdes'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { QueryableStoreTypes, StreamsBuilder } from './index.ts'
 import { TopologyTestDriver } from './testing/index.ts'

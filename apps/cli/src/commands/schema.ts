@@ -67,7 +67,7 @@ Examples:
       await (await import('../schema/diff-schemas.ts')).diffSchemas(older, newer, options)
     })
 
-  add('types', 'Print TypeScript types of schemas, as the serdes of @ottla/schema-registry give and take the values.')
+  add('types', 'Print TypeScript types of schemas, as the serdes of @ottla/serdes give and take the values.')
     .argument('<schemas...>', 'subjects, files and folders')
     .addOption(
       new Option('--longs <type>', 'what a long of Avro is, as the serde is told')

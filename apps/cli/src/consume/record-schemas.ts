@@ -1,6 +1,6 @@
 import type { ConsumedRecord } from '@ottla/client'
-import { JsonRecords } from '@ottla/schema-registry'
-import { type RegistryClient, RegistryClientError } from '@ottla/schema-registry/serde'
+import { type RegistryClient, RegistryClientError } from '@ottla/serdes'
+import { JsonRecords } from '@ottla/serdes/schemas'
 import { tell } from '../output/status-line.ts'
 import type { JsonTexts } from './record-text.ts'
 

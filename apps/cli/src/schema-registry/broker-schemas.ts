@@ -33,7 +33,7 @@ export class BrokerSchemas implements SchemaIds {
   async #open(): Promise<SchemaIds> {
     const { login, authorities } = this.#place
     const [{ serdeOptions }, { withLoginSources }, { RegistrySchemaIds }] = await Promise.all([
-      import('@ottla/schema-registry/serde'),
+      import('@ottla/serdes'),
       import('../schema/registry-settings.ts'),
       import('./registry-schema-ids.ts'),
     ])

@@ -2,7 +2,7 @@ import { createServer, type Server } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import type { SchemaPlace } from '@ottla/broker'
 import type { Clock, LogFields, Logger } from '@ottla/platform'
-import { RegistryClient } from '@ottla/schema-registry/serde'
+import { RegistryClient } from '@ottla/serdes'
 import { afterEach, beforeEach, expect, it } from 'vitest'
 import { RegistrySchemaIds } from './registry-schema-ids.ts'
 

@@ -1,7 +1,7 @@
 import type { SchemaIds, SchemaPlace } from '@ottla/broker'
 import type { Clock, Logger } from '@ottla/platform'
-import { isSchemaType, recordNames } from '@ottla/schema-registry'
-import { type RegistryClient, RegistryClientError } from '@ottla/schema-registry/serde'
+import { type RegistryClient, RegistryClientError } from '@ottla/serdes'
+import { isSchemaType, recordNames } from '@ottla/serdes/schemas'
 
 export interface RegistrySchemaIdsOptions {
   readonly registry: RegistryClient

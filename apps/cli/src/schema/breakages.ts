@@ -1,4 +1,4 @@
-import { type CompatibilityPolicy, type Schema, type SchemaFinding, TooManyTypesError } from '@ottla/schema-registry'
+import { type CompatibilityPolicy, type Schema, type SchemaFinding, TooManyTypesError } from '@ottla/serdes/schemas'
 import { InputError } from '../report.ts'
 
 /** Something in a new schema that does harm, with its place and the way out. */

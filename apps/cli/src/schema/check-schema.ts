@@ -1,5 +1,5 @@
-import { type CompatibilityPolicy, type ReferencedSchema, type Schema, schemaTypes } from '@ottla/schema-registry'
-import type { RegistryClient, SchemaReference } from '@ottla/schema-registry/serde'
+import type { RegistryClient, SchemaReference } from '@ottla/serdes'
+import { type CompatibilityPolicy, type ReferencedSchema, type Schema, schemaTypes } from '@ottla/serdes/schemas'
 import { exitCode } from '../exit-code.ts'
 import { type OutputFormat, render } from '../output/format.ts'
 import { InputError } from '../report.ts'

@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs'
-import { type ReferencedSchema, type Schema, schemaTypes } from '@ottla/schema-registry'
-import type { RegistryClient } from '@ottla/schema-registry/serde'
+import type { RegistryClient } from '@ottla/serdes'
+import { type ReferencedSchema, type Schema, schemaTypes } from '@ottla/serdes/schemas'
 import { createTwoFilesPatch } from 'diff'
 import { type OutputFormat, printData } from '../output/format.ts'
 import { InputError } from '../report.ts'

@@ -1,5 +1,5 @@
-import { recordNames } from '@ottla/schema-registry'
-import type { RegistryClient, SchemaReference, SchemaText } from '@ottla/schema-registry/serde'
+import type { RegistryClient, SchemaReference, SchemaText } from '@ottla/serdes'
+import { recordNames } from '@ottla/serdes/schemas'
 import { type OutputFormat, printRows } from '../output/format.ts'
 import { InputError } from '../report.ts'
 import { pathOf, type SchemaVersion } from './registered-schema.ts'

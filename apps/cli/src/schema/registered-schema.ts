@@ -1,5 +1,5 @@
-import { isSchemaType, type ReferencedSchema, type Schema, schemaTypes } from '@ottla/schema-registry'
-import type { RegistryClient, SchemaReference, SchemaText } from '@ottla/schema-registry/serde'
+import type { RegistryClient, SchemaReference, SchemaText } from '@ottla/serdes'
+import { isSchemaType, type ReferencedSchema, type Schema, schemaTypes } from '@ottla/serdes/schemas'
 import { InputError } from '../report.ts'
 import { inFile } from './schema-file.ts'
 

@@ -1,5 +1,5 @@
 import { ConnectionError } from '@ottla/client/connection'
-import { type RegistryClient, RegistryClientError, serdeOptions } from '@ottla/schema-registry/serde'
+import { type RegistryClient, RegistryClientError, serdeOptions } from '@ottla/serdes'
 import { InputError, UsageError } from '../report.ts'
 import { readSettingsFile } from '../settings-file.ts'
 import type { RegistryAccess } from './registry-option.ts'

@@ -6,7 +6,7 @@ import {
   InvalidSchemaError,
   outsideNames,
   type SchemaTypeName,
-} from '@ottla/schema-registry'
+} from '@ottla/serdes/schemas'
 import { InputError } from '../report.ts'
 import { readTextFile, TextFileError } from '../text-file.ts'
 

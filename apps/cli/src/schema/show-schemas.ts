@@ -1,4 +1,4 @@
-import type { RegistryClient } from '@ottla/schema-registry/serde'
+import type { RegistryClient } from '@ottla/serdes'
 import { type OutputFormat, printData, printRows } from '../output/format.ts'
 import { UsageError } from '../report.ts'
 import { findVersion, pathOf, placeOf, type SchemaVersion, typeOf } from './registered-schema.ts'

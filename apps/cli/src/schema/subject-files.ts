@@ -1,6 +1,6 @@
 import { parse } from 'node:path'
-import type { SchemaTypeName } from '@ottla/schema-registry'
-import type { RegistryClient, SchemaReference } from '@ottla/schema-registry/serde'
+import type { RegistryClient, SchemaReference } from '@ottla/serdes'
+import type { SchemaTypeName } from '@ottla/serdes/schemas'
 import { InputError, UsageError } from '../report.ts'
 import { findVersion, placeOf } from './registered-schema.ts'
 import { isRefusedWith } from './registry-access.ts'

@@ -1,5 +1,5 @@
-import type { Decoder, Encoder, Format, GivenSchema, MessagePath, StoredSchema } from '@ottla/schema-registry/formats'
-import type { RegistryClient, SchemaText } from '@ottla/schema-registry/serde'
+import type { RegistryClient, SchemaText } from '@ottla/serdes'
+import type { Decoder, Encoder, Format, GivenSchema, MessagePath, StoredSchema } from '@ottla/serdes/formats'
 import { DataError } from '../errors.ts'
 import type { ConnectSchema, SchemaAndValue } from '../values/schema.ts'
 import type { ConnectValue } from '../values/value.ts'

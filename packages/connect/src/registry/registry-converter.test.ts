@@ -1,7 +1,7 @@
 import { type DiskBroker, startDiskBroker } from '@ottla/broker/testing'
 import { type Client, connect } from '@ottla/client'
 import { SchemaRegistryServer } from '@ottla/schema-registry'
-import { avro, jsonSchema, RegistryClient } from '@ottla/schema-registry/serde'
+import { avro, jsonSchema, RegistryClient } from '@ottla/serdes'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { converters } from '../converters/index.ts'
 import type { ConverterPlugin } from '../plugin.ts'

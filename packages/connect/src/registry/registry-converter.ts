@@ -1,6 +1,6 @@
 import type { RecordHeader } from '@ottla/protocol/record'
-import { SchemaSerde } from '@ottla/schema-registry/formats'
-import { RegistryClientError, type SerdeOptions } from '@ottla/schema-registry/serde'
+import { RegistryClientError, type SerdeOptions } from '@ottla/serdes'
+import { SchemaSerde } from '@ottla/serdes/formats'
 import { ConnectError, DataError, RetriableError } from '../errors.ts'
 import type { Converter } from '../plugin.ts'
 import type { ConnectSchema, SchemaAndValue } from '../values/schema.ts'

@@ -1,4 +1,4 @@
-import { RegistryClient, type SerdeOptions, type SubjectStrategy } from '@ottla/schema-registry/serde'
+import { RegistryClient, type SerdeOptions, type SubjectStrategy } from '@ottla/serdes'
 import type { ConfigDef, ConfigKey, ConfigOf } from '../config/config-def.ts'
 import { ConfigError } from '../errors.ts'
 

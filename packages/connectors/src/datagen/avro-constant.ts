@@ -1,6 +1,6 @@
 import { ConfigError } from '@ottla/connect'
 import type { AvroOutput } from '@ottla/connect/formats'
-import { type AvroType, type Json, JsonNumber } from '@ottla/schema-registry/formats'
+import { type AvroType, type Json, JsonNumber } from '@ottla/serdes/formats'
 
 /** Writes a value that a schema spells out in JSON, such as one of its `options`. */
 export function writeConstant(type: AvroType, json: Json, output: AvroOutput): void {

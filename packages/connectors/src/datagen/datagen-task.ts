@@ -9,7 +9,7 @@ import {
 import { AvroInput, AvroOutput, avroReader, connectSchemaOf, pause } from '@ottla/connect/formats'
 import { decodeText } from '@ottla/platform'
 import { SeededRandom } from '@ottla/platform/simulated'
-import { AvroParser } from '@ottla/schema-registry/formats'
+import { AvroParser } from '@ottla/serdes/formats'
 import { generatorOf, newDraw } from './generator.ts'
 import { quickstarts } from './quickstarts.ts'
 import type { DatagenSettings } from './settings.ts'

@@ -1,7 +1,7 @@
 import { createHash, timingSafeEqual } from 'node:crypto'
 import type { Client } from '@ottla/client'
 import type { Random } from '@ottla/platform'
-import type { RegistryClient } from '@ottla/schema-registry/serde'
+import type { RegistryClient } from '@ottla/serdes'
 import type { Credentials } from '../console-options.ts'
 import type { ClusterWatch } from '../watch/cluster-watch.ts'
 

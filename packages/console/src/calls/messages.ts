@@ -1,5 +1,5 @@
 import { HttpError } from '@ottla/http-server'
-import { JsonRecords, JsonValueError } from '@ottla/schema-registry'
+import { JsonRecords, JsonValueError } from '@ottla/serdes/schemas'
 import { z } from 'zod'
 import type { MaskedRecord } from '../messages/masks.ts'
 import { messageOf, WHOLE } from '../messages/message.ts'

@@ -1,6 +1,6 @@
 import type { Client } from '@ottla/client'
 import { HttpError } from '@ottla/http-server'
-import type { RegisteredSchema } from '@ottla/schema-registry/serde'
+import type { RegisteredSchema } from '@ottla/serdes'
 import { z } from 'zod'
 import { type CallContext, call, listing, name, pageOf, pathName, whole } from './call.ts'
 import { clusterRights } from './cluster-rights.ts'

@@ -1,8 +1,8 @@
 import type { Client, ConsumedRecord } from '@ottla/client'
 import { bufferOf, type ShownRecord, shownBytes } from '@ottla/records'
 import { GuardedFilter } from '@ottla/records/guarded-filter'
-import { JsonRecords } from '@ottla/schema-registry'
-import { type RegistryClient, RegistryClientError } from '@ottla/schema-registry/serde'
+import { type RegistryClient, RegistryClientError } from '@ottla/serdes'
+import { JsonRecords } from '@ottla/serdes/schemas'
 import { z } from 'zod'
 import { type MaskedRecord, type Masks, masked } from './masks.ts'
 

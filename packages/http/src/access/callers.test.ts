@@ -1,7 +1,7 @@
 import { listenerSettings, plainSettings } from '@ottla/broker/testing'
 import { type NewAcl, succeeded } from '@ottla/client'
 import { SchemaRegistryServer } from '@ottla/schema-registry'
-import { RegistryClient } from '@ottla/schema-registry/serde'
+import { RegistryClient } from '@ottla/serdes'
 import { afterAll, beforeAll, expect, it, onTestFinished, vi } from 'vitest'
 import { EventReader } from '../testing/event-reader.ts'
 import { ofFormat, startKafka, type TestKafka, TestProxy } from '../testing/test-proxy.ts'

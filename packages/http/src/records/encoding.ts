@@ -1,6 +1,6 @@
 import { HttpError } from '@ottla/http-server'
 import { compactOf, type JsonMember } from '@ottla/records'
-import { JsonValueError } from '@ottla/schema-registry'
+import { JsonValueError } from '@ottla/serdes/schemas'
 import { refusal } from '../refusals.ts'
 import { base64Bytes } from '../routing/input.ts'
 import type { SchemaWriter } from './schemas.ts'

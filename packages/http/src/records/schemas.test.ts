@@ -1,5 +1,5 @@
 import { SchemaRegistryServer } from '@ottla/schema-registry'
-import { RegistryClient } from '@ottla/schema-registry/serde'
+import { RegistryClient } from '@ottla/serdes'
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import { EventReader } from '../testing/event-reader.ts'
 import { ofFormat, startKafka, storedIn, type TestKafka, TestProxy } from '../testing/test-proxy.ts'

@@ -1,7 +1,7 @@
 import type { ConsumedRecord } from '@ottla/client'
 import { bufferOf, type ShownRecord } from '@ottla/records'
 import type { GuardedFilter } from '@ottla/records/guarded-filter'
-import { RegistryClientError } from '@ottla/schema-registry/serde'
+import { RegistryClientError } from '@ottla/serdes'
 import { bySchema } from '../records/decoding.ts'
 import type { Services } from '../services.ts'
 import { eventTextOf } from './event-text.ts'

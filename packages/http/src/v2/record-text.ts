@@ -1,6 +1,6 @@
 import type { ConsumedRecord } from '@ottla/client'
-import type { JsonRecords } from '@ottla/schema-registry'
-import { RegistryClientError } from '@ottla/schema-registry/serde'
+import { RegistryClientError } from '@ottla/serdes'
+import type { JsonRecords } from '@ottla/serdes/schemas'
 import { asBase64, asJson, asString, bySchema } from '../records/decoding.ts'
 import { refusal } from '../refusals.ts'
 import type { Format } from './formats.ts'

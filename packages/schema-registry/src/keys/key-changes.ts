@@ -1,13 +1,7 @@
+import type { DataEncryptionKey, KeyEncryptionKey } from '@ottla/serdes/schemas'
 import type { Change, TopicRecord } from '../registry/records.ts'
 import { RegistryError } from '../registry/registry-error.ts'
-import {
-  checkKekName,
-  checkKeySubject,
-  type DataEncryptionKey,
-  type KeyEncryptionKey,
-  type KeyPlace,
-  parseAlgorithm,
-} from './key.ts'
+import { checkKekName, checkKeySubject, type KeyPlace, parseAlgorithm } from './key.ts'
 import { dekRecord, dekTombstone, kekRecord, kekTombstone } from './key-records.ts'
 import type { KeyState } from './key-state.ts'
 

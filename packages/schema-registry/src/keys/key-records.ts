@@ -1,5 +1,6 @@
+import { type Algorithm, algorithms, type DataEncryptionKey, type KeyEncryptionKey } from '@ottla/serdes/schemas'
 import type { TopicRecord } from '../registry/records.ts'
-import { type Algorithm, algorithms, type DataEncryptionKey, type KeyEncryptionKey, type KeyPlace } from './key.ts'
+import type { KeyPlace } from './key.ts'
 
 /** Confluent's registry has room for several. */
 const TENANT = 'default'

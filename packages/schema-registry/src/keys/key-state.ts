@@ -1,5 +1,6 @@
+import type { DataEncryptionKey, KeyEncryptionKey } from '@ottla/serdes/schemas'
 import type { TopicRecord } from '../registry/records.ts'
-import type { DataEncryptionKey, KeyEncryptionKey, KeyPlace } from './key.ts'
+import type { KeyPlace } from './key.ts'
 import { readKeyRecord } from './key-records.ts'
 
 /** What the records of the topic of the keys add up to. */

@@ -1,10 +1,9 @@
 import type { Random } from '@ottla/platform'
+import type { DataEncryptionKey, KeyEncryptionKey } from '@ottla/serdes/schemas'
+import { type KeyService, LocalKeyService, newKeyMaterial } from '@ottla/serdes/schemas'
 import { RegistryError } from '../registry/registry-error.ts'
 import type { TopicStore } from '../topic-store.ts'
-import type { DataEncryptionKey, KeyEncryptionKey } from './key.ts'
 import { createDek, type DekRequest, MaterialNeededError } from './key-changes.ts'
-import { newKeyMaterial } from './key-material.ts'
-import { type KeyService, LocalKeyService } from './key-service.ts'
 import type { KeyState } from './key-state.ts'
 
 /** By the `kmsType` of a key. `local-kms` is there without being named. */

@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto'
-import { guidFromHex } from '../guid.ts'
+import { guidFromHex } from '@ottla/serdes/schemas'
 import type { TopicRecord } from './records.ts'
 
 /** That the keys or values of a topic have the schemas of a subject, whatever the subject is called. */

@@ -1,10 +1,18 @@
-import { guidOf, type SchemaReference } from '../guid.ts'
-import { InvalidSchemaError, type ReferencedSchema, type Schema } from '../schema.ts'
-import { isSchemaType, type SchemaTypeName, schemaTypes } from '../schema-types.ts'
+import {
+  guidOf,
+  InvalidSchemaError,
+  isSchemaType,
+  type ReferencedSchema,
+  type Schema,
+  type SchemaExtras,
+  type SchemaReference,
+  type SchemaTypeName,
+  schemaTypes,
+} from '@ottla/serdes/schemas'
 import { configOf } from './config.ts'
 import type { SchemaVersion } from './records.ts'
 import { RegistryError } from './registry-error.ts'
-import { mergeExtras, parseExtras, type SchemaExtras } from './schema-extras.ts'
+import { mergeExtras, parseExtras } from './schema-extras.ts'
 import type { RegistryState } from './state.ts'
 import { inContextOf } from './subject.ts'
 

@@ -1,10 +1,10 @@
-import { type CompatibilityPolicy, type Schema, type SchemaFinding, TooManyTypesError } from '../schema.ts'
+import type { SchemaExtras } from '@ottla/serdes/schemas'
+import { type CompatibilityPolicy, type Schema, type SchemaFinding, TooManyTypesError } from '@ottla/serdes/schemas'
 import { type Candidate, parse } from './candidate.ts'
 import { type CompatibilityLevel, configOf } from './config.ts'
 import type { SchemaVersion } from './records.ts'
 import { RegistryError } from './registry-error.ts'
 import { reservedFieldFindings } from './reserved-fields.ts'
-import type { SchemaExtras } from './schema-extras.ts'
 import type { RegistryState } from './state.ts'
 
 /**

@@ -1,8 +1,8 @@
-import type { CompatibilityPolicy } from '../schema.ts'
+import type { CompatibilityPolicy, SchemaExtras } from '@ottla/serdes/schemas'
 import { checkWritable } from './mode.ts'
 import { type Change, type StoredSettings, settingsRecord } from './records.ts'
 import { RegistryError } from './registry-error.ts'
-import { parseExtras, type SchemaExtras } from './schema-extras.ts'
+import { parseExtras } from './schema-extras.ts'
 import type { RegistryState } from './state.ts'
 import { checkSubject, settingsOwners } from './subject.ts'
 

@@ -1,6 +1,5 @@
-import type { SchemaReference } from '../guid.ts'
-import { guidToBase64 } from '../guid.ts'
-import type { SchemaExtras } from './schema-extras.ts'
+import type { SchemaExtras, SchemaReference } from '@ottla/serdes/schemas'
+import { guidToBase64 } from '@ottla/serdes/schemas'
 
 /**
  * Records of the `_schemas` topic, as Confluent's registry writes them. The topic is compacted by key, so the text of a key may

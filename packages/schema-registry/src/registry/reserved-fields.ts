@@ -1,5 +1,5 @@
+import type { SchemaExtras } from '@ottla/serdes/schemas'
 import type { Candidate } from './candidate.ts'
-import type { SchemaExtras } from './schema-extras.ts'
 
 /** A property of the metadata: names, with commas between them, that no field of the schema may have. */
 const RESERVED = 'confluent:reserved'

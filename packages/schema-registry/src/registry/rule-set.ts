@@ -1,29 +1,5 @@
+import { type Rule, type RuleSet, ruleLists } from '@ottla/serdes/schemas'
 import { RegistryError } from './registry-error.ts'
-
-/** What serializers do to data on their way. The registry keeps rules, and does not run them. */
-export interface Rule {
-  readonly name: string
-  readonly doc?: string
-  readonly kind?: string
-  readonly mode?: string
-  readonly type?: string
-  readonly tags?: readonly string[]
-  readonly params?: Readonly<Record<string, string>>
-  readonly expr?: string
-  readonly onSuccess?: string
-  readonly onFailure?: string
-  readonly disabled: boolean
-}
-
-export interface RuleSet {
-  readonly migrationRules?: readonly Rule[]
-  readonly domainRules?: readonly Rule[]
-  readonly encodingRules?: readonly Rule[]
-  readonly enableAt?: string
-}
-
-/** In the order in which GUIDs are made of them. */
-export const ruleLists = ['migrationRules', 'domainRules', 'encodingRules'] as const
 
 const kinds = ['TRANSFORM', 'CONDITION']
 const modes = ['UPGRADE', 'DOWNGRADE', 'UPDOWN', 'WRITE', 'READ', 'WRITEREAD']

@@ -1,20 +1,6 @@
+import type { Metadata, SchemaExtras } from '@ottla/serdes/schemas'
 import { RegistryError } from './registry-error.ts'
-import { mergeRuleSets, parseRuleSet, type RuleSet } from './rule-set.ts'
-
-/** What a team says of a schema besides the schema. */
-export interface Metadata {
-  /** By path into the schema. */
-  readonly tags?: Readonly<Record<string, readonly string[]>>
-  readonly properties?: Readonly<Record<string, string>>
-  /** Names of properties that are not for everyone's eyes. */
-  readonly sensitive?: readonly string[]
-}
-
-/** Both belong to the content of a version: other rules are another schema, with an id of its own. */
-export interface SchemaExtras {
-  readonly metadata?: Metadata
-  readonly ruleSet?: RuleSet
-}
+import { mergeRuleSets, parseRuleSet } from './rule-set.ts'
 
 /** What clients and topics may say, as text without an order that means anything: sorted, and each name once. */
 export function parseExtras({ metadata, ruleSet }: Readonly<Record<string, unknown>>): SchemaExtras {

@@ -1,4 +1,4 @@
-import { guidOf } from '../guid.ts'
+import { guidOf } from '@ottla/serdes/schemas'
 import { type Candidate, checkNew, completed, type SchemaRequest, understand } from './candidate.ts'
 import { incompatibilities } from './compatibility.ts'
 import { configOf } from './config.ts'

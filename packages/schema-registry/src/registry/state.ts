@@ -1,7 +1,7 @@
-import { guidFromBase64, guidOf, type SchemaReference } from '../guid.ts'
+import type { SchemaExtras } from '@ottla/serdes/schemas'
+import { guidFromBase64, guidOf, type SchemaReference } from '@ottla/serdes/schemas'
 import { Associations } from './association.ts'
 import type { SchemaVersion, StoredSettings, TopicRecord } from './records.ts'
-import type { SchemaExtras } from './schema-extras.ts'
 import { contextOf, inContextOf } from './subject.ts'
 
 /** Schemas of one context by id, and the id of each content. */

@@ -1,5 +1,6 @@
+import { type RuleSet, ruleLists } from '@ottla/serdes/schemas'
 import type { Change, SchemaVersion } from './records.ts'
-import { mergeRuleSets, parseRuleSet, type RuleSet, ruleLists } from './rule-set.ts'
+import { mergeRuleSets, parseRuleSet } from './rule-set.ts'
 import { findVersion, register } from './schemas.ts'
 import type { RegistryState } from './state.ts'
 import { retagged } from './tags.ts'

@@ -1,8 +1,8 @@
-import type { Retag, SchemaEntity } from '../schema-tags.ts'
+import type { Metadata, Retag, SchemaEntity } from '@ottla/serdes/schemas'
 import { completed, parse, type SchemaRequest, understand } from './candidate.ts'
 import type { SchemaVersion } from './records.ts'
 import { RegistryError } from './registry-error.ts'
-import { type Metadata, parseExtras } from './schema-extras.ts'
+import { parseExtras } from './schema-extras.ts'
 import type { RegistryState } from './state.ts'
 
 /** Tags, and what has them, as clients see them. */

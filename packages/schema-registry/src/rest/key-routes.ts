@@ -1,4 +1,5 @@
-import { type DataEncryptionKey, type KeyEncryptionKey, type KeyPlace, parseAlgorithm } from '../keys/key.ts'
+import type { DataEncryptionKey, KeyEncryptionKey } from '@ottla/serdes/schemas'
+import { type KeyPlace, parseAlgorithm } from '../keys/key.ts'
 import {
   createKek,
   deleteDeks,

@@ -1,6 +1,6 @@
 import type { Serde, SerdeContext } from '@ottla/client'
 import type { RecordHeader } from '@ottla/protocol/record'
-import { avro, jsonSchema, protobuf, RegistryClient, RegistryClientError } from '@ottla/schema-registry/serde'
+import { avro, jsonSchema, protobuf, RegistryClient, RegistryClientError } from '@ottla/serdes'
 import type { Driver } from '../driver-client.ts'
 import type { TypeName, Version } from './order-schemas.ts'
 

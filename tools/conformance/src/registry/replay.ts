@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { isDeepStrictEqual } from 'node:util'
-import { findIncompatibilities, JsonSchema, ProtobufSchema, parseAvro } from '@ottla/schema-registry'
+import { findIncompatibilities, JsonSchema, ProtobufSchema, parseAvro } from '@ottla/serdes/schemas'
 
 /** Two versions of a schema, and what another registry found between them. */
 interface Change {

@@ -21,7 +21,8 @@ export const unusedFiles: Check = {
     const findings: Finding[] = []
     for (const file of tree.handwritten()) {
       if (isTest(file.path)) {
-        const subject = file.path.replace(/\.test(-d)?\.ts$/, '.ts')
+        // A subject with many tests may have several files: `index.avro.test.ts` tests `index.ts`.
+        const subject = file.path.replace(/(\.[\w-]+)?\.test(-d)?\.ts$/, '.ts')
         if (file.path.startsWith('packages/') && !tree.sources.has(subject)) {
           findings.push({ file: file.path, message: `there is no ${subject}` })
         }

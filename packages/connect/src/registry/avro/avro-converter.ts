@@ -1,5 +1,5 @@
-import { AvroParser, type AvroType, referencesOf } from '@ottla/schema-registry/formats'
-import type { RegistryClient, SchemaText } from '@ottla/schema-registry/serde'
+import type { RegistryClient, SchemaText } from '@ottla/serdes'
+import { AvroParser, type AvroType, referencesOf } from '@ottla/serdes/formats'
 import { type ConfigDef, parseConfig } from '../../config/config-def.ts'
 import type { ConverterPlugin } from '../../plugin.ts'
 import { bytesOfDecimal, decimalOf, decimalOfBytes } from '../../values/logical-value.ts'

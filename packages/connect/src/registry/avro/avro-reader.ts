@@ -1,4 +1,4 @@
-import type { AvroType, RecordType } from '@ottla/schema-registry/formats'
+import type { AvroType, RecordType } from '@ottla/serdes/formats'
 import { DataError } from '../../errors.ts'
 import { dateOfNumber, decimalOfBytes } from '../../values/logical-value.ts'
 import { StructCompiler } from '../../values/recursion.ts'

@@ -1,11 +1,4 @@
-import {
-  type AvroType,
-  fullName,
-  type Json,
-  JsonNumber,
-  type Properties,
-  type RecordType,
-} from '@ottla/schema-registry/formats'
+import { type AvroType, fullName, type Json, JsonNumber, type Properties, type RecordType } from '@ottla/serdes/formats'
 import { DataError } from '../../errors.ts'
 import { dateOfNumber, decimalOfBytes } from '../../values/logical-value.ts'
 import { sharedFields } from '../../values/recursion.ts'

@@ -1,4 +1,4 @@
-import { type AvroType, fullName, type RecordType } from '@ottla/schema-registry/formats'
+import { type AvroType, fullName, type RecordType } from '@ottla/serdes/formats'
 import { DataError } from '../../errors.ts'
 import { bytesOfDecimal, decimalOf, numberOfDate } from '../../values/logical-value.ts'
 import { numberCheck } from '../../values/number-check.ts'

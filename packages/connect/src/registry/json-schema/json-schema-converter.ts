@@ -1,5 +1,5 @@
-import { referencesOf } from '@ottla/schema-registry/formats'
-import type { RegistryClient, SchemaText } from '@ottla/schema-registry/serde'
+import type { RegistryClient, SchemaText } from '@ottla/serdes'
+import { referencesOf } from '@ottla/serdes/formats'
 import { type ConfigDef, type ConfigOf, parseConfig } from '../../config/config-def.ts'
 import { jsonSettings } from '../../converters/json/json-settings.ts'
 import { exactnessFor, JsonValueReader } from '../../converters/json/json-value-reader.ts'

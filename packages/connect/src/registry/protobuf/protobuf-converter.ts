@@ -1,5 +1,5 @@
-import { type MessagePath, protobufTypes } from '@ottla/schema-registry/formats'
-import type { RegistryClient, SchemaText } from '@ottla/schema-registry/serde'
+import type { RegistryClient, SchemaText } from '@ottla/serdes'
+import { type MessagePath, protobufTypes } from '@ottla/serdes/formats'
 import { type ConfigDef, type ConfigOf, parseConfig } from '../../config/config-def.ts'
 import { DataError } from '../../errors.ts'
 import type { ConverterPlugin } from '../../plugin.ts'

@@ -1,4 +1,4 @@
-import { ProtobufSchema } from '@ottla/schema-registry'
+import { ProtobufSchema } from '@ottla/serdes/schemas'
 import { expect, it } from 'vitest'
 import { Decimal } from '../../values/decimal.ts'
 import { type ConnectSchema, schemas } from '../../values/schema.ts'

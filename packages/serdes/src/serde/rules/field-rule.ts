@@ -1,4 +1,4 @@
-import type { Rule } from '../../registry/rule-set.ts'
+import type { Rule } from '../../data-contract.ts'
 import type { Field } from './field.ts'
 import { fieldsOf, type RulePlace, type RuleRun } from './rule-context.ts'
 

@@ -1,4 +1,4 @@
-import type { Rule } from '../../registry/rule-set.ts'
+import type { Rule } from '../../data-contract.ts'
 import { type FailedRecord, fieldsOf, type RulePlace } from './rule-context.ts'
 
 const REDACTED = '<REDACTED>'

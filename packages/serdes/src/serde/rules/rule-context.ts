@@ -1,5 +1,5 @@
 import type { RecordHeader } from '@ottla/protocol/record'
-import type { Rule } from '../../registry/rule-set.ts'
+import type { Rule } from '../../data-contract.ts'
 import type { Values } from '../format.ts'
 import type { StoredSchema } from '../registry-client.ts'
 import { type FieldMap, MetadataTags } from './field.ts'

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto'
+import { guidOf, guidToBase64 } from '@ottla/serdes/schemas'
 import { expect, it } from 'vitest'
-import { guidOf, guidToBase64 } from './guid.ts'
-import { parseExtras } from './registry/schema-extras.ts'
+import { parseExtras } from './schema-extras.ts'
 
 it('is the MD5 of the text, and of the references behind it', () => {
   const md5 = (bytes: string) => createHash('md5').update(bytes, 'latin1').digest('hex')

@@ -18,7 +18,7 @@ export interface TypeSource {
   readonly name: string
 }
 
-/** TypeScript types of schemas, as the serdes of `@ottla/schema-registry/serde` give and take their values; all in one module. */
+/** TypeScript types of schemas, as the serdes of `@ottla/serdes` give and take their values; all in one module. */
 export class TypeScriptTypes {
   readonly #module = new TypeModule()
   readonly #longs: 'number' | 'bigint'

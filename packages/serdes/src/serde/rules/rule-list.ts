@@ -1,5 +1,5 @@
 import type { RecordHeader } from '@ottla/protocol/record'
-import type { Rule, RuleSet } from '../../registry/rule-set.ts'
+import type { Rule, RuleSet } from '../../data-contract.ts'
 import { type FailedRecord, RuleError, type RuleMode, type RulePlace, type RuleRun } from './rule-context.ts'
 import type { RuleWorld } from './rule-world.ts'
 

@@ -1,7 +1,6 @@
 import type { Clock, TlsClientOptions } from '@ottla/platform'
 import { ForwardingError, HttpForwarder, NodeClock, NodeRandom } from '@ottla/platform/node'
-import type { RuleSet } from '../registry/rule-set.ts'
-import type { Metadata } from '../registry/schema-extras.ts'
+import type { Metadata, RuleSet } from '../data-contract.ts'
 import { Lookups } from './lookups.ts'
 
 export interface RegistryClientOptions {

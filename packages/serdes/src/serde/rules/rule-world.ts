@@ -1,4 +1,4 @@
-import type { Rule } from '../../registry/rule-set.ts'
+import type { Rule } from '../../data-contract.ts'
 import { once } from '../lookups.ts'
 import type { RegistryClient } from '../registry-client.ts'
 import type { DeadLetter } from './dead-letter.ts'

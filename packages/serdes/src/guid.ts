@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto'
-import { ruleLists } from './registry/rule-set.ts'
-import type { SchemaExtras } from './registry/schema-extras.ts'
+import type { SchemaExtras } from './data-contract.ts'
+import { ruleLists } from './data-contract.ts'
 
 export interface SchemaReference {
   /** What the schema calls it; for Avro the full name of the type. */

@@ -1,5 +1,4 @@
-import { compileLinearRegex, type LinearRegex } from '@ottla/coordinator'
-import { KafkaError } from '@ottla/protocol'
+import { compileLinearRegex, InvalidRegexError, type LinearRegex } from '@ottla/java-compat'
 import type { Comparer } from './comparer.ts'
 
 /** Steps of a regular expression that take as long as the comparison of two small schemas. */
@@ -29,7 +28,7 @@ function compile(pattern: string): LinearRegex | undefined {
     // A name matches where any part of it does.
     return compileLinearRegex(`(?s:.*)(?:${pattern})(?s:.*)`, 'Pattern of properties')
   } catch (error) {
-    if (error instanceof KafkaError) return undefined
+    if (error instanceof InvalidRegexError) return undefined
     throw error
   }
 }

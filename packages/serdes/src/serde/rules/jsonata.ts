@@ -1,5 +1,5 @@
 import jsonata from 'jsonata'
-import type { Rule } from '../../registry/rule-set.ts'
+import type { Rule } from '../../data-contract.ts'
 import { RuleError, type RuleRun } from './rule-context.ts'
 import { RULE_MS_MAX, withinLimit } from './time-limit.ts'
 

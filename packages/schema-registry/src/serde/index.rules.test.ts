@@ -2,8 +2,8 @@ import { type DiskBroker, startDiskBroker } from '@ottla/broker/testing'
 import { type Client, connect, type Serde } from '@ottla/client'
 import type { RecordHeader } from '@ottla/protocol/record'
 import { afterAll, beforeAll, expect, it } from 'vitest'
-import { SchemaRegistryServer } from '../../server.ts'
-import { avro, jsonSchema, protobuf, RegistryClient, type SerdeOptions } from '../index.ts'
+import { SchemaRegistryServer } from '../server.ts'
+import { avro, jsonSchema, protobuf, RegistryClient, type SerdeOptions } from './index.ts'
 
 let kafka: DiskBroker
 let client: Client

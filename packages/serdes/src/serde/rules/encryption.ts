@@ -1,7 +1,7 @@
 import { NodeRandom } from '@ottla/platform/node'
+import type { Rule } from '../../data-contract.ts'
 import { algorithms } from '../../keys/key.ts'
 import { LocalKeyService } from '../../keys/key-service.ts'
-import type { Rule } from '../../registry/rule-set.ts'
 import { type DataKey, DataKeys } from './data-keys.ts'
 import { forFields } from './field-rule.ts'
 import { parameterOf, RuleError, type RulePlace, type RuleRun } from './rule-context.ts'

@@ -3,8 +3,8 @@ import { fileDesc, type GenMessage, messageDesc } from '@bufbuild/protobuf/codeg
 import { file_google_protobuf_timestamp, type Timestamp, timestampFromMs } from '@bufbuild/protobuf/wkt'
 import { type DiskBroker, startDiskBroker } from '@ottla/broker/testing'
 import { type Client, connect, type Serde, topic } from '@ottla/client'
+import { ProtobufSchema } from '@ottla/serdes/schemas'
 import { afterAll, beforeAll, expect, it } from 'vitest'
-import { ProtobufSchema } from '../protobuf/protobuf-schema.ts'
 import { SchemaRegistryServer } from '../server.ts'
 import { protobuf, RegistryClient } from './index.ts'
 
