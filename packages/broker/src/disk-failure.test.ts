@@ -1,3 +1,4 @@
+import { Client } from '@ottla/client'
 import type { Connection } from '@ottla/client/connection'
 import { World } from '@ottla/platform/simulated'
 import { errorCodes, type Uuid } from '@ottla/protocol'
@@ -6,6 +7,7 @@ import {
   createTopicsApi,
   deleteTopicsApi,
   describeLogDirsApi,
+  electLeadersApi,
   incrementalAlterConfigsApi,
   metadataApi,
   produceApi,
@@ -15,10 +17,10 @@ import { DEFAULT_LOG_CONFIG, DEFAULT_STORAGE_CONFIG, LogManager, synchronousCode
 import { describe, expect, it } from 'vitest'
 import { formatCluster } from './format/format-cluster.ts'
 import { UNASSIGNED_DIRECTORY } from './metadata/directories.ts'
-import { newestFeatures } from './metadata/features.ts'
+import { MetadataVersion, newestFeatures } from './metadata/features.ts'
 import { metadataRecord } from './metadata/record.ts'
 import { encodeRecords } from './metadata/record-batch.ts'
-import { logStoreOn, SimulatedBroker } from './testing/index.ts'
+import { logStoreOn, SimulatedBroker, SimulatedCluster } from './testing/index.ts'
 
 const PARTITIONS = 4
 const twoDisks = { 'log.dirs': '/data,/other' }
@@ -373,4 +375,99 @@ describe('a broker ends', () => {
       },
       { 'log.dirs': '/one', 'metadata.log.dir': '/data' },
     ))
+})
+
+const LEVELS = {
+  '3.9': new Map([
+    ['metadata.version', MetadataVersion.V3_9],
+    ['eligible.leader.replicas.version', 0],
+    ['transaction.version', 0],
+    ['group.version', 0],
+    ['share.version', 0],
+    ['streams.version', 0],
+  ]),
+  newest: new Map<string, number>(),
+}
+const VALUES = Array.from({ length: 20 }, (_, index) => `order ${index}`)
+
+/** Broker 1 leads both partitions of a topic. Broker 2 follows, with one of them on a disk that the test breaks. */
+async function setUpReplicas(world: World, cluster: SimulatedCluster) {
+  await cluster.node(2).format()
+  await cluster.start()
+  const assignments = [0, 1].map((partitionIndex) => ({ partitionIndex, brokerIds: [1, 2] }))
+  const topics = [{ name: 't', numPartitions: -1, replicationFactor: -1, assignments }]
+  await (await cluster.connect(1)).send(createTopicsApi, { topics, timeoutMs: 20_000 })
+  const connect = () => new Client({ bootstrapServers: 'node-1:9092', platform: world.node('client').platform })
+  const client = connect()
+  const producer = client.producer()
+  await Promise.all([0, 1].flatMap((partition) => VALUES.map((value) => producer.send('t', { partition, value }))))
+  await client.close()
+  const partition = (await cluster.node(2).node.platform.disk.stat('/other/t-0')) === undefined ? 1 : 0
+  return {
+    partition,
+    async stateOn(id: number) {
+      const { topics } = await (await cluster.connect(id)).send(metadataApi, { topics: [{ name: 't' }] })
+      return topics[0]!.partitions.find(({ partitionIndex }) => partitionIndex === partition)!
+    },
+    async breakDisk() {
+      await cluster.node(2).node.platform.disk.rename('/other', '/gone')
+      await world.sleep(20_000)
+    },
+    async replaceDisk() {
+      await cluster.node(2).stop()
+      await cluster.node(2).format()
+      await cluster.node(2).start()
+      await world.sleep(3_000)
+    },
+    async storedBytes(id: number) {
+      const { disk } = cluster.node(id).node.platform
+      const paths = ['/data', '/other'].map((directory) => `${directory}/t-${partition}/${'0'.repeat(20)}.log`)
+      const found = await Promise.all(paths.map((path) => disk.stat(path)))
+      return found.reduce((sum, file) => sum + (file?.sizeBytes ?? 0), 0)
+    },
+  }
+}
+
+async function play(
+  features: ReadonlyMap<string, number>,
+  body: (stage: Awaited<ReturnType<typeof setUpReplicas>>, cluster: SimulatedCluster) => Promise<void>,
+): Promise<void> {
+  const world = new World('failed replica')
+  const cluster = await SimulatedCluster.prepare(world, {
+    controllerIds: [9],
+    brokerIds: [1, 2],
+    features,
+    settingsOf: (id) => (id === 2 ? { 'log.dirs': '/data,/other' } : {}),
+  })
+  await world.run(async () => body(await setUpReplicas(world, cluster), cluster))
+}
+
+describe.each(['3.9', 'newest'] as const)('at %s feature levels', (release) => {
+  it('an idle follower on a failed disk stays out of the ISR, and copies everything to its new disk', () =>
+    play(LEVELS[release], async ({ stateOn, breakDisk, replaceDisk, storedBytes }, cluster) => {
+      const sizeBytes = await storedBytes(1)
+      expect(sizeBytes).toBeGreaterThan(0)
+      await breakDisk()
+      expect(await stateOn(1)).toMatchObject({ leaderId: 1, isrNodes: [1], offlineReplicas: [2] })
+      await cluster.node(1).stop()
+      await replaceDisk()
+      expect(await stateOn(2)).toMatchObject({ leaderId: -1 })
+      await cluster.node(1).start()
+      await cluster.until('both are in sync', async () => (await stateOn(1)).isrNodes.length === 2)
+      expect([await storedBytes(1), await storedBytes(2)]).toEqual([sizeBytes, sizeBytes])
+    }))
+
+  it('the last in-sync replica does not lead from a new disk, so the other one keeps its records', () =>
+    play(LEVELS[release], async ({ partition, stateOn, breakDisk, replaceDisk, storedBytes }, cluster) => {
+      const sizeBytes = await storedBytes(1)
+      await cluster.node(1).stop()
+      await breakDisk()
+      await replaceDisk()
+      await cluster.node(1).start()
+      expect(await stateOn(1)).toMatchObject({ leaderId: -1, isrNodes: [] })
+      const election = { electionType: 1, topicPartitions: [{ topic: 't', partitions: [partition] }], timeoutMs: 5_000 }
+      await (await cluster.connect(1)).send(electLeadersApi, election)
+      await cluster.until('both are in sync', async () => (await stateOn(1)).isrNodes.length === 2)
+      expect([await storedBytes(1), await storedBytes(2)]).toEqual([sizeBytes, sizeBytes])
+    }))
 })

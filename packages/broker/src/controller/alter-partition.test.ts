@@ -66,6 +66,16 @@ describe('AlterPartition', () => {
     ])
   })
 
+  it('rejects a replica whose directory is offline, but does not let one in the ISR block other changes', () => {
+    const state = newState()
+    const errorOf = (isr: number[]) =>
+      errorNameOf(alterPartition(state, requestOf(isr), newest).response.topics[0]!.partitions[0]!.errorCode)
+    state.apply([brokerRecord({ id: 2, directoryIds: [directory(7)] })])
+    expect(errorOf([1, 2, 3])).toBe('NONE')
+    state.apply([brokerRecord({ id: 3, directoryIds: [directory(8)] })])
+    expect(errorOf([1, 2, 3])).toBe('INELIGIBLE_REPLICA')
+  })
+
   it('writes nothing where they are so already', () => {
     const { records, response } = alterPartition(newState(), requestOf([1, 2]), newest)
     expect([records, response.topics[0]!.partitions[0]!.partitionEpoch]).toEqual([[], 5])

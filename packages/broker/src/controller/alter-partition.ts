@@ -1,7 +1,8 @@
-import { errorCodes, ZERO_UUID } from '@ottla/protocol'
+import { errorCodes, type Uuid, ZERO_UUID } from '@ottla/protocol'
 import type { AlterPartitionRequest, AlterPartitionResponse } from '@ottla/protocol/messages'
 import { partitionChangeRecord } from '@ottla/protocol/records'
 import { changedPartition } from '../metadata/delta.ts'
+import { isOnline, replicaDirectory } from '../metadata/directories.ts'
 import { recordVersions } from '../metadata/features.ts'
 import type { BrokerImage, MetadataImage, PartitionImage, TopicImage } from '../metadata/image.ts'
 import { type MetadataRecord, metadataRecord } from '../metadata/record.ts'
@@ -23,7 +24,7 @@ export const RESIGNATION_TAG = 10_000
 /**
  * The leader of partitions says which replicas are in sync (KIP-497). It speaks of the partition as it was in one partition epoch:
  * where the controller has changed it since, the leader has to hear of that first. A replica may join only in the life of
- * its broker in which the leader saw it fetch (KIP-903), and not on its way out (KIP-841).
+ * its broker in which the leader saw it fetch (KIP-903), not on its way out (KIP-841), and not from an offline directory.
  */
 export function alterPartition(
   state: ControllerState,
@@ -121,18 +122,22 @@ function refusalOf(
     const wasRecovered = before.leaderRecoveryState === LeaderRecoveryState.RECOVERED
     if (wasRecovered || isr.length > 1) return errorCodes.INVALID_REQUEST
   }
-  const isEligible = ({ brokerId, brokerEpoch }: { readonly brokerId: number; readonly brokerEpoch: number }) =>
-    canBeInSync(image.brokers.get(brokerId), brokerEpoch)
+  const isEligible = ({ brokerId, brokerEpoch }: { readonly brokerId: number; readonly brokerEpoch: number }) => {
+    // An earlier release may have left an offline replica in the ISR. It must not block other changes.
+    const directory = before.isr.includes(brokerId) ? undefined : replicaDirectory(before, brokerId)
+    return canBeInSync(image.brokers.get(brokerId), brokerEpoch, directory)
+  }
   return isr.every(isEligible) ? undefined : errorCodes.INELIGIBLE_REPLICA
 }
 
-/** Whether a replica on that broker may be called in sync. The epoch is that in which it fetched; -1: not known. */
-export function canBeInSync(broker: BrokerImage | undefined, brokerEpoch: number): boolean {
+/** Whether a replica on that broker and directory may be in the ISR. The epoch is that in which it fetched; -1: not known. */
+export function canBeInSync(broker: BrokerImage | undefined, brokerEpoch: number, directory?: Uuid): boolean {
   return (
     broker !== undefined &&
     !broker.isFenced &&
     !broker.inControlledShutdown &&
-    (brokerEpoch === -1 || brokerEpoch === broker.epoch)
+    (brokerEpoch === -1 || brokerEpoch === broker.epoch) &&
+    (directory === undefined || isOnline(broker.directoryIds, directory))
   )
 }
 

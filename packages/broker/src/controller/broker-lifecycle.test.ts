@@ -146,6 +146,31 @@ describe('a directory that has failed', () => {
     lifecycle.stop()
   })
 
+  it('ends the broker if the metadata version has no directories', async () => {
+    const { world, start } = await setUp()
+    const metadata = brokerWith([])
+    const heard: Uuid[] = []
+    const lifecycle = await start({
+      metadata: { ...metadata, image: { ...metadata.image, features: new Map([['metadata.version', 14]]) } },
+      directoryFailureTimeoutMs: 30_000,
+      onDirectoryUnheard: (id) => heard.push(id),
+    })
+    lifecycle.tellOfDirectories(directory(1))
+    await world.advance(31_000)
+    expect(heard).toEqual([directory(1)])
+    lifecycle.stop()
+  })
+
+  it('does not come back online when the broker registers new listeners', async () => {
+    const { start, registrations } = await setUp()
+    const offline: Uuid[] = []
+    const lifecycle = await start({ directoryIds: [directory(1), directory(2)], offlineDirectoryIds: () => offline })
+    offline.push(directory(2))
+    lifecycle.advertise([])
+    expect(registrations.map(({ logDirs }) => logDirs)).toEqual([[directory(1), directory(2)], [directory(1)]])
+    lifecycle.stop()
+  })
+
   it('is not told any more after a stop', async () => {
     const { world, start } = await setUp()
     const heard: Uuid[] = []

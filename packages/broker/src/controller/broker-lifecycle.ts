@@ -228,7 +228,9 @@ class Heartbeats implements BrokerLifecycle {
     this.#isRegistrationStale = this.#isRegistering
     if (this.#isStopped || this.#isRegistering) return
     this.#isRegistering = true
-    register({ ...this.#options, endpoints: this.#endpoints })
+    const offline = this.#options.offlineDirectoryIds?.() ?? []
+    const directoryIds = this.#options.directoryIds.filter((id) => !offline.includes(id))
+    register({ ...this.#options, directoryIds, endpoints: this.#endpoints })
       .catch((error: unknown) => {
         this.#isRegistrationStale = true
         this.#troubleLogger.warn({ brokerId: this.#options.brokerId, error }, 'renewing the broker registration failed')
@@ -244,7 +246,9 @@ class Heartbeats implements BrokerLifecycle {
     if (directoryFailureTimeoutMs === undefined) return
     const timer = clock.setTimer(directoryFailureTimeoutMs, () => {
       this.#watches.delete(timer)
-      const isUnheard = metadata.image.brokers.get(brokerId)?.directoryIds.includes(id) === true
+      const { brokers, features } = metadata.image
+      // Before metadata version 3.7 the controller knows no directories, and only the end of the broker tells it.
+      const isUnheard = !hasDirectories(features) || brokers.get(brokerId)?.directoryIds.includes(id) === true
       if (isUnheard) onDirectoryUnheard?.(id)
     })
     this.#watches.add(timer)

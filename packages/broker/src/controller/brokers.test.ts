@@ -213,6 +213,18 @@ describe('brokerHeartbeat', () => {
     expect(state.image.offset).toBe(offset)
   })
 
+  it('does not elect a broker from a directory that the unfencing heartbeat reports as offline', () => {
+    const two = [directory(1), directory(2)]
+    const state = new TestState([...featureRecords(), brokerRecord({ id: 1, directoryIds: two })])
+    const topics = [{ name: 'foo', numPartitions: 1, replicationFactor: 1 }]
+    const { records } = createTopics(state, createTopicsRequest.create({ topics }))
+    for (const record of records) if (record.kind === 'partition') record.value.directories = [directory(2)]
+    state.apply(records)
+    beat(state, { wantFence: true })
+    expect(beat(state, { offlineLogDirs: [directory(2)] }, 100)).toMatchObject({ isFenced: false })
+    expect(partitionOf(state)).toMatchObject({ leader: -1 })
+  })
+
   it('remembers directories that take no new partitions', () => {
     const state = single()
     beat(state, { cordonedLogDirs: [directory(1)] })

@@ -143,7 +143,11 @@ export function brokerHeartbeat(
   const offline = request.offlineLogDirs.filter((id) => broker.directoryIds.includes(id))
   if (offline.length > 0) records.push(...directoriesOfflineRecords(state, broker, offline))
   records.push(...cordonedRecords(state, broker, request.cordonedLogDirs))
-  if (next === 'unfenced' && broker.isFenced) records.push(...unfenceRecords(state, broker))
+  if (next === 'unfenced' && broker.isFenced) {
+    // The image does not show yet the directories that this heartbeat reports as offline.
+    const directoryIds = broker.directoryIds.filter((id) => !offline.includes(id))
+    records.push(...unfenceRecords(state, { ...broker, directoryIds }))
+  }
   if (next === 'controlled-shutdown' && !broker.inControlledShutdown) {
     records.push(...controlledShutdownRecords(state, broker))
   }

@@ -76,7 +76,7 @@ function assignment(
   const change = isLost
     ? { ...elections, leavingIsr: broker.id }
     : isEmptied
-      ? { ...elections, uncleanShutdown: broker.id }
+      ? { ...elections, emptied: broker.id }
       : elections
   const isElected = isLost || isEmptied || partition.leader === NO_LEADER
   const lastKnownElr = isEmptied ? partition.lastKnownElr.filter((id) => id !== broker.id) : partition.lastKnownElr

@@ -5,14 +5,14 @@ import { expect, it } from 'vitest'
 import { metadataRecord } from '../metadata/record.ts'
 import type { Controller } from './controller.ts'
 import { assignReplicasToDirs } from './directories.ts'
-import { DirectoryReporter } from './directory-reporter.ts'
+import { DirectoryReporter, type DirectoryReporterOptions } from './directory-reporter.ts'
 import { brokerRecord, featureRecords, TestState } from './test-state.ts'
 
 const FOO = 'UUB0c9HdQiSyvmMc8W9N4g'
 const FIRST = 'waBsBQCv59r5Ju7vkIKykw'
 const SECOND = 'xaBsBQCv59r5Ju7vkIKykw'
 
-function setUp() {
+function setUp(options: Pick<DirectoryReporterOptions, 'retryLater'> = {}) {
   const state = new TestState([
     ...featureRecords(),
     brokerRecord({ id: 1, directoryIds: [FIRST, SECOND] }),
@@ -36,6 +36,7 @@ function setUp() {
     brokerId: 1,
     brokerEpoch: () => brokerEpoch,
     directoryOf: () => SECOND,
+    ...options,
   })
   return { state, requests, failures, reporter, register: () => (brokerEpoch = 11) }
 }
@@ -64,5 +65,20 @@ it('has one request on its way, and looks at the newest image after it', async (
   reporter.check(state.image)
   await reporter.idle()
   expect(requests).toHaveLength(2)
+  expect(state.image.topicsById.get(FOO)!.partitions[0]!.directories).toEqual([SECOND])
+})
+
+it('retries a failed report although the metadata does not change', async () => {
+  const retries: (() => void)[] = []
+  const { state, failures, reporter, register } = setUp({
+    retryLater: (retry) => retries.push(() => retry(state.image)),
+  })
+  register()
+  failures.push(new KafkaError('REQUEST_TIMED_OUT'))
+  reporter.check(state.image)
+  await reporter.idle()
+  expect(retries).toHaveLength(1)
+  retries[0]!()
+  await reporter.idle()
   expect(state.image.topicsById.get(FOO)!.partitions[0]!.directories).toEqual([SECOND])
 })

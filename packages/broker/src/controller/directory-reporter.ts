@@ -9,6 +9,8 @@ export interface DirectoryReporterOptions extends ReplicaPlaces {
   readonly brokerId: number
   /** Of the running registration; -1 while there is none. */
   readonly brokerEpoch: () => number
+  /** Calls `retry` with the current image after a backoff. A replica on a replaced disk cannot join the ISR until it is reported. */
+  readonly retryLater?: (retry: (image: MetadataImage) => void) => void
 }
 
 /**
@@ -20,6 +22,7 @@ export class DirectoryReporter {
   #reporting: Promise<void> | undefined
   /** Of which it was not looked yet whether it is right. */
   #image: MetadataImage | undefined
+  #isRetryScheduled = false
 
   constructor(options: DirectoryReporterOptions) {
     this.#options = options
@@ -49,8 +52,18 @@ export class DirectoryReporter {
         const request = { brokerId, brokerEpoch: brokerEpoch(), directories }
         await controller.assignReplicasToDirs(request, { apiVersion: 0, principal: 'User:ANONYMOUS' })
       } catch (error) {
-        logger.warn({ brokerId, error }, 'reporting replica directories failed; retrying with the next change')
+        logger.warn({ brokerId, error }, 'reporting replica directories failed; retrying')
+        this.#scheduleRetry()
       }
     }
+  }
+
+  #scheduleRetry(): void {
+    if (this.#isRetryScheduled) return
+    this.#isRetryScheduled = true
+    this.#options.retryLater?.((image) => {
+      this.#isRetryScheduled = false
+      this.check(image)
+    })
   }
 }

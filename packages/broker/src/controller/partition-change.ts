@@ -27,6 +27,8 @@ export interface Change {
   readonly leavingIsr?: number
   /** May have lost what was not on disk: neither in the ISR nor eligible afterwards. */
   readonly uncleanShutdown?: number
+  /** Its replica was created again, empty. Like `uncleanShutdown`, but it leaves even as the last member of the ISR. */
+  readonly emptied?: number
   /** The ISR that the leader asks for. A leader that can do so has got over an unclean election. */
   readonly leaderIsr?: readonly number[]
 }
@@ -48,7 +50,7 @@ export function canBrokerLead(broker: BrokerImage | undefined, directory: Uuid):
  *   3. where neither is left, the last leader that is known (with ELR), or any replica that is online if
  *      `unclean.leader.election.enable` says so. Records may be lost: the partition is marked as recovering.
  *
- * Without ELR the last member of the ISR stays in it, for it alone is known to have everything.
+ * Without ELR the last member of the ISR stays in it, for it alone is known to have everything, unless its disk was replaced.
  */
 export function partitionChange(topic: TopicImage, index: number, change: Change): MetadataRecord | undefined {
   const fields = changedFields(topic.name, topic.partitions[index]!, change)
@@ -115,8 +117,9 @@ interface PartitionState {
 
 function nextState(topic: string, before: PartitionImage, change: Change, hasElr: boolean): PartitionState {
   const wanted = change.leaderIsr ?? before.isr
-  const remaining = wanted.filter((id) => id !== change.leavingIsr && id !== change.uncleanShutdown)
-  const isr = remaining.length === 0 && !hasElr ? before.isr : remaining
+  const leaving = [change.leavingIsr, change.uncleanShutdown, change.emptied]
+  const remaining = wanted.filter((id) => !leaving.includes(id))
+  const isr = remaining.length === 0 && !hasElr ? before.isr.filter((id) => id !== change.emptied) : remaining
   const elr = hasElr ? eligibleReplicas(topic, before, isr, change) : []
   const recoveryState = change.leaderIsr === undefined ? before.leaderRecoveryState : LeaderRecoveryState.RECOVERED
   const clean = { isr, elr, recoveryState }
@@ -138,7 +141,8 @@ function nextState(topic: string, before: PartitionImage, change: Change, hasElr
     return electedAlone(lastLeader, LeaderRecoveryState.RECOVERING, [])
   }
   if (change.isUncleanElectionAllowed(topic)) {
-    const anyReplica = before.replicas.find(canLead)
+    const anyReplica =
+      before.replicas.find((id) => id !== change.emptied && canLead(id)) ?? before.replicas.find(canLead)
     if (anyReplica !== undefined) return electedAlone(anyReplica, LeaderRecoveryState.RECOVERING, [])
   }
   const lastKnownElr =
@@ -165,6 +169,7 @@ function eligibleReplicas(
   const candidates = new Set([...before.eligibleLeaderReplicas, ...before.isr])
   for (const id of isr) candidates.delete(id)
   if (change.uncleanShutdown !== undefined) candidates.delete(change.uncleanShutdown)
+  if (change.emptied !== undefined) candidates.delete(change.emptied)
   return [...candidates]
 }
 

@@ -107,7 +107,9 @@ export class ReplicaFetcher {
   }
 
   #begin(followed: FollowedPartition): void {
-    if (!followed.isOver) void this.#unlessItFails(followed, this.#prepare(followed))
+    // A log can also go offline without its directory. A fetch would claim records that it cannot serve.
+    if (followed.isOver || followed.log.failure !== undefined) return
+    void this.#unlessItFails(followed, this.#prepare(followed))
   }
 
   async #prepare(followed: FollowedPartition): Promise<void> {

@@ -63,6 +63,7 @@ export class ReplicaFetchers implements Followers {
     const { config } = this.#options
     const { leaderId } = partition
     if (this.#isClosed || leaderId < 0 || leaderId === config().nodeId || this.#followed.has(partition)) return
+    if (partition.log.failure !== undefined) return
     const followed = new FollowedPartition(partition)
     const fetcher = this.#fetcherFor(leaderId, numberFor(partition.topicId, partition.partition))
     this.#followed.set(partition, { followed, fetcher })
@@ -74,6 +75,17 @@ export class ReplicaFetchers implements Followers {
     if (found === undefined) return undefined
     this.#followed.delete(partition)
     return found.fetcher.remove(found.followed)
+  }
+
+  /**
+   * Stops fetching for replicas whose log is offline. On an idle partition no write fails, so their fetches would go on telling
+   * the leader that they are in sync. They take no other role before a restart, so nothing has to wait for them.
+   */
+  leaveOffline(): void {
+    for (const partition of [...this.#followed.keys()]) {
+      if (partition.log.failure !== undefined) void this.leave(partition)
+    }
+    this.closeUnused()
   }
 
   /** Spreads what is followed over as many connections as `num.replica.fetchers` says by now. */

@@ -207,6 +207,7 @@ export class BrokerRole {
 
   /** What is in it is offline, and the controller has to hear of it. */
   directoryFailed(id: Uuid): void {
+    this.#fetchers.leaveOffline()
     this.#registration?.tellOfDirectories(id)
   }
 
@@ -360,6 +361,7 @@ export class BrokerRole {
       logger,
       brokerId: this.#config.nodeId,
       brokerEpoch: () => this.brokerEpoch,
+      retryLater: (retry) => this.#logs.later(DIRECTORY_REPORT_RETRY_MS, async () => retry(metadata.image)),
       directoryOf: (topicId, partition) => {
         const log = this.#logs.get(topicId, partition)
         return log === undefined ? undefined : this.#logs.directoryOf(log).id
@@ -486,6 +488,7 @@ export class BrokerRole {
 }
 
 const CONTROLLED_SHUTDOWN_MS = 10_000
+const DIRECTORY_REPORT_RETRY_MS = 1_000
 
 /** Loaded when a client first asks for the times of settings. */
 export const loadSettingTimes = once(() => import('../metadata/setting-times.ts'))

@@ -61,8 +61,8 @@ export class IsrChanges implements InSyncReplicas {
     for (const partition of this.#options.partitions()) partition.checkFollowers()
   }
 
-  canBeInSync(brokerId: number, brokerEpoch: number): boolean {
-    return canBeInSync(this.#options.image().brokers.get(brokerId), brokerEpoch)
+  canBeInSync(brokerId: number, brokerEpoch: number, directory?: Uuid): boolean {
+    return canBeInSync(this.#options.image().brokers.get(brokerId), brokerEpoch, directory)
   }
 
   epochOf(brokerId: number): number {

@@ -1,3 +1,5 @@
+import type { Uuid } from '@ottla/protocol'
+import { replicaDirectory } from '../metadata/directories.ts'
 import type { PartitionImage } from '../metadata/image.ts'
 
 /** What a follower shows of itself by a fetch. */
@@ -14,8 +16,8 @@ export interface FollowerFetch {
 
 /** What published metadata says of the brokers that followers run on. */
 export interface BrokerStandings {
-  /** Whether the controller would call a replica in sync that has fetched in that life of its broker. */
-  canBeInSync(brokerId: number, brokerEpoch: number): boolean
+  /** Whether the controller would call a replica in sync that has fetched in that broker epoch, from that directory. */
+  canBeInSync(brokerId: number, brokerEpoch: number, directory?: Uuid): boolean
   epochOf(brokerId: number): number
   /** Whether it is registered, and not fenced. */
   isAlive(brokerId: number): boolean
@@ -66,6 +68,7 @@ export class LeaderState {
   readonly #brokerId: number
   readonly #beganMs: number
   #replicas: readonly number[] = []
+  #directories: readonly Uuid[] = []
   #isr: readonly number[] = []
   #partitionEpoch = -1
   /** Those that have fetched in this epoch. */
@@ -82,7 +85,8 @@ export class LeaderState {
   }
 
   /** Takes the replicas and the in-sync ones of newer metadata, within the same leader epoch. */
-  update({ replicas, isr, partitionEpoch }: PartitionImage): void {
+  update({ replicas, directories, isr, partitionEpoch }: PartitionImage): void {
+    this.#directories = directories
     this.#replicas = replicas
     this.#isr = isr
     // The controller has either taken the proposal into this, or refuses it for being late.
@@ -163,7 +167,7 @@ export class LeaderState {
     for (const id of this.#isr) {
       const follower = this.#followers.get(id)
       if (follower === undefined || follower.endOffset < farthest || brokers.rackOf(id) !== rack) continue
-      if (!brokers.canBeInSync(id, follower.brokerEpoch)) continue
+      if (!this.#isEligible(id, follower)) continue
       nearest = id
       farthest = follower.endOffset
     }
@@ -191,7 +195,7 @@ export class LeaderState {
     const follower = this.#followers.get(brokerId)
     if (this.#proposal !== undefined || follower === undefined || this.#isr.includes(brokerId)) return undefined
     if (follower.endOffset < highWatermark || follower.endOffset < epochStartOffset) return undefined
-    if (!this.#options.brokers.canBeInSync(brokerId, follower.brokerEpoch)) return undefined
+    if (!this.#isEligible(brokerId, follower)) return undefined
     // In the order of the replicas, so that the same members make the same list.
     const isr = this.#replicas.filter((id) => id === brokerId || this.#isr.includes(id))
     return this.#propose(isr)
@@ -229,9 +233,14 @@ export class LeaderState {
     return this.#proposal
   }
 
-  #isAboutToJoin(id: number, { caughtUpMs, brokerEpoch }: Follower): boolean {
-    const { nowMs, lagMaxMs, brokers } = this.#options
-    return nowMs() - caughtUpMs <= lagMaxMs && brokers.canBeInSync(id, brokerEpoch)
+  #isAboutToJoin(id: number, follower: Follower): boolean {
+    const { nowMs, lagMaxMs } = this.#options
+    return nowMs() - follower.caughtUpMs <= lagMaxMs && this.#isEligible(id, follower)
+  }
+
+  #isEligible(id: number, { brokerEpoch }: Follower): boolean {
+    const directory = replicaDirectory({ replicas: this.#replicas, directories: this.#directories }, id)
+    return this.#options.brokers.canBeInSync(id, brokerEpoch, directory)
   }
 
   /** Of one in sync. At the beginning of an epoch each has the whole time to be heard of. */

@@ -7,6 +7,8 @@ export interface SimulatedClusterOptions {
   readonly brokerIds?: readonly number[]
   /** Kafka property names, for all nodes. */
   readonly settings?: Readonly<Record<string, string>>
+  /** Finalised levels that differ from those of the newest release. */
+  readonly features?: ReadonlyMap<string, number>
   /** For one of them. */
   readonly settingsOf?: (id: number) => Readonly<Record<string, string>>
 }
@@ -34,7 +36,7 @@ export class SimulatedCluster {
       const node = await SimulatedBroker.prepare(world, {
         name,
         port: brokerIds.includes(id) ? BROKER_PORT : CONTROLLER_PORT,
-        features: new Map(),
+        features: options.features ?? new Map(),
         settings: {
           'process.roles': roles.map(({ role }) => role).join(),
           'node.id': String(id),
