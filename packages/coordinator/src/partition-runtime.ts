@@ -166,8 +166,8 @@ export class PartitionRuntime<State extends Shard> {
    * Called before the coordinator of a transaction is asked about records for this partition. An outcome that bears the
    * guard is refused with TRANSACTION_ABORTABLE where that transaction has ended here in between.
    */
-  beginVerification(): TransactionGuard {
-    return this.#producers.beginVerification()
+  beginVerification(options?: Pick<TransactionGuard, 'raisesEpoch'>): TransactionGuard {
+    return this.#producers.beginVerification(options)
   }
 
   /**

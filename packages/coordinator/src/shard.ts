@@ -42,6 +42,8 @@ export interface TransactionGuard {
   /** The life of the partition's state that counted them. */
   readonly owner: object
   readonly endCount: number
+  /** The marker of the guarded transaction will carry a higher epoch (transaction version 2). */
+  readonly raisesEpoch?: boolean
 }
 
 export type Operation<State, Response> = (shard: State) => Outcome<Response>

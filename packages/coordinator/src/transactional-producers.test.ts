@@ -27,3 +27,15 @@ it('does not forget with a producer that its transaction has ended', () => {
   producers.noteRecords(producer)
   expect(producers.refusalOfRecords(producer, guard)).toBe('TRANSACTION_ABORTABLE')
 })
+
+it('lets the marker of the previous transaction pass a guard of transaction version 2, but not its own', () => {
+  const producers = new TransactionalProducers()
+  const producer = { producerId: 100, producerEpoch: 4 }
+  const guard = producers.beginVerification({ raisesEpoch: true })
+  const olderGuard = producers.beginVerification()
+  producers.noteEnd({ ...producer, coordinatorEpoch: 0, result: 'COMMIT' })
+  expect(producers.refusalOfRecords(producer, guard)).toBeUndefined()
+  expect(producers.refusalOfRecords(producer, olderGuard)).toBe('TRANSACTION_ABORTABLE')
+  producers.noteEnd({ ...producer, producerEpoch: 5, coordinatorEpoch: 0, result: 'ABORT' })
+  expect(producers.refusalOfRecords(producer, guard)).toBe('INVALID_PRODUCER_EPOCH')
+})

@@ -51,8 +51,8 @@ export class TransactionalProducers {
    * For records whose transaction coordinator is about to be asked about them. It is elsewhere, so the marker of that
    * transaction may be here before the records, which would then begin one that never ends.
    */
-  beginVerification(): TransactionGuard {
-    return { owner: this, endCount: this.#endCount }
+  beginVerification({ raisesEpoch = false } = {}): TransactionGuard {
+    return { owner: this, endCount: this.#endCount, raisesEpoch }
   }
 
   refusalOfRecords(
@@ -64,6 +64,8 @@ export class TransactionalProducers {
     if (guard === undefined) return undefined
     // The log was read again since: which ends came in between is not known.
     if (guard.owner !== this) return 'COORDINATOR_LOAD_IN_PROGRESS'
+    // The epoch check above detects the end of such a transaction. Any other marker since the guard ended the previous one.
+    if (guard.raisesEpoch === true && known !== undefined) return undefined
     return (known?.endCount ?? this.#forgottenEndCount) > guard.endCount ? 'TRANSACTION_ABORTABLE' : undefined
   }
 

@@ -201,7 +201,7 @@ export class ProducerState {
     const previous = this.#producers.get(producerId)
     const added: ProducerBatch = { lastSequence: batch.lastSequence, lastOffset, offsetDelta, timestamp }
     const openOffset = previous?.currentTxnFirstOffset ?? -1
-    if (this.#guards.size > 0) this.#guards.end(producerId)
+    if (this.#guards.size > 0) this.#guards.noteBatch(producerId, producerEpoch)
     const entry: ProducerEntry = {
       producerId,
       producerEpoch,
@@ -216,7 +216,7 @@ export class ProducerState {
 
   /** Notes a transaction marker, which ends the open transaction. */
   addMarker(marker: TransactionMarker): ProducerEntry | undefined {
-    this.#guards.end(marker.producerId)
+    this.#guards.noteMarker(marker.producerId, marker.producerEpoch)
     const previous = this.#producers.get(marker.producerId)
     // It is unstable before it is not open any more, so that what holds readers back does not change in between.
     if (previous !== undefined && previous.currentTxnFirstOffset >= 0 && marker.lastOffset >= this.#highWatermark) {

@@ -133,6 +133,35 @@ describe('a batch whose coordinator was asked', () => {
     }))
 })
 
+describe('a guard of transaction version 2', () => {
+  const next = { ...PRODUCER, producerEpoch: 1, raisesEpoch: true }
+  const end = (log: PartitionLog, producerEpoch: number) => appendMarker(log, 'COMMIT', 7, { producerEpoch })
+
+  it('survives a late batch and the marker of the previous transaction', () =>
+    withLog(async ({ log }) => {
+      await append(log, undefined)
+      const guard = log.beginVerification(next)
+      expect(await append(log, IN_OPEN_TRANSACTION, { ...PRODUCER, baseSequence: 1 })).toBe('NONE')
+      await end(log, 1)
+      expect(await append(log, guard, next)).toBe('NONE')
+    }))
+
+  it('admits nothing after the marker of its own transaction', () =>
+    withLog(async ({ log }) => {
+      const guard = log.beginVerification(next)
+      await end(log, 2)
+      expect(await append(log, guard, next)).toBe('INVALID_PRODUCER_EPOCH')
+    }))
+
+  it('ends with a marker of its epoch if a request of an older version shares it', () =>
+    withLog(async ({ log }) => {
+      const guard = log.beginVerification({ ...next, raisesEpoch: false })
+      log.beginVerification(next)
+      await end(log, 1)
+      expect(await append(log, guard, next)).toBe('TRANSACTION_ABORTABLE')
+    }))
+})
+
 it('a guard is in no snapshot: after a restart the producer asks again', () =>
   withLog(async ({ log, environment }) => {
     const guard = log.beginVerification(PRODUCER)

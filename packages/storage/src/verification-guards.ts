@@ -8,6 +8,10 @@
  * So the log gives a guard before the question and takes the batch only with the guard that it still knows. The marker
  * removes it, and so does the first batch of the transaction: from then on the log itself knows that one is open.
  *
+ * With transaction version 2 a producer begins its next transaction before the marker of the last one has arrived. That marker
+ * carries the epoch of the next transaction, and must leave its guard alone. The marker that does end the guarded transaction has a
+ * higher epoch.
+ *
  * Guards live in memory only. After a restart, or after a truncation of the log, a producer has to ask again.
  */
 export interface VerifiedProducer {
@@ -15,12 +19,16 @@ export interface VerifiedProducer {
   readonly producerEpoch: number
   /** The lowest one that this batch may follow: what it begins with, or 0 where a transaction always begins at 0. */
   readonly baseSequence: number
+  /** The marker of its transaction will carry a higher epoch (transaction version 2). */
+  readonly raisesEpoch?: boolean
 }
 
 interface Guarded {
   readonly guard: number
   readonly producerEpoch: number
   readonly lowestSequence: number
+  /** The highest epoch that was asked about whose marker may carry that same epoch; -1 if there is none. */
+  readonly unraisedEpoch: number
   readonly askedMs: number
 }
 
@@ -52,12 +60,18 @@ export class VerificationGuards {
    * All requests with one producer id share a guard: the first batch that is appended begins the transaction for all. The
    * coordinator refuses those with an epoch that is not the producer's, so these must not cost the producer its guard.
    */
-  begin({ producerId, producerEpoch, baseSequence }: VerifiedProducer, nowMs: number): number {
+  begin({ producerId, producerEpoch, baseSequence, raisesEpoch }: VerifiedProducer, nowMs: number): number {
     const known = this.#byProducer.get(producerId)
     if (known === undefined) lastGuard += 1
     const guard = known?.guard ?? lastGuard
     this.#byProducer.delete(producerId)
-    this.#byProducer.set(producerId, { guard, ...lowestOf(known, producerEpoch, baseSequence), askedMs: nowMs })
+    const unraisedEpoch = Math.max(known?.unraisedEpoch ?? -1, raisesEpoch === true ? -1 : producerEpoch)
+    this.#byProducer.set(producerId, {
+      guard,
+      ...lowestOf(known, producerEpoch, baseSequence),
+      unraisedEpoch,
+      askedMs: nowMs,
+    })
     if (this.#byProducer.size > this.#guardsMax) {
       const [oldest] = this.#byProducer.keys()
       this.#byProducer.delete(oldest!)
@@ -78,9 +92,18 @@ export class VerificationGuards {
     return this.#byProducer.get(producerId)?.lowestSequence
   }
 
-  /** The transaction has begun in this log, or has ended. */
-  end(producerId: number): void {
-    this.#byProducer.delete(producerId)
+  /** A batch was appended, so the log itself knows that its transaction is open. A late batch of an older epoch changes nothing. */
+  noteBatch(producerId: number, producerEpoch: number): void {
+    const known = this.#byProducer.get(producerId)
+    if (known !== undefined && producerEpoch >= known.producerEpoch) this.#byProducer.delete(producerId)
+  }
+
+  /** A guard that stays cannot admit a batch of the ended transaction: the log rejects every epoch below that of the marker. */
+  noteMarker(producerId: number, markerEpoch: number): void {
+    const known = this.#byProducer.get(producerId)
+    if (known === undefined) return
+    const isOfEarlierTransaction = markerEpoch <= known.producerEpoch && markerEpoch > known.unraisedEpoch
+    if (!isOfEarlierTransaction) this.#byProducer.delete(producerId)
   }
 
   removeExpired(nowMs: number, expirationMs: number): void {

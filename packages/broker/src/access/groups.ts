@@ -67,8 +67,8 @@ export class AuthorizedGroup {
   }
 
   /** See `PartitionRuntime`. Throws a `KafkaError` where the group is not here. */
-  beginVerification(): TransactionGuard {
-    return this.#broker.groups.runtimeOf(this.#groupId).beginVerification()
+  beginVerification(options?: Pick<TransactionGuard, 'raisesEpoch'>): TransactionGuard {
+    return this.#broker.groups.runtimeOf(this.#groupId).beginVerification(options)
   }
 
   /** The partition that keeps the group; `undefined` while there is none. */

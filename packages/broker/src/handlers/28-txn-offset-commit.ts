@@ -57,7 +57,7 @@ async function commit(
   if (admittance === 'verify' && !broker.config.transactionPartitionVerificationEnable) {
     return group.run((shard) => shard.commitTransactionalOffsets(request))
   }
-  const guard = group.beginVerification()
+  const guard = group.beginVerification({ raisesEpoch: admittance === 'add' })
   const partitions = [{ topic: CONSUMER_OFFSETS, partitions: [partition] }]
   const outcomes = await transactions.admit({ producerId, producerEpoch, partitions, admittance })
   const errorName = outcomes?.[0]?.[0] ?? 'NONE'

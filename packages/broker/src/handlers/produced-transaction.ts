@@ -25,6 +25,7 @@ export function admitTransaction(
   if (transactionalId === null) return undefined
   const admittance = context.apiVersion >= ADDING_FROM ? 'add' : 'verify'
   if (admittance === 'verify' && !context.broker.config.transactionPartitionVerificationEnable) return undefined
+  const raisesEpoch = admittance === 'add'
   let producer: { producerId: number; producerEpoch: number } | undefined
   const unknown: AskedPartition[] = []
   for (const partition of asked) {
@@ -38,7 +39,7 @@ export function admitTransaction(
     partition.guard = context.access.topics.replicas.beginVerification(
       { topicId: partition.topic!.id, partition: partition.index },
       // Producers that leave it to Produce to add partitions have an epoch for each transaction, which begins at 0.
-      { producerId, producerEpoch, baseSequence: admittance === 'add' ? 0 : baseSequence },
+      { producerId, producerEpoch, baseSequence: raisesEpoch ? 0 : baseSequence, raisesEpoch },
     )
     if (partition.guard !== IN_OPEN_TRANSACTION) unknown.push(partition)
   }
