@@ -1,17 +1,19 @@
 import type { Clock } from '@ottla/platform'
 import { coordinatorPartition, type ErrorName, errorNameOf, KafkaError } from '@ottla/protocol'
 import { addPartitionsToTxnApi } from '@ottla/protocol/messages'
+import type { BrokerConfig } from '../config/index.ts'
 import type { MetadataImage } from '../metadata/image.ts'
 import { TRANSACTION_STATE } from '../metadata/internal-topic.ts'
 import type { VerificationMeter } from './coordinator-metrics.ts'
 import type { OtherBrokers } from './other-brokers.ts'
-import type { AdmissionRequest, TransactionAdmission } from './transaction-coordinator.ts'
+import { type AdmissionRequest, retryWhileConcurrent, type TransactionAdmission } from './transaction-coordinator.ts'
 
 export interface AdmissionRoutesOptions {
   readonly brokerId: number
   readonly image: () => MetadataImage
   readonly here: TransactionAdmission
-  readonly others: OtherBrokers
+  readonly others: Pick<OtherBrokers, 'ask'>
+  readonly config: () => BrokerConfig
   readonly clock: Clock
   readonly meter: VerificationMeter
 }
@@ -35,10 +37,12 @@ export class AdmissionRoutes implements TransactionAdmission {
   }
 
   #route(request: AdmissionRequest): Promise<ErrorName[][]> | undefined {
-    const { brokerId, image, here } = this.#options
+    const { brokerId, image, here, clock, config } = this.#options
     const partitions = image().topicsByName.get(TRANSACTION_STATE)?.partitions ?? []
     const coordinator = partitions[coordinatorPartition(request.transactionalId, partitions.length)]?.leader ?? -1
-    return coordinator === -1 || coordinator === brokerId ? here.admit(request) : this.#ask(coordinator, request)
+    if (coordinator === -1 || coordinator === brokerId) return here.admit(request)
+    const ask = () => this.#ask(coordinator, request)
+    return request.admittance === 'add' ? retryWhileConcurrent(ask, clock, config()) : ask()
   }
 
   async #ask(

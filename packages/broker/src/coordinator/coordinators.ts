@@ -128,6 +128,7 @@ export class Coordinators {
       brokerId,
       image,
       here: this.transactions,
+      config,
       others: this.others,
       clock,
       meter: verificationMeter(metrics),

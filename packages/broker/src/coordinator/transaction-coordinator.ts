@@ -73,22 +73,15 @@ export class TransactionCoordinator implements TransactionAdmission {
     try {
       if (admittance === 'verify')
         return await this.host.run(transactionalId, (shard) => shard.verifyPartitions(request))
-      const errorName = await this.#add({ ...request, clientVersion: ADDING_VERSION })
-      return partitions.map(({ partitions: asked }) => asked.map(() => errorName))
+      const adding = { ...request, clientVersion: ADDING_VERSION }
+      const add = async () => {
+        const errorName = await this.host.run(transactionalId, (shard) => shard.addPartitions(adding))
+        return partitions.map(({ partitions: asked }) => asked.map(() => errorName))
+      }
+      return await retryWhileConcurrent(add, this.#clock, this.#config())
     } catch (error) {
       if (!(error instanceof KafkaError)) throw error
       return partitions.map(({ partitions: asked }) => asked.map(() => error.errorName))
-    }
-  }
-
-  /** The end of the transaction before may be on its way still: that is worth a short wait. */
-  async #add(request: AddRequest): Promise<ErrorName> {
-    const { addPartitionsToTxnRetryBackoffMs, addPartitionsToTxnRetryBackoffMaxMs } = this.#config()
-    const deadlineMs = this.#clock.monotonicMs() + addPartitionsToTxnRetryBackoffMaxMs
-    for (;;) {
-      const errorName = await this.host.run(request.transactionalId, (shard) => shard.addPartitions(request))
-      if (errorName !== 'CONCURRENT_TRANSACTIONS' || this.#clock.monotonicMs() >= deadlineMs) return errorName
-      await this.#clock.sleep(addPartitionsToTxnRetryBackoffMs)
     }
   }
 
@@ -104,6 +97,21 @@ export class TransactionCoordinator implements TransactionAdmission {
     if (answer.kind !== 'needs producer id') return answer
     const producerId = await producerIds.next()
     return this.host.run(transactionalId, (shard) => operation(shard, producerId))
+  }
+}
+
+/** The previous transaction may still be completing. A short wait here saves the producer its own, longer backoff. */
+export async function retryWhileConcurrent(
+  add: () => Promise<ErrorName[][]>,
+  clock: Clock,
+  { addPartitionsToTxnRetryBackoffMs, addPartitionsToTxnRetryBackoffMaxMs }: BrokerConfig,
+): Promise<ErrorName[][]> {
+  const deadlineMs = clock.monotonicMs() + addPartitionsToTxnRetryBackoffMaxMs
+  for (;;) {
+    const outcomes = await add()
+    const isConcurrent = outcomes.some((topic) => topic.includes('CONCURRENT_TRANSACTIONS'))
+    if (!isConcurrent || clock.monotonicMs() >= deadlineMs) return outcomes
+    await clock.sleep(addPartitionsToTxnRetryBackoffMs)
   }
 }
 
