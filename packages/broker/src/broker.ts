@@ -5,6 +5,7 @@ import type { Health } from './monitoring/health.ts'
 import type { BrokerOptions } from './node/broker-options.ts'
 import { BrokerRole } from './node/broker-role.ts'
 import { ControllerRole } from './node/controller-role.ts'
+import { abortStartWithoutStorage, probeForRoom } from './node/metadata-storage-guards.ts'
 import { NodeAuthorization } from './node/node-authorization.ts'
 import { type OpenFolders, openFolders } from './node/node-folders.ts'
 import type { OpenListener } from './node/node-listeners.ts'
@@ -30,8 +31,11 @@ export class Broker {
 
   /** Resolves when the node serves requests. */
   static async start(options: BrokerOptions): Promise<Broker> {
-    const broker = new Broker(options)
-    await broker.#start()
+    const start = new AbortController()
+    const stopSignal = options.stopSignal ? AbortSignal.any([options.stopSignal, start.signal]) : start.signal
+    const broker = new Broker({ ...options, stopSignal })
+    const endWatch = abortStartWithoutStorage(broker.#monitor.metadataStorage, start)
+    await broker.#start().finally(endWatch)
     return broker
   }
 
@@ -148,7 +152,10 @@ export class Broker {
       await this.#lifecycle.start([broker.monitoring()])
     }
     observeNode(platform.metrics, { nodeId: config.nodeId, servers, metadata: cluster.metadata, logs: parts.logs })
-    await this.#lifecycle.start(this.#monitor.watch({ cluster, servers, logs: parts.logs }))
+    await this.#lifecycle.start([
+      probeForRoom(this.#monitor.metadataStorage, parts.logs, () => cluster.isOnlyVoter),
+      ...this.#monitor.watch({ cluster, servers, logs: parts.logs }),
+    ])
     this.#trimPool()
   }
 

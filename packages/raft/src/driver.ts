@@ -31,6 +31,8 @@ export interface QuorumDriverOptions extends NodeOptions {
   readonly clock: Clock
   readonly random: Random
   readonly logger: Logger
+  /** Called with the cause while this node cannot store the log or its vote, and with `undefined` when it can again. */
+  readonly onStorageFailure?: ((error: unknown) => void) | undefined
 }
 
 /** A node of the quorum at one moment. */
@@ -123,6 +125,7 @@ export class QuorumDriver {
       take: (happening) => this.#take(happening),
       reply: (id, response, records) => this.#reply(id, response, records),
       fail: (error) => this.#fail(error),
+      onStorageFailure: this.#options.onStorageFailure,
     })
     this.#isStarted = true
     if (this.#newestSnapshot !== undefined) this.#feed.push({ kind: 'snapshot', snapshot: this.#newestSnapshot })
@@ -304,6 +307,7 @@ export class QuorumDriver {
   #fail(error: unknown): void {
     if (error instanceof AssertionError) throw error
     this.#options.logger.error({ error }, 'the metadata log failed: this node takes no part until a restart')
+    if (this.#closed === undefined) this.#options.onStorageFailure?.(error)
     this.#close(new KafkaError('KAFKA_STORAGE_ERROR', 'the metadata log failed', { cause: error }))
   }
 

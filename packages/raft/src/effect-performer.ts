@@ -33,6 +33,8 @@ export interface PerformerOptions {
   reply(id: number, response: Response, records: readonly Uint8Array[]): void
   /** The disk has failed in a way that leaves unknown what is on it. */
   fail(error: unknown): void
+  /** Why this node cannot store what it must, after each failed attempt; `undefined` when it can again. */
+  onStorageFailure?: ((error: unknown) => void) | undefined
 }
 
 /** How often a `quorum-state` that cannot be written is tried again. The node says nothing meanwhile. */
@@ -56,6 +58,8 @@ export class EffectPerformer {
   #skipsUntilCut: number | undefined
   /** Of the snapshot that is coming in; `undefined` when a part of it is lost. */
   #scan: SnapshotScan | undefined
+  /** Kept apart, because a full disk may have room for one of the files and not for the other. */
+  readonly #failures: { election?: unknown; log?: unknown } = {}
 
   constructor(options: PerformerOptions) {
     this.#options = options
@@ -152,6 +156,7 @@ export class EffectPerformer {
     while (!this.#isClosed) {
       try {
         await quorumState.save(text)
+        this.#noteFailure('election', undefined)
         return
       } catch (error) {
         if (error instanceof AssertionError) throw error
@@ -159,6 +164,7 @@ export class EffectPerformer {
           { error, epoch: election.epoch },
           'quorum-state cannot be written: this node waits until it can',
         )
+        this.#noteFailure('election', error)
         await clock.sleep(SAVE_RETRY_MS)
       }
     }
@@ -174,14 +180,22 @@ export class EffectPerformer {
       this.#takeBack(records, error)
       return
     }
+    this.#noteFailure('log', undefined)
     feed.written(records)
     this.#sync()
+  }
+
+  #noteFailure(file: 'election' | 'log', error: unknown): void {
+    if (this.#isClosed || this.#failures[file] === error) return
+    this.#failures[file] = error
+    this.#options.onStorageFailure?.(this.#failures.election ?? this.#failures.log)
   }
 
   /** Tells the core where the log really ends. It has decided on more since, none of which can be written now. */
   #takeBack({ baseOffset }: Records, cause: unknown): void {
     const { log, feed, take } = this.#options
     this.#troubleLogger.error({ error: cause, offset: baseOffset }, 'the metadata log cannot be written')
+    this.#noteFailure('log', cause)
     const cuts = this.#queue.filter((effect) => effect.kind === 'cut').map(({ offset }) => offset)
     feed.refuse(log.endOffset, new KafkaError('KAFKA_STORAGE_ERROR', 'the metadata log cannot be written', { cause }))
     take({ kind: 'write-failed', offset: Math.min(log.endOffset, ...cuts) })
@@ -235,6 +249,7 @@ export class EffectPerformer {
       return
     }
     this.#cutCount = cutCount
+    this.#noteFailure('log', undefined)
     logger.info({ ...snapshot }, 'took over a snapshot of the leader')
     take({ kind: 'snapshot-installed', snapshot, changes, keepsLog })
     feed.push({ kind: 'snapshot', snapshot })
@@ -245,6 +260,7 @@ export class EffectPerformer {
     if (error instanceof AssertionError) throw error
     this.#options.logger.error({ error, ...snapshot }, 'a snapshot of the leader cannot be taken over')
     this.#scan = undefined
+    this.#noteFailure('log', error)
     this.#options.take({ kind: 'snapshot-failed' })
   }
 

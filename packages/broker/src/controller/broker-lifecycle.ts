@@ -49,6 +49,8 @@ export interface BrokerLifecycle {
   readonly brokerEpoch: number
   /** The broker can lead partitions from now on. Resolves when the published image says so, and who leads what. */
   unfence(): Promise<void>
+  /** Asks the controller to fence or unfence the running broker, with this and every later heartbeat. */
+  setFenced(isFenced: boolean): void
   /**
    * A directory has failed, or others are cordoned: the controller hears of it now and not with the next heartbeat. Of one
    * that has failed it has to hear in time.
@@ -173,6 +175,11 @@ class Heartbeats implements BrokerLifecycle {
       throw new KafkaError('BROKER_NOT_AVAILABLE', `broker ${brokerId} is still fenced after its registration`)
     }
     logger.info({ brokerId, brokerEpoch: this.brokerEpoch }, 'unfenced')
+  }
+
+  setFenced(isFenced: boolean): void {
+    this.#isFenced = isFenced
+    if (!this.#isStopped) this.beat().catch((error: unknown) => this.#warn(error))
   }
 
   tellOfDirectories(failed?: Uuid): void {

@@ -38,6 +38,7 @@ import { listenersOf } from '../server/served-listeners.ts'
 import { warnOfSettings } from '../setting-warnings.ts'
 import type { Cluster } from './cluster.ts'
 import { DynamicListeners } from './dynamic-listeners.ts'
+import { suspendWithoutStorage } from './metadata-storage-guards.ts'
 import { NodeListeners, type OpenListener } from './node-listeners.ts'
 import type { NodeParts } from './node-parts.ts'
 
@@ -176,6 +177,7 @@ export class BrokerRole {
         start: () => this.#beginToLead(),
         stop: async () => this.#registration?.shutdown(),
       },
+      this.#suspension(),
       ...(this.#parts.audit?.topicParts(() => ({
         controller: this.#cluster.controller,
         metadata: this.#cluster.metadata,
@@ -214,6 +216,22 @@ export class BrokerRole {
   /** Only the broker knows where a log has gone. */
   logMoved(): void {
     this.#directoryReporter?.check(this.#cluster.metadata.image)
+  }
+
+  #suspension(): Part {
+    let endWatch = () => {}
+    const start = async () => {
+      const { monitor, options } = this.#parts
+      endWatch = suspendWithoutStorage({
+        storage: monitor.metadataStorage,
+        cluster: this.#cluster,
+        logger: options.platform.logger,
+        brokerId: this.#config.nodeId,
+        server: this.server,
+        registration: this.#registration!,
+      })
+    }
+    return { name: 'suspension', start, stop: async () => endWatch() }
   }
 
   async #openReplicas(): Promise<void> {

@@ -11,4 +11,6 @@ export interface Cluster {
   readonly log: ReadableMetadataLog
   /** Whether this node knows the leader of the quorum. */
   readonly knowsController: boolean
+  /** No metadata is committed without this node, so its image is never stale. */
+  readonly isOnlyVoter: boolean
 }

@@ -64,6 +64,10 @@ export class ControllerRole implements Cluster {
     return this.#quorum.leader !== undefined
   }
 
+  get isOnlyVoter(): boolean {
+    return this.#quorum.isOnlyVoter
+  }
+
   get metadata(): MetadataPublisher {
     return this.#running.metadata
   }
@@ -113,6 +117,7 @@ export class ControllerRole implements Cluster {
       directoryId: directories[0]!.id,
       endpoints: endpoints.map(({ name, host, port }) => ({ name, host, port })),
       files,
+      storage: this.#parts.monitor.metadataStorage,
       transport: new QuorumConnections({ platform, protection: this.#parts.security.toControllers, nodeId, timeoutMs }),
     })
     this.#quorum = quorum

@@ -9,6 +9,7 @@ import { observeDiskUsage } from '../monitoring/disk-usage.ts'
 import { type Health, healthOf } from '../monitoring/health.ts'
 import { connectionGauges, NodeState, nodeMetrics, nodeStateMetric } from '../monitoring/node-metrics.ts'
 import { observeTable } from '../monitoring/read-metric.ts'
+import { MetadataStorage } from '../quorum/metadata-storage.ts'
 import { ClientQuotas } from '../quota/client-quotas.ts'
 import { windowsOf } from '../quota/windowed-rate.ts'
 import { TopicMeter } from '../replica/topic-meter.ts'
@@ -36,6 +37,7 @@ export class NodeMonitor {
   /** Detailed metrics cost time on the data path, so they are measured only where something reads them. */
   readonly isDetailed: boolean
   readonly topics: TopicMeter | undefined
+  readonly metadataStorage: MetadataStorage
   readonly #options: BrokerOptions
   readonly #requestLog: RequestLog
   #state: number = NodeState.STARTING
@@ -46,6 +48,7 @@ export class NodeMonitor {
     const { metrics, clock, logger } = options.platform
     const isExported = (collectorOf(config)?.metricsIntervalMs ?? 0) > 0
     this.isDetailed = detailedMetrics ?? (config.metricsListen !== undefined || isExported)
+    this.metadataStorage = new MetadataStorage(clock)
     this.logLevels = new LogLevels(logger)
     this.#options = { ...options, platform: { ...options.platform, logger: this.logLevels.root } }
     this.#requestLog = new RequestLog(this.#options.platform, config, telemetry)
@@ -61,6 +64,7 @@ export class NodeMonitor {
       brokerId: processRoles.includes('broker') ? nodeId : undefined,
       image: this.#cluster?.metadata.image ?? EMPTY_IMAGE,
       knowsController: this.#cluster?.knowsController ?? false,
+      storageFailure: this.metadataStorage.reason,
     })
   }
 

@@ -10,6 +10,7 @@ import type { NodeParts } from './node-parts.ts'
 /** What a broker has of its cluster whose controllers are elsewhere: a copy of the metadata log, and the way to the one that acts. */
 export class ObserverRole implements Cluster {
   readonly controller: Controller
+  readonly isOnlyVoter = false
   log!: Cluster['log']
   readonly #parts: NodeParts
   readonly #channel: ControllerChannel
@@ -61,6 +62,7 @@ export class ObserverRole implements Cluster {
       endpoints: [],
       files,
       transport,
+      storage: this.#parts.monitor.metadataStorage,
     })
     this.#quorum = quorum
     this.log = metadataLogOn(files)

@@ -18,6 +18,7 @@ import { type MetadataLogParts, metadataLogOn } from '../metadata/log-adapter.ts
 import type { MetadataLog } from '../metadata/metadata-log.ts'
 import type { MetadataQuorum, SnapshotStore } from '../metadata/metadata-quorum.ts'
 import { checkKnownVoters, firstVoters } from './first-voters.ts'
+import type { MetadataStorage } from './metadata-storage.ts'
 import { logStoreOn, quorumStoreOn } from './quorum-files.ts'
 
 export interface QuorumMemberOptions {
@@ -32,6 +33,7 @@ export interface QuorumMemberOptions {
   /** The log in `files`, or what stands in front of it in a test. */
   readonly store?: LogStore
   readonly transport: QuorumTransport & { close(): Promise<void> }
+  readonly storage?: MetadataStorage
 }
 
 /** A node among those that agree on the metadata log, perhaps the only one, or, where it is not a voter, one that copies it. */
@@ -64,6 +66,7 @@ export class QuorumMember implements MetadataQuorum {
       log: options.store ?? logStoreOn(files),
       quorumState,
       transport,
+      onStorageFailure: (error) => options.storage?.report(error),
     })
     if (driver.kraftVersion === 0) checkKnownVoters(known, config)
     else if (config.controllerQuorumVoters.length > 0) platform.logger.warn({}, IGNORED_VOTERS)

@@ -65,6 +65,7 @@ export class SocketServer {
   #sweepTimer: Timer | undefined
   #isServing = false
   #isStopping = false
+  #suspendedBecause: string | undefined
   #onEmpty: (() => void) | undefined
 
   constructor(options: SocketServerOptions) {
@@ -101,6 +102,16 @@ export class SocketServer {
   serve(): void {
     this.#isServing = true
     for (const connection of this.#connections) connection.onServing()
+  }
+
+  /** Closes all connections and rejects new ones until `resume`. The ports stay bound. */
+  suspend(reason: string): void {
+    this.#suspendedBecause = reason
+    for (const connection of this.#connections) connection.close(undefined)
+  }
+
+  resume(): void {
+    this.#suspendedBecause = undefined
   }
 
   /** Gives the port that the listener got. */
@@ -159,7 +170,7 @@ export class SocketServer {
     const { host, port } = socket.remote
     const refusedBy = this.#isStopping
       ? 'the broker stops'
-      : (security?.limitReachedBy(host) ?? this.limits.enter(listenerName, host))
+      : (this.#suspendedBecause ?? security?.limitReachedBy(host) ?? this.limits.enter(listenerName, host))
     if (refusedBy !== undefined) {
       socket.setHandlers({ onData: () => {}, onClose: () => {} })
       socket.destroy()

@@ -1,0 +1,101 @@
+import type { Logger, Part } from '@ottla/platform'
+import { type LogManager, replaceFile, StorageError, storageErrorOf } from '@ottla/storage'
+import type { BrokerLifecycle } from '../controller/index.ts'
+import type { MetadataStorage } from '../quorum/metadata-storage.ts'
+import type { SocketServer } from '../server/socket-server.ts'
+import type { Cluster } from './cluster.ts'
+
+/** Long enough for a file that another process is about to delete. */
+const START_GRACE_MS = 10_000
+/** A single failed write must not move all leaders. */
+const SUSPEND_AFTER_MS = 2_000
+const PROBE_INTERVAL_MS = 1_000
+const PROBE_FILE = '.space-probe'
+
+/** Aborts a start that cannot store metadata, which would otherwise wait for ever. Returns the function that ends the watch. */
+export function abortStartWithoutStorage(storage: MetadataStorage, start: AbortController): () => void {
+  return storage.watch(START_GRACE_MS, (cause) => {
+    const told = cause instanceof StorageError ? `${cause.told} (${cause.message})` : cause.message
+    const message = `the node cannot start, because it cannot store the metadata log: ${told}`
+    start.abort(new StorageError(cause instanceof StorageError ? cause.kind : 'io', message, { cause }))
+  })
+}
+
+export interface SuspensionOptions {
+  readonly storage: MetadataStorage
+  readonly cluster: Pick<Cluster, 'metadata' | 'isOnlyVoter'>
+  readonly logger: Logger
+  readonly brokerId: number
+  readonly server: Pick<SocketServer, 'suspend' | 'resume'>
+  readonly registration: Pick<BrokerLifecycle, 'setFenced'>
+}
+
+/**
+ * Takes a broker that cannot store metadata out of the cluster. It would go on naming itself as leader and coordinator, so it closes
+ * its connections and asks to be fenced: to clients and peers it is down. Retention keeps running, and may make room.
+ *
+ * It resumes once its own image shows it as fenced. From then on that image claims no leadership that has moved.
+ * Returns the function that ends the watch.
+ */
+export function suspendWithoutStorage(options: SuspensionOptions): () => void {
+  const { storage, cluster, logger, brokerId, server, registration } = options
+  const { metadata } = cluster
+  let isSuspended = false
+  const suspend = (error: Error) => {
+    if (isSuspended || cluster.isOnlyVoter) return
+    isSuspended = true
+    logger.error({ error }, 'the broker cannot store metadata; it serves no clients until it can')
+    server.suspend('the broker cannot store metadata')
+    registration.setFenced(true)
+  }
+  const resumeIfCurrent = () => {
+    if (!isSuspended || storage.failure !== undefined || metadata.image.brokers.get(brokerId)?.isFenced !== true) return
+    isSuspended = false
+    logger.info({}, 'the broker can store metadata again and serves clients')
+    server.resume()
+    registration.setFenced(false)
+  }
+  const endStorageWatch = storage.watch(SUSPEND_AFTER_MS, suspend, resumeIfCurrent)
+  const endImageWatch = metadata.onMoved(resumeIfCurrent)
+  return () => {
+    endStorageWatch()
+    endImageWatch()
+  }
+}
+
+/**
+ * The only voter drops a change that it cannot write, so no retry tells it that there is room again. It writes a small file
+ * instead; otherwise it would stay unready, and get no request that proves the opposite.
+ */
+export function probeForRoom(storage: MetadataStorage, logs: LogManager, isOnlyVoter: () => boolean): Part {
+  const { disk } = logs
+  const { path } = logs.directories[0]!
+  let isProbing = false
+  let endWatch = () => {}
+  const probe = async () => {
+    const { failure } = storage
+    isProbing = failure instanceof StorageError && failure.isPassing
+    if (!isProbing) return
+    try {
+      if (isOnlyVoter()) {
+        await replaceFile(disk, path, PROBE_FILE, ' '.repeat(4096))
+        await disk.remove(`${path}/${PROBE_FILE}`)
+        if (storage.failure === failure) storage.report(undefined)
+      }
+    } catch (error) {
+      storage.report(storageErrorOf(error, `write ${path}/${PROBE_FILE}`))
+    }
+    logs.later(PROBE_INTERVAL_MS, probe)
+  }
+  return {
+    name: 'probe for room',
+    async start() {
+      endWatch = storage.watch(PROBE_INTERVAL_MS, () => {
+        if (isProbing) return
+        isProbing = true
+        logs.later(0, probe)
+      })
+    },
+    stop: async () => endWatch(),
+  }
+}
