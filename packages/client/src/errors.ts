@@ -1,3 +1,4 @@
+import { TransientError } from '@ottla/platform'
 import { type ErrorName, KafkaError } from '@ottla/protocol'
 import { ConnectionError, type ConnectionErrorKind } from './connection/connection-error.ts'
 
@@ -76,6 +77,7 @@ const passingKinds: readonly ConnectionErrorKind[] = ['unreachable', 'closed', '
 /** Sorts whatever a call of this package rejected with. An error that it does not know is abortable. */
 export function recoveryOf(error: unknown): Recovery {
   if (error instanceof ClientError) return error.recovery
+  if (error instanceof TransientError) return 'retriable'
   if (error instanceof KafkaError) {
     if (error.retriable) return 'retriable'
     return fatalNames.has(error.errorName) ? 'fatal' : 'abortable'

@@ -1,3 +1,4 @@
+export { isTransientFailure, TransientError } from '@ottla/platform'
 export type {
   AccessToken,
   Assertion,

@@ -8,6 +8,7 @@ import type { Assignor } from './assignors/index.ts'
 import { consumerSettings } from './consumer-settings.ts'
 import { Fetcher, fetcherSettings } from './fetch/fetcher.ts'
 import { RecordSource } from './fetch/record-source.ts'
+import { retryLater } from './fetch/retry-later.ts'
 import { ClassicConsumer } from './group/classic-consumer.ts'
 import { ConsumerGroupMember } from './group/consumer-group-member.ts'
 import { coordinatorLink } from './group/coordinator-link.ts'
@@ -131,6 +132,7 @@ export function consumerParts<K, V>(
     decoderOf,
     turnRecords: config.maxPollRecords,
     onRoom: () => fetcher.pump(),
+    onUnavailable: (partition, error) => retryLater(cluster, partition, error),
   })
   const committer =
     group === undefined

@@ -1,4 +1,5 @@
-import type { RecordIterator } from '@ottla/protocol/record'
+import { isTransientFailure, TransientError } from '@ottla/platform'
+import type { RecordHeader, RecordIterator } from '@ottla/protocol/record'
 import { ClientError } from '../errors.ts'
 import type { Deserializer, SerdeContext } from '../serde/index.ts'
 import type { ConsumedRecord } from './consumed-record.ts'
@@ -6,7 +7,8 @@ import { originalTopicOf } from './failed-records.ts'
 
 /**
  * What becomes of a record whose key or value cannot be deserialized: reading stops there with an error, the record is left out,
- * or a function gets it with its bytes, and reading goes on when that is done.
+ * or a function gets it with its bytes, and reading goes on when that is done. A transient failure, such as an outage of the schema
+ * registry, is never treated this way.
  */
 export type UndecodableRecords =
   | 'stop'
@@ -25,6 +27,17 @@ export class DeserializationError extends ClientError {
     this.name = 'DeserializationError'
     this.topic = topic
     this.partition = partition
+    this.offset = offset
+  }
+}
+
+/** A deserializer failed for a transient reason. The record must be read again later. */
+export class DeserializerUnavailableError extends TransientError {
+  readonly offset: number
+
+  constructor({ topic, partition, offset }: { topic: string; partition: number; offset: number }, cause: unknown) {
+    const reason = cause instanceof Error ? cause.message : String(cause)
+    super(`${topic}-${partition} at offset ${offset} cannot be deserialized at the moment: ${reason}`, { cause })
     this.offset = offset
   }
 }
@@ -79,7 +92,7 @@ export class RecordDecoder<K, V> {
     const known = original === undefined || original === topic ? this : this.#decoderOf!(original)
     try {
       const key = keyBytes === null ? null : known.#key.deserialize(keyBytes, known.#keyContext, headers)
-      const value = valueBytes === null ? null : known.#value.deserialize(valueBytes, known.#valueContext, headers)
+      const value = valueBytes === null ? null : known.#deserializeValue(valueBytes, headers, isPromise(key))
       if (!isPromise(key) && !isPromise(value)) {
         return { topic, partition, offset, timestampMs, timestampType, key, value, headers }
       }
@@ -99,7 +112,14 @@ export class RecordDecoder<K, V> {
     }
   }
 
+  /** While the key is pending, a throw becomes a rejection. Otherwise nothing would handle a later rejection of the key. */
+  #deserializeValue(bytes: Uint8Array, headers: readonly RecordHeader[], isKeyPending: boolean): V | Promise<V> {
+    if (!isKeyPending) return this.#value.deserialize(bytes, this.#valueContext, headers)
+    return new Promise((resolve) => resolve(this.#value.deserialize(bytes, this.#valueContext, headers)))
+  }
+
   #refuse(record: ConsumedRecord, cause: unknown): undefined | Promise<undefined> {
+    if (isTransientFailure(cause)) throw new DeserializerUnavailableError(record, cause)
     if (this.#undecodable === 'skip') return undefined
     const error = new DeserializationError(record, cause)
     if (this.#undecodable === 'stop') throw error

@@ -1,5 +1,6 @@
+import { isTransientFailure } from '@ottla/client'
 import type { RecordHeader } from '@ottla/protocol/record'
-import { RegistryClientError, type SerdeOptions } from '@ottla/serdes'
+import type { SerdeOptions } from '@ottla/serdes'
 import { SchemaSerde } from '@ottla/serdes/formats'
 import { ConnectError, DataError, RetriableError } from '../errors.ts'
 import type { Converter } from '../plugin.ts'
@@ -62,6 +63,7 @@ function translated<T>(convert: () => T | Promise<T>): T | Promise<T> {
 function errorFor(error: unknown): Error {
   if (error instanceof ConnectError) return error
   const { message } = error as Error
-  const isRetriable = error instanceof RegistryClientError && (error.status === undefined || error.status >= 500)
-  return isRetriable ? new RetriableError(message, { cause: error }) : new DataError(message, { cause: error })
+  return isTransientFailure(error)
+    ? new RetriableError(message, { cause: error })
+    : new DataError(message, { cause: error })
 }

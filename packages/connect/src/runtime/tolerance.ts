@@ -1,3 +1,4 @@
+import { isTransientFailure } from '@ottla/client'
 import type { LogFields } from '@ottla/platform'
 import { parseConfig } from '../config/config-def.ts'
 import { ConnectError, RetriableError } from '../errors.ts'
@@ -71,7 +72,8 @@ export class Tolerance<Item> {
       logger.error({ stage: stage.name, class: stage.className, ...details, error }, 'a record failed')
       counters.add('logged')
     }
-    this.#options.onFailure?.(failure)
+    // A task that fails because of an outage reads the record again when it restarts, so the record is not a dead letter.
+    if (this.isTolerant || !isTransientFailure(error)) this.#options.onFailure?.(failure)
     if (!this.isTolerant) {
       throw new ConnectError(`Tolerance exceeded in error handler at ${place}: ${messageOf(error)}`, { cause: error })
     }
@@ -83,18 +85,22 @@ export class Tolerance<Item> {
     convert: (item: Item) => Result | Promise<Result>,
     first: unknown,
   ): Promise<Result | null> {
-    const { clock, counters, signal, context } = this.#scope
+    const { clock, counters, signal, context, logger } = this.#scope
     const { 'errors.retry.timeout': timeoutMs, 'errors.retry.delay.max.ms': delayMaxMs } = this.#config
     const deadlineMs = timeoutMs < 0 ? Infinity : clock.monotonicMs() + timeoutMs
     let error = first
-    for (
-      let delayMs = FIRST_RETRY_MS;
-      error instanceof RetriableError && clock.monotonicMs() < deadlineMs;
-      delayMs *= 2
-    ) {
+    for (let delayMs = FIRST_RETRY_MS; ; delayMs *= 2) {
+      // A tolerant task would skip every valid record for as long as an outage lasts, so it waits without a limit.
+      const isOutage = this.isTolerant && isTransientFailure(error)
+      const leftMs = isOutage ? Infinity : deadlineMs - clock.monotonicMs()
+      if (!(isOutage || error instanceof RetriableError) || leftMs <= 0) break
+      if (isOutage) {
+        const fields = { stage: this.#options.pipeline.stage.name, error }
+        logger.warn(fields, 'a converter or transform is unavailable; retrying the record')
+      }
       const waitMs = delayMs > delayMaxMs ? context.platform.random.float() * delayMaxMs : delayMs
       counters.add('failures')
-      await pause(clock, Math.min(waitMs, Math.ceil(deadlineMs - clock.monotonicMs()) + 1), signal)
+      await pause(clock, Math.min(waitMs, Math.ceil(leftMs) + 1), signal)
       // The record is not skipped: the next run of the task reads it again.
       signal.throwIfAborted()
       counters.add('retries')

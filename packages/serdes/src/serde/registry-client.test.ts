@@ -61,3 +61,27 @@ it('refuses what is not an address of a registry', () => {
   expect(() => new RegistryClient({ urls: 'localhost:8081' })).toThrow('"localhost:8081" is not a valid address')
   expect(() => new RegistryClient({ urls: [] })).toThrow('names no node')
 })
+
+it.each([
+  [503, 'busy', true],
+  [429, '{"error_code":42901,"message":"too many requests"}', true],
+  [401, '{"error_code":401,"message":"Unauthorized"}', true],
+  [200, '<html>Maintenance</html>', true],
+  [404, 'default backend - 404', true],
+  [404, '{"error_code":40403,"message":"Schema 7 not found"}', false],
+  [422, '{"error_code":42201,"message":"Invalid schema"}', false],
+])('classifies the response %i %s', async (status, body, isTransient) => {
+  const urls = await serve((_request, response) => response.writeHead(status).end(body))
+  const client = new RegistryClient({ urls, retries: 0 })
+  await expect(client.schemaOf(7)).rejects.toMatchObject({ isTransient })
+  client.close()
+})
+
+it('classifies a failure of the token provider as transient', async () => {
+  const urls = await serve((_request, response) => response.end('{}'))
+  const client = new RegistryClient({ urls, token: () => Promise.reject(new Error('the provider is down')) })
+  await expect(client.schemaOf(7)).rejects.toMatchObject({
+    isTransient: true,
+    message: 'cannot get a token for the registry: the provider is down',
+  })
+})

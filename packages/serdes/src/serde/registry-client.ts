@@ -78,15 +78,26 @@ export class RegistryClientError extends Error {
   readonly code: number | undefined
   /** That of the answer in HTTP. */
   readonly status: number | undefined
+  /**
+   * `false` only if the registry rejected the schema or the id itself. After an outage, a rate limit or a rejected login, the record
+   * may be valid, so consumers do not skip it.
+   */
+  readonly isTransient: boolean
 
-  constructor(message: string, options: ErrorOptions & { readonly code?: number; readonly status?: number } = {}) {
+  constructor(
+    message: string,
+    options: ErrorOptions & { readonly code?: number; readonly status?: number; readonly isTransient?: boolean } = {},
+  ) {
     super(message, options)
     this.name = 'RegistryClientError'
     this.code = options.code
     this.status = options.status
+    this.isTransient = options.isTransient ?? !verdicts.has(options.status)
   }
 }
 
+/** The statuses with which a registry rejects what a request contains. */
+const verdicts: ReadonlySet<number | undefined> = new Set([400, 404, 405, 409, 413, 422])
 /** Answers that another node, or the same one later, may not give. */
 const retriable: ReadonlySet<number> = new Set([408, 429, 500, 502, 503, 504])
 const SCHEMAS_MAX = 1000
@@ -224,7 +235,7 @@ export class RegistryClient {
     { method, path, body }: { method: string; path: string; body: unknown },
   ): Promise<unknown | RegistryClientError> {
     const { token, headers: given } = this.#options
-    const bearer = typeof token === 'function' ? await token() : token
+    const bearer = typeof token === 'function' ? await fetchToken(token) : token
     const authorization = bearer === undefined ? this.#login : `Bearer ${bearer}`
     const headers = {
       ...given,
@@ -243,13 +254,25 @@ export class RegistryClient {
         error_code?: number
         message?: string
       }
-      const error = new RegistryClientError(`${method} ${node.origin}${url}: ${message} (${code})`, { code, status })
+      // A proxy with no registry behind it may respond with 404 too, but not with the registry's error code.
+      const isFromProxy = status === 404 && (answer as { error_code?: number } | undefined)?.error_code === undefined
+      const details = { code, status, ...(isFromProxy && { isTransient: true }) }
+      const error = new RegistryClientError(`${method} ${node.origin}${url}: ${message} (${code})`, details)
       if (retriable.has(status)) return error
       throw error
     } catch (error) {
       if (error instanceof ForwardingError) return new RegistryClientError(error.message, { cause: error })
       throw error
     }
+  }
+}
+
+async function fetchToken(token: () => string | Promise<string>): Promise<string> {
+  try {
+    return await token()
+  } catch (cause) {
+    const reason = cause instanceof Error ? cause.message : String(cause)
+    throw new RegistryClientError(`cannot get a token for the registry: ${reason}`, { cause })
   }
 }
 

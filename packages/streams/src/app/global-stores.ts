@@ -1,4 +1,4 @@
-import type { TopicPartition } from '@ottla/client'
+import { type TopicPartition, TransientError } from '@ottla/client'
 import { PartitionFeeds } from '@ottla/client/parts'
 import { StateFailure } from '../disk/state-failure.ts'
 import type { TaskState } from '../disk/task-state.ts'
@@ -15,6 +15,7 @@ import { Wakeup } from './wakeup.ts'
 export const GLOBAL_TASK_ID = 'global_0'
 /** Records of one partition in one turn. */
 const TURN_RECORDS_MAX = 4096
+const OUTAGE_BACKOFF_MS = 2_000
 
 interface GlobalPartition extends TopicPartition, ChangelogBounds {
   readonly store: string
@@ -26,6 +27,8 @@ interface Reader extends GlobalPartition {
   readonly cursor: FeedCursor
   /** Undefined once it has reached the end that the partition had at the start. */
   restoredCount: number | undefined
+  /** Set after a deserializer was unavailable. */
+  retryAtMs?: number
 }
 
 /** Retention or truncation has removed the offset that a store has reached. */
@@ -175,11 +178,19 @@ export class GlobalStores {
     if (cursor.feed.isOutOfRange) {
       throw new LostPosition('state', `${topic}-${partition} no longer has offset ${cursor.offset}`)
     }
+    const { client, logger } = this.#instance
+    if (reader.retryAtMs !== undefined && client.clock.monotonicMs() < reader.retryAtMs) return 0
     let count = 0
-    for (; count < TURN_RECORDS_MAX && cursor.peek() !== undefined; count++) {
-      const processing = this.#opened!.task.process(cursor.peek()!)
-      if (processing !== undefined) await processing
-      cursor.pass()
+    try {
+      for (; count < TURN_RECORDS_MAX && cursor.peek() !== undefined; count++) {
+        const processing = this.#opened!.task.process(cursor.peek()!)
+        if (processing !== undefined) await processing
+        cursor.pass()
+      }
+    } catch (error) {
+      if (!(error instanceof TransientError)) throw error
+      logger.warn({ topic, partition, error }, 'a deserializer is unavailable; retrying the record')
+      reader.retryAtMs = client.clock.monotonicMs() + OUTAGE_BACKOFF_MS
     }
     if (reader.restoredCount === undefined) return count
     reader.restoredCount += count

@@ -1,4 +1,4 @@
-import type { Serde, SerdeContext } from '@ottla/client'
+import { isTransientFailure, type Serde, type SerdeContext, TransientError } from '@ottla/client'
 import { isPromise, type MaybePromise } from '../maybe-promise.ts'
 import { StreamRecord } from '../record.ts'
 import type { SourceNode, TimestampExtractor } from '../topology/topology-node.ts'
@@ -29,7 +29,7 @@ export class Source {
     this.#timestamps = node.timestamps ?? task.settings.defaultTimestampExtractor
   }
 
-  /** The record as the topology gets it; undefined if it is skipped. */
+  /** The record as the topology gets it; undefined if it is skipped. Throws a `TransientError` if it must be read again later. */
   read(bare: RecordToProcess): MaybePromise<StreamRecord<unknown, unknown> | undefined> {
     let key: unknown = null
     let value: unknown = null
@@ -37,7 +37,7 @@ export class Source {
       if (bare.value !== null) value = this.#value.deserialize(bare.value, this.#valueContext, bare.headers)
       if (bare.key !== null) key = this.#key.deserialize(bare.key, this.#keyContext, bare.headers)
     } catch (error) {
-      if (!isPromise(value)) return this.#task.notRead(this.step.name, bare, error)
+      if (!isPromise(value)) return this.#fail(bare, error)
       key = Promise.reject(error)
     }
     return isPromise(key) || isPromise(value) ? this.#finishLater(bare, key, value) : this.#finish(bare, key, value)
@@ -46,8 +46,16 @@ export class Source {
   #finishLater(bare: RecordToProcess, key: unknown, value: unknown) {
     return Promise.all([key, value]).then(
       (parts) => this.#finish(bare, ...parts),
-      (error: unknown) => this.#task.notRead(this.step.name, bare, error),
+      (error: unknown) => this.#fail(bare, error),
     )
+  }
+
+  /** An outage says nothing about the record, so the exception handler, which might skip it, is not called. */
+  #fail(bare: RecordToProcess, error: unknown): undefined {
+    if (!isTransientFailure(error)) return this.#task.notRead(this.step.name, bare, error)
+    const record = `${bare.topic}-${bare.partition} at offset ${bare.offset}`
+    const reason = error instanceof Error ? error.message : String(error)
+    throw new TransientError(`${record} cannot be deserialized at the moment: ${reason}`, { cause: error })
   }
 
   #finish(bare: RecordToProcess, key: unknown, value: unknown): StreamRecord<unknown, unknown> | undefined {

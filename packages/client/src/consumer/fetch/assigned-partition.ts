@@ -51,6 +51,8 @@ export class AssignedPartition {
   /** No fetch before this time, because the last one was refused. */
   retryAtMs = 0
   failureCount = 0
+  /** The record whose deserializer fails for a transient reason, and the number of attempts. */
+  stall: { readonly offset: number; readonly attemptCount: number } | undefined
   /** The last offset that was committed from here. */
   committedOffset: number | undefined
 
@@ -79,6 +81,12 @@ export class AssignedPartition {
     this.version += 1
     this.failureCount = 0
     this.retryAtMs = 0
+    this.dropChunks()
+  }
+
+  /** Fetches again from the position. Unlike `moveTo`, it keeps track of the records that are still being handled. */
+  rewind(): void {
+    this.version += 1
     this.dropChunks()
   }
 

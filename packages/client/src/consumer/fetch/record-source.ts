@@ -1,6 +1,6 @@
 import { ConsumedBatch } from '../consumed-batch.ts'
 import type { ConsumedRecord, RecordBytes } from '../consumed-record.ts'
-import { isPromise, type RecordDecoder } from '../record-decoder.ts'
+import { DeserializerUnavailableError, isPromise, type RecordDecoder } from '../record-decoder.ts'
 import type { AssignedPartition } from './assigned-partition.ts'
 import type { OpenBatch } from './fetched-chunk.ts'
 import type { Progress } from './progress.ts'
@@ -24,6 +24,8 @@ export interface RecordSourceOptions<K, V> {
   readonly turnRecords: number
   /** There is room for more. */
   readonly onRoom: () => void
+  /** A deserializer failed for a transient reason, and the partition is rewound. Without this callback the error is thrown. */
+  readonly onUnavailable?: (partition: AssignedPartition, error: DeserializerUnavailableError) => void
 }
 
 /** What decompression may add to one batch that is handed over, once there is something in it. */
@@ -85,8 +87,7 @@ export class RecordSource<K, V> {
         partition.positionEpoch = batch.leaderEpoch
         if (record !== undefined) return this.#taken(partition, offset, record, bytes)
       } catch (error) {
-        partition.moveTo(partition.position, partition.positionEpoch)
-        throw error
+        this.#recover(partition, partition.version, error)
       }
     }
   }
@@ -132,23 +133,34 @@ export class RecordSource<K, V> {
   ): Promise<Taken<ConsumedRecord<K, V>> | undefined> {
     const { version, reading } = partition
     partition.isOpening = true
+    let record: ConsumedRecord<K, V> | undefined
     try {
-      const record = await decoding
-      partition.isOpening = false
-      // A seek or a rebalance came first: the record is not wanted here any more.
-      if (version !== partition.version) return await this.takeRecord()
-      if (partition.isLeaving || partition.isPaused) {
-        partition.moveTo(partition.position, partition.positionEpoch)
-        return await this.takeRecord()
-      }
-      partition.position = offset + 1
-      partition.positionEpoch = reading!.batch.leaderEpoch
-      return record === undefined ? await this.takeRecord() : this.#taken(partition, offset, record, bytes)
+      record = await decoding
     } catch (error) {
-      partition.isOpening = false
-      if (version === partition.version) partition.moveTo(partition.position, partition.positionEpoch)
-      throw error
+      this.#recover(partition, version, error)
+      return this.takeRecord()
     }
+    partition.isOpening = false
+    // A seek or a rebalance came first: the record is not wanted here any more.
+    if (version !== partition.version) return this.takeRecord()
+    if (partition.isLeaving || partition.isPaused) {
+      partition.rewind()
+      return this.takeRecord()
+    }
+    partition.position = offset + 1
+    partition.positionEpoch = reading!.batch.leaderEpoch
+    return record === undefined ? this.takeRecord() : this.#taken(partition, offset, record, bytes)
+  }
+
+  /** Makes the partition read the failed record again. Returns if the failure is transient, and throws it otherwise. */
+  #recover(partition: AssignedPartition, version: number, error: unknown): void {
+    const { onUnavailable, onRoom } = this.#options
+    const isCurrent = version === partition.version
+    partition.isOpening = false
+    if (isCurrent) partition.rewind()
+    onRoom()
+    if (onUnavailable === undefined || !(error instanceof DeserializerUnavailableError)) throw error
+    if (isCurrent) onUnavailable(partition, error)
   }
 
   /** Goes to the next batch, or over to the next chunk. */
@@ -237,10 +249,9 @@ export class RecordSource<K, V> {
     then: (value: Value) => Result | Promise<Result>,
   ): Result | Promise<Result> {
     const { version } = partition
-    const failed = (error: unknown): never => {
-      partition.isOpening = false
-      if (version === partition.version) partition.moveTo(partition.position, partition.positionEpoch)
-      throw error
+    const failed = (error: unknown): Result => {
+      this.#recover(partition, version, error)
+      return undefined as Result
     }
     let value: Value | Promise<Value>
     try {
@@ -254,7 +265,7 @@ export class RecordSource<K, V> {
       partition.isOpening = false
       const isWanted = version === partition.version && !partition.isLeaving && !partition.isPaused
       if (isWanted) return then(done)
-      if (version === partition.version) partition.moveTo(partition.position, partition.positionEpoch)
+      if (version === partition.version) partition.rewind()
       return undefined as Result
     }, failed)
   }

@@ -79,7 +79,10 @@ export function vaultKeys({ url, token, namespace }: VaultOptions): KeyService {
     }
     const request = { method: 'POST', url: `/v1/transit/${verb}/${name}`, headers, body: JSON.stringify(body) }
     const { status, body: answer } = await http.forward(origin, request)
-    if (status !== 200) throw new Error(`Vault refused to ${verb} with ${name}: ${status} ${answer.toString()}`)
+    if (status !== 200) {
+      const error = new Error(`Vault refused to ${verb} with ${name}: ${status} ${answer.toString()}`)
+      throw Object.assign(error, { statusCode: status })
+    }
     return (JSON.parse(answer.toString()) as { data: Record<string, string> }).data
   }
   return {

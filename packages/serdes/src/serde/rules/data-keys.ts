@@ -1,4 +1,5 @@
 import type { Clock, Random } from '@ottla/platform'
+import { TransientError } from '@ottla/platform'
 import type { Algorithm, KeyEncryptionKey } from '../../keys/key.ts'
 import { newKeyMaterial } from '../../keys/key-material.ts'
 import type { KeyService } from '../../keys/key-service.ts'
@@ -145,7 +146,7 @@ export class DataKeys {
       try {
         return await run(service, { ...kek, kmsProps, kmsKeyId: id, isDeleted: false })
       } catch (error) {
-        failure ??= error
+        failure ??= isOutage(error) ? new TransientError((error as Error).message, { cause: error }) : error
       }
     }
     throw new RuleError(`key ${kek.name} of ${kmsType} cannot be used: ${(failure as Error).message}`, {
@@ -172,4 +173,20 @@ async function createOrFind<T>(create: () => Promise<T>, find: () => Promise<T |
     if (existing === undefined) throw error
     return existing
   }
+}
+
+/** gRPC's DEADLINE_EXCEEDED, RESOURCE_EXHAUSTED, INTERNAL and UNAVAILABLE. */
+const grpcOutages: readonly unknown[] = [4, 8, 13, 14]
+
+/** Whether a key service is down or throttling. The SDKs of AWS, Azure and Google each report that in their own way. */
+function isOutage(error: unknown): boolean {
+  const { name, code, statusCode, $metadata } = Object(error) as {
+    name?: string
+    code?: unknown
+    statusCode?: number
+    $metadata?: { httpStatusCode?: number }
+  }
+  const status = statusCode ?? $metadata?.httpStatusCode ?? 0
+  if (status === 429 || status >= 500) return true
+  return name === 'ForwardingError' || name === 'ThrottlingException' || grpcOutages.includes(code)
 }

@@ -1,3 +1,4 @@
+import { isTransientFailure } from '@ottla/platform'
 import type { RecordHeader } from '@ottla/protocol/record'
 import type { Rule, RuleSet } from '../../data-contract.ts'
 import { type FailedRecord, RuleError, type RuleMode, type RulePlace, type RuleRun } from './rule-context.ts'
@@ -57,6 +58,8 @@ export class RuleList {
     // What ends a rule that takes too long is no Error of this realm.
     const { message: reason = 'it gives nothing' } = Object(error) as { readonly message?: string }
     const failure = new RuleError(`rule ${rule.name} of ${this.#place.subject}: ${reason}`, { cause: error })
+    // The record is retried after an outage, so it is not a dead letter.
+    if (isTransientFailure(error)) throw failure
     if (action === 'DLQ') await this.#world.writeDeadLetter({ rule, place: this.#place, record, reason })
     else if (action !== 'ERROR')
       throw new RuleError(`rule ${rule.name} asks for the action ${action}, which there is not`)

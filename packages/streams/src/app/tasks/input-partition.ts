@@ -1,4 +1,4 @@
-import type { TopicPartition } from '@ottla/client'
+import { type TopicPartition, TransientError } from '@ottla/client'
 import { isPromise, type MaybePromise } from '../../maybe-promise.ts'
 import type { StreamRecord } from '../../record.ts'
 import type { Source } from '../../runtime/source.ts'
@@ -19,6 +19,8 @@ export class InputPartition implements TopicPartition {
   emptySinceMs: number | undefined
   /** The offset of the record that an asynchronous function is working on. */
   pendingOffset: number | undefined
+  /** Set if the next record could not be deserialized because of an outage. The caller clears it to try again. */
+  outage: TransientError | undefined
   lastTimestamp = -1
   recordCount = 0
   byteCount = 0
@@ -43,14 +45,18 @@ export class InputPartition implements TopicPartition {
 
   /** Sets `head` if a record is fetched. A skipped record is passed, so its offset gets committed (KAFKA-6502). */
   readHead(): MaybePromise<void> {
-    while (this.head === undefined) {
+    while (this.head === undefined && this.outage === undefined) {
       const bare = this.cursor.peek()
       if (bare === undefined) return
       this.recordCount++
       this.byteCount += (bare.key?.length ?? 0) + (bare.value?.length ?? 0)
-      const record = this.source.read(bare)
-      if (isPromise(record)) return this.#acceptLater(record)
-      this.#accept(record)
+      try {
+        const record = this.source.read(bare)
+        if (isPromise(record)) return this.#acceptLater(record)
+        this.#accept(record)
+      } catch (error) {
+        this.#stall(error)
+      }
     }
   }
 
@@ -73,8 +79,17 @@ export class InputPartition implements TopicPartition {
   }
 
   async #acceptLater(record: Promise<StreamRecord<unknown, unknown> | undefined>): Promise<void> {
-    this.#accept(await record)
+    try {
+      this.#accept(await record)
+    } catch (error) {
+      this.#stall(error)
+    }
     return this.readHead()
+  }
+
+  #stall(error: unknown): void {
+    if (!(error instanceof TransientError)) throw error
+    this.outage = error
   }
 
   #accept(record: StreamRecord<unknown, unknown> | undefined): void {

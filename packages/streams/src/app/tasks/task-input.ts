@@ -1,4 +1,4 @@
-import type { PartitionFeeds } from '@ottla/client/parts'
+import { backoffAfter, type PartitionFeeds } from '@ottla/client/parts'
 import type { Clock } from '@ottla/platform'
 import { isPromise, type MaybePromise } from '../../maybe-promise.ts'
 import type { Task } from '../../runtime/task.ts'
@@ -31,6 +31,9 @@ export class TaskInput {
   readonly #clock: Clock
   readonly #maxIdleMs: number
   #nowMs = 0
+  /** While a deserializer is unavailable: the attempts so far, and the time of the next one. */
+  #outageCount = 0
+  #retryAtMs: number | undefined
 
   /** Starts the task with the stream time and processor metadata that its last owner committed. */
   constructor(task: Task, { plan, start, feeds, clock, maxTaskIdleMs }: TaskInputParts) {
@@ -109,7 +112,9 @@ export class TaskInput {
       for (const partition of this.partitions) {
         const reading = partition.readHead()
         if (reading !== undefined) return reading
+        if (partition.outage !== undefined) return this.#waitOut(partition)
       }
+      this.#outageCount = 0
       const next = this.#choose()
       if (next === undefined) return 'drained'
       this.processedCount++
@@ -118,6 +123,19 @@ export class TaskInput {
       const punctuating = task.punctuateByStreamTime()
       if (punctuating !== undefined) return punctuating
     }
+  }
+
+  /** The whole task waits, which keeps the timestamp order of its inputs. Other tasks and commits continue. */
+  #waitOut(partition: InputPartition): 'drained' {
+    if (this.#retryAtMs === undefined) {
+      this.#outageCount++
+      this.#retryAtMs = this.#nowMs + backoffAfter(this.#outageCount, { backoffMs: 100, backoffMaxMs: 5_000 })
+      this.#task.host.warn('a deserializer is unavailable; retrying the record', partition.outage)
+    } else if (this.#nowMs >= this.#retryAtMs) {
+      this.#retryAtMs = undefined
+      partition.outage = undefined
+    }
+    return 'drained'
   }
 
   #choose(): InputPartition | undefined {

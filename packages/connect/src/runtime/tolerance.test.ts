@@ -1,0 +1,45 @@
+import { TransientError } from '@ottla/client'
+import { expect, test } from 'vitest'
+import { defineSink, defineTransform } from '../define/define.ts'
+import { RetriableError } from '../errors.ts'
+import { simulateConnect } from '../testing/simulated-connect.ts'
+
+test.each([
+  ['all', 'RUNNING', ['a', 'b']],
+  ['none', 'FAILED', []],
+])('an outage neither skips nor dead-letters records with errors.tolerance=%s', (tolerance, state, expected) =>
+  simulateConnect(async ({ client, start, world, values }) => {
+    await client.admin.createTopic({ name: 'dead', partitions: 1 })
+    await client.produce('in', [{ value: 'a' }, { value: 'b' }])
+    const written: unknown[] = []
+    let isDown = true
+    const sink = defineSink({
+      name: 'Collect',
+      version: '1',
+      settings: {},
+      start: () => ({ put: (records) => void written.push(...records.map(({ value }) => value)) }),
+    })
+    const lookUp = defineTransform({
+      name: 'LookUp',
+      settings: {},
+      create: () => (record) => {
+        if (isDown) throw new RetriableError('no schema', { cause: new TransientError('503') })
+        return record
+      },
+    })
+    const { herder } = await start('worker', [sink, lookUp])
+    await herder.putConnector('s', {
+      'connector.class': 'Collect',
+      topics: 'in',
+      transforms: 'lookUp',
+      'transforms.lookUp.type': 'LookUp',
+      'errors.tolerance': tolerance,
+      'errors.retry.delay.max.ms': '1000',
+      'errors.deadletterqueue.topic.name': 'dead',
+    })
+    await world.sleep(10_000)
+    isDown = false
+    await world.sleep(3_000)
+    expect([herder.status('s')?.tasks[0]?.state, written, await values('dead')]).toEqual([state, expected, []])
+  }),
+)
