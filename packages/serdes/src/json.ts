@@ -25,8 +25,8 @@ export type Json = null | boolean | string | JsonNumber | readonly Json[] | Json
 const DEPTH_MAX = 500
 
 /** Parses one value. Comments are skipped, because Java's parser of Avro schemas allows them. */
-export function parseJson(text: string): Json {
-  const reader = new JsonReader(text)
+export function parseJson(text: string, { rejectsDuplicates = false } = {}): Json {
+  const reader = new JsonReader(text, rejectsDuplicates)
   const value = reader.value(0)
   reader.end()
   return value
@@ -79,10 +79,12 @@ const skipped = /[ \t\r\n]+|\/\/[^\n]*|\/\*[\s\S]*?\*\//y
 
 class JsonReader {
   readonly #text: string
+  readonly #rejectsDuplicates: boolean
   #at = 0
 
-  constructor(text: string) {
+  constructor(text: string, rejectsDuplicates: boolean) {
     this.#text = text
+    this.#rejectsDuplicates = rejectsDuplicates
   }
 
   value(depth: number): Json {
@@ -113,6 +115,7 @@ class JsonReader {
     for (;;) {
       if (this.#next() !== '"') throw this.#error('a key in double quotes has to stand here')
       const key = this.#string()
+      if (this.#rejectsDuplicates && entries.has(key)) throw this.#error(`the key ${quoted(key)} occurs twice`)
       if (this.#next() !== ':') throw this.#error(`a colon has to follow the key ${quoted(key)}`)
       this.#at++
       entries.set(key, this.value(depth + 1))

@@ -6,6 +6,7 @@ export { guidFromBase64, guidFromHex, guidOf, guidToBase64, type SchemaReference
 export { InvalidJsonError, parseJson } from './json.ts'
 export { JsonValueError } from './json-records/avro-json.ts'
 export { JsonRecords } from './json-records/json-records.ts'
+export { MessageTypeError } from './json-records/protobuf-codec.ts'
 export { JsonSchema } from './json-schema/json-schema.ts'
 export { type Algorithm, algorithms, type DataEncryptionKey, type KeyEncryptionKey } from './keys/key.ts'
 export { newKeyMaterial } from './keys/key-material.ts'

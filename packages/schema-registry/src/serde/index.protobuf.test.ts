@@ -150,3 +150,17 @@ it('refuses damaged data and places that no message has', async () => {
   await expect(read(`${prefix}01`)).rejects.toThrow('do not say which message')
   await expect(read(`${prefix}02022a7f`)).rejects.toThrow()
 })
+
+it.each([false, true])(
+  'writes the index that a nested message has in the registry (normalize: %s)',
+  async (normalize) => {
+    const entry = 'message MEntry { option map_entry = true; string key = 1; string value = 2; }'
+    const text = `syntax = "proto3"; message A { repeated MEntry m = 1; ${entry} message B { int32 b = 1; } message C {} }`
+    const schema = ProtobufSchema.parse(text).descriptor().messages[0]!.nestedMessages[0]!
+    const context = { topic: `nested-${normalize}`, part: 'value' } as const
+    const serde = protobuf({ registry, schema, normalize })
+    const bytes = (await serde.serialize(create(schema, { b: 1 }), context, [])) as Uint8Array
+    expect([...bytes.subarray(5, 8)]).toEqual([4, 0, normalize ? 0 : 2])
+    expect(await protobuf({ registry }).deserialize(bytes, context, [])).toEqual({ $typeName: 'A.B', b: 1 })
+  },
+)

@@ -1,15 +1,14 @@
-import { createRegistry, fromBinary, fromJsonString, toBinary, toJsonString } from '@bufbuild/protobuf'
 import type { SerdeContext } from '@ottla/client'
 import type { RecordHeader } from '@ottla/protocol/record'
 import { AvroParser } from '../avro/parser.ts'
 import { jsonText, parseJson } from '../json.ts'
-import { ProtobufSchema } from '../protobuf/protobuf-schema.ts'
+import { messagesOf } from '../protobuf-values/message-index.ts'
 import { compileAvro } from '../serde/avro-type.ts'
 import { compileJsonSchema } from '../serde/json-check.ts'
 import { Lookups } from '../serde/lookups.ts'
-import { FIRST_MESSAGE, type MessagePath, readMessagePath, writeMessagePath } from '../serde/message-path.ts'
+import { FIRST_MESSAGE, type MessagePath, readMessagePath } from '../serde/message-path.ts'
 import { guidOf, HEADER_BYTES, PREFIX_BYTES, prefixOf, schemaHeaderIn, schemaIdOf } from '../serde/prefix.ts'
-import { messageAt, messageNamed, pathOf } from '../serde/protobuf-types.ts'
+import { compileProtobuf } from '../serde/protobuf-types.ts'
 import { referencesOf } from '../serde/references.ts'
 import {
   type RegisteredSchema,
@@ -18,10 +17,12 @@ import {
   type SchemaText,
 } from '../serde/registry-client.ts'
 import { avroText, avroValue, JsonValueError } from './avro-json.ts'
+import { MessageTypeError, protobufCodec } from './protobuf-codec.ts'
 
 /** Data of one schema as JSON, and back. */
 interface JsonCodec {
   readonly hasPath: boolean
+  messageType?(path: MessagePath): string
   text(data: Uint8Array, path: MessagePath): string
   /** The data with their path. */
   data(text: string): Uint8Array
@@ -56,7 +57,26 @@ export class JsonRecords {
     return this.#codecs.find(id, () => this.#findCodec(id, context)).then((found) => textOf(bytes, header, found))
   }
 
-  /** What makes data out of JSON text; it throws a `JsonValueError` where the text is not valid. `message` is one of a .proto file. */
+  /** The full name of the Protobuf message in bytes that `read` has decoded. `undefined` for other formats. */
+  messageTypeOf(bytes: Uint8Array, { part }: SerdeContext, headers: readonly RecordHeader[]): string | undefined {
+    const header = schemaHeaderIn(headers, part)
+    const codec = this.#codecs.known(header === undefined ? schemaIdOf(bytes) : guidOf(header))
+    if (codec === undefined || codec === 'none' || !codec.hasPath) return undefined
+    return codec.messageType?.(
+      readMessagePath(header ?? bytes, header === undefined ? PREFIX_BYTES : HEADER_BYTES).path,
+    )
+  }
+
+  /** The full names of the messages that `writer` accepts for a schema, the default first. Empty unless it is Protobuf. */
+  async messageTypes(schema: SchemaText): Promise<string[]> {
+    if (schema.schemaType !== 'PROTOBUF') return []
+    return messagesOf(await compileProtobuf(schema, this.#registry)).map(({ typeName }) => typeName)
+  }
+
+  /**
+   * Returns a function that encodes JSON text, and throws a `JsonValueError` if the text is not valid. `message` selects a message
+   * of a .proto file; a `MessageTypeError` is thrown if the schema does not have it.
+   */
   async writer(schema: RegisteredSchema, message?: string): Promise<(text: string) => Uint8Array> {
     const codec = await this.#codecOf(schema, message)
     const prefix = prefixOf(schema.id, new Uint8Array(0))
@@ -76,8 +96,11 @@ export class JsonRecords {
     }
   }
 
-  #codecOf(schema: SchemaText, message?: string): Promise<JsonCodec> {
-    if (schema.schemaType === 'PROTOBUF') return protobufCodec(schema, this.#registry, message)
+  async #codecOf(schema: SchemaText, message?: string): Promise<JsonCodec> {
+    if (schema.schemaType === 'PROTOBUF') return protobufCodec(await compileProtobuf(schema, this.#registry), message)
+    if (message !== undefined) {
+      throw new MessageTypeError(`only Protobuf has message types, and the schema is ${schema.schemaType ?? 'AVRO'}`)
+    }
     return (schema.schemaType === 'JSON' ? jsonCodec : avroCodec)(schema, this.#registry)
   }
 }
@@ -125,27 +148,6 @@ async function jsonCodec(schema: SchemaText, registry: RegistryClient): Promise<
       const problem = problemOf(JSON.parse(text))
       if (problem !== undefined) throw new JsonValueError(problem)
       return Buffer.from(text)
-    },
-  }
-}
-
-async function protobufCodec(schema: SchemaText, registry: RegistryClient, message?: string): Promise<JsonCodec> {
-  const file = ProtobufSchema.parse(schema.schema, await referencesOf(schema, registry)).descriptor()
-  const types = createRegistry(file, ...file.dependencies)
-  return {
-    hasPath: true,
-    text: (data, path) => {
-      const type = messageAt(file, path)
-      return toJsonString(type, fromBinary(type, data), { registry: types, alwaysEmitImplicit: true })
-    },
-    data: (text) => {
-      const type = messageNamed(file, message)
-      try {
-        const data = toBinary(type, fromJsonString(type, text, { registry: types }))
-        return Buffer.concat([writeMessagePath(pathOf(type)), data])
-      } catch (error) {
-        throw new JsonValueError((error as Error).message, { cause: error })
-      }
     },
   }
 }

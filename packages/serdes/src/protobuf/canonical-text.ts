@@ -75,9 +75,11 @@ function oneofText({ name, options, fields, groups }: Oneof): string {
   return `oneof ${name}${block([options.map(optionLine), fields.map(fieldText), groups.map(groupText)])}`
 }
 
-function groupText({ label, number, options, message }: Group): string {
+function groupText({ label, number, options, message, messageIndex }: Group): string {
   const start = `${label === undefined ? '' : `${label} `}group ${message.name} = ${number}`
-  return `${start}${optionList(options)}${bodyText(message)}`
+  const body = bodyText(message)
+  if (messageIndex === undefined) return `${start}${optionList(options)}${body}`
+  return `${start}${optionList(options)}${body.replace(/^ \{\n?/, ` { // message index ${messageIndex}\n`)}`
 }
 
 function enumText({ name, reserved, options, constants }: Enum): string {

@@ -20,6 +20,7 @@ import {
 import { InvalidSchemaError } from '../schema.ts'
 import { readOptions } from './descriptor-options.ts'
 import type { Enum, Extend, Field, Group, Label, Message, Option, ProtoFile, Range, Reserved, Syntax } from './file.ts'
+import { allMessages } from './linked-file.ts'
 import { FIELD_NUMBER_MAX } from './parser.ts'
 
 /** Messages inside each other beyond this are refused. */
@@ -99,7 +100,7 @@ class Reader {
       fields: fieldsIn(index).map((field) => ({ ...field, label: undefined })),
       groups: groupsIn(index),
     }))
-    return {
+    const message: Message = {
       name: descriptor.name,
       reserved: this.#reserved(descriptor.reservedRange.map(closed), descriptor.reservedName),
       options: readOptions(MessageOptionsSchema, descriptor.options, this.#registry),
@@ -115,6 +116,7 @@ class Reader {
       messages: [...nested.values()],
       enums: descriptor.enumType.map((one) => this.#enum(one)),
     }
+    return withGroupIndexes(message, descriptor)
   }
 
   #field(descriptor: FieldDescriptorProto): Field {
@@ -167,6 +169,17 @@ class Reader {
     }
     return [...byType].map(([type, list]) => ({ type, fields: list }))
   }
+}
+
+/** Records where the messages of groups are among the nested types, unless they are where a .proto text would put them. */
+function withGroupIndexes(message: Message, { nestedType }: DescriptorProto): Message {
+  if (allMessages(message).every(({ name }, index) => nestedType[index]?.name === name)) return message
+  const indexes = new Map(nestedType.map(({ name }, index) => [name, index]))
+  const indexed = <Owner extends Pick<Message, 'groups'>>(owner: Owner): Owner => ({
+    ...owner,
+    groups: owner.groups.map((group) => ({ ...group, messageIndex: indexes.get(group.message.name)! })),
+  })
+  return indexed({ ...message, oneofs: message.oneofs.map(indexed) })
 }
 
 function closed({ start, end }: { readonly start: number; readonly end: number }): Range | number {

@@ -28,7 +28,7 @@ import {
   ServiceOptionsSchema,
 } from '@bufbuild/protobuf/wkt'
 import { writeOptions } from './descriptor-options.ts'
-import type { Enum, Extend, Field, Message, Option, Range } from './file.ts'
+import type { Enum, Extend, Field, Group, Message, Option, Range } from './file.ts'
 import { allFields, allGroups, groupField, inScope, type LinkedFile } from './linked-file.ts'
 import { FIELD_NUMBER_MAX } from './parser.ts'
 import { isScalar } from './scalar.ts'
@@ -123,8 +123,7 @@ class Writer {
       field: [...fields, ...groupFields],
       // Clients name a message by its place among these, so the entries of maps, which no file has, come last.
       nestedType: [
-        ...message.messages.map((one) => this.#message(one, scope)),
-        ...groups.map((group) => this.#message(group.message, scope)),
+        ...inIndexOrder(message).map((one) => this.#message(one, scope)),
         ...allFields(message).flatMap((field) => this.#mapEntry(field, scope)),
       ],
       enumType: message.enums.map((one) => this.#enum(one)),
@@ -224,6 +223,16 @@ class Writer {
     const written = writeOptions(desc, options, this.#registry)
     return written === undefined ? {} : { options: written }
   }
+}
+
+/** The nested messages, then those of groups, unless a group states its index. */
+function inIndexOrder(message: Message): readonly Message[] {
+  const ordered = [...message.messages]
+  const indexOf = ({ messageIndex = Number.MAX_SAFE_INTEGER }: Group) => messageIndex
+  for (const group of allGroups(message).toSorted((a, b) => indexOf(a) - indexOf(b))) {
+    ordered.splice(indexOf(group), 0, group.message)
+  }
+  return ordered
 }
 
 /** Descriptors name the first number that is not in the range any more. */

@@ -54,6 +54,11 @@ export interface Group {
   readonly number: number
   readonly options: readonly Option[]
   readonly message: Message
+  /**
+   * The position of its message among the nested types, which records refer to. It is set if the schema was registered as a
+   * descriptor in which the groups do not come last, and the text keeps it in a comment.
+   */
+  readonly messageIndex?: number
 }
 
 export interface Enum {

@@ -2,6 +2,7 @@ import {
   createFileRegistry,
   createRegistry,
   type DescFile,
+  type DescMessage,
   type FileRegistry,
   fromBinary,
   toBinary,
@@ -77,7 +78,9 @@ export class Files {
   #registry(descriptor: FileDescriptorProto): FileRegistry {
     for (const message of descriptor.messageType) nameFields(message)
     try {
-      return createFileRegistry(descriptor, (name) => this.#imported(name))
+      const registry = createFileRegistry(descriptor, (name) => this.#imported(name))
+      for (const message of registry.getFile(descriptor.name)!.messages) separateMembers(message)
+      return registry
     } catch (error) {
       throw new InvalidSchemaError(`the file has no valid descriptor: ${(error as Error).message}`, { cause: error })
     }
@@ -103,4 +106,20 @@ function nameFields({ field, nestedType }: DescriptorProto): void {
     if (one.jsonName === '') one.jsonName = one.name.replaceAll(/_+([^_])?/g, (_all, next = '') => next.toUpperCase())
   }
   for (const message of nestedType) nameFields(message)
+}
+
+/** `user_id` and `userId` would share one property of a message object, so the later one gets a `$` appended. */
+function separateMembers({ fields, oneofs, nestedMessages }: DescMessage): void {
+  const taken = new Set<string>()
+  for (const member of [...fields.filter(({ oneof }) => oneof === undefined), ...oneofs]) rename(member, taken)
+  for (const oneof of oneofs) {
+    const cases = new Set<string>()
+    for (const field of oneof.fields) rename(field, cases)
+  }
+  for (const message of nestedMessages) separateMembers(message)
+}
+
+function rename(member: { localName: string }, taken: Set<string>): void {
+  while (taken.has(member.localName)) member.localName += '$'
+  taken.add(member.localName)
 }

@@ -87,6 +87,12 @@ export class Lexer {
     return value === 0 ? 0 : sign * value
   }
 
+  /** Matches a sticky pattern against the source after the next token, where comments are still visible. */
+  matchAfterNext(pattern: RegExp): RegExpExecArray | null {
+    pattern.lastIndex = this.#at
+    return pattern.exec(this.#text)
+  }
+
   error(problem: string, at = this.#next.at): InvalidSchemaError {
     const lines = this.#text.slice(0, at).split('\n')
     return new InvalidSchemaError(`line ${lines.length}, column ${lines.at(-1)!.length + 1}: ${problem}`)

@@ -195,7 +195,15 @@ class Parser {
       const name = lexer.takeWord('the name of a group')
       const number = this.#fieldNumber()
       const options = parseOptionList(lexer)
-      owner.groups.push({ label, number, options, message: this.#messageBody(name, depth + 1) })
+      const [, index] = lexer.matchAfterNext(/ \/\/ message index (\d{1,9})\b/y) ?? []
+      const message = this.#messageBody(name, depth + 1)
+      owner.groups.push({
+        label,
+        number,
+        options,
+        message,
+        ...(index !== undefined && { messageIndex: Number(index) }),
+      })
       return
     }
     const type = this.#fieldType()

@@ -4,7 +4,7 @@ import { fromDescriptor } from './descriptor-reader.ts'
 import type { ProtoFile } from './file.ts'
 import { parseProto } from './parser.ts'
 
-const googleProtobuf: readonly DescFile[] = [
+export const googleProtobuf: readonly DescFile[] = [
   ...[wkt.file_google_protobuf_any, wkt.file_google_protobuf_api, wkt.file_google_protobuf_descriptor],
   ...[wkt.file_google_protobuf_duration, wkt.file_google_protobuf_empty, wkt.file_google_protobuf_field_mask],
   ...[wkt.file_google_protobuf_source_context, wkt.file_google_protobuf_struct, wkt.file_google_protobuf_timestamp],

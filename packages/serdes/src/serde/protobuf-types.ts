@@ -1,24 +1,22 @@
-import {
-  create,
-  type DescFile,
-  type DescMessage,
-  fromBinary,
-  fromJson,
-  type JsonValue,
-  type Message,
-  toBinary,
-  toJson,
-} from '@bufbuild/protobuf'
+import { type DescFile, type DescMessage, type Message, toBinary } from '@bufbuild/protobuf'
 import { FileDescriptorProtoSchema } from '@bufbuild/protobuf/wkt'
+import { type Json, JsonNumber } from '../json.ts'
 import { ProtobufSchema } from '../protobuf/protobuf-schema.ts'
 import { wellKnownFile } from '../protobuf/well-known.ts'
+import { protobufFromJson } from '../protobuf-values/json-encoder.ts'
+import { protobufToJson } from '../protobuf-values/json-printer.ts'
+import { pathOf } from '../protobuf-values/message-index.ts'
+import { idiomaticReader } from '../protobuf-values/message-reader.ts'
+import { createMessage } from '../protobuf-values/message-shape.ts'
 import type { ReferencedSchema } from '../schema.ts'
 import type { Decoder, Encoder } from './format.ts'
-import { type MessagePath, writeMessagePath } from './message-path.ts'
+import { writeMessagePath } from './message-path.ts'
 import { protobufFields } from './protobuf-fields.ts'
 import { referencesOf } from './references.ts'
 import type { RegistryClient, SchemaReference, SchemaText } from './registry-client.ts'
 import type { MetadataTags } from './rules/field.ts'
+
+export { messageAt, messageNamed, pathOf } from '../protobuf-values/message-index.ts'
 
 export interface ImportOptions {
   readonly registry: RegistryClient
@@ -70,37 +68,6 @@ async function versionOf(
   return (await registry.lookUp(subject, text)).version!
 }
 
-/** Finds a message by its full name, or the first one. */
-export function messageNamed(file: DescFile, name: string | undefined): DescMessage {
-  const [first] = file.messages
-  const found = name === undefined ? first : allMessages(file.messages).find(({ typeName }) => typeName === name)
-  if (found !== undefined) return found
-  const names = allMessages(file.messages).map(({ typeName }) => typeName)
-  throw new TypeError(`the schema has no message ${name ?? ''}; it has ${names.join(', ') || 'none'}`)
-}
-
-export function messageAt(file: DescFile, path: MessagePath): DescMessage {
-  let messages: readonly DescMessage[] = file.messages
-  let found: DescMessage | undefined
-  for (const index of path) {
-    found = messages[index]
-    if (found === undefined)
-      throw new TypeError(`the data are of message ${path.join('.')}, which the schema does not have`)
-    messages = found.nestedMessages
-  }
-  return found!
-}
-
-export function pathOf(message: DescMessage): MessagePath {
-  const { parent, file } = message
-  const index = (parent?.nestedMessages ?? file.messages).indexOf(message)
-  return [...(parent === undefined ? [] : pathOf(parent)), index]
-}
-
-function allMessages(messages: readonly DescMessage[]): readonly DescMessage[] {
-  return messages.flatMap((message) => [message, ...allMessages(message.nestedMessages)])
-}
-
 /** `message` writes the data; `registered` is the same one in the file that the registry has. */
 export function encoderOf(message: DescMessage, registered: DescMessage): Encoder {
   return {
@@ -121,14 +88,24 @@ export function decoderOf(written: DescMessage, wanted: DescMessage, isMigrated 
     message: wanted,
     fields: (tags: MetadataTags) => protobufFields(wanted, tags),
   }
-  const read = (message: DescMessage, bytes: Uint8Array, start: number) =>
-    fromBinary(message, start === 0 ? bytes : bytes.subarray(start))
-  if (!isMigrated) return { ...common, decode: (bytes, start) => read(wanted, bytes, start) }
+  if (!isMigrated) {
+    return { ...common, decode: (bytes, start) => idiomaticReader.read(wanted, bytes.subarray(start)) }
+  }
   return {
     ...common,
-    decode: (bytes, start) => toJson(written, read(written, bytes, start)),
-    settle: (value) => fromJson(wanted, value as JsonValue, { ignoreUnknownFields: true }),
+    decode: (bytes, start) => JSON.parse(protobufToJson(written, bytes.subarray(start), { hasDefaults: false })),
+    settle: (value) => idiomaticReader.read(wanted, protobufFromJson(wanted, asJson(value), { ignoresUnknown: true })),
   }
+}
+
+function asJson(value: unknown): Json {
+  if (typeof value === 'string' || typeof value === 'boolean') return value
+  if (typeof value === 'number' || typeof value === 'bigint') {
+    return new JsonNumber(Object.is(value, -0) ? '-0.0' : String(value))
+  }
+  if (typeof value !== 'object' || value === null) return null
+  if (Array.isArray(value)) return value.map(asJson)
+  return new Map(Object.entries(value).map(([key, one]) => [key, asJson(one)]))
 }
 
 function asMessage(message: DescMessage, value: unknown): Message {
@@ -137,7 +114,7 @@ function asMessage(message: DescMessage, value: unknown): Message {
   }
   if ('$typeName' in value) return value as Message
   refuseUnknown(message, value)
-  return create(message, value as Record<string, unknown>)
+  return createMessage(message, value)
 }
 
 /** Protobuf-ES leaves out what the message does not have: a name with a typing error, or as the .proto file spells it. */

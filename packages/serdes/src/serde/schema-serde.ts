@@ -179,7 +179,9 @@ export class SchemaSerde<T> implements Serde<T> {
     const own = writesGiven(this.#options) ? await given?.encoder() : undefined
     const subject = await this.#subjects.find(context, given === undefined ? typeName : await given.recordName())
     const schema = await schemaToWrite(subject, given && (() => given.text()), this.#options)
-    const encoder = own ?? (await this.#format.encoder(schema, typeName))
+    // The index of a nested Protobuf message depends on the registry's text, from which normalizing removes map entries.
+    const isNested = own !== undefined && this.#format.hasPath && readMessagePath(own.path, 0).path.length > 1
+    const encoder = own === undefined || isNested ? await this.#format.encoder(schema, typeName) : own
     const { part } = context
     const rules = await this.#writeRules(schema, { ...context, subject }, encoder)
     const common = { subject, id: schema.id, encoder, part, rules }

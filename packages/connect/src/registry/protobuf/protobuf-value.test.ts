@@ -113,3 +113,33 @@ it.each([
 ])('refuses %s', (_name, schema, message) => {
   expect(() => protobufText(schema, false)).toThrow(message)
 })
+
+it.each([
+  ['wrappers', 'google.protobuf.Int64Value v = 1;', '0a020805', { v: { value: 5 } }],
+  ['the largest uint64', 'uint64 v = 1;', '08ffffffffffffffffff01', { v: -1 }],
+  [
+    'an unset field with an inherited name',
+    'M has_own_property = 1;',
+    '0a00',
+    { has_own_property: { has_own_property: null } },
+  ],
+  [
+    'a Struct',
+    'google.protobuf.Struct v = 1;',
+    '0a090a070a016b12022001',
+    { v: { fields: { k: { kind_0: { bool_value: true } } } } },
+  ],
+])('reads and writes %s', (_title, field, hex, value) => {
+  const imports = 'import "google/protobuf/wrappers.proto"; import "google/protobuf/struct.proto";'
+  const message = messageOf(`syntax = "proto3"; ${imports} message M { ${field} }`)
+  const schema = connectSchemaOfMessage(message, undefined, options)
+  const read = readMessage(message, schema)(Buffer.from(hex, 'hex'))
+  expect(read).toMatchObject(value)
+  expect(Buffer.from(writeMessage(message, schema)(read)).toString('hex')).toBe(hex)
+})
+
+it('does not read a field that has another wire type', () => {
+  const message = messageOf('syntax = "proto3"; message M { int32 a = 1; }')
+  const read = readMessage(message, connectSchemaOfMessage(message, undefined, options))
+  expect(read(Buffer.from('0a021001', 'hex'))).toEqual({ a: 0 })
+})

@@ -2,12 +2,13 @@ import {
   create,
   type DescField,
   type DescMessage,
-  fromBinary,
   isFieldSet,
   type Message,
   ScalarType,
   toBinary,
 } from '@bufbuild/protobuf'
+import { StructSchema } from '@bufbuild/protobuf/wkt'
+import { createMessage, isPlainStruct, isUnwrapped, literalReader, structToObject } from '@ottla/serdes/protobuf-values'
 import { DAY_MS, dateOfDay, dayOf } from '../../dates/java-calendar.ts'
 import { DataError } from '../../errors.ts'
 import { bigintOfBytes, bigintToBytes } from '../../values/bigint-bytes.ts'
@@ -35,12 +36,12 @@ const structReaders = new StructCompiler<Read>()
 
 export function writeMessage(message: DescMessage, schema: ConnectSchema): (value: ConnectValue) => Uint8Array {
   const write = messageWriter(message, schema)
-  return (value) => toBinary(message, create(message, write(value) as never))
+  return (value) => toBinary(message, createMessage(message, write(value) as Fields))
 }
 
 export function readMessage(message: DescMessage, schema: ConnectSchema): (bytes: Uint8Array) => ConnectValue {
   const read = messageReader(message, schema)
-  return (bytes) => read(fromBinary(message, bytes))
+  return (bytes) => read(literalReader.read(message, bytes))
 }
 
 type Write = (value: ConnectValue) => Content
@@ -99,8 +100,9 @@ function fieldWriter(field: DescField, schema: ConnectSchema): Write {
     value instanceof Map ? [...value] : isPlainObject(value) ? Object.entries(value) : refuse(value)
   if (field.fieldKind === 'map') {
     const write = singleWriter(field, schema.valueSchema!, refuse)
+    const keyText = (key: unknown) => String(isUnsigned64(field.mapKey) ? BigInt.asUintN(64, BigInt(String(key))) : key)
     return (value) =>
-      Object.fromEntries(entriesOf(value).map(([key, item]) => [String(key), write(item ?? refuse(item))]))
+      Object.fromEntries(entriesOf(value).map(([key, item]) => [keyText(key), write(item ?? refuse(item))]))
   }
   const write = messageWriter(field.message!, {
     type: 'struct',
@@ -118,7 +120,7 @@ function singleWriter(field: DescField, schema: ConnectSchema, refuse: (value: C
   if (logical !== undefined) return (value) => dateContent(logical, numberOfDate(logical, value))
   switch (schema.type) {
     case 'struct':
-      return structWriters.compile(field.message!, schema, () => messageWriter(field.message!, schema))
+      return structWriter(field, field.message!, schema)
     case 'string':
       if (field.enum === undefined) return (value) => (typeof value === 'string' ? value : refuse(value))
       return (value) => field.enum!.values.find(({ name }) => name === value)?.number ?? refuse(value)
@@ -132,6 +134,8 @@ function singleWriter(field: DescField, schema: ConnectSchema, refuse: (value: C
       const has64Bits = field.scalar !== ScalarType.UINT32 && field.scalar !== ScalarType.FIXED32
       return (value) => {
         const number = check(value) ?? refuse(value)
+        // As in Java, an unsigned value from 2^63 on is a negative int64.
+        if (isUnsigned64(field.scalar)) return BigInt.asUintN(64, BigInt(number))
         return has64Bits ? BigInt(number) : Number(number)
       }
     }
@@ -140,6 +144,17 @@ function singleWriter(field: DescField, schema: ConnectSchema, refuse: (value: C
       return (value) => check(value) ?? refuse(value)
     }
   }
+}
+
+/** Protobuf-ES expects wrappers and `Struct` in forms of their own. */
+function structWriter(field: DescField, message: DescMessage, schema: ConnectSchema): Write {
+  const write = structWriters.compile(message, schema, () => messageWriter(message, schema))
+  if (isUnwrapped(field)) return (value) => (create(message, write(value) as Fields) as unknown as Fields).value
+  return isPlainStruct(field) ? (value) => structToObject(create(StructSchema, write(value) as never)) : write
+}
+
+function isUnsigned64(scalar: ScalarType | undefined): boolean {
+  return scalar === ScalarType.UINT64 || scalar === ScalarType.FIXED64
 }
 
 function decimalContent({ unscaled, scale }: Decimal): Fields {
@@ -230,7 +245,7 @@ function fieldReader(field: DescField, schema: ConnectSchema): Read {
 
 /** Protobuf-ES has the keys of maps as texts. */
 function keyOf(text: string, { type }: ConnectSchema): ConnectValue {
-  return type === 'boolean' ? text === 'true' : int64(BigInt(text))
+  return type === 'boolean' ? text === 'true' : int64(BigInt.asIntN(64, BigInt(text)))
 }
 
 function singleReader(field: DescField, schema: ConnectSchema): Read {
