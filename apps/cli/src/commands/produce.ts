@@ -43,6 +43,11 @@ export function produceCommand(): Command {
         'orders-value or orders-value:3; or the schema itself',
     )
     .option('--key-schema <schema>', 'the same for the keys')
+    .option(
+      '--value-message <name>',
+      'the message type of the values, if their schema is Protobuf; the first by default',
+    )
+    .option('--key-message <name>', 'the same for the keys')
     .addOption(registryOption())
     .option('-f, --file <path>', 'read this file instead of standard input')
     .addOption(

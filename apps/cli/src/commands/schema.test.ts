@@ -193,6 +193,24 @@ it('writes records with schemas, and reads them, byte for byte the same JSON', a
   }
 })
 
+it('writes the Protobuf message type that --value-message names', async () => {
+  const topic = ['-b', kafka.bootstrap, 'events']
+  const proto =
+    'syntax = "proto3"; package shop; message Created { int64 id = 1; } message Cancelled { string why = 1; }'
+  const produce = ['produce', ...topic, '--value', '{"why":"late"}']
+  const withSchema = [...produce, '--value-schema', save('e/events.proto', proto)]
+  expect((await ottla(...withSchema, '--value-message', 'Cancelled')).err).toContain('1 record written')
+  expect((await ottla('consume', ...topic, '--from', 'earliest', '-e')).out).toBe('{"why":"late"}\n')
+  expect(await ottla(...withSchema, '--value-message', 'Paid')).toMatchObject({
+    code: 2,
+    err: '--value-message: the schema has no message Paid; it has shop.Created, shop.Cancelled',
+  })
+  expect(await ottla(...produce, '--key-message', 'Created')).toMatchObject({
+    code: 2,
+    err: '--key-message needs --key-schema',
+  })
+})
+
 it('tells a person at a terminal how to read values that have schemas', async () => {
   await client.produce('binary', [{ value: Buffer.from([0, 0, 0, 0, 1, 2]) }, { value: Buffer.alloc(8) }])
   const told: string[] = []

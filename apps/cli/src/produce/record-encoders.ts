@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs'
 import type { Encode, Encoders } from '@ottla/records'
 import type { RegistryClient } from '@ottla/serdes'
-import { InvalidJsonError, JsonRecords, JsonValueError } from '@ottla/serdes/schemas'
+import { InvalidJsonError, JsonRecords, JsonValueError, MessageTypeError } from '@ottla/serdes/schemas'
 import { InputError, UsageError } from '../report.ts'
 import { Registration } from '../schema/register-schema.ts'
 import { findVersion, placeOf, type SchemaVersion } from '../schema/registered-schema.ts'
@@ -12,6 +12,9 @@ import { SchemaFiles } from '../schema/schema-file.ts'
 export interface NamedSchemas {
   readonly keySchema?: string
   readonly valueSchema?: string
+  /** Message types of Protobuf schemas. */
+  readonly keyMessage?: string
+  readonly valueMessage?: string
 }
 
 /** A text without quotes is taken where the schema wants one: not every key is typed as JSON. */
@@ -38,7 +41,11 @@ export async function encodersFor(topic: string, registry: RegistryClient, named
     const schema = named[`${part}Schema`]
     if (schema === undefined) continue
     const found = await schemaNamed(schema, registry, { subject: `${topic}-${part}`, option: `--${part}-schema` })
-    const write = await new JsonRecords(registry).writer(found)
+    const write = await new JsonRecords(registry).writer(found, named[`${part}Message`]).catch((error: unknown) => {
+      throw error instanceof MessageTypeError
+        ? new UsageError(`--${part}-message: ${error.message}`, { cause: error })
+        : error
+    })
     encoders[part] = (json) => encode(json, write, part)
   }
   return encoders

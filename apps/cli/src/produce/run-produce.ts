@@ -3,7 +3,7 @@ import { once } from 'node:events'
 import { createReadStream, type ReadStream, statSync } from 'node:fs'
 import { readFile } from 'node:fs/promises'
 import { tell } from '../output/status-line.ts'
-import { InputError } from '../report.ts'
+import { InputError, UsageError } from '../report.ts'
 import type { Entries } from './entry-flow.ts'
 import { inputEntries } from './input-entries.ts'
 import type { NamedSchemas } from './record-encoders.ts'
@@ -62,6 +62,11 @@ async function* givenValues(options: RunOptions, { stop, failed }: Signals): Ent
 
 /** What writes with schemas is loaded only where it is wanted, and has all that it needs before the first line. */
 async function withEncoders(topic: string, options: RunOptions): Promise<RunOptions> {
+  for (const part of ['key', 'value'] as const) {
+    if (options[`${part}Message`] !== undefined && options[`${part}Schema`] === undefined) {
+      throw new UsageError(`--${part}-message needs --${part}-schema`)
+    }
+  }
   if (options.keySchema === undefined && options.valueSchema === undefined) return options
   const [{ withRegistry }, { encodersFor }] = await Promise.all([
     import('../schema/registry-access.ts'),

@@ -111,7 +111,8 @@ function CompareButton({ id }: { id: string }) {
 }
 
 function Part({ title, of, none, file }: { title: string; of: Content | null; none: string; file: string }) {
-  const format = of?.format === 'schema' ? `schema ${of.schemaId ?? ''}` : of?.format
+  const format =
+    of?.format === 'schema' ? `schema ${[of.schemaId, of.messageType].filter(Boolean).join(', ')}` : of?.format
   return (
     <>
       <div class="bar small">

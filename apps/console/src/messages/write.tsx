@@ -1,7 +1,8 @@
 import type { Content, InputOf, Message, ResultOf } from '@ottla/console/api'
 import { counted } from '../parts/figures.ts'
 import { Action, Area, Choice, Field, numberOf, pairsOf, type Values } from '../parts/form.tsx'
-import { change } from '../server.ts'
+import { Problem } from '../parts/layout.tsx'
+import { change, useRead } from '../server.ts'
 import { state } from '../state.ts'
 
 const FILE_BYTES_MAX = 24 * 1024 * 1024
@@ -13,10 +14,13 @@ export function writtenText({ partition, offset }: ResultOf<'write-message'>): s
 /** With `like`, the form starts with that message. */
 export function WriteMessage({ topic, like }: { topic: string; like?: Message }) {
   const write = async (values: Values) => {
-    const part = (name: string) => {
+    const part = (name: 'key' | 'value') => {
       const [format, text = ''] = [values[`${name}Format`], values[name]]
       const isNoKey = name === 'key' && text === '' && like?.key?.text !== ''
-      return { format: isNoKey ? 'null' : format, text } as InputOf<'write-message'>['key']
+      // The type of the edited message applies even before the choices have loaded.
+      const messageType =
+        format === 'schema' && !isNoKey ? (values[`${name}Type`] ?? like?.[name]?.messageType) : undefined
+      return { format: isNoKey ? 'null' : format, text, messageType } as InputOf<'write-message'>['key']
     }
     const headers = pairsOf(values.headers).map(([key, value]) => ({ key, value }))
     const message = { key: part('key'), value: part('value'), headers }
@@ -43,6 +47,7 @@ export function WriteMessage({ topic, like }: { topic: string; like?: Message })
         />
         <Field label="Partition" name="partition" type="number" min={0} placeholder="by key" />
       </div>
+      {state.session?.hasRegistry && <MessageTypes topic={topic} like={like} />}
       <Area
         label="Headers"
         name="headers"
@@ -51,6 +56,26 @@ export function WriteMessage({ topic, like }: { topic: string; like?: Message })
         defaultValue={like?.headers.map(({ key, value }) => `${key}=${value?.text}`).join('\n') ?? ''}
       />
     </Action>
+  )
+}
+
+/** Offers the messages of a Protobuf schema that has several. */
+function MessageTypes({ topic, like }: { topic: string; like: Message | undefined }) {
+  const { data, error } = useRead('message-types', { topic }, false)
+  const choiceOf = (part: 'key' | 'value', label: string) => {
+    const [known, kept] = [data?.[part] ?? [], like?.[part]?.messageType]
+    // A type that the latest schema lacks stays selected, so that the message is not written as another one.
+    const types = kept === undefined || known.includes(kept) ? known : [kept, ...known]
+    return types.length > 1 && <Choice label={label} name={`${part}Type`} of={types} initial={kept ?? types[0]!} />
+  }
+  if (error !== undefined) return <Problem text={`The message types could not be loaded: ${error}`} />
+  const [key, value] = [choiceOf('key', 'Key message type'), choiceOf('value', 'Value message type')]
+  if (!key && !value) return null
+  return (
+    <div class="row">
+      {key}
+      {value}
+    </div>
   )
 }
 

@@ -219,3 +219,22 @@ it('registers schemas with references, and says why the registry refuses one', a
   await refused('register-schema', { ...money, schema: '{' }, 'Invalid schema')
   expect((await served.read('subject', { name: 'shop/money' })).versions).toEqual([1])
 })
+
+it('keeps the type of a Protobuf message that is edited and written again', async () => {
+  await create('events')
+  const schema = 'syntax = "proto3"; message Created { string id = 1; } message Cancelled { string id = 1; }'
+  await change('register-schema', { subject: 'events-value', schemaType: 'PROTOBUF', schema, references: [] })
+  expect(await served.read('message-types', { topic: 'events' })).toEqual({ key: [], value: ['Created', 'Cancelled'] })
+  const input = (value: unknown) => ({ topic: 'events', key: { format: 'null', text: '' }, value, headers: [] })
+  const valueAt = async (offset: number) =>
+    (await served.read('message', { topic: 'events', partition: '0', offset: String(offset) })).value
+  const cancelled = { format: 'schema', text: '{"id":"x"}', messageType: 'Cancelled' }
+  await change('write-message', input(cancelled), { topic: 'events' })
+  await change('write-message', input(await valueAt(0)), { topic: 'events' })
+  expect(await valueAt(1)).toMatchObject(cancelled)
+  await refused(
+    'write-message',
+    input({ ...cancelled, messageType: 'Paid' }),
+    'no message Paid; it has Created, Cancelled',
+  )
+})

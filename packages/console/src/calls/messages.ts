@@ -1,8 +1,9 @@
 import { HttpError } from '@ottla/http-server'
-import { JsonRecords, JsonValueError } from '@ottla/serdes/schemas'
+import { RegistryClientError } from '@ottla/serdes'
+import { JsonRecords, JsonValueError, MessageTypeError } from '@ottla/serdes/schemas'
 import { z } from 'zod'
 import type { MaskedRecord } from '../messages/masks.ts'
-import { messageOf, WHOLE } from '../messages/message.ts'
+import { type Content, messageOf, WHOLE } from '../messages/message.ts'
 import { readRange } from '../messages/ranges.ts'
 import { messageQuery, Selection } from '../messages/selection.ts'
 import { recordsOfFile, writeRecords } from '../messages/transfer.ts'
@@ -15,7 +16,7 @@ export const messagePlace = z.object({ topic: name, partition: whole, offset: wh
 export async function recordAt(
   context: CallContext,
   { topic, partition, offset }: z.output<typeof messagePlace>,
-): Promise<{ record: MaskedRecord; notes: string[] }> {
+): Promise<{ record: MaskedRecord; selection: Selection }> {
   const { client, ended } = context
   const query = messageQuery.parse({ topic, control: 'true' })
   const selection = await Selection.open(query, context, ended)
@@ -24,22 +25,48 @@ export async function recordAt(
   const { earliest, latest } = await client.admin.offsets(topic, partition)
   const range = { partition, start: Math.max(offset, earliest), end: Math.min(offset + 1, latest) }
   for await (const records of readRange(client, query, range, ended)) {
-    return { record: (await selection.select(records))[0]!, notes: selection.notes }
+    return { record: (await selection.select(records))[0]!, selection }
   }
   throw new HttpError(404, `${topic}-${partition} has no message at offset ${offset}`)
 }
 
 export const messageReads = {
   message: call(messagePlace.shape, async (context, place) => {
-    const { record, notes } = await recordAt(context, place)
-    return { ...messageOf(record, WHOLE), notes }
+    const { record, selection } = await recordAt(context, place)
+    const message = messageOf(record, WHOLE)
+    const withType = (part: 'key' | 'value'): Content | null => {
+      const [content, messageType] = [message[part], selection.messageTypeOf(record, part)]
+      return content === null || messageType === undefined ? content : { ...content, messageType }
+    }
+    return { ...message, key: withType('key'), value: withType('value'), notes: selection.notes }
+  }),
+
+  /** The Protobuf messages in the latest schemas of a topic, the default first. */
+  'message-types': call({ topic: name }, async (context, { topic }) => {
+    const registry = registryOf(context)
+    const typesOf = async (part: string) => {
+      try {
+        return await new JsonRecords(registry).messageTypes(await registry.latest(`${topic}-${part}`))
+      } catch (error) {
+        if (error instanceof RegistryClientError && error.status === 404) return []
+        throw error
+      }
+    }
+    const [key, value] = await Promise.all([typesOf('key'), typesOf('value')])
+    return { key, value }
   }),
 }
 
-const content = z.object({ format: z.enum(['text', 'json', 'hex', 'schema', 'null']), text: z.string() })
+const content = z.object({
+  format: z.enum(['text', 'json', 'hex', 'schema', 'null']),
+  text: z.string(),
+  messageType: z.string().optional(),
+})
 
-async function bytesOf(context: CallContext, topic: string, part: string, { format, text }: z.output<typeof content>) {
+async function bytesOf(context: CallContext, topic: string, part: string, given: z.output<typeof content>) {
+  const { format, text, messageType } = given
   const invalid = (problem: string) => new HttpError(400, `The ${part} ${problem}`)
+  if (messageType !== undefined && format !== 'schema') throw invalid(`has a message type, but its format is ${format}`)
   if (format === 'null') return null
   if (format === 'hex') {
     const digits = text.replace(/\s/g, '')
@@ -50,8 +77,9 @@ async function bytesOf(context: CallContext, topic: string, part: string, { form
     if (format === 'json') JSON.parse(text)
     if (format !== 'schema') return Buffer.from(text)
     const registry = registryOf(context)
-    return (await new JsonRecords(registry).writer(await registry.latest(`${topic}-${part}`)))(text)
+    return (await new JsonRecords(registry).writer(await registry.latest(`${topic}-${part}`), messageType))(text)
   } catch (error) {
+    if (error instanceof MessageTypeError) throw invalid(`cannot be written as ${messageType}: ${error.message}`)
     if (error instanceof JsonValueError) throw invalid(`does not fit its schema: ${error.message}`)
     throw error instanceof SyntaxError ? invalid(`is not valid JSON: ${error.message}`) : error
   }

@@ -5,6 +5,8 @@ export type MaskedRecord = ShownRecord & { readonly isMasked?: true }
 
 const MASK = '"****"'
 const MASK_BYTES = Buffer.from('****')
+/** The content of a Protobuf `Any` of an unknown type, which may hold any field. */
+const ANY_BYTES = '"@bytes"'
 
 /** Protobuf's `card_number` is `cardNumber` in JSON, and one rule has to hide both. */
 const plainName = (name: string) => name.toLowerCase().replace(/[_-]/g, '')
@@ -89,7 +91,7 @@ function maskedJson(text: string, fields: ReadonlySet<string>): string {
         result += text.slice(copied, start) + MASK
         copied = end
       }
-    } else if (fields.has(plainName(JSON.parse(string)))) {
+    } else if (string === ANY_BYTES || fields.has(plainName(JSON.parse(string)))) {
       result += text.slice(copied, colon.lastIndex) + MASK
       end = valueEnd(text, colon.lastIndex)
       copied = end

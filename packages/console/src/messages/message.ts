@@ -11,6 +11,8 @@ export interface Content {
   /** `text` is only the beginning. */
   readonly isCut: boolean
   readonly schemaId: number | undefined
+  /** The full name of a Protobuf message. Only a message that is read on its own has it. */
+  readonly messageType?: string
 }
 
 export interface Message {

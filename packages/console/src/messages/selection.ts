@@ -102,6 +102,12 @@ export class Selection {
     return verdicts === undefined ? chosen : chosen.filter((_, index) => verdicts[index])
   }
 
+  /** The Protobuf message type of a part of a record that `select` has returned. */
+  messageTypeOf(record: ShownRecord, part: 'key' | 'value'): string | undefined {
+    if (record[`${part}Json`] === undefined) return undefined
+    return this.#json?.messageTypeOf(record[part]!, { topic: record.topic, part }, record.headers)
+  }
+
   #matches(record: ShownRecord): boolean {
     const { key } = this.#query
     const textOf = (bytes: Uint8Array | null) => (bytes === null ? '' : bufferOf(bytes).toString())

@@ -81,3 +81,28 @@ it('finds the schema of a v3 record by text, id, version or as the latest', asyn
   expect(await produce({ schema_version: 2 })).toMatchObject({ error_code: 42205 })
   expect(await produce({ type: 'JSON', schema_version: 1 })).toMatchObject({ error_code: 400 })
 })
+
+it('writes the Protobuf message type that a request names', async () => {
+  const schema =
+    'syntax = "proto3"; package shop; message Created { string id = 1; } message Cancelled { string id = 1; }'
+  const v2 = (type: string, format = 'protobuf') =>
+    proxy.ask('POST /topics/events', {
+      body: { value_schema: schema, value_message_type: type, records: [{ value: { id: 'x' } }] },
+      headers: ofFormat(format),
+    })
+  expect((await v2('shop.Cancelled')).status).toBe(200)
+  expect((await v2('Paid')).json.message).toContain('no message Paid; it has shop.Created, shop.Cancelled')
+  expect((await v2('Cancelled', 'json')).json.message).toContain('value_message_type applies to the protobuf format')
+
+  const cluster = (await proxy.ask('GET /v3/clusters')).json.data[0].cluster_id
+  const value = { type: 'PROTOBUF', schema, message_type: 'Cancelled', subject_name_strategy: 'RECORD_NAME' }
+  const { json } = await proxy.ask(`POST /v3/clusters/${cluster}/topics/events/records`, {
+    body: { value: { ...value, data: { id: 'x' } } },
+  })
+  expect(json.value.subject).toBe('shop.Cancelled')
+  const cancelled = '\x02\x02\n\x01x'
+  expect((await storedIn(kafka, 'events')).map(([, stored]) => String(stored).slice(-5))).toEqual([
+    cancelled,
+    cancelled,
+  ])
+})

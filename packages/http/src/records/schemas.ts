@@ -2,7 +2,14 @@ import { createHash } from 'node:crypto'
 import { HttpError } from '@ottla/http-server'
 import type { Clock } from '@ottla/platform'
 import { type RegisteredSchema, type RegistryClient, RegistryClientError } from '@ottla/serdes'
-import { InvalidJsonError, InvalidSchemaError, isSchemaType, JsonRecords, recordNames } from '@ottla/serdes/schemas'
+import {
+  InvalidJsonError,
+  InvalidSchemaError,
+  isSchemaType,
+  JsonRecords,
+  MessageTypeError,
+  recordNames,
+} from '@ottla/serdes/schemas'
 import type { Caller } from '../access/caller.ts'
 import { refusal } from '../refusals.ts'
 import { existingTopic, requireRight } from '../topics.ts'
@@ -17,6 +24,8 @@ export interface WantedSchema {
   readonly text?: string | undefined
   readonly id?: number | undefined
   readonly version?: number | undefined
+  /** The message of a Protobuf schema; the first by default. */
+  readonly messageType?: string | undefined
   readonly subject?: string | undefined
   readonly strategy?: 'TOPIC_NAME' | 'RECORD_NAME' | 'TOPIC_RECORD_NAME' | undefined
 }
@@ -86,7 +95,8 @@ export class Schemas {
     if (wanted.format !== undefined && wanted.format !== format) {
       throw refusal('invalidSchema', `the ${part} schema ${schema.id} is ${format}, not ${wanted.format}`)
     }
-    return { format, subject, id: schema.id, version: schema.version, write: await this.reader!.writer(schema) }
+    const write = await this.reader!.writer(schema, wanted.messageType)
+    return { format, subject, id: schema.id, version: schema.version, write }
   }
 
   async #find(wanted: WantedSchema): Promise<{ subject: string; schema: RegisteredSchema }> {
@@ -111,10 +121,13 @@ export class Schemas {
 }
 
 function subjectOf(wanted: WantedSchema, schema: { schema: string; schemaType?: string } | undefined): string {
-  const { topic, part, subject, strategy = 'TOPIC_NAME' } = wanted
+  const { topic, part, subject, messageType, strategy = 'TOPIC_NAME' } = wanted
   if (subject !== undefined || strategy === 'TOPIC_NAME') return subject ?? `${topic}-${part}`
   const type = schema?.schemaType ?? 'AVRO'
-  const [name] = schema !== undefined && isSchemaType(type) ? recordNames(type, schema.schema) : []
+  const names = schema !== undefined && isSchemaType(type) ? recordNames(type, schema.schema) : []
+  // The first name is that of a top-level message, so it shows the package.
+  const inPackage = `${names[0]?.replace(/[^.]*$/, '')}${messageType}`
+  const name = messageType === undefined ? names[0] : names.includes(inPackage) ? inPackage : messageType
   if (name === undefined) throw new HttpError(400, `${strategy} needs a schema or schema_id of a record with a name`)
   return strategy === 'RECORD_NAME' ? name : `${topic}-${name}`
 }
@@ -125,6 +138,7 @@ function formatOf({ schemaType = 'AVRO' }: RegisteredSchema): SchemaFormat {
 
 function asRefusal(error: unknown, { part }: WantedSchema): unknown {
   const isRefused = error instanceof RegistryClientError && [400, 404, 409, 422].includes(error.status ?? 0)
-  if (!isRefused && !(error instanceof InvalidSchemaError || error instanceof InvalidJsonError)) return error
+  const isInvalid = [InvalidSchemaError, InvalidJsonError, MessageTypeError].some((kind) => error instanceof kind)
+  if (!isRefused && !isInvalid) return error
   return refusal('invalidSchema', `the ${part} schema cannot be used: ${(error as Error).message}`, error)
 }

@@ -29,12 +29,16 @@ const recordShape = z.strictObject({
   headers: z.array(z.strictObject({ key: z.string(), value: z.string().nullish().describe('In base64') })).nullish(),
 })
 
+const messageType = z.string().nullish().describe('The message of a Protobuf schema; the first by default')
+
 const body = z.strictObject({
   records: z.array(recordShape).min(1).max(RECORDS_MAX),
   key_schema: z.string().nullish(),
   key_schema_id: count.nullish(),
+  key_message_type: messageType,
   value_schema: z.string().nullish(),
   value_schema_id: count.nullish(),
+  value_message_type: messageType,
 })
 
 const placeShape = z.object({
@@ -94,11 +98,15 @@ function formatOfBody({ request }: ProduceCall): Format {
 }
 
 async function encodingOf(call: ProduceCall, format: Format, part: 'key' | 'value'): Promise<Encoding> {
-  if (format === 'binary' || format === 'json' || format === 'text') return format
   const { body, caller, params, services } = call
+  const messageType = body[`${part}_message_type`] ?? undefined
+  if (messageType !== undefined && format !== 'protobuf') {
+    throw refusal('payload', `${part}_message_type applies to the protobuf format, not to ${format}`)
+  }
+  if (format === 'binary' || format === 'json' || format === 'text') return format
   const [text, id] = [body[`${part}_schema`] ?? undefined, body[`${part}_schema_id`] ?? undefined]
   if (text !== undefined || id !== undefined) {
-    return services.schemas.writerFor(caller, { topic: params.topic_name!, part, format, text, id })
+    return services.schemas.writerFor(caller, { topic: params.topic_name!, part, format, text, id, messageType })
   }
   if (body.records.every((record) => (record[part] ?? null) === null)) return 'binary'
   throw refusal(

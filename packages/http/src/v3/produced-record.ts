@@ -16,6 +16,7 @@ const dataShape = z.strictObject({
   schema_id: count.nullish(),
   schema_version: count.nullish(),
   schema: z.string().nullish(),
+  message_type: z.string().nullish().describe('The message of a Protobuf schema; the first by default'),
   data: z.unknown().optional(),
 })
 
@@ -144,6 +145,7 @@ function writerOf({ caller, params, services }: Call, data: Data, part: Part): P
     text,
     id,
     version,
+    messageType: data.message_type ?? undefined,
     subject,
     strategy,
   })
