@@ -1,12 +1,11 @@
 import { setMaxListeners } from 'node:events'
 import type { ClientPlatform, SettingsByOwner } from '@ottla/client'
-import { HttpServer } from '@ottla/http-server'
+import { HttpServer, WebGuard } from '@ottla/http-server'
 import type { Endpoint, Logger, TlsIdentity } from '@ottla/platform'
 import { isLoopback } from '@ottla/platform'
 import type { RegistryClient } from '@ottla/serdes'
 import { callerSettingsOf } from './access/caller-settings.ts'
 import { Callers } from './access/callers.ts'
-import { WebGuard } from './access/web-guard.ts'
 import { apis } from './apis.ts'
 import { defaultLimits, type RestLimits } from './limits.ts'
 import { Quota } from './quota.ts'
@@ -116,6 +115,10 @@ function servicesOf(options: RestServerOptions, stopping: AbortSignal): Services
 function guardOf({ listener, allowedOrigins = [], allowedHosts = [], advertisedUrl }: RestServerOptions): WebGuard {
   const advertised = advertisedUrl === undefined ? [] : [new URL(advertisedUrl).host]
   return new WebGuard({
+    serverName: 'the proxy',
+    originsSetting: '--allow-origin',
+    // A GET can consume records.
+    rejectsLinks: true,
     origins: allowedOrigins,
     hosts: [...allowedHosts, ...advertised],
     takesAnyHost: allowedHosts.length === 0 && !isLoopback(listener.host),

@@ -1,6 +1,6 @@
 import type { IncomingMessage } from 'node:http'
 import type { Client } from '@ottla/client'
-import { HttpServer } from '@ottla/http-server'
+import { HttpServer, WebGuard } from '@ottla/http-server'
 import type { Clock, Endpoint, Logger, TlsIdentity } from '@ottla/platform'
 import { machineName, NodeRandom } from '@ottla/platform/node'
 import { type TokenRules, TokenVerifier } from '@ottla/security'
@@ -40,6 +40,8 @@ export interface SchemaRegistryServerOptions {
   readonly tokens?: Omit<TokenRules, 'clock'>
   /** Gives users the rights on subjects that the ACLs of the brokers give them on topics. Needs `usersFile` or `tokens`. */
   readonly brokerAcls?: boolean
+  /** Origins of the web pages that may call, such as `https://ui.example`, or `*`. Requests from other pages get status 403. */
+  readonly allowedOrigins?: readonly string[]
   /** With a certificate the registry speaks HTTPS alone. */
   readonly tls?: TlsIdentity
   /** Certificates, in PEM, of the authorities that vouch for the other registries; the well-known ones where it is left out. */
@@ -68,8 +70,9 @@ export class SchemaRegistryServer {
       const sharedKeys = new SharedKeys(keyServices, new NodeRandom())
       const forwarding = new Forwarding({ registry, clock, authorities: options.authorities })
       const ready = new ReadyAnswers()
+      const guard = createGuard(options)
       const routes = (server: Parameters<typeof addRoutes>[0]) =>
-        addRoutes(server, { registry, forwarding, profile: options.profile ?? '8', sharedKeys, ready, access })
+        addRoutes(server, { registry, forwarding, profile: options.profile ?? '8', sharedKeys, ready, access, guard })
       // What a user may see takes a look at his login first.
       const atOnce = access === undefined && {
         answerAtOnce: (request: IncomingMessage) => ready.find(request, registry.state.revision),
@@ -107,6 +110,16 @@ export class SchemaRegistryServer {
     forwarding.close()
     await registry.close()
   }
+}
+
+function createGuard({ allowedOrigins = [], listeners, advertised }: SchemaRegistryServerOptions): WebGuard {
+  return new WebGuard({
+    serverName: 'the registry',
+    originsSetting: '--allow-origin',
+    origins: allowedOrigins,
+    hosts: [...listeners, ...(advertised ? [advertised] : [])].map((endpoint) => reachable(endpoint).host),
+    takesAnyHost: true,
+  })
 }
 
 /** `undefined` where clients do not log in. */

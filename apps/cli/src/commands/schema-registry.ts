@@ -29,6 +29,10 @@ export function schemaRegistryCommand(): Command {
     .option('--token-issuer <issuer>', 'who has to have made the tokens')
     .option('--token-audience <audience...>', 'for whom the tokens have to be made')
     .option('--token-user-claim <claim>', 'what names the user in a token; sub by default')
+    .option(
+      '--allow-origin <origin...>',
+      'web pages that may call it, such as https://ui.example, or *; none by default',
+    )
     .option('--tls-certificate <file>', 'speak HTTPS, with this certificate in PEM; --tls-key has its key')
     .option('--tls-key <file>', 'the key of the certificate, in PEM')
     .option('--tls-authority <file>', 'whom to trust when other registries are asked, in PEM')

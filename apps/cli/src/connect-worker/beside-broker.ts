@@ -1,3 +1,4 @@
+import { ORIGINS_SETTING } from '../allowed-origins.ts'
 import type { Companion, CompanionContext } from '../companions/companion.ts'
 import { startInThread } from '../companions/companion-thread.ts'
 import { addressOf } from '../listen-address.ts'
@@ -29,6 +30,7 @@ export function startConnectBeside({ access, listener, platform }: CompanionCont
     ...settings,
     ...Object.fromEntries(ofClients),
     'bootstrap.servers': access.settings['bootstrap.servers'],
+    [ORIGINS_SETTING]: access.settings[ORIGINS_SETTING] ?? '',
     listeners: `http://${addressOf(listener.host, listener.port).replace('*', '')}`,
   }
   return startInThread('connect-beside', properties, platform.logger)

@@ -1,6 +1,7 @@
 import { settingsByOwner } from '@ottla/client'
 import { defaultLimits, type RestLimits, type RestServerOptions } from '@ottla/http'
 import type { Endpoint } from '@ottla/platform'
+import { ORIGINS_SETTING, parseOrigins } from '../allowed-origins.ts'
 import { type ClusterAccess, LOCAL_BROKER } from '../connect.ts'
 import { parseListenAddress } from '../listen-address.ts'
 import { UsageError } from '../report.ts'
@@ -30,9 +31,8 @@ export interface RestSettings {
   readonly ignored: readonly string[]
 }
 
-const ORIGINS = 'access.control.allow.origin'
 const IDLE = 'consumer.instance.timeout.ms'
-const own = ['bootstrap.servers', 'listeners', 'port', 'host.name', 'advertised.listeners', ORIGINS, IDLE]
+const own = ['bootstrap.servers', 'listeners', 'port', 'host.name', 'advertised.listeners', ORIGINS_SETTING, IDLE]
 const ofKeystore = /^ssl\.(keystore\.(location|password|type)|key\.password)$/
 
 /** Settings that keep callers out of Confluent's proxy, with the values that do not. Ignoring one would let those callers in. */
@@ -53,14 +53,16 @@ export function restSettingsOf(options: RestOptions, file: Settings, clientFile:
   const sortedOf = (prefix: string) =>
     settingsByOwner(withoutPrefix(file, prefix).filter(([name]) => prefix + name !== IDLE))
   const [common, producer, consumer] = [sortedOf('client.'), sortedOf('producer.'), sortedOf('consumer.')]
-  const ofClient = settingsByOwner([...clientFile].filter(([name]) => !isRegistrySetting(name) && name !== ORIGINS))
+  const ofClient = settingsByOwner(
+    [...clientFile].filter(([name]) => !isRegistrySetting(name) && name !== ORIGINS_SETTING),
+  )
   const servers = options.bootstrapServer ?? clientFile.get('bootstrap.servers') ?? file.get('bootstrap.servers')
   const { listener, isHttps } = listenerOf(options, file)
   const registry = new Map(
     [...file, ...withoutPrefix(file, 'client.'), ...clientFile].filter(([name]) => isRegistrySetting(name)),
   )
   if (options.registry !== undefined) registry.set('schema.registry.url', options.registry)
-  const origins = (clientFile.get(ORIGINS) ?? file.get(ORIGINS))?.split(',').map((origin) => origin.trim())
+  const origins = parseOrigins(clientFile.get(ORIGINS_SETTING) ?? file.get(ORIGINS_SETTING))
   const isUsed = (name: string) =>
     own.includes(name) || isRegistrySetting(name) || restrictions.has(name) || (isHttps && ofKeystore.test(name))
   const has = (settings: object, name: string) => Object.hasOwn(settings, name.slice(name.indexOf('.') + 1))

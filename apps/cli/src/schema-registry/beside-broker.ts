@@ -1,5 +1,6 @@
 import { connect, settingsByOwner } from '@ottla/client'
 import { SchemaRegistryServer } from '@ottla/schema-registry'
+import { ORIGINS_SETTING, parseOrigins } from '../allowed-origins.ts'
 import type { Companion, CompanionContext } from '../companions/companion.ts'
 import { reachableAddressOf } from '../listen-address.ts'
 
@@ -9,7 +10,13 @@ export async function startRegistryBeside({ access, listener, platform }: Compan
   const settings = settingsByOwner(Object.entries(access.settings)).client
   const client = await connect({ ...settings, platform, openTelemetry: false })
   try {
-    const registry = await SchemaRegistryServer.start({ client, listeners: [listener], clock, logger })
+    const registry = await SchemaRegistryServer.start({
+      client,
+      listeners: [listener],
+      allowedOrigins: parseOrigins(access.settings[ORIGINS_SETTING]),
+      clock,
+      logger,
+    })
     return {
       url: `http://${reachableAddressOf(registry.listeners[0]!)}`,
       async stop() {

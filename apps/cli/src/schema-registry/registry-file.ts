@@ -1,4 +1,5 @@
 import { type ClientOptions, settingsByOwner } from '@ottla/client'
+import { ORIGINS_SETTING, parseOrigins } from '../allowed-origins.ts'
 import { parseListenAddress } from '../listen-address.ts'
 import { UsageError } from '../report.ts'
 import { readSettingsFile } from '../settings-file.ts'
@@ -10,6 +11,7 @@ export interface RegistryFile {
   readonly group?: string
   readonly advertise?: string
   readonly isEligible?: boolean
+  readonly allowOrigin?: readonly string[]
   /** How the registry reaches Kafka, and logs in there. */
   readonly client: ClientOptions
   /** Settings that this registry does not act on. */
@@ -19,7 +21,14 @@ export interface RegistryFile {
 const FOR_KAFKA = 'kafkastore.'
 /** Settings of the registry itself that begin like those for its client. */
 const own = new Set(['kafkastore.topic', 'kafkastore.timeout.ms', 'kafkastore.init.timeout.ms'])
-const taken = ['listeners', 'kafkastore.topic', 'schema.registry.group.id', 'host.name', 'leader.eligibility']
+const taken = [
+  'listeners',
+  'kafkastore.topic',
+  'schema.registry.group.id',
+  'host.name',
+  'leader.eligibility',
+  ORIGINS_SETTING,
+]
 
 /** Confluent's settings, as far as this registry has a use for them. */
 export function readRegistryFile(path: string): RegistryFile {
@@ -30,6 +39,7 @@ export function readRegistryFile(path: string): RegistryFile {
   const { 'bootstrap.servers': servers, ...others } = client
   const listen = listenerOf(entries.get('listeners'), path)
   const port = listen === undefined ? 8081 : parseListenAddress(listen)!.port
+  const allowOrigin = parseOrigins(entries.get(ORIGINS_SETTING))
   const host = entries.get('host.name')
   const [topic, group, eligibility] = ['kafkastore.topic', 'schema.registry.group.id', 'leader.eligibility'].map(
     (name) => entries.get(name),
@@ -41,6 +51,7 @@ export function readRegistryFile(path: string): RegistryFile {
     ...(group !== undefined && { group }),
     ...(host !== undefined && { advertise: `${host}:${port}` }),
     ...(eligibility !== undefined && { isEligible: eligibility.trim() !== 'false' }),
+    ...(allowOrigin.length > 0 && { allowOrigin }),
     // Confluent's registry wants the protocol before each address.
     client: { ...others, ...(servers !== undefined && { bootstrapServers: servers.replaceAll(/\w+:\/\//g, '') }) },
     ignored: [...named, ...unknown.map(({ name }) => `${FOR_KAFKA}${name}`)],

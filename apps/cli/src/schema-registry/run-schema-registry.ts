@@ -19,6 +19,7 @@ export interface SchemaRegistryPlace extends TokenOptions {
   readonly group: string
   readonly compatProfile: '7' | '8'
   readonly advertise?: string
+  readonly allowOrigin?: readonly string[]
   readonly users?: string
   readonly brokerAcls?: boolean
   readonly tlsCertificate?: string
@@ -64,6 +65,7 @@ export async function runSchemaRegistry(
           profile,
           isEligible,
           brokerAcls,
+          allowedOrigins: options.allowOrigin ?? [],
           ...(advertised !== undefined && { advertised }),
           ...secured,
           clock: new NodeClock(),

@@ -26,12 +26,9 @@ function parseRule(text: string) {
 }
 
 function allowOrigin(config: RestConfig, reply: FastifyReply): void {
-  const { origin } = reply.request.headers
-  const allowed = config['access.control.allow.origin'].find((one) => one === '*' || one === origin)
-  if (origin === undefined || allowed === undefined) return
+  // The guard has set this header if it allows the origin.
+  if (!reply.raw.hasHeader('access-control-allow-origin')) return
   reply.headers({
-    vary: 'Origin',
-    'access-control-allow-origin': allowed,
     'access-control-allow-methods': config['access.control.allow.methods'].join(',') || 'GET,POST,HEAD',
     'access-control-allow-headers': 'Accept,Authorization,Content-Type,Origin,X-Requested-With',
   })

@@ -213,3 +213,17 @@ test('settings turn /admin off and add headers, and an unknown extension stops t
     headers: { 'access-control-allow-origin': '*', 'x-a': '1, 2', 'x-b': '3' },
   })
 })
+
+test('rejects foreign web pages, and serves other clients under any host name', async () => {
+  const worker = await start({ 'access.control.allow.origin': 'https://ui.example' })
+  const statusWith = async (headers: Record<string, string>) =>
+    (await ask(worker, 'GET /connectors', '', headers)).status
+  try {
+    expect(await statusWith({ origin: 'http://other.example' })).toBe(403)
+    expect(await statusWith({ host: 'other.example:8083', origin: 'http://other.example:8083' })).toBe(403)
+    expect(await statusWith({ host: 'connect.internal:8083' })).toBe(200)
+    expect(await statusWith({ host: 'connect.internal:8083', origin: 'https://ui.example' })).toBe(200)
+  } finally {
+    await worker.stop()
+  }
+})

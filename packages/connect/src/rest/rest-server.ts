@@ -1,4 +1,4 @@
-import { type FastifyInstance, HttpError, HttpServer } from '@ottla/http-server'
+import { type FastifyInstance, HttpError, HttpServer, WebGuard } from '@ottla/http-server'
 import type { Endpoint, MetricRegistry } from '@ottla/platform'
 import { endsWithin } from '@ottla/platform'
 import { HttpForwarder, machineName } from '@ottla/platform/node'
@@ -75,9 +75,13 @@ export class RestServer {
     const { disk, clock } = this.#base.platform
     const authenticate = await basicAuth(config, disk)
     const addHeaders = responseHeaders(config, () => clock.now())
+    const admin = config['admin.listeners']
+    const urls = config.listeners ?? [isDistributed ? 'http://:8083' : 'http://127.0.0.1:8083']
+    const guard = createGuard(config, urls)
     const mount = (routes: readonly Route[]) => (server: FastifyInstance) => {
       // An unknown path is a 404, whatever its body is.
       server.removeAllContentTypeParsers()
+      server.addHook('onRequest', async ({ raw }, reply) => guard.admit(raw, reply.raw))
       addHeaders(server)
       mountRoutes(server, { routes, served: () => this.#served, peers: this.peers, authenticate })
       if (exposeMetrics === undefined) return
@@ -87,8 +91,6 @@ export class RestServer {
         return exposeMetrics(collectMetrics(this.#served.herder))
       })
     }
-    const admin = config['admin.listeners']
-    const urls = config.listeners ?? [isDistributed ? 'http://:8083' : 'http://127.0.0.1:8083']
     const listeners = await this.#listen(
       'listeners',
       urls,
@@ -114,6 +116,17 @@ export class RestServer {
     }
     return bound
   }
+}
+
+function createGuard(config: RestConfig, urls: readonly string[]): WebGuard {
+  const hosts = urls.map((url) => parseListener('listeners', url).host)
+  return new WebGuard({
+    serverName: 'this worker',
+    originsSetting: 'access.control.allow.origin',
+    origins: config['access.control.allow.origin'],
+    hosts: [...hosts, config['rest.advertised.host.name'] || machineName()],
+    takesAnyHost: true,
+  })
 }
 
 async function health({ herder: { parts } }: Served): Promise<Answer> {

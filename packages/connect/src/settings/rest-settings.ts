@@ -34,7 +34,11 @@ export const restSettings = {
     null,
     'A file of `user=password` lines. With it, requests must authenticate.',
   ),
-  'access.control.allow.origin': optional('LIST', [], 'The origins from which browsers may call the API, or `*`.'),
+  'access.control.allow.origin': optional(
+    'LIST',
+    [],
+    'The origins from which browsers may call the API, or `*`. Other web pages get status 403.',
+  ),
   'access.control.allow.methods': optional('LIST', [], 'The methods that they may use; GET, POST and HEAD if empty.'),
   'response.http.headers.config': optional(
     'STRING',

@@ -1,6 +1,11 @@
 import type { IncomingMessage, ServerResponse } from 'node:http'
-import { type FastifyInstance, type FastifyRequest, HttpError } from '@ottla/http-server'
-import { preflightHeaders, type WebGuard } from '../access/web-guard.ts'
+import {
+  type FastifyInstance,
+  type FastifyRequest,
+  HttpError,
+  preflightHeaders,
+  type WebGuard,
+} from '@ottla/http-server'
 import type { Services } from '../services.ts'
 import { discardRest, sendError, sendText, watchUnsent } from './answers.ts'
 import { checked, parseBody } from './input.ts'

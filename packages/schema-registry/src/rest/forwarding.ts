@@ -11,8 +11,16 @@ const FORWARDED = 'x-forward'
 /** Long enough for the others to notice that a leader was killed, and to choose another one. */
 const FORWARD_WITHIN_MS = 30_000
 const RETRY_AFTER_MS = 100
-/** What belongs to one connection, and the length, which is counted anew. */
-const ownHeaders = new Set(['connection', 'keep-alive', 'transfer-encoding', 'content-length', 'host', 'expect'])
+/** Headers of this hop. That includes the origin: this node has checked it against the host name that the browser used. */
+const ownHeaders = new Set([
+  'connection',
+  'keep-alive',
+  'transfer-encoding',
+  'content-length',
+  'host',
+  'expect',
+  'origin',
+])
 
 export interface ForwardingOptions {
   readonly registry: SchemaRegistry

@@ -35,7 +35,7 @@ export class ReadyAnswers {
 
 /** Whether the answer depends on nothing but the address and the type that the client takes. */
 function isPlain({ method, headers }: IncomingMessage): boolean {
-  return method === 'GET' && headers['x-request-id'] === undefined
+  return method === 'GET' && headers['x-request-id'] === undefined && headers.origin === undefined
 }
 
 function keyOf({ url = '', headers }: IncomingMessage): string {

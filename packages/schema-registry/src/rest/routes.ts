@@ -1,4 +1,11 @@
-import { type FastifyInstance, type FastifyReply, type FastifyRequest, HttpError } from '@ottla/http-server'
+import {
+  type FastifyInstance,
+  type FastifyReply,
+  type FastifyRequest,
+  HttpError,
+  preflightHeaders,
+  type WebGuard,
+} from '@ottla/http-server'
 import { InvalidTokenError } from '@ottla/security'
 import { type Access, BrokerAclsError } from '../access/access.ts'
 import type { SharedKeys } from '../keys/shared-keys.ts'
@@ -29,6 +36,7 @@ export interface RoutesOptions {
   readonly profile: Profile
   readonly sharedKeys: SharedKeys
   readonly ready: ReadyAnswers
+  readonly guard: WebGuard
   /** Everyone may do everything where it is left out. */
   readonly access: Access | undefined
 }
@@ -36,6 +44,11 @@ export interface RoutesOptions {
 /** The REST API of Confluent's Schema Registry, as far as this one goes. */
 export function addRoutes(server: FastifyInstance, options: RoutesOptions): void {
   const { registry, profile } = options
+  server.addHook('onRequest', ({ raw, method, headers }, reply, done) => {
+    options.guard.admit(raw, reply.raw)
+    if (method === 'OPTIONS' && headers.origin !== undefined) void reply.code(204).headers(preflightHeaders).send()
+    else done()
+  })
   takeJson(server)
   const answers = new Answers(profile)
   const all: Routes = {

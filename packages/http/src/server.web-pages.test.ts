@@ -2,7 +2,7 @@ import { once } from 'node:events'
 import { get } from 'node:http'
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import { WebSocket } from 'ws'
-import { startKafka, type TestKafka, TestProxy } from '../testing/test-proxy.ts'
+import { startKafka, type TestKafka, TestProxy } from './testing/test-proxy.ts'
 
 let kafka: TestKafka
 let proxy: TestProxy

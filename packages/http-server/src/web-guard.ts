@@ -1,0 +1,75 @@
+import type { IncomingMessage, ServerResponse } from 'node:http'
+import { HttpError } from './http-error.ts'
+
+export interface WebGuardOptions {
+  /** Names the server in errors, as in "the proxy". */
+  readonly serverName: string
+  /** The flag or setting that fills `origins`; errors point to it. */
+  readonly originsSetting: string
+  /** Origins of the web pages that may call, such as `https://app.example`, or `*` for all. */
+  readonly origins: readonly string[]
+  /** Host names of the server, besides `localhost` and IP addresses. */
+  readonly hosts: readonly string[]
+  /** Whether requests without an `Origin` header are served under other host names too. */
+  readonly takesAnyHost: boolean
+  /** Rejects links and images on other sites, which send no `Origin`. For servers on which a GET has an effect. */
+  readonly rejectsLinks?: boolean
+}
+
+/**
+ * Rejects requests from web pages that the operator has not allowed. A browser sends such requests to any address, along with its
+ * stored credentials. A page whose own name resolves to this machine (DNS rebinding) is recognized by its unknown host name.
+ */
+export class WebGuard {
+  readonly #options: WebGuardOptions
+  readonly #origins: ReadonlySet<string>
+  readonly #hosts: ReadonlySet<string>
+
+  constructor(options: WebGuardOptions) {
+    this.#options = options
+    this.#origins = new Set(options.origins.map((origin) => origin.toLowerCase().replace(/\/$/, '')))
+    this.#hosts = new Set(['localhost', ...options.hosts.map(hostNameOf)])
+  }
+
+  /** Throws an `HttpError` with status 403 if the request is not allowed, and sets the CORS headers for an allowed origin. */
+  admit({ headers }: IncomingMessage, response: ServerResponse): void {
+    const { serverName, originsSetting, takesAnyHost, rejectsLinks } = this.#options
+    const { host = 'localhost', origin } = headers
+    if (origin === undefined && takesAnyHost && !rejectsLinks) return
+    const name = hostNameOf(host)
+    const isKnownHost = this.#hosts.has(name) || isAddress(name)
+    if (!isKnownHost && !takesAnyHost) {
+      throw new HttpError(403, `${serverName} does not serve the host name ${name}; --allow-host adds one`)
+    }
+    if (origin === undefined) {
+      const site = headers['sec-fetch-site']
+      if (!rejectsLinks || (site !== 'cross-site' && site !== 'same-site')) return
+      throw new HttpError(403, `other web pages may not embed ${serverName} or link to it`)
+    }
+    if (isKnownHost && origin.replace(/^https?:\/\//, '') === host) return
+    const isNamed = this.#origins.has(origin.toLowerCase())
+    if (!isNamed && !this.#origins.has('*')) {
+      throw new HttpError(403, `web pages of ${origin} may not call ${serverName}; ${originsSetting} adds one`)
+    }
+    response.setHeader('access-control-allow-origin', isNamed ? origin : '*')
+    response.setHeader('vary', 'origin')
+    if (isNamed) response.setHeader('access-control-allow-credentials', 'true')
+  }
+}
+
+export const preflightHeaders = {
+  'access-control-allow-methods': 'GET, POST, PUT, PATCH, DELETE',
+  'access-control-allow-headers': 'accept, authorization, content-type, last-event-id',
+  'access-control-max-age': '600',
+}
+
+function isAddress(host: string): boolean {
+  return /^(\d{1,3}(\.\d{1,3}){3}|[\da-f]*:[\da-f:.]+)$/.test(host)
+}
+
+function hostNameOf(host: string): string {
+  return host
+    .replace(/:\d+$/, '')
+    .replace(/^\[(.*)\]$/, '$1')
+    .toLowerCase()
+}
