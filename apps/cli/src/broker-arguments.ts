@@ -12,7 +12,7 @@ import { TextFileError } from './text-file.ts'
 /** A command line that `ottla broker start` does not take. */
 export class BrokerArgumentsError extends Error {}
 
-/** `broker start [server.properties] [--override name=value]... [--with program[=host:port]]... [--with-config file]` */
+/** `broker start [server.properties] [--override name=value]... [--with program[=host:port]]... [--with-config file] [--with-auth]` */
 export interface BrokerArguments {
   readonly file: string | undefined
   readonly overrides: ReadonlyMap<string, string>
@@ -20,6 +20,8 @@ export interface BrokerArguments {
   readonly companions: ReadonlyMap<string, Endpoint>
   /** A file of client settings with their login and certificates. */
   readonly companionConfig: string | undefined
+  /** Whether the registry and Connect require their callers to log in as users of the broker. */
+  readonly hasCompanionAuth: boolean
 }
 
 export function parseBrokerArguments(args: readonly string[]): BrokerArguments {
@@ -27,6 +29,7 @@ export function parseBrokerArguments(args: readonly string[]): BrokerArguments {
   const overrides = new Map<string, string>()
   let file: string | undefined
   let companionConfig: string | undefined
+  let hasCompanionAuth = false
   const companions = new Map<string, Endpoint>()
   for (let index = 0; index < rest.length; index += 1) {
     const argument = rest[index]!
@@ -48,9 +51,11 @@ export function parseBrokerArguments(args: readonly string[]): BrokerArguments {
       companionConfig = isSeparate ? rest[index + 1] : argument.slice('--with-config='.length)
       if (isSeparate) index += 1
       if (!companionConfig) throw new BrokerArgumentsError('--with-config takes a file')
+    } else if (argument === '--with-auth') {
+      hasCompanionAuth = true
     } else if (argument.startsWith('-')) {
       throw new BrokerArgumentsError(
-        `broker start does not take ${argument}: it takes a file, --override name=value, --with program and --with-config file`,
+        `broker start does not take ${argument}: it takes a file, --override name=value, --with program, --with-config file and --with-auth`,
       )
     } else if (file !== undefined) {
       throw new BrokerArgumentsError(`broker start takes one file, not both ${file} and ${argument}`)
@@ -58,7 +63,7 @@ export function parseBrokerArguments(args: readonly string[]): BrokerArguments {
       file = argument
     }
   }
-  return { file, overrides, companions, companionConfig }
+  return { file, overrides, companions, companionConfig, hasCompanionAuth }
 }
 
 function parseCompanion(text = ''): [name: string, listener: Endpoint] {

@@ -77,7 +77,7 @@ export async function runBroker(args: readonly string[], options: StartOptions =
       process.exit(exitCode.failed)
     }
     const stop = new AbortController()
-    const urlBeside = () => companions.urlOf('schema-registry')
+    const registryBeside = () => companions.find('schema-registry')
     const place = registryPlaceOf(config)
     const hasRegistry = place.urls !== undefined || given.companions.has('schema-registry')
     const starting = Broker.start({
@@ -88,7 +88,7 @@ export async function runBroker(args: readonly string[], options: StartOptions =
       onFatal,
       telemetry: monitoring?.exporter,
       stopSignal: stop.signal,
-      ...(hasRegistry && { schemaIds: new BrokerSchemas(place, platform, urlBeside) }),
+      ...(hasRegistry && { schemaIds: new BrokerSchemas(place, platform, registryBeside) }),
     }).catch((error: unknown) => {
       if (stop.signal.aborted && error === stop.signal.reason) return undefined
       throw error

@@ -1,18 +1,31 @@
 /** The entry of the thread in which `--with rest` runs its proxy. */
 import { workerData } from 'node:worker_threads'
+import { RegistryClient } from '@ottla/serdes'
 import type { Companion } from './companions/companion.ts'
 import { serveInThread } from './companions/serve-in-thread.ts'
 import type { RestBeside } from './rest/beside-broker.ts'
 import { openRest } from './rest/open-rest.ts'
 import { restSettingsOf } from './rest/rest-settings.ts'
 
-async function start({ listener, access, registry }: RestBeside): Promise<Companion> {
+async function start({ listener, access, registry, readToken }: RestBeside): Promise<Companion> {
   const settings = restSettingsOf(
     registry === undefined ? {} : { registry },
     new Map(),
     new Map(Object.entries(access.settings)),
   )
-  return openRest({ ...settings, server: { ...settings.server, listener, saslMechanisms: access.saslMechanisms } })
+  const server = { ...settings.server, listener, saslMechanisms: access.saslMechanisms }
+  if (registry === undefined || readToken === undefined) return openRest({ ...settings, server })
+  return openRest({
+    ...settings,
+    registry: new Map([
+      ['schema.registry.url', registry],
+      ['bearer.auth.token', readToken],
+    ]),
+    server: {
+      ...server,
+      openRegistryAs: (authorization) => new RegistryClient({ urls: registry, headers: { authorization } }),
+    },
+  })
 }
 
 serveInThread(start(workerData))

@@ -1,4 +1,5 @@
 import { Lifecycle, MemoryPool, type Timer } from '@ottla/platform'
+import type { Permissions } from '@ottla/security/acl'
 import type { PartitionLog } from '@ottla/storage'
 import { NodeSecurity } from './authentication/node-security.ts'
 import type { Health } from './monitoring/health.ts'
@@ -13,6 +14,7 @@ import { NodeMonitor } from './node/node-monitor.ts'
 import type { NodeParts } from './node/node-parts.ts'
 import { ObserverRole } from './node/observer-role.ts'
 import { observeFetchSessions, observeNode, observeReplicas } from './observe.ts'
+import type { AuthorizableRequest } from './security/authorizer.ts'
 import type { SocketServer } from './server/socket-server.ts'
 
 /**
@@ -25,6 +27,7 @@ export class Broker {
   readonly #pool: MemoryPool
   readonly #monitor: NodeMonitor
   #folders!: OpenFolders
+  #authorization!: NodeAuthorization
   #controller: ControllerRole | undefined
   #broker: BrokerRole | undefined
   #trimTimer: Timer | undefined
@@ -82,6 +85,11 @@ export class Broker {
     return this.#monitor.health
   }
 
+  /** The permissions of a user by this node's authorizer, for servers that run in the same process. */
+  permissionsOf(user: Pick<AuthorizableRequest, 'principal' | 'clientHost'>): Permissions {
+    return this.#authorization.permissionsOf(user)
+  }
+
   /** Hands over, answers what was asked, and leaves folders that need no recovery. Idempotent. */
   stop(): Promise<void> {
     this.#trimTimer?.cancel()
@@ -122,6 +130,7 @@ export class Broker {
       },
     ])
     const authorization = new NodeAuthorization(this.#options, audit)
+    this.#authorization = authorization
     const parts: NodeParts = {
       options: this.#options,
       authorization,

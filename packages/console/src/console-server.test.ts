@@ -4,6 +4,8 @@ import { join } from 'node:path'
 import { type DiskBroker, listenerSettings, plainSettings, startDiskBroker } from '@ottla/broker/testing'
 import { type Client, connect, succeeded } from '@ottla/client'
 import { History } from '@ottla/platform/history'
+import { SchemaRegistryServer } from '@ottla/schema-registry'
+import { RegistryClient } from '@ottla/serdes'
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest'
 import type { FirstView, SearchEvent } from './api.ts'
 import { changes } from './calls/index.ts'
@@ -209,6 +211,8 @@ describe('with sign-in', () => {
       ...listenerSettings({ MAIN: 'SASL_PLAINTEXT' }),
       ...plainSettings('MAIN', ['admin', 'reader', 'lister']),
       'offsets.topic.num.partitions': '1',
+      'transaction.state.log.num.partitions': '1',
+      'group.initial.rebalance.delay.ms': '0',
       'sasl.enabled.mechanisms': 'PLAIN',
       'sasl.mechanism.inter.broker.protocol': 'PLAIN',
       'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
@@ -308,6 +312,36 @@ describe('with sign-in', () => {
     await served.ask('/api/sign-out', {})
     await closed
     await expect(served.read('topics')).rejects.toThrow('401')
+  })
+
+  it('shows a user only the schemas of topics that they may describe', async () => {
+    const client = await connect(options.signIn!.recorder!)
+    const registry = await SchemaRegistryServer.start({
+      ...disk.platform,
+      client,
+      listeners: [{ host: '127.0.0.1', port: 0 }],
+    })
+    onTestFinished(async () => {
+      await registry.stop()
+      await client.close()
+    })
+    const openRegistry = () => new RegistryClient({ urls: `http://127.0.0.1:${registry.listeners[0]!.port}` })
+    const served = await ownConsole(disk, { ...options, openRegistry })
+    const listed = async () => (await served.read('subjects')).rows.map(({ subject }) => subject)
+    const register = (subject: string, references: object[] = []) =>
+      served.ask('/api/register-schema', { subject, schemaType: 'AVRO', schema: '"string"', references })
+    await served.signIn('admin', 'admin-secret')
+    const subjects = [':.west:news-value', 'news-value', 'planned-value', 'salaries-value', 'shop.Order']
+    for (const subject of subjects) await register(subject)
+    expect(await listed()).toEqual(expect.arrayContaining(subjects.slice(1)))
+
+    await served.signIn('lister', 'lister-secret')
+    expect(await listed()).toEqual(['news-value'])
+    expect((await served.read('subject', { name: 'news-value' })).shown.schema).toBe('"string"')
+    for (const name of subjects.filter((subject) => subject !== 'news-value')) {
+      await expect(served.read('subject', { name })).rejects.toThrow('403')
+    }
+    expect((await register('news-key', [{ name: 'Pay', subject: 'salaries-value', version: 1 }])).status).toBe(403)
   })
 })
 

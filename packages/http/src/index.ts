@@ -1,2 +1,3 @@
+export { loginsOf, passwordMechanisms } from './access/credentials.ts'
 export { defaultLimits, type RestLimits } from './limits.ts'
 export { RestServer, type RestServerOptions } from './server.ts'

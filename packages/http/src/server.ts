@@ -25,6 +25,8 @@ export interface RestServerOptions {
   /** The SASL mechanisms that the brokers offer, where that is known. It saves trying each. */
   readonly saslMechanisms?: readonly string[] | undefined
   readonly registry?: RegistryClient | undefined
+  /** For a registry that knows Kafka's users: schemas are then registered with the caller's `Authorization` header. */
+  readonly openRegistryAs?: ((authorization: string) => RegistryClient) | undefined
   /** With a certificate the proxy speaks HTTPS alone. */
   readonly tls?: TlsIdentity | undefined
   /** The address in links and in the `base_uri` of consumer instances; by default the one that a request came to. */
@@ -96,7 +98,12 @@ function servicesOf(options: RestServerOptions, stopping: AbortSignal): Services
   return {
     callers,
     instances: new ConsumerInstances({ defaults: options.consumer ?? {}, limits, clock, logger }),
-    schemas: new Schemas({ registry: options.registry, hasLogins: callers.hasLogins, clock }),
+    schemas: new Schemas({
+      registry: options.registry,
+      openRegistryAs: options.openRegistryAs,
+      hasLogins: callers.hasLogins,
+      clock,
+    }),
     limits,
     quotas: {
       bodyBytes: new Quota(limits.heldBodyBytes, 'bytes of requests and answers under way'),

@@ -5,7 +5,7 @@ import type { Clock, Endpoint, Logger, TlsIdentity } from '@ottla/platform'
 import { machineName, NodeRandom } from '@ottla/platform/node'
 import { type TokenRules, TokenVerifier } from '@ottla/security'
 import { Access, BrokerAclsError } from './access/access.ts'
-import { BrokerRights } from './access/broker-rights.ts'
+import { type Authenticate, accessByKafka, BrokerRights } from './access/broker-rights.ts'
 import { type KeyServices, SharedKeys } from './keys/shared-keys.ts'
 import { Forwarding } from './rest/forwarding.ts'
 import { ReadyAnswers } from './rest/ready-answers.ts'
@@ -40,6 +40,11 @@ export interface SchemaRegistryServerOptions {
   readonly tokens?: Omit<TokenRules, 'clock'>
   /** Gives users the rights on subjects that the ACLs of the brokers give them on topics. Needs `usersFile` or `tokens`. */
   readonly brokerAcls?: boolean
+  /**
+   * Checks logins in place of `usersFile` and `tokens`. The Kafka permissions that it returns apply to subjects as with `brokerAcls`.
+   * It may throw an `HttpError`.
+   */
+  readonly authenticate?: Authenticate
   /** Origins of the web pages that may call, such as `https://ui.example`, or `*`. Requests from other pages get status 403. */
   readonly allowedOrigins?: readonly string[]
   /** With a certificate the registry speaks HTTPS alone. */
@@ -64,7 +69,11 @@ export class SchemaRegistryServer {
   static async start(options: SchemaRegistryServerOptions): Promise<SchemaRegistryServer> {
     const { clock, logger, listeners, tls, topic = '_schemas', groupId = 'schema-registry' } = options
     const { keysTopic = '_dek_registry_keys', keyServices = {} } = options
-    const access = await accessOf(options)
+    const users = await accessOf(options)
+    if (users !== undefined && options.authenticate !== undefined) {
+      throw new TypeError('authenticate cannot be combined with usersFile or tokens')
+    }
+    const access = options.authenticate === undefined ? users : accessByKafka(options.authenticate)
     const registry = await SchemaRegistry.open({ ...options, topic, keysTopic })
     try {
       const sharedKeys = new SharedKeys(keyServices, new NodeRandom())
@@ -84,7 +93,7 @@ export class SchemaRegistryServer {
         ...(options.advertised ?? reachable(server.listeners[0]!)),
       }
       registry.join({ groupId, address, isEligible: options.isEligible ?? true })
-      return new SchemaRegistryServer({ registry, forwarding, server, access })
+      return new SchemaRegistryServer({ registry, forwarding, server, access: users })
     } catch (error) {
       await registry.close()
       throw error

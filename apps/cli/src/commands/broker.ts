@@ -19,6 +19,10 @@ export function brokerCommand(): Command {
       '--with-config <file>',
       "login and certificates with which those programs reach the broker, as Java's clients have them",
     )
+    .option(
+      '--with-auth',
+      "make callers of the registry and Connect log in as the broker's users, and apply their ACLs",
+    )
     .addHelpText(
       'after',
       `
@@ -32,10 +36,14 @@ Examples:
   ottla broker start --override listeners=PLAINTEXT://127.0.0.1:19092 --override log.dirs=./other`,
     )
     .action(
-      async (file: string | undefined, options: { override?: string[]; with?: string[]; withConfig?: string }) => {
+      async (
+        file: string | undefined,
+        options: { override?: string[]; with?: string[]; withConfig?: string; withAuth?: boolean },
+      ) => {
         const overrides = (options.override ?? []).flatMap((override) => ['--override', override])
         const beside = (options.with ?? []).flatMap((program) => ['--with', program])
         if (options.withConfig !== undefined) beside.push('--with-config', options.withConfig)
+        if (options.withAuth) beside.push('--with-auth')
         const args = ['broker', 'start', ...(file === undefined ? [] : [file]), ...overrides, ...beside]
         // This module is a chunk in `dist/ottla`.
         await runScript(new URL('../broker/script.js', import.meta.url), args)

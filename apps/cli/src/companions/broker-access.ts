@@ -28,10 +28,19 @@ export function brokerAccessOf(
   return {
     settings: { ...Object.fromEntries(given), 'bootstrap.servers': servers, 'security.protocol': protocol },
     saslMechanisms: protocol.startsWith('SASL_') ? mechanismsOf(listener.name, config) : [],
+    userClaim: userClaimOf(listener.name, config),
   }
 }
 
 function mechanismsOf(listener: string, { layers, saslEnabledMechanisms }: BrokerConfig): readonly string[] {
   const own = layers.static.get(`listener.name.${listener.toLowerCase()}.sasl.enabled.mechanisms`)
   return own?.split(',').map((name) => name.trim()) ?? saslEnabledMechanisms
+}
+
+function userClaimOf(listener: string, { layers }: BrokerConfig): string {
+  const prefix = `listener.name.${listener.toLowerCase()}.`
+  const values = [`${prefix}oauthbearer.`, prefix, ''].map((one) =>
+    layers.static.get(`${one}sasl.oauthbearer.sub.claim.name`),
+  )
+  return values.find((value) => value !== undefined)?.trim() ?? 'sub'
 }

@@ -1,8 +1,11 @@
+import type { Broker } from '@ottla/broker'
 import type { Endpoint, Platform } from '@ottla/platform'
 
 /** A program that `--with` runs in the process of the broker. */
 export interface Companion {
   readonly url: string
+  /** With `--with-auth`, the bearer token with which the broker and the REST proxy read from the registry. */
+  readonly readToken?: string | undefined
   stop(): Promise<void>
 }
 
@@ -12,6 +15,8 @@ export interface BrokerAccess {
   readonly settings: Readonly<Record<string, string>>
   /** The mechanisms with which the listener lets clients log in; none without SASL. */
   readonly saslMechanisms: readonly string[]
+  /** The claim of an OAuth token that names the user on that listener. */
+  readonly userClaim: string
 }
 
 export interface CompanionContext {
@@ -20,8 +25,11 @@ export interface CompanionContext {
   readonly platform: Platform
   /** The first data folder of the broker. */
   readonly dataFolder: string
-  /** The address of a companion that stands earlier in the list, once it has started; `undefined` if it does not run. */
-  readonly urlOf: (name: string) => Promise<string | undefined>
+  readonly broker: Pick<Broker, 'permissionsOf'>
+  /** `--with-auth` */
+  readonly hasAuth: boolean
+  /** A companion that is earlier in the list, once it has started; `undefined` if it does not run. */
+  readonly find: (name: string) => Promise<Companion | undefined>
 }
 
 export interface CompanionKind {

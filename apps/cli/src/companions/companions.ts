@@ -1,18 +1,21 @@
 import type { Broker, BrokerConfig } from '@ottla/broker'
-import { type Endpoint, NetworkError, type Platform } from '@ottla/platform'
+import { type Endpoint, isLoopback, NetworkError, type Platform } from '@ottla/platform'
 import { type BrokerArguments, BrokerArgumentsError } from '../broker-arguments.ts'
 import { addressOf, listenFailureOf } from '../listen-address.ts'
 import { readSettingsFile } from '../settings-file.ts'
 import { TextFileError } from '../text-file.ts'
 import { brokerAccessOf } from './broker-access.ts'
-import type { Companion } from './companion.ts'
+import type { BrokerAccess, Companion } from './companion.ts'
 import { companionKinds } from './companion-list.ts'
 
 export interface CompanionsOptions {
-  readonly given: Pick<BrokerArguments, 'companions' | 'companionConfig'>
+  readonly given: Pick<BrokerArguments, 'companions' | 'companionConfig' | 'hasCompanionAuth'>
   readonly config: BrokerConfig
   readonly platform: Platform
 }
+
+const OPEN_WARNING =
+  'INSECURE: anyone who can reach this program acts with the permissions of the --with-config user; add --with-auth to require a login'
 
 /** The programs that `--with` names. They start when the broker has, and stop before it. */
 export class Companions {
@@ -23,6 +26,10 @@ export class Companions {
   /** Reads `--with-config` at once, so that a missing file stops nothing half-way. */
   constructor(options: CompanionsOptions) {
     this.#options = options
+    const { hasCompanionAuth, companions } = options.given
+    if (hasCompanionAuth && ![...companions.keys()].some((name) => companionKinds.get(name)!.hasOwnLogin)) {
+      throw new BrokerArgumentsError('--with-auth has no effect without --with schema-registry or --with connect')
+    }
     this.#clientSettings = readClientSettings(options.given.companionConfig)
   }
 
@@ -39,13 +46,14 @@ export class Companions {
     }
   }
 
-  async urlOf(name: string): Promise<string | undefined> {
-    return (await this.#starting.get(name))?.url
+  async find(name: string): Promise<Companion | undefined> {
+    return this.#starting.get(name)
   }
 
   /** Resolves when all have started, and rejects with the first failure. */
   bannerLines(): Promise<string[]> {
-    const lineOf = async (name: string) => `${companionKinds.get(name)!.label.padEnd(14)}${await this.urlOf(name)}`
+    const lineOf = async (name: string) =>
+      `${companionKinds.get(name)!.label.padEnd(14)}${(await this.find(name))?.url}`
     return Promise.all([...this.#starting.keys()].map(lineOf))
   }
 
@@ -65,9 +73,18 @@ export class Companions {
     if (kind.hasOwnLogin && protocol.startsWith('SASL_') && given.companionConfig === undefined) {
       throw new BrokerArgumentsError(`--with ${name} has to log in, because the listener has ${protocol}; ${hint}`)
     }
+    if (kind.hasOwnLogin) this.#checkAuth(name, listener, access)
     try {
       const dataFolder = config.logDirs[0]!
-      return await kind.start({ listener, access, platform, dataFolder, urlOf: (other) => this.urlOf(other) })
+      return await kind.start({
+        listener,
+        access,
+        platform,
+        dataFolder,
+        broker,
+        hasAuth: given.hasCompanionAuth,
+        find: (other) => this.find(other),
+      })
     } catch (cause) {
       if (cause instanceof BrokerArgumentsError) throw cause
       const place = `--with ${name}=${addressOf(listener.host, listener.port).replace('*', '')}`
@@ -75,6 +92,28 @@ export class Companions {
         throw new BrokerArgumentsError(`${place}: ${listenFailureOf(cause)}`, { cause })
       const advice = protocol === 'PLAINTEXT' ? '' : `\n${hint}`
       throw new BrokerArgumentsError(`${place}: ${(cause as Error).message}${advice}`, { cause })
+    }
+  }
+
+  /** A companion with a login of its own lends that login to every caller, unless `--with-auth` is given. */
+  #checkAuth(program: string, listener: Endpoint, { settings, saslMechanisms }: BrokerAccess): void {
+    const { given, platform } = this.#options
+    const protocol = settings['security.protocol']!
+    const fields = { program, address: addressOf(listener.host, listener.port) }
+    if (!given.hasCompanionAuth) {
+      const hasLogin =
+        protocol.startsWith('SASL_') || Object.keys(settings).some((name) => name.startsWith('ssl.keystore.'))
+      if (hasLogin) platform.logger.warn(fields, OPEN_WARNING)
+    } else if (!saslMechanisms.some((name) => /^(PLAIN|SCRAM-|OAUTHBEARER)/.test(name))) {
+      const found = saslMechanisms.length === 0 ? protocol : saslMechanisms.join(', ')
+      throw new BrokerArgumentsError(
+        `--with-auth needs a listener with SASL and PLAIN, SCRAM or OAUTHBEARER; this one has ${found}`,
+      )
+    } else if (!isLoopback(listener.host)) {
+      platform.logger.warn(
+        fields,
+        'this program has no TLS, so passwords reach it unencrypted; put a TLS proxy in front of it',
+      )
     }
   }
 }

@@ -1,7 +1,15 @@
+import type { Properties } from '@ottla/connect'
 import { ORIGINS_SETTING } from '../allowed-origins.ts'
-import type { Companion, CompanionContext } from '../companions/companion.ts'
+import type { BrokerAccess, Companion, CompanionContext } from '../companions/companion.ts'
 import { startInThread } from '../companions/companion-thread.ts'
 import { addressOf } from '../listen-address.ts'
+
+/** The data of the thread of `--with connect`. */
+export interface ConnectBeside {
+  readonly properties: Properties
+  /** With `--with-auth`, the way to the broker that checks the logins of callers. */
+  readonly authAccess: BrokerAccess | undefined
+}
 
 /** A distributed worker, so that its connectors outlive a restart. */
 const settings = {
@@ -20,7 +28,7 @@ const settings = {
 }
 
 /** Runs a Connect worker in a thread of the broker's process. */
-export function startConnectBeside({ access, listener, platform }: CompanionContext): Promise<Companion> {
+export function startConnectBeside({ access, listener, platform, hasAuth }: CompanionContext): Promise<Companion> {
   // As in Kafka, the producers and consumers of connectors do not inherit the login of the worker.
   const login = Object.entries(access.settings).filter(([name]) => /^(security|sasl|ssl)\./.test(name))
   const ofClients = ['', 'producer.', 'consumer.'].flatMap((prefix) =>
@@ -33,5 +41,6 @@ export function startConnectBeside({ access, listener, platform }: CompanionCont
     [ORIGINS_SETTING]: access.settings[ORIGINS_SETTING] ?? '',
     listeners: `http://${addressOf(listener.host, listener.port).replace('*', '')}`,
   }
-  return startInThread('connect-beside', properties, platform.logger)
+  const data: ConnectBeside = { properties, authAccess: hasAuth ? access : undefined }
+  return startInThread('connect-beside', data, platform.logger)
 }

@@ -12,7 +12,9 @@ const LEVELS = ['error', 'warn', 'info', 'debug', 'trace'] as const
 type ProgramOptions = Omit<WorkerOptions, 'properties'> & { readonly platform: Platform }
 
 /** Starts the worker of this process. */
-export function openWorker(options: Pick<WorkerOptions, 'properties' | 'connection' | 'mode'>): Promise<RunningWorker> {
+export function openWorker(
+  options: Pick<WorkerOptions, 'properties' | 'connection' | 'mode' | 'authenticate'>,
+): Promise<RunningWorker> {
   return openInProgram(options.properties, (ofProgram) => startWorker({ ...options, ...ofProgram }))
 }
 

@@ -12,12 +12,12 @@ export interface ConsoleThreadData {
 
 /** Runs the console in a thread, so that no search or filter holds up the broker. */
 export async function startConsoleBeside(context: CompanionContext): Promise<Companion> {
-  const { listener, access, platform, dataFolder, urlOf } = context
-  const [registry, connect] = await Promise.all([urlOf('schema-registry'), urlOf('connect')])
+  const { listener, access, platform, dataFolder, find } = context
+  const [registry, connect] = await Promise.all([find('schema-registry'), find('connect')])
   const defaults = {
     history: join(dataFolder, 'console-history'),
-    ...(registry && { registry }),
-    ...(connect && { connect }),
+    ...(registry && { registry: registry.url }),
+    ...(connect && { connect: connect.url }),
   }
   const data: ConsoleThreadData = { place: { listener, ...access }, defaults }
   return startInThread('console-beside', data, platform.logger)

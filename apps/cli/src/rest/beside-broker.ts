@@ -7,10 +7,13 @@ export interface RestBeside {
   readonly listener: Endpoint
   readonly access: BrokerAccess
   readonly registry: string | undefined
+  /** Set if the registry requires a login. */
+  readonly readToken: string | undefined
 }
 
 /** Runs the REST proxy in a thread of the broker's process, with the registry that runs there too. */
-export async function startRestBeside({ listener, access, platform, urlOf }: CompanionContext): Promise<Companion> {
-  const data: RestBeside = { listener, access, registry: await urlOf('schema-registry') }
+export async function startRestBeside({ listener, access, platform, find }: CompanionContext): Promise<Companion> {
+  const registry = await find('schema-registry')
+  const data: RestBeside = { listener, access, registry: registry?.url, readToken: registry?.readToken }
   return startInThread('rest-beside', data, platform.logger)
 }

@@ -13,14 +13,16 @@ afterAll(() => kafka?.stop())
 
 it('keeps schemas in the broker of its own process, and says where an address is taken', async () => {
   const { bootstrap, platform } = kafka
-  const access = { settings: { 'bootstrap.servers': bootstrap }, saslMechanisms: [] }
+  const access = { settings: { 'bootstrap.servers': bootstrap }, saslMechanisms: [], userClaim: 'sub' }
   const startOn = (port: number) =>
     startRegistryBeside({
       access,
       platform,
       listener: { host: '127.0.0.1', port },
       dataFolder: '',
-      urlOf: async () => undefined,
+      broker: kafka.broker,
+      hasAuth: false,
+      find: async () => undefined,
     })
   const registry = await startOn(0)
   const response = await fetch(`${registry.url}/subjects/a/versions`, {

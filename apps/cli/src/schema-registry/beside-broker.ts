@@ -3,9 +3,12 @@ import { SchemaRegistryServer } from '@ottla/schema-registry'
 import { ORIGINS_SETTING, parseOrigins } from '../allowed-origins.ts'
 import type { Companion, CompanionContext } from '../companions/companion.ts'
 import { reachableAddressOf } from '../listen-address.ts'
+import { createBrokerUsers } from './broker-users.ts'
 
 /** A schema registry in the process of a broker, for development and small installations. */
-export async function startRegistryBeside({ access, listener, platform }: CompanionContext): Promise<Companion> {
+export async function startRegistryBeside(context: CompanionContext): Promise<Companion> {
+  const { access, listener, platform } = context
+  const users = context.hasAuth ? createBrokerUsers(context) : undefined
   const { clock, logger } = platform
   const settings = settingsByOwner(Object.entries(access.settings)).client
   const client = await connect({ ...settings, platform, openTelemetry: false })
@@ -14,11 +17,13 @@ export async function startRegistryBeside({ access, listener, platform }: Compan
       client,
       listeners: [listener],
       allowedOrigins: parseOrigins(access.settings[ORIGINS_SETTING]),
+      ...(users && { authenticate: users.authenticate }),
       clock,
       logger,
     })
     return {
       url: `http://${reachableAddressOf(registry.listeners[0]!)}`,
+      readToken: users?.readToken,
       async stop() {
         await registry.stop()
         await client.close()

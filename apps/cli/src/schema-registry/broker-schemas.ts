@@ -1,21 +1,22 @@
 import type { RegistryPlace, SchemaIds, SchemaPlace } from '@ottla/broker'
 import type { Platform } from '@ottla/platform'
+import type { Companion } from '../companions/companion.ts'
 
 /** How long producers wait for a registry that does not answer. */
 const TIMEOUT_MS = 5_000
 
 /**
- * The schemas that a broker looks up for topics whose records have to carry them. `beside` gives the address of a registry in the same
- * process, once it has one. Nothing is loaded before the first such record.
+ * The schemas that a broker looks up for topics whose records have to carry them. `beside` returns the registry in the same
+ * process, once it has started. Nothing is loaded before the first such record.
  */
 export class BrokerSchemas implements SchemaIds {
   readonly #place: RegistryPlace
   readonly #platform: Platform
-  readonly #beside: () => Promise<string | undefined>
+  readonly #beside: () => Promise<Companion | undefined>
   #ids: SchemaIds | undefined
   #opening: Promise<SchemaIds> | undefined
 
-  constructor(place: RegistryPlace, platform: Platform, beside: () => Promise<string | undefined>) {
+  constructor(place: RegistryPlace, platform: Platform, beside: () => Promise<Companion | undefined>) {
     this.#place = place
     this.#platform = platform
     this.#beside = beside
@@ -37,14 +38,16 @@ export class BrokerSchemas implements SchemaIds {
       import('../schema/registry-settings.ts'),
       import('./registry-schema-ids.ts'),
     ])
-    const urls = this.#place.urls ?? (await this.#beside())
+    const beside = this.#place.urls === undefined ? await this.#beside() : undefined
+    const urls = this.#place.urls ?? beside?.url
     if (urls === undefined) throw new Error('confluent.schema.registry.url is not set')
     const settings = new Map([
       ['schema.registry.url', urls],
       ['http.read.timeout.ms', String(TIMEOUT_MS)],
       ['max.retries', '0'],
     ])
-    if (login !== undefined) settings.set('basic.auth.user.info', login)
+    if (beside?.readToken !== undefined) settings.set('bearer.auth.token', beside.readToken)
+    else if (login !== undefined) settings.set('basic.auth.user.info', login)
     if (authorities !== undefined) settings.set('schema.registry.ssl.truststore.location', authorities)
     const { registry } = serdeOptions(withLoginSources(settings))
     const { clock, logger } = this.#platform

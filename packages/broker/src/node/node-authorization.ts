@@ -1,9 +1,9 @@
-import { parsePrincipals } from '@ottla/security/acl'
+import { type Permissions, parsePrincipals } from '@ottla/security/acl'
 import type { AuditLog } from '../audit/audit-log.ts'
 import type { Explain } from '../audit/audited-authorizer.ts'
 import { EMPTY_IMAGE, type MetadataImage, type MetadataPublisher } from '../metadata/index.ts'
 import { LayeredMap } from '../metadata/layered-map.ts'
-import type { Authorizer } from '../security/authorizer.ts'
+import type { AuthorizableRequest, Authorizer } from '../security/authorizer.ts'
 import { customAuthorizer } from '../security/custom-authorizer.ts'
 import { StandardAuthorizer } from '../security/standard-authorizer.ts'
 import type { BrokerOptions } from './broker-options.ts'
@@ -38,6 +38,25 @@ export class NodeAuthorization {
     }
     apply(metadata.image)
     metadata.onMoved(apply)
+  }
+
+  /** The decisions are not audited, because they belong to no Kafka request. */
+  permissionsOf(user: Pick<AuthorizableRequest, 'principal' | 'clientHost'>): Permissions {
+    const request = {
+      ...user,
+      listenerName: '',
+      securityProtocol: '',
+      apiKey: -1,
+      apiVersion: -1,
+      correlationId: -1,
+      clientId: null,
+    }
+    return (operation, resourceType, name) => {
+      const resource = { resourceType, name, patternType: 'LITERAL' } as const
+      const [decision = 'ALLOWED'] =
+        this.authorizer?.authorize(request, [{ operation, resource, logIfAllowed: false, logIfDenied: false }]) ?? []
+      return decision === 'ALLOWED'
+    }
   }
 
   /** A broker that the controller has unfenced is caught up. */

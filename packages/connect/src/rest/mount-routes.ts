@@ -10,13 +10,15 @@ import { originOf, PEER_HEADERS, type Peers } from './peers.ts'
 import { isTrue, type RestRequest, type Route, type Served } from './route.ts'
 import { ALGORITHM_HEADER, SIGNATURE_HEADER } from './signature.ts'
 
+export type Authenticate = (request: FastifyRequest, reply: FastifyReply) => Promise<void>
+
 export interface MountOptions {
   readonly routes: readonly Route[]
   /** `undefined` while the worker starts. */
   readonly served: () => Served | undefined
   readonly peers?: Peers
   /** Rejects a request that lacks valid credentials. */
-  readonly authenticate?: ((request: FastifyRequest, reply: FastifyReply) => Promise<void>) | undefined
+  readonly authenticate?: Authenticate | undefined
 }
 
 export const REQUEST_TIMEOUT_MS = 90_000

@@ -12,7 +12,7 @@ import { adminRoutes } from './admin-routes.ts'
 import { basicAuth } from './basic-auth.ts'
 import { connectorRoutes } from './connector-routes.ts'
 import { internalRoutes } from './internal-routes.ts'
-import { mountRoutes, REQUEST_TIMEOUT_MS } from './mount-routes.ts'
+import { type Authenticate, mountRoutes, REQUEST_TIMEOUT_MS } from './mount-routes.ts'
 import { pluginRoutes } from './plugin-routes.ts'
 import { responseHeaders } from './response-headers.ts'
 import { serverTls, tlsSettings, tlsSource } from './rest-tls.ts'
@@ -20,6 +20,7 @@ import { type Answer, get, type Route, route, type Served } from './route.ts'
 
 export interface RestServerOptions {
   readonly isDistributed: boolean
+  readonly authenticate?: Authenticate | undefined
   readonly exposeMetrics: ((metrics: MetricRegistry) => Promise<string>) | undefined
 }
 
@@ -71,9 +72,14 @@ export class RestServer {
     await Promise.all(this.#servers.map((server) => server.stop()))
   }
 
-  async #start(config: RestConfig, { isDistributed, exposeMetrics }: RestServerOptions): Promise<void> {
+  async #start(config: RestConfig, options: RestServerOptions): Promise<void> {
+    const { isDistributed, exposeMetrics } = options
     const { disk, clock } = this.#base.platform
-    const authenticate = await basicAuth(config, disk)
+    const checkPassword = await basicAuth(config, disk)
+    const authenticate: Authenticate = async (request, reply) => {
+      await checkPassword?.(request, reply)
+      await options.authenticate?.(request, reply)
+    }
     const addHeaders = responseHeaders(config, () => clock.now())
     const admin = config['admin.listeners']
     const urls = config.listeners ?? [isDistributed ? 'http://:8083' : 'http://127.0.0.1:8083']
@@ -86,7 +92,7 @@ export class RestServer {
       mountRoutes(server, { routes, served: () => this.#served, peers: this.peers, authenticate })
       if (exposeMetrics === undefined) return
       server.get('/metrics', async (request, reply) => {
-        await authenticate?.(request, reply)
+        await authenticate(request, reply)
         if (this.#served === undefined) throw new HttpError(503, 'Worker is still starting up.')
         return exposeMetrics(collectMetrics(this.#served.herder))
       })

@@ -1,5 +1,6 @@
 import type { MetricRegistry, Platform } from '@ottla/platform'
 import { defaultPlatform } from '../define/context.ts'
+import type { Authenticate } from '../rest/mount-routes.ts'
 import { RestServer } from '../rest/rest-server.ts'
 import { BUILT_IN_VERSION, knownPlugin } from '../runtime/plugins.ts'
 import { openOffsetFile } from '../storage/offset-file.ts'
@@ -18,6 +19,11 @@ export interface WorkerOptions extends BaseOptions {
   readonly platform?: Platform | undefined
   /** False starts no REST API. Each worker then writes its task configs itself, as it cannot reach the leader. */
   readonly rest?: boolean
+  /**
+   * Runs before each request of a user to the REST API, after the check of `rest.basic.auth.file`. It rejects the request by throwing an
+   * `HttpError`.
+   */
+  readonly authenticate?: Authenticate | undefined
   /** Serves `GET /metrics` with the text that it makes. */
   readonly exposeMetrics?: (metrics: MetricRegistry) => Promise<string>
 }
@@ -70,12 +76,13 @@ async function start(
   base: WorkerBase,
   options: WorkerOptions & { readonly shutdown: Shutdown; readonly onFailed: (error: unknown) => void },
 ) {
-  const { shutdown, onFailed, exposeMetrics } = options
+  const { shutdown, onFailed, exposeMetrics, authenticate } = options
   const { properties, platform } = base
   const isDistributed = (options.mode ?? modeOf(properties)) === 'distributed'
   const distributed = isDistributed ? parseDistributed(properties) : undefined
   // It listens first: the port is part of the worker's name, and `/health` answers during the start.
-  const rest = options.rest === false ? undefined : await RestServer.start(base, { isDistributed, exposeMetrics })
+  const rest =
+    options.rest === false ? undefined : await RestServer.start(base, { isDistributed, exposeMetrics, authenticate })
   if (rest !== undefined) shutdown.add('REST API', () => rest.stop())
   const url = rest?.url ?? `none://${properties['client.id'] ?? `worker-${platform.random.integer(2 ** 32)}`}`
   const workerId = url.replace(/^\w+:\/\//, '')

@@ -1,9 +1,8 @@
-import type { Client } from '@ottla/client'
 import { HttpError } from '@ottla/http-server'
 import type { RegisteredSchema } from '@ottla/serdes'
 import { z } from 'zod'
 import { type CallContext, call, listing, name, pageOf, pathName, whole } from './call.ts'
-import { clusterRights } from './cluster-rights.ts'
+import { filterReadable, requireReadable, requireWritable } from './subject-permissions.ts'
 
 export function registryOf({ registry }: CallContext) {
   if (registry === undefined) throw new HttpError(404, 'The console was started without a schema registry')
@@ -13,7 +12,8 @@ export function registryOf({ registry }: CallContext) {
 export const schemaReads = {
   subjects: call(listing, async (context, query) => {
     const registry = registryOf(context)
-    const subjects = (await registry.request<string[]>('GET', '/subjects')).map((subject) => ({ subject }))
+    const all = await registry.request<string[]>('GET', '/subjects')
+    const subjects = (await filterReadable(context.client, all)).map((subject) => ({ subject }))
     const page = pageOf(subjects, { ...query, sort: query.sort || 'subject' }, (row) => row.subject)
     const rows = page.rows.map(async ({ subject }) => {
       const path = `/subjects/${encodeURIComponent(subject)}/versions/latest`
@@ -25,6 +25,7 @@ export const schemaReads = {
 
   /** A version, and the one to compare it with: by default the latest, and the one before. */
   subject: call({ name: pathName, version: whole.optional(), against: whole.optional() }, async (context, query) => {
+    await requireReadable(context.client, [query.name])
     const ask = <T>(path: string) => registryOf(context).request<T>('GET', path)
     const subject = encodeURIComponent(query.name)
     const versions = await ask<number[]>(`/subjects/${subject}/versions`)
@@ -48,15 +49,6 @@ export const schemaReads = {
   }),
 }
 
-/** A registry often has no login, and writes with rights of its own. So the brokers' ACLs decide here too. */
-async function requireRightTo(client: Client, subject: string): Promise<void> {
-  if ((await clusterRights(client)).includes('alter-configs')) return
-  const topic = /^(.+)-(key|value)$/.exec(subject)?.[1]
-  const [found] = topic ? await client.admin.topics.describe([topic], { includeAuthorizedOperations: true }) : []
-  if (found !== undefined && found.error === undefined && found.authorizedOperations?.includes('write')) return
-  throw new HttpError(403, `This needs the right alter-configs on the cluster${topic ? `, or write on ${topic}` : ''}`)
-}
-
 export const schemaChanges = {
   'register-schema': call(
     {
@@ -66,7 +58,12 @@ export const schemaChanges = {
       references: z.array(z.object({ name, subject: name, version: whole })).default([]),
     },
     async (context, { subject, ...schema }) => {
-      await requireRightTo(context.client, subject)
+      await requireWritable(context.client, subject)
+      // A schema shows the schemas that it refers to.
+      await requireReadable(
+        context.client,
+        schema.references.map((reference) => reference.subject),
+      )
       const registry = registryOf(context)
       const { id, version } = await registry.register(subject, schema)
       // Older registries answer with the id alone.

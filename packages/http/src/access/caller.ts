@@ -6,6 +6,8 @@ let callerCount = 0
 export class Caller {
   readonly id = ++callerCount
   readonly client: Client
+  /** The header with which it logged in; `undefined` for the shared login. */
+  readonly authorization: string | undefined
   /** Requests, streams and consumer instances that need the client. */
   useCount = 0
   lastUsedMs = 0
@@ -13,7 +15,8 @@ export class Caller {
   readonly #producerOptions: ProducerOptions
   #producer: Producer | undefined
 
-  constructor(client: Client, producerOptions: ProducerOptions) {
+  constructor(client: Client, producerOptions: ProducerOptions, authorization?: string) {
+    this.authorization = authorization
     this.client = client
     this.#producerOptions = producerOptions
   }

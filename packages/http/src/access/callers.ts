@@ -104,7 +104,7 @@ export class Callers {
         this.#discard(client)
         throw new HttpError(429, `the proxy has reached its limit of ${this.#options.limits.callers} logins in use`)
       }
-      caller = new Caller(client, this.#options.producer)
+      caller = new Caller(client, this.#options.producer, authorization)
       this.#known.set(key, caller)
     } else this.#discard(client)
     caller.verifiedMs = caller.lastUsedMs = this.#nowMs

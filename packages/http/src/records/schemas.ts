@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto'
 import { HttpError } from '@ottla/http-server'
 import type { Clock } from '@ottla/platform'
-import { type RegisteredSchema, type RegistryClient, RegistryClientError } from '@ottla/serdes'
+import { type RegisteredSchema, type RegistryClient, RegistryClientError, type SchemaText } from '@ottla/serdes'
 import {
   InvalidJsonError,
   InvalidSchemaError,
@@ -43,6 +43,7 @@ export interface SchemasOptions {
   readonly registry: RegistryClient | undefined
   /** Whether callers differ in their rights. They all share the proxy's login to the registry. */
   readonly hasLogins: boolean
+  readonly openRegistryAs?: ((authorization: string) => RegistryClient) | undefined
   readonly clock: Clock
 }
 
@@ -90,7 +91,7 @@ export class Schemas {
     const { topic, part } = wanted
     this.requireRegistry()
     if (this.#options.hasLogins) requireRight(await existingTopic(caller.client, topic), 'write', topic)
-    const { subject, schema } = await this.#find(wanted)
+    const { subject, schema } = await this.#find(caller, wanted)
     const format = formatOf(schema)
     if (wanted.format !== undefined && wanted.format !== format) {
       throw refusal('invalidSchema', `the ${part} schema ${schema.id} is ${format}, not ${wanted.format}`)
@@ -99,7 +100,7 @@ export class Schemas {
     return { format, subject, id: schema.id, version: schema.version, write }
   }
 
-  async #find(wanted: WantedSchema): Promise<{ subject: string; schema: RegisteredSchema }> {
+  async #find(caller: Caller, wanted: WantedSchema): Promise<{ subject: string; schema: RegisteredSchema }> {
     const registry = this.requireRegistry()
     const { topic, part, text, id, version, format = 'avro' } = wanted
     const ownSubject = `${topic}-${part}`
@@ -115,8 +116,17 @@ export class Schemas {
     const given = { schema: text, schemaType: schemaTypes[format] }
     const subject = subjectOf(wanted, given)
     // The right to write a topic says nothing about other subjects.
-    if (subject === ownSubject || !this.#options.hasLogins) await registry.register(subject, given)
+    if (subject === ownSubject || !this.#options.hasLogins) await this.#register(caller, subject, given)
     return { subject, schema: await registry.lookUp(subject, given) }
+  }
+
+  async #register({ authorization }: Caller, subject: string, schema: SchemaText): Promise<void> {
+    const own = authorization === undefined ? undefined : this.#options.openRegistryAs?.(authorization)
+    try {
+      await (own ?? this.requireRegistry()).register(subject, schema)
+    } finally {
+      own?.close()
+    }
   }
 }
 

@@ -3,8 +3,15 @@
  * `orders`, and any other subject as a topic of its own name.
  */
 import type { Clock } from '@ottla/platform'
-import { type AclInWords, type AclOperation, AclPolicy, bindingOf, CLUSTER_NAME } from '@ottla/security/acl'
-import type { Rights, RightsSource } from './access.ts'
+import {
+  type AclInWords,
+  type AclOperation,
+  AclPolicy,
+  bindingOf,
+  CLUSTER_NAME,
+  type Permissions,
+} from '@ottla/security/acl'
+import type { Access, Rights, RightsSource } from './access.ts'
 import type { Operation } from './users-file.ts'
 
 export interface BrokerRightsOptions {
@@ -30,10 +37,7 @@ export class BrokerRights implements RightsSource {
     if (this.#policy === undefined || this.#options.clock.monotonicMs() >= this.#expiresMs) this.#policy = this.#load()
     const policy = await this.#policy
     const caller = { principal: `User:${username}`, clientHost }
-    return (operation, resource) => {
-      const needed = neededFor(operation, resource)
-      return needed !== undefined && policy.decide(caller, needed.operation, needed.type, needed.name).isAllowed
-    }
+    return toRights((...action) => policy.decide(caller, ...action).isAllowed)
   }
 
   async #load(): Promise<AclPolicy> {
@@ -44,6 +48,28 @@ export class BrokerRights implements RightsSource {
     } finally {
       this.#expiresMs = clock.monotonicMs() + KEPT_MS
     }
+  }
+}
+
+function toRights(permissions: Permissions): Rights {
+  return (operation, resource) => {
+    const needed = neededFor(operation, resource)
+    return needed !== undefined && permissions(needed.operation, needed.type, needed.name)
+  }
+}
+
+/** Resolves to the Kafka permissions of the user in an `Authorization` header, or to `undefined` if the login is not valid. */
+export type Authenticate = (authorization: string | undefined, clientHost: string) => Promise<Permissions | undefined>
+
+/** Access for users that Kafka knows. There is no users file to grant keys, so a KEK counts as a setting of the cluster. */
+export function accessByKafka(authenticate: Authenticate): Pick<Access, 'rightsOf'> {
+  return {
+    async rightsOf(authorization, clientHost = '') {
+      const permissions = await authenticate(authorization, clientHost)
+      if (permissions === undefined) return undefined
+      const rights = toRights(permissions)
+      return (operation, resource) => rights(operation, resource.startsWith('Kek:') ? 'Config:' : resource)
+    },
   }
 }
 

@@ -38,7 +38,7 @@ export interface RoutesOptions {
   readonly ready: ReadyAnswers
   readonly guard: WebGuard
   /** Everyone may do everything where it is left out. */
-  readonly access: Access | undefined
+  readonly access: Pick<Access, 'rightsOf'> | undefined
 }
 
 /** The REST API of Confluent's Schema Registry, as far as this one goes. */
@@ -82,6 +82,7 @@ async function answer(
   }
   void reply.type(type ?? VENDOR_TYPE)
   const rights = await access?.rightsOf(request.headers.authorization, request.ip).catch((cause: Error) => {
+    if (cause instanceof HttpError) throw cause
     if (cause instanceof BrokerAclsError) throw new HttpError(503, `Rights are unknown: ${cause.message}`, { cause })
     if (cause instanceof InvalidTokenError) {
       void reply.header('www-authenticate', 'Bearer error="invalid_token"')

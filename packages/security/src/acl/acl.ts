@@ -104,3 +104,6 @@ export function parsePrincipals(text: string): string[] {
   const entries = text.split(';').map((entry) => entry.trim())
   return entries.filter((entry) => entry !== '')
 }
+
+/** Whether one user may perform an operation on a resource. */
+export type Permissions = (operation: AclOperation, resourceType: ResourceType, name: string) => boolean

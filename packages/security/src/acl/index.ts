@@ -1,4 +1,4 @@
-export type { AclBinding, AclInWords, AclOperation, ResourceType } from './acl.ts'
+export type { AclBinding, AclInWords, AclOperation, Permissions, ResourceType } from './acl.ts'
 export {
   aclOperations,
   bindingOf,

@@ -47,6 +47,7 @@ test('the programs beside a broker with SASL log in as the user of --with-config
 
   const registered = await post(`http://${registry}/subjects/lines-value/versions`, { schema: '"string"' })
   expect(await registered.json()).toMatchObject({ id: 1 })
+  expect(broker.output).toContain('INSECURE: anyone who can reach this program')
 
   // The proxy acts as its caller, not as the user of the file, and finds the registry beside it.
   expect((await fetch(`http://${rest}/topics`)).status).toBe(401)
@@ -67,6 +68,66 @@ test('the programs beside a broker with SASL log in as the user of --with-config
     const topics = await fetch(`http://${connect}/connectors/lines/topics`)
     expect(await topics.json()).toEqual({ lines: { topics: ['lines'] } })
   }, 60_000)
+})
+
+test('with --with-auth, callers of the registry and Connect log in as users of the broker, and their ACLs apply', async () => {
+  const login = join(newFolder(), 'services.properties')
+  const jaas = `${PLAIN} username="services" password="s";`
+  writeFileSync(login, `security.protocol=SASL_PLAINTEXT\nsasl.mechanism=PLAIN\nsasl.jaas.config=${jaas}\n`)
+  const [registry, connect, rest] = (await freePorts(3)).map((port) => `127.0.0.1:${port}`)
+  const programs = [`--with=schema-registry=${registry}`, `--with=connect=${connect}`, `--with=rest=${rest}`]
+  const settings = {
+    ...secured,
+    'listener.name.plaintext.plain.sasl.jaas.config': `${PLAIN} username="node" password="n" user_node="n" user_services="s" user_shop="p:1" user_guest="g";`,
+    'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
+    'super.users': 'User:node;User:services;User:ANONYMOUS',
+  }
+  const broker = await BrokerProcess.launch(withArguments(...programs, '--with-config', login, '--with-auth'), {
+    settings,
+  })
+  onTestFinished(() => broker.dispose())
+  await vi.waitFor(() => expect(broker.output).toContain('ready in'), 120_000)
+  expect(broker.output).not.toContain('INSECURE')
+  const send = (user: string | undefined, url: string, body?: object, type = 'application/json') =>
+    fetch(`http://${url}`, {
+      method: body ? 'POST' : 'GET',
+      headers: { ...(user && { authorization: `Basic ${btoa(user)}` }), ...(body && { 'content-type': type }) },
+      body: body ? JSON.stringify(body) : null,
+    })
+  const statusOf = async (...request: Parameters<typeof send>) => (await send(...request)).status
+  const { data } = (await (await send('node:n', `${rest}/v3/clusters`)).json()) as { data: [{ cluster_id: string }] }
+  const cluster = `${rest}/v3/clusters/${data[0].cluster_id}`
+  const configs = [{ name: 'confluent.value.schema.validation', value: 'true' }]
+  expect(await statusOf('node:n', `${cluster}/topics`, { topic_name: 'orders', configs })).toBe(201)
+  const rule = {
+    resource_type: 'TOPIC',
+    resource_name: 'orders',
+    pattern_type: 'LITERAL',
+    host: '*',
+    permission: 'ALLOW',
+  }
+  expect(await statusOf('node:n', `${cluster}/acls`, { ...rule, principal: 'User:shop', operation: 'WRITE' })).toBe(201)
+
+  for (const url of [`${registry}/subjects`, `${connect}/connectors`]) {
+    for (const user of [undefined, 'shop:wrong', 'stranger:p', 'shop']) expect(await statusOf(user, url)).toBe(401)
+  }
+  const schema = { schema: '"string"' }
+  expect(await statusOf('node:n', `${registry}/subjects/salaries-value/versions`, schema)).toBe(200)
+  expect(await statusOf('shop:p:1', `${registry}/subjects/salaries-value/versions`, schema)).toBe(403)
+  expect(await statusOf('shop:p:1', `${registry}/subjects/orders-key/versions`, schema)).toBe(200)
+
+  // The proxy registers the schema as its caller, and the broker looks it up to validate the record.
+  const record = { value_schema: '"long"', records: [{ value: 7 }] }
+  const produced = await send('shop:p:1', `${rest}/topics/orders`, record, 'application/vnd.kafka.avro.v2+json')
+  expect(await produced.json()).toMatchObject({ offsets: [{ offset: 0 }] })
+  expect(await (await send('shop:p:1', `${registry}/subjects`)).json()).toEqual(['orders-key', 'orders-value'])
+  expect(await (await send('guest:g', `${registry}/subjects`)).json()).toEqual([])
+  expect(await statusOf('guest:g', `${registry}/schemas/ids/1`)).toBe(404)
+
+  expect(await statusOf(undefined, `${connect}/health`)).toBe(200)
+  expect(await statusOf('shop:p:1', `${connect}/connectors`)).toBe(403)
+  expect(await statusOf('shop:p:1', `${connect}/connectors`, { name: 'files', config: {} })).toBe(403)
+  expect(await statusOf('node:n', `${connect}/connectors`)).toBe(200)
 })
 
 test('a program that needs a login and has none stops the start and names the option', async () => {

@@ -1,0 +1,77 @@
+import { createHash } from 'node:crypto'
+import { type Client, type ClientOptions, connect, settingsByOwner } from '@ottla/client'
+import { loginsOf, passwordMechanisms } from '@ottla/http'
+import { HttpError } from '@ottla/http-server'
+import type { Clock } from '@ottla/platform'
+import { KafkaError } from '@ottla/protocol'
+import type { BrokerAccess } from './companion.ts'
+
+/** How long a changed password or a deleted user may go unnoticed. */
+const VALID_MS = 10_000
+const LOGINS_KEPT = 1_000
+const LOGINS_AT_ONCE = 100
+const LOGIN_WITHIN_MS = 10_000
+
+/** Checks the `Authorization` headers of HTTP requests by logging in at the broker with them. */
+export class BrokerLogins<User> {
+  readonly #connection: ClientOptions
+  readonly #access: BrokerAccess
+  readonly #clock: Clock
+  readonly #describe: (client: Client, authorization: string) => User | Promise<User>
+  readonly #accepted = new Map<string, { readonly user: User; readonly untilMs: number }>()
+  readonly #inFlight = new Map<string, Promise<User | undefined>>()
+
+  /** `describe` is called with a client that has logged in as the user. Its result is cached with the login. */
+  constructor(
+    access: BrokerAccess,
+    clock: Clock,
+    describe: (client: Client, authorization: string) => User | Promise<User>,
+  ) {
+    const withoutLogin = Object.entries(access.settings).filter(([name]) => !name.startsWith('sasl.'))
+    this.#connection = {
+      ...settingsByOwner(withoutLogin).client,
+      retryTimeoutMs: LOGIN_WITHIN_MS,
+      openTelemetry: false,
+    }
+    this.#access = access
+    this.#clock = clock
+    this.#describe = describe
+  }
+
+  /** Resolves to `undefined` if the broker rejects the login, and rejects with an `HttpError` if it cannot be checked. */
+  async verify(authorization: string | undefined): Promise<User | undefined> {
+    if (authorization === undefined) return undefined
+    const key = createHash('sha256').update(authorization).digest('base64')
+    const accepted = this.#accepted.get(key)
+    if (accepted !== undefined && this.#clock.monotonicMs() < accepted.untilMs) return accepted.user
+    let login = this.#inFlight.get(key)
+    if (login === undefined) {
+      if (this.#inFlight.size >= LOGINS_AT_ONCE)
+        throw new HttpError(429, `${LOGINS_AT_ONCE} logins are being checked already; try again`)
+      login = this.#logIn(key, authorization).finally(() => this.#inFlight.delete(key))
+      this.#inFlight.set(key, login)
+    }
+    return login
+  }
+
+  async #logIn(key: string, authorization: string): Promise<User | undefined> {
+    this.#accepted.delete(key)
+    const mechanisms = passwordMechanisms.filter((name) => this.#access.saslMechanisms.includes(name))
+    for (const sasl of loginsOf(authorization, mechanisms)) {
+      let client: Client | undefined
+      try {
+        client = await connect({ ...this.#connection, sasl })
+        const user = await this.#describe(client, authorization)
+        if (this.#accepted.size >= LOGINS_KEPT) this.#accepted.delete(this.#accepted.keys().next().value!)
+        this.#accepted.set(key, { user, untilMs: this.#clock.monotonicMs() + VALID_MS })
+        return user
+      } catch (cause) {
+        if (cause instanceof KafkaError && /SASL/.test(cause.errorName)) continue
+        throw new HttpError(503, `The broker could not check the login: ${(cause as Error).message}`, { cause })
+      } finally {
+        await client?.close()
+      }
+    }
+    return undefined
+  }
+}

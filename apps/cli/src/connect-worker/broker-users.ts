@@ -1,0 +1,28 @@
+import type { WorkerOptions } from '@ottla/connect/worker'
+import { HttpError } from '@ottla/http-server'
+import type { Clock } from '@ottla/platform'
+import { BrokerLogins } from '../companions/broker-logins.ts'
+import type { BrokerAccess } from '../companions/companion.ts'
+
+/** Connectors act with the worker's login, so callers need the permissions that the settings of the cluster need. */
+export function authenticateBrokerUsers(access: BrokerAccess, clock: Clock): WorkerOptions['authenticate'] {
+  const logins = new BrokerLogins(access, clock, async ({ admin }) => {
+    return (await admin.cluster.describe({ includeAuthorizedOperations: true })).authorizedOperations ?? []
+  })
+  return async ({ method, headers, routeOptions }, reply) => {
+    // Probes have no login, and the response shows nothing about connectors.
+    if (routeOptions.url === '/health') return
+    const operations = await logins.verify(headers.authorization)
+    if (operations === undefined) {
+      reply.header('www-authenticate', 'Basic realm="Kafka Connect"')
+      throw new HttpError(401, 'Log in as a Kafka user, with Basic or Bearer in the Authorization header')
+    }
+    const isRead = method === 'GET' || method === 'HEAD'
+    if (!operations.includes(isRead ? 'describe-configs' : 'alter-configs')) {
+      throw new HttpError(
+        403,
+        `This request needs the permission ${isRead ? 'DescribeConfigs' : 'AlterConfigs'} on the cluster`,
+      )
+    }
+  }
+}

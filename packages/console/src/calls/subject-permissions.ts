@@ -1,0 +1,38 @@
+/** A registry often has no login, and acts with permissions of its own. So the brokers' ACLs decide about subjects too. */
+import type { Client } from '@ottla/client'
+import { HttpError } from '@ottla/http-server'
+import { clusterRights } from './cluster-rights.ts'
+
+const topicOf = (subject: string) => subject.replace(/-(key|value)$/, '')
+
+/** The subjects whose topic the user may describe. A subject without `-key` or `-value` counts as a topic of its own name. */
+export async function filterReadable(client: Client, subjects: readonly string[]): Promise<readonly string[]> {
+  if ((await clusterRights(client)).includes('alter-configs')) return subjects
+  const topics = [...new Set(subjects.map(topicOf))].filter((topic) => /^[\w.-]{1,249}$/.test(topic))
+  if (topics.length === 0) return []
+  const described = await client.admin.topics.describe(topics)
+  // Brokers check the permission first, so only a user who may describe a topic learns that it does not exist.
+  const allowed = new Set(
+    topics.filter((_, index) => [undefined, 'UNKNOWN_TOPIC_OR_PARTITION'].includes(described[index]!.error?.errorName)),
+  )
+  return subjects.filter((subject) => allowed.has(topicOf(subject)))
+}
+
+export async function requireReadable(client: Client, subjects: readonly string[]): Promise<void> {
+  const readable = await filterReadable(client, subjects)
+  const denied = subjects.find((subject) => !readable.includes(subject))
+  if (denied !== undefined) {
+    throw new HttpError(
+      403,
+      `Reading the schemas of ${denied} needs the permission describe on the topic ${topicOf(denied)}`,
+    )
+  }
+}
+
+export async function requireWritable(client: Client, subject: string): Promise<void> {
+  if ((await clusterRights(client)).includes('alter-configs')) return
+  const topic = /^(.+)-(key|value)$/.exec(subject)?.[1]
+  const [found] = topic ? await client.admin.topics.describe([topic], { includeAuthorizedOperations: true }) : []
+  if (found !== undefined && found.error === undefined && found.authorizedOperations?.includes('write')) return
+  throw new HttpError(403, `This needs the right alter-configs on the cluster${topic ? `, or write on ${topic}` : ''}`)
+}
