@@ -9,7 +9,15 @@ import {
   registryPlaceOf,
   singleNodeSettings,
 } from '@ottla/broker'
-import { DiskError, type LogFields, type Logger, MetricRegistry, NetworkError, type Platform } from '@ottla/platform'
+import {
+  DiskError,
+  type LogFields,
+  type Logger,
+  MetricRegistry,
+  maskUrlPasswords,
+  NetworkError,
+  type Platform,
+} from '@ottla/platform'
 import { FolderInUseError, FolderLock, FolderUnusableError } from '@ottla/platform/folder-lock'
 import { createLogger, nodePlatform } from '@ottla/platform/node'
 import { KafkaError } from '@ottla/protocol'
@@ -115,7 +123,7 @@ export async function runBroker(args: readonly string[], options: StartOptions =
     setTimeout(() => loadRest(logger), LOAD_REST_AFTER_MS).unref()
   } catch (error) {
     for (const lock of locks) lock.release()
-    process.stderr.write(`ottla: ${explain(error)}\n`)
+    process.stderr.write(`ottla: ${maskUrlPasswords(explain(error))}\n`)
     process.exit(error instanceof BrokerArgumentsError ? usageCode : exitCode.failed)
   }
 }
@@ -167,7 +175,7 @@ function readConfig(given: BrokerArguments, logger: Logger): BrokerConfig | unde
     logger.warn({ settings: ambiguous }, 'the file is not UTF-8 and is read as Latin-1, as Kafka does')
   for (const { message, settings } of parsed.warnings) logger.warn({ settings }, message)
   if (parsed.config !== undefined) return parsed.config
-  const lines = parsed.problems.map((problem) => `  ${problem}\n`)
+  const lines = parsed.problems.map((problem) => `  ${maskUrlPasswords(problem)}\n`)
   const hint = parsed.problems.some((problem) => problem.includes(' is missing: ')) ? singleNodeHint() : ''
   process.stderr.write(`ottla: the broker does not start with these settings:\n${lines.join('')}${hint}`)
   process.exitCode = exitCode.failed

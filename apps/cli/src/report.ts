@@ -1,6 +1,6 @@
 import { ClientError } from '@ottla/client'
 import { ConnectionError } from '@ottla/client/connection'
-import { NetworkError, type NetworkErrorKind } from '@ottla/platform'
+import { maskUrlPasswords, NetworkError, type NetworkErrorKind } from '@ottla/platform'
 import { type ErrorName, errorText, KafkaError } from '@ottla/protocol'
 import { CommanderError } from 'commander'
 import { exitCode } from './exit-code.ts'
@@ -12,7 +12,7 @@ export { InputError, UsageError }
 /** Says on stderr what failed, in one line per cause, and sets the exit code. Bugs keep their stack. */
 export function reportAndExit(error: unknown): void {
   const { code, text } = explain(error)
-  if (text !== undefined) process.stderr.write(`ottla: ${text}\n`)
+  if (text !== undefined) process.stderr.write(`ottla: ${maskUrlPasswords(text)}\n`)
   process.exitCode = code
 }
 

@@ -1,4 +1,5 @@
 import { HttpError } from '@ottla/http-server'
+import { maskUrlPasswords } from '@ottla/platform'
 
 const ANSWER_BYTES_MAX = 16 * 1024 * 1024
 const TIMEOUT_MS = 15_000
@@ -13,7 +14,7 @@ export async function fetchJson<T>(service: string, url: string, request: Reques
     body = text !== '' && /json/.test(response.headers.get('content-type') ?? '') ? JSON.parse(text) : undefined
   } catch (error) {
     const { message } = ((error as Error).cause ?? error) as Error
-    throw new HttpError(502, `${service} did not answer: ${message}`, { cause: error })
+    throw new HttpError(502, `${service} did not answer: ${maskUrlPasswords(message)}`, { cause: error })
   }
   if (status < 300) return body as T
   const said = Object(body) as Record<string, unknown>

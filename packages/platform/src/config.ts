@@ -1,4 +1,5 @@
 import { type SettingType, UNREADABLE } from './setting-type.ts'
+import { maskUrlPasswords } from './url-passwords.ts'
 
 export type { ConfigType, ParseOutcome, SettingType } from './setting-type.ts'
 export {
@@ -186,5 +187,5 @@ function readUnchecked(type: SettingType<unknown>, text: string) {
 }
 
 function shownValue(type: SettingType<unknown>, text: string): string {
-  return type.type === 'password' ? '[redacted]' : text
+  return type.type === 'password' ? '[redacted]' : maskUrlPasswords(text)
 }

@@ -1,4 +1,5 @@
 import { setTimeout } from 'node:timers/promises'
+import { maskUrlPasswords } from '@ottla/platform'
 import { dateText } from '../perf/date-text.ts'
 import { InputError } from '../report.ts'
 import { flagTool, print, warn } from './flag-tool.ts'
@@ -38,7 +39,7 @@ export const main = flagTool({
     const names = flags.has('object-name') ? flags.all('object-name') : ['*:*']
     const intervalMs = flags.integer('reporting-interval') ?? 2_000
     const isOnce = intervalMs < 0 || (flags.has('one-time') && flags.text('one-time') !== 'false')
-    warn(`Trying to connect to JMX url: ${url}`)
+    warn(`Trying to connect to JMX url: ${maskUrlPasswords(url)}`)
     let objects = await firstReading(client, names, flags.has('wait'))
     const report = reporterOf(flags, [...valuesOf(objects, flags).keys()].sort(byText))
     for (;;) {

@@ -1,3 +1,4 @@
+import { maskUrlPasswords } from '@ottla/platform'
 import type { Setting, SettingTexts } from '@ottla/platform/config'
 import type { ErrorName } from '@ottla/protocol'
 import type { BrokerConfig } from './broker-config.ts'
@@ -280,7 +281,7 @@ function isZeroTime(name: string, text: string): boolean {
 function valueProblem(name: string, text: string, { type }: Setting): string | undefined {
   const outcome = type.parse(text)
   if ('value' in outcome) return undefined
-  const value = type.type === 'password' ? '[redacted]' : text
+  const value = type.type === 'password' ? '[redacted]' : maskUrlPasswords(text)
   return `Invalid value ${value} for the setting ${name}: expected ${outcome.expected}`
 }
 

@@ -188,3 +188,13 @@ it('describes a subscription to metrics', () => {
     'metrics= source=5 type=7 []',
   ])
 })
+
+it('masks the password of a URL in a value and in its synonyms', () => {
+  const name = 'confluent.schema.registry.url'
+  const { config } = parseBrokerConfig(
+    new Map([...singleNodeSettings, [name, 'https://broker:opensesame@registry:8081']]),
+  )
+  const described = JSON.stringify(describeBrokerConfig(config!))
+  expect(described).toContain('https://broker:[redacted]@registry:8081')
+  expect(described).not.toContain('opensesame')
+})

@@ -1,3 +1,4 @@
+import { maskUrlPasswords } from '@ottla/platform'
 import { configTypes, type Setting, type SettingTexts } from '@ottla/platform/config'
 import type { BrokerConfig, ConfigLayers } from './broker-config.ts'
 import {
@@ -225,7 +226,7 @@ function synonymNames(name: string): readonly string[] {
 }
 
 function shown(name: string, text: string): string | null {
-  return isSensitive(brokerSettingOf(name)?.setting) ? null : text
+  return isSensitive(brokerSettingOf(name)?.setting) ? null : maskUrlPasswords(text)
 }
 
 /** An unknown setting may be a plugin's password. */
@@ -249,7 +250,7 @@ function describe(
   const source = synonyms[0]?.source ?? configSources.default
   return {
     name,
-    value: isSensitive(setting) ? null : value,
+    value: isSensitive(setting) || value === null ? null : maskUrlPasswords(value),
     isReadOnly,
     isSensitive: isSensitive(setting),
     isDefault: source === configSources.default,

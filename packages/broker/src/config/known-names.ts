@@ -1,3 +1,4 @@
+import { maskUrlPasswords } from '@ottla/platform'
 import type { ConfigProblem, Setting, SettingTexts, Support } from '@ottla/platform/config'
 import type { ConfigWarning } from './broker-config.ts'
 import { brokerDefinition, brokerSettingOf, topicDefinition } from './definitions.ts'
@@ -82,7 +83,7 @@ function pluginPrefixes(texts: SettingTexts): string[] {
 function checkValue(name: string, text: string, { type }: Setting): ConfigProblem[] {
   const outcome = type.parse(text)
   if ('value' in outcome) return []
-  return [{ name, value: type.type === 'password' ? '[redacted]' : text, expected: outcome.expected }]
+  return [{ name, value: type.type === 'password' ? '[redacted]' : maskUrlPasswords(text), expected: outcome.expected }]
 }
 
 function withHint(name: string): string {

@@ -1,5 +1,6 @@
 import type { pino as Pino, Logger as PinoLogger } from 'pino'
 import type { LogFields, Logger, LogLevel } from '../logger.ts'
+import { maskUrlPasswords } from '../url-passwords.ts'
 import { optionalPackage } from './optional-package.ts'
 
 export interface LogOptions {
@@ -37,9 +38,7 @@ export function createLogger(options: LogOptions = {}): Logger {
         timestamp: pino.stdTimeFunctions.isoTime,
         formatters: { level: (label) => ({ level: label }) },
       },
-      format === 'plain'
-        ? { write: (line: string) => writer.write(plainLine(line)) }
-        : (writer as { write(line: string): void }),
+      { write: (line: string) => writer.write(maskUrlPasswords(format === 'plain' ? plainLine(line) : line)) },
     ),
   )
 }

@@ -1,5 +1,6 @@
 import { fileURLToPath } from 'node:url'
 import type { Clock, Disk } from '@ottla/platform'
+import { maskUrlPasswords } from '@ottla/platform'
 import { type Fetch, textOf } from '../sasl/token-endpoint.ts'
 
 const TIMEOUT_MS = 10_000
@@ -16,7 +17,7 @@ export async function readKeySet(
     // A redirect would lead to a URL that the operator has not allowed.
     const response = await fetch(url, { redirect: 'error', signal: attempt.signal })
     const text = await textOf(response)
-    if (!response.ok) throw new Error(`${url} responded with status ${response.status}`)
+    if (!response.ok) throw new Error(`${maskUrlPasswords(url)} responded with status ${response.status}`)
     return text
   } finally {
     timer.cancel()

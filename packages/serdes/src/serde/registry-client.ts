@@ -1,4 +1,5 @@
 import type { Clock, TlsClientOptions } from '@ottla/platform'
+import { maskUrlPasswords } from '@ottla/platform'
 import { ForwardingError, HttpForwarder, NodeClock, NodeRandom } from '@ottla/platform/node'
 import type { Metadata, RuleSet } from '../data-contract.ts'
 import { Lookups } from './lookups.ts'
@@ -285,7 +286,7 @@ function nodeAt(text: string): URL {
   const url = URL.canParse(text.trim()) ? new URL(text.trim()) : undefined
   if (url?.protocol === 'http:' || url?.protocol === 'https:') return url
   throw new TypeError(
-    `${JSON.stringify(text)} is not a valid address of a registry; it begins with http:// or https://`,
+    `${JSON.stringify(maskUrlPasswords(text))} is not a valid address of a registry; it begins with http:// or https://`,
   )
 }
 

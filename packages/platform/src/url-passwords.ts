@@ -1,0 +1,18 @@
+/**
+ * The password of `scheme://user:password@host`. It reaches to the last `@`, because people leave `@` and `/` unescaped, but not into the
+ * next URL of a list. Digits before a slash are a port. An escape sequence is matched whole, so masked JSON stays valid.
+ */
+const USER_INFO = /(:\/\/[^\s:/"[]*:)(?!\d+\/)(?:(?!:\/\/)(?:\\.|[^\s"\\])){1,4096}@/g
+const QUERY_SECRET =
+  /([?&;][\w.-]{0,32}(?:password|pwd|secret|token|api[_-]?key|sig|signature)=)(?:\\[^nrt]|[^\s"'\\&;,]){1,4096}/gi
+
+/**
+ * Replaces the passwords of all URLs in a text, and secrets in their queries, with `[redacted]`. The URLs need not be valid.
+ *
+ * @example
+ * maskUrlPasswords('https://shop:s3cret@registry:8081') // 'https://shop:[redacted]@registry:8081'
+ */
+export function maskUrlPasswords(text: string): string {
+  if (!text.includes('://')) return text
+  return text.replace(USER_INFO, '$1[redacted]@').replace(QUERY_SECRET, '$1[redacted]')
+}
