@@ -255,9 +255,6 @@ importers:
       ajv-formats:
         specifier: 3.0.1
         version: 3.0.1(ajv@8.20.0)
-      avsc:
-        specifier: 5.7.9
-        version: 5.7.9
       cli-table3:
         specifier: 0.6.5
         version: 0.6.5
@@ -1141,9 +1138,6 @@ importers:
       ajv-formats:
         specifier: 'catalog:'
         version: 3.0.1(ajv@8.20.0)
-      avsc:
-        specifier: 'catalog:'
-        version: 5.7.9
     devDependencies:
       '@bufbuild/cel':
         specifier: 'catalog:'
@@ -1268,6 +1262,9 @@ importers:
       '@ottla/streams':
         specifier: workspace:*
         version: link:../../packages/streams
+      avsc:
+        specifier: 'catalog:'
+        version: 5.7.9
       cli-table3:
         specifier: 'catalog:'
         version: 0.6.5

@@ -1,5 +1,6 @@
 /** Parts of the converters and the worker for connectors that read or write formats of their own. */
 
+export { AvroOutput } from '@ottla/serdes/formats'
 export { withPrefix } from './config/properties.ts'
 export { JsonWriter } from './converters/json/json-writer.ts'
 export { type PatternField, parsePattern } from './dates/date-pattern.ts'
@@ -9,7 +10,6 @@ export { exactJson, parseExactJson } from './json/exact-json.ts'
 export { isObject as isJsonObject, type JsonNode, Numeral } from './json/json-node.ts'
 export { JsonParser } from './json/json-parser.ts'
 export { AvroInput } from './registry/avro/avro-input.ts'
-export { AvroOutput } from './registry/avro/avro-output.ts'
 export { avroReader } from './registry/avro/avro-reader.ts'
 export { connectSchemaOf } from './registry/avro/avro-schema.ts'
 export { avroText } from './registry/avro/avro-text.ts'

@@ -1,3 +1,4 @@
+export type { JsonStyle } from './avro/codec/to-json.ts'
 export { type Finding, type FindingKind, findIncompatibilities } from './avro/compatibility.ts'
 export { parseAvro } from './avro/parser.ts'
 export type { AvroType } from './avro/type.ts'

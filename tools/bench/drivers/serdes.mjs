@@ -87,7 +87,7 @@ const libraries = {
   },
   async bare() {
     if (format === 'Avro') {
-      const type = (await load(own, 'avsc')).default.Type.forSchema(schemas.Avro)
+      const type = (await import('avsc')).default.Type.forSchema(schemas.Avro)
       return [() => type.toBuffer(value), (bytes) => type.fromBuffer(bytes)]
     }
     if (format === 'Protobuf') {

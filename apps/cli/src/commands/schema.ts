@@ -70,10 +70,11 @@ Examples:
   add('types', 'Print TypeScript types of schemas, as the serdes of @ottla/serdes give and take the values.')
     .argument('<schemas...>', 'subjects, files and folders')
     .addOption(
-      new Option('--longs <type>', 'what a long of Avro is, as the serde is told')
+      new Option('--longs <type>', 'the type of an Avro long, as in the longs option of the serde')
         .choices(['number', 'bigint'])
         .default('number'),
     )
+    .option('--logical-types', 'for a serde with logicalTypes: Avro dates and timestamps are Date, decimals are string')
     .option('--out <file>', 'write them to this file')
     .addOption(outputOption())
     .addHelpText(

@@ -12,6 +12,7 @@ import { inFile, SchemaFiles, schemaFilesIn } from './schema-file.ts'
 
 interface TypesOptions extends RegistryAccess {
   readonly longs: 'number' | 'bigint'
+  readonly logicalTypes?: boolean
   readonly out?: string
   readonly output: OutputFormat
 }
@@ -37,7 +38,7 @@ export async function printTypes(names: readonly string[], options: TypesOptions
       for (const name of subjects) sources.push({ place: name, source: await sourceOfSubject(registry, name) })
     })
   }
-  const types = new TypeScriptTypes({ longs: options.longs })
+  const types = new TypeScriptTypes({ longs: options.longs, logicalTypes: options.logicalTypes ?? false })
   for (const { place, source } of sources) inFile(place, () => types.add(source))
   const text = `${NOTE}${types}`
   if (options.out !== undefined) save(options.out, text)

@@ -267,6 +267,22 @@ it('keeps enums and unions of other producers', async () => {
   expect(await serde.deserialize(copy!, { ...context, topic: 'copies' }, [])).toEqual({ kind: 'OLD', about: 'x' })
 })
 
+it("writes with another producer's schema: decimals in a fixed, without a scale, and added fields with defaults", async () => {
+  const fields = [
+    { name: 'total', type: { type: 'fixed', name: 'Money', size: 8, logicalType: 'decimal', precision: 18 } },
+    { name: 'currency', type: 'string', default: 'EUR' },
+  ]
+  await registry.register('foreign-value', { schema: JSON.stringify({ type: 'record', name: 'Payment', fields }) })
+  const converter = converterWith({
+    'auto.register.schemas': 'false',
+    'use.latest.version': 'true',
+    'latest.compatibility.strict': 'false',
+  })
+  const total = Decimal.parse('-5')!
+  const bytes = await converter.fromConnectData('foreign', schemas.struct({ total: schemas.decimal(0) }), { total })
+  expect((await converter.toConnectData('foreign', bytes)).value).toEqual({ total, currency: 'EUR' })
+})
+
 describe('what it refuses', () => {
   const dataError = { javaClass: 'org.apache.kafka.connect.errors.DataException' }
 

@@ -92,6 +92,16 @@ it('keeps longs exact: as bigints, or with an error', async () => {
   await expect(write(exact, 'longs', { id: 1 } as never)).rejects.toThrow('id is 1, which is not a valid long')
 })
 
+it('leaves out the length if the whole schema is bytes, also for a decimal and for a reader of strings', async () => {
+  const schema = { type: 'bytes', logicalType: 'decimal', precision: 9, scale: 2 }
+  const decimals = avro({ registry, schema, logicalTypes: true })
+  const bytes = await write(decimals, 'raw', '249.30')
+  expect(Buffer.from(bytes.subarray(5)).toString()).toBe('ab')
+  expect(await write(avro({ registry, schema }), 'raw', Buffer.from('ab'))).toEqual(bytes)
+  expect(await decimals.deserialize(bytes, contextOf('raw'), [])).toBe('249.30')
+  expect(await avro({ registry, schema: '"string"' }).deserialize(bytes, contextOf('raw'), [])).toBe('ab')
+})
+
 it('finds the types that a schema refers to in other subjects', async () => {
   await registry.register('order', { schema: JSON.stringify(record(id)) })
   const references = [{ name: 'Order', subject: 'order', version: 1 }]

@@ -76,6 +76,25 @@ const read = async (serde: Serde<unknown>, topic: string, bytes: Uint8Array) =>
 const order = { id: 7, email: 'ann@example.com', notes: ['a', 'b'] }
 const rule = (fields: object) => ({ name: 'rule', kind: 'TRANSFORM', mode: 'WRITE', ...fields })
 
+it('shows rules the underlying values if the application uses logical types', async () => {
+  const fields = [
+    { name: 'at', type: ['null', { type: 'long', logicalType: 'timestamp-millis' }] },
+    { name: 'total', type: { type: 'bytes', logicalType: 'decimal', precision: 4, scale: 2 }, ...tagged },
+  ]
+  const params = { 'encrypt.kek.name': 'logical', 'encrypt.kms.type': 'local-kms', 'encrypt.kms.key.id': 'logical' }
+  const domainRules = [
+    rule({ name: 'recent', kind: 'CONDITION', type: 'CEL', expr: 'message.at > 1000' }),
+    rule({ name: 'secret', mode: 'WRITEREAD', type: 'ENCRYPT', tags: ['PII'], params }),
+  ]
+  await register('logical', 'AVRO', { schema: { type: 'record', name: 'Payment', fields }, ruleSet: { domainRules } })
+  const serde = avro({ registry, logicalTypes: true, rules: { secret: 'secret' } })
+  const payment = { at: new Date(1_700_000_000_000), total: '9.99' }
+  const bytes = await write(serde, 'logical', payment)
+  expect(bytes.length).toBeGreaterThan(40)
+  expect(await read(serde, 'logical', bytes)).toEqual(payment)
+  await expect(write(serde, 'logical', { ...payment, at: new Date(5) })).rejects.toThrow('rule recent')
+})
+
 it.each(types)('checks and changes values of %s by CEL, whole and field by field', async (type) => {
   const topic = `cel-${type}`
   const domainRules = [

@@ -1,9 +1,9 @@
 import type { SerdeContext } from '@ottla/client'
 import type { RecordHeader } from '@ottla/protocol/record'
-import { AvroParser } from '../avro/parser.ts'
+import type { JsonStyle } from '../avro/codec/to-json.ts'
 import { jsonText, parseJson } from '../json.ts'
 import { messagesOf } from '../protobuf-values/message-index.ts'
-import { compileAvro } from '../serde/avro-type.ts'
+import { loadAvroType } from '../serde/avro-type.ts'
 import { compileJsonSchema } from '../serde/json-check.ts'
 import { Lookups } from '../serde/lookups.ts'
 import { FIRST_MESSAGE, type MessagePath, readMessagePath } from '../serde/message-path.ts'
@@ -16,16 +16,26 @@ import {
   RegistryClientError,
   type SchemaText,
 } from '../serde/registry-client.ts'
-import { avroText, avroValue, JsonValueError } from './avro-json.ts'
+import { avroJson, JsonValueError } from './avro-json.ts'
 import { MessageTypeError, protobufCodec } from './protobuf-codec.ts'
 
 /** Data of one schema as JSON, and back. */
 interface JsonCodec {
   readonly hasPath: boolean
   messageType?(path: MessagePath): string
-  text(data: Uint8Array, path: MessagePath): string
+  text(data: Uint8Array, path: MessagePath, style: JsonStyle): string
   /** The data with their path. */
   data(text: string): Uint8Array
+  /** Only for Avro. */
+  unwrappedBranches?(): readonly string[]
+}
+
+interface DecodedRecord {
+  readonly key: Uint8Array | null
+  readonly value: Uint8Array | null
+  readonly headers: readonly RecordHeader[]
+  readonly keyJson?: string | undefined
+  readonly valueJson?: string | undefined
 }
 
 const SCHEMAS_MAX = 1000
@@ -43,18 +53,24 @@ export class JsonRecords {
     this.#codecs = new Lookups({ clock, failureTtlMs, countMax: SCHEMAS_MAX })
   }
 
-  /** `undefined` where the bytes do not name a schema that the registry has. Gives a promise for the first of a schema alone. */
+  /**
+   * Returns `undefined` if the bytes do not name a schema that the registry has, and a promise only for the first record of a
+   * schema. `avroStyle` selects how Avro is printed; a writer accepts both styles.
+   */
   read(
     bytes: Uint8Array,
     context: SerdeContext,
     headers: readonly RecordHeader[],
+    avroStyle: JsonStyle = 'standard',
   ): string | undefined | Promise<string | undefined> {
     const header = schemaHeaderIn(headers, context.part)
     if (header === undefined && (bytes.length < PREFIX_BYTES || bytes[0] !== 0)) return undefined
     const id = header === undefined ? schemaIdOf(bytes) : guidOf(header)
     const codec = this.#codecs.known(id)
-    if (codec !== undefined) return textOf(bytes, header, codec)
-    return this.#codecs.find(id, () => this.#findCodec(id, context)).then((found) => textOf(bytes, header, found))
+    if (codec !== undefined) return textOf(bytes, header, codec, avroStyle)
+    return this.#codecs
+      .find(id, () => this.#findCodec(id, context))
+      .then((found) => textOf(bytes, header, found, avroStyle))
   }
 
   /** The full name of the Protobuf message in bytes that `read` has decoded. `undefined` for other formats. */
@@ -65,6 +81,24 @@ export class JsonRecords {
     return codec.messageType?.(
       readMessagePath(header ?? bytes, header === undefined ? PREFIX_BYTES : HEADER_BYTES).path,
     )
+  }
+
+  /**
+   * For a record that `read` has decoded: the union branches that the readable style prints without their wrapper, which a filter
+   * needs. `undefined` if neither the key nor the value is Avro.
+   */
+  avroBranchesOf(record: DecodedRecord): readonly string[] | undefined {
+    const branchesOf = (part: SerdeContext['part']) => {
+      const bytes = record[part]
+      if (bytes === null || record[`${part}Json`] === undefined) return undefined
+      const header = schemaHeaderIn(record.headers, part)
+      // The JSON may come from another decoder, such as that of internal topics.
+      if (header === undefined && (bytes.length < PREFIX_BYTES || bytes[0] !== 0)) return undefined
+      const codec = this.#codecs.known(header === undefined ? schemaIdOf(bytes) : guidOf(header))
+      return codec === 'none' ? undefined : codec?.unwrappedBranches?.()
+    }
+    const [key, value] = [branchesOf('key'), branchesOf('value')]
+    return key !== undefined && value !== undefined ? [...key, ...value] : (key ?? value)
   }
 
   /** The full names of the messages that `writer` accepts for a schema, the default first. Empty unless it is Protobuf. */
@@ -105,7 +139,12 @@ export class JsonRecords {
   }
 }
 
-function textOf(bytes: Uint8Array, header: Uint8Array | undefined, codec: JsonCodec | 'none'): string | undefined {
+function textOf(
+  bytes: Uint8Array,
+  header: Uint8Array | undefined,
+  codec: JsonCodec | 'none',
+  style: JsonStyle,
+): string | undefined {
   if (codec === 'none') return undefined
   let start = header === undefined ? PREFIX_BYTES : 0
   let path = FIRST_MESSAGE
@@ -114,26 +153,16 @@ function textOf(bytes: Uint8Array, header: Uint8Array | undefined, codec: JsonCo
     path = found.path
     if (header === undefined) start = found.end
   }
-  return codec.text(bytes.subarray(start), path)
+  return codec.text(bytes.subarray(start), path, style)
 }
 
 async function avroCodec(schema: SchemaText, registry: RegistryClient): Promise<JsonCodec> {
-  const { type: compiled } = await compileAvro(schema, registry, 'bigint')
-  const parser = new AvroParser()
-  for (const { text } of await referencesOf(schema, registry)) parser.parse(text)
-  const type = parser.parse(schema.schema)
-  // Bytes by themselves stand there without their length.
-  const isRaw = type.kind === 'bytes'
+  const { text, data, unwrappedBranches } = avroJson(await loadAvroType(schema, registry))
   return {
     hasPath: false,
-    text: (data) => {
-      const buffer = Buffer.from(data.buffer, data.byteOffset, data.length)
-      return avroText(type, isRaw ? buffer : compiled.fromBuffer(buffer))
-    },
-    data: (text) => {
-      const value = avroValue(type, parseValue(text))
-      return isRaw ? (value as Buffer) : compiled.toBuffer(value)
-    },
+    text: (bytes, _path, style) => text(bytes, style),
+    data: (json) => data(parseValue(json)),
+    unwrappedBranches,
   }
 }
 

@@ -1,86 +1,78 @@
-import type { AvroType } from './avro-type.ts'
+import { DEPTH_MAX, TOO_DEEP } from '../avro/codec/limits.ts'
+import { type Branch, branchFinder, branchName, type ValueForm } from '../avro/codec/value-form.ts'
+import { type AvroType, fullName, type RecordType, type UnionType } from '../avro/type.ts'
 import type { Field, FieldMap, FieldType, MetadataTags, Visit } from './rules/field.ts'
 
-interface RecordType extends AvroType {
-  readonly fields: readonly { readonly name: string; readonly type: AvroType }[]
+type Owner = Omit<Field, 'type'> | undefined
+
+export interface AvroFieldsOptions {
+  readonly form: ValueForm
+  readonly metadata: MetadataTags
+  /** The schemas whose `confluent:tags` count. A reader's own schema may lack the tags that the data were written with. */
+  readonly tagged: readonly AvroType[]
 }
 
-interface UnionType extends AvroType {
-  readonly types: readonly AvroType[]
-}
+/** Visits the fields of records for rules. Validation is left to the encoder. */
+export function avroFields(root: AvroType, { form, metadata, tagged }: AvroFieldsOptions): FieldMap {
+  const inline = inlineTags(tagged)
+  const finders = new Map<UnionType, (value: unknown) => Branch | undefined>()
 
-type Place = Omit<Field, 'type'> | undefined
+  const mapRecord = (type: RecordType, record: Readonly<Record<string, unknown>>, visit: Visit, depth: number) => {
+    const copy: Record<string, unknown> = { ...record }
+    for (const { name, type: fieldType } of type.fields) {
+      if (name in Object.prototype ? !Object.hasOwn(record, name) : !(name in record)) continue
+      const path = `${fullName(type)}.${name}`
+      const owner = { fullName: path, name, tags: metadata.of(path, inline.get(path)), message: record }
+      copy[name] = map(fieldType, record[name], visit, owner, depth)
+    }
+    return copy
+  }
 
-const types: Readonly<Record<string, FieldType>> = {
-  enum: 'ENUM',
-  fixed: 'FIXED',
-  string: 'STRING',
-  bytes: 'BYTES',
-  int: 'INT',
-  long: 'LONG',
-  'abstract:long': 'LONG',
-  float: 'FLOAT',
-  double: 'DOUBLE',
-  boolean: 'BOOLEAN',
-}
-
-/** The fields of records, with the tags that `texts`, the schema and those that it refers to, give them in `confluent:tags`. */
-export function avroFields(type: AvroType, texts: readonly string[], metadata: MetadataTags): FieldMap {
-  const inline = new Map<string, readonly string[]>()
-  for (const text of texts) collectTags(JSON.parse(text), '', inline)
-  const map = (one: AvroType, value: unknown, visit: Visit, place: Place): unknown => {
+  const map = (type: AvroType, value: unknown, visit: Visit, owner: Owner, depth: number): unknown => {
     if (value === null || value === undefined) return value
-    switch (one.typeName) {
-      case 'record': {
-        const record = value as Readonly<Record<string, unknown>>
-        const copy: Record<string, unknown> = { ...record }
-        for (const { name, type: fieldType } of (one as RecordType).fields) {
-          if (!Object.hasOwn(record, name)) continue
-          const fullName = `${one.name}.${name}`
-          const tags = metadata.of(fullName, inline.get(fullName))
-          copy[name] = map(fieldType, record[name], visit, { fullName, name, tags, message: value })
-        }
-        return copy
-      }
+    if (depth > DEPTH_MAX) throw new TypeError(TOO_DEEP)
+    switch (type.kind) {
+      case 'record':
+        return typeof value === 'object' ? mapRecord(type, value as Record<string, unknown>, visit, depth + 1) : value
       case 'array':
-        return (value as readonly unknown[]).map((item) =>
-          map((one as never as { itemsType: AvroType }).itemsType, item, visit, place),
-        )
+        if (!Array.isArray(value)) throw new TypeError(`${owner?.fullName ?? 'the value'} is not an array`)
+        return value.map((item) => map(type.items, item, visit, owner, depth + 1))
       case 'map': {
-        const { valuesType } = one as never as { valuesType: AvroType }
-        return Object.fromEntries(
-          Object.entries(value).map(([key, item]) => [key, map(valuesType, item, visit, place)]),
-        )
+        if (typeof value !== 'object') return value
+        const entries = Symbol.iterator in value ? [...(value as Map<string, unknown>)] : Object.entries(value)
+        return Object.fromEntries(entries.map(([key, item]) => [key, map(type.values, item, visit, owner, depth + 1)]))
       }
-      case 'union:unwrapped': {
-        const branch = (one as UnionType).types.find((candidate) => candidate.isValid(value))
-        return branch === undefined ? value : map(branch, value, visit, place)
+      case 'union': {
+        if (!finders.has(type)) finders.set(type, branchFinder(type, form))
+        const branch = finders.get(type)!(value)
+        if (branch === undefined) return value
+        const mapped = map(branch.type, branch.value, visit, owner, depth)
+        return branch.isWrapped ? { [branchName(branch.type)]: mapped } : mapped
       }
-      case 'union:wrapped': {
-        const [[name = '', inner] = []] = Object.entries(value)
-        const branch = (one as UnionType).types.find(({ branchName }) => branchName === name)
-        return branch === undefined ? value : { [name]: map(branch, inner, visit, place) }
-      }
-      default: {
-        const fieldType = types[one.typeName]
-        return place === undefined || fieldType === undefined ? value : visit(value, { ...place, type: fieldType })
-      }
+      case 'null':
+        return value
+      default:
+        return owner === undefined ? value : visit(value, { ...owner, type: type.kind.toUpperCase() as FieldType })
     }
   }
-  return (value, visit) => map(type, value, visit, undefined)
+  return (value, visit) => map(root, value, visit, undefined, 0)
 }
 
-function collectTags(schema: unknown, outer: string, found: Map<string, readonly string[]>): void {
-  if (Array.isArray(schema)) for (const one of schema) collectTags(one, outer, found)
-  if (typeof schema !== 'object' || schema === null || Array.isArray(schema)) return
-  const { type, items, values, fields, name = '', namespace } = schema as Readonly<Record<string, unknown>>
-  for (const one of [items, values, typeof type === 'object' ? type : undefined]) collectTags(one, outer, found)
-  if (!Array.isArray(fields)) return
-  const space = String(name).includes('.') ? String(name).replace(/\.[^.]*$/, '') : String(namespace ?? outer)
-  const fullName = String(name).includes('.') || space === '' ? String(name) : `${space}.${name}`
-  for (const field of fields as readonly Readonly<Record<string, unknown>>[]) {
-    const tags = field['confluent:tags']
-    if (Array.isArray(tags)) found.set(`${fullName}.${field.name}`, tags.map(String))
-    collectTags(field.type, space, found)
+/** By the full name of the field. */
+function inlineTags(roots: readonly AvroType[]): Map<string, readonly string[]> {
+  const found = new Map<string, readonly string[]>()
+  const types = new Set(roots)
+  for (const type of types) {
+    if (type.kind === 'array') types.add(type.items)
+    if (type.kind === 'map') types.add(type.values)
+    if (type.kind === 'union') for (const branch of type.branches) types.add(branch)
+    if (type.kind !== 'record') continue
+    for (const field of type.fields) {
+      const path = `${fullName(type)}.${field.name}`
+      const tags = field.properties.get('confluent:tags')
+      if (Array.isArray(tags)) found.set(path, [...(found.get(path) ?? []), ...tags.map(String)])
+      types.add(field.type)
+    }
   }
+  return found
 }

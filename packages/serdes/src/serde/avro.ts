@@ -1,47 +1,55 @@
-import { inspect } from 'node:util'
 import type { Serde } from '@ottla/client'
+import { compileAvroDecoder, compileAvroEncoder } from '../avro/codec/index.ts'
+import { AvroOutput } from '../avro/codec/output.ts'
+import { convertedTypeOf, type ValueForm } from '../avro/codec/value-form.ts'
+import { type AvroType, fullName, isNamed } from '../avro/type.ts'
 import { avroFields } from './avro-fields.ts'
-import { type AvroType, type CompiledAvro, compileAvro, type Longs } from './avro-type.ts'
+import { addLength, loadAvroType, removeLength } from './avro-type.ts'
 import type { Decoder, Encoder, Format, GivenSchema, ReadTarget } from './format.ts'
 import { once } from './lookups.ts'
 import type { MessagePath } from './message-path.ts'
-import type { PrefixedWriter } from './prefix.ts'
-import type { SchemaText } from './registry-client.ts'
-import type { FieldMap, MetadataTags } from './rules/field.ts'
+import type { RegistryClient, SchemaText } from './registry-client.ts'
 import { givenText, type SchemaOptions } from './schema-options.ts'
 import { SchemaSerde } from './schema-serde.ts'
 
-export interface AvroOptions extends SchemaOptions {
-  /** What a `long` is; a number by default. One that a number cannot hold exactly is then an error. */
-  readonly longs?: Longs
-}
+export interface AvroOptions extends SchemaOptions, ValueForm {}
 
 /**
- * Keys or values in Avro, with their schemas in a registry. What was written with other versions is read as `schema` says, and
- * without it as it was written.
+ * Keys or values in Avro, with their schemas in a registry. Records of other schema versions are resolved to `schema`. Without
+ * `schema`, they are returned as they were written.
  *
- *     const orders = topic('orders', { value: avro<Order>({ registry, schema: orderSchema }) })
+ * @example
+ * const orders = topic('orders', { value: avro<Order>({ registry, schema: orderSchema, logicalTypes: true }) })
  */
 export function avro<T = unknown>(options: AvroOptions): Serde<T> {
   return new SchemaSerde<T>(new AvroFormat(options), options)
 }
 
+const NO_PATH = new Uint8Array(0)
+
 class AvroFormat implements Format {
   readonly hasPath = false
+  readonly #registry: RegistryClient
+  readonly #form: ValueForm
+  /** Rules see the underlying types, so that they do the same for every application. */
+  readonly #ruleForm: ValueForm
+  readonly #output = new AvroOutput()
   readonly #given: GivenSchema | undefined
-  readonly #givenType: (() => Promise<CompiledAvro>) | undefined
-  readonly #compile: (schema: SchemaText) => Promise<CompiledAvro>
+  readonly #givenType: (() => Promise<AvroType>) | undefined
 
   constructor(options: AvroOptions) {
-    const { registry, longs = 'number' } = options
+    const { registry, longs = 'number', logicalTypes = false } = options
+    if (longs !== 'number' && longs !== 'bigint') throw new TypeError(`longs is ${longs}; use 'number' or 'bigint'`)
+    this.#registry = registry
+    this.#form = { longs, logicalTypes }
+    this.#ruleForm = { longs }
     const text = givenText(options, 'AVRO')
-    this.#compile = (schema) => compileAvro(schema, registry, longs)
     if (text === undefined) return
-    const type = once(() => this.#compile(text))
+    const type = once(() => loadAvroType(text, registry))
     this.#givenType = type
     this.#given = {
-      recordName: async () => (await type()).type.name,
-      encoder: async () => new AvroEncoder(await type()),
+      recordName: async () => recordNameOf(await type()),
+      encoder: once(async () => this.#encoder(await type(), this.#form)),
       text: async () => text,
     }
   }
@@ -55,89 +63,97 @@ class AvroFormat implements Format {
   }
 
   async encoder(schema: SchemaText): Promise<Encoder> {
-    return new AvroEncoder(await this.#compile(schema))
+    return this.#encoder(await loadAvroType(schema, this.#registry), this.#form)
   }
 
   async decoder(schema: SchemaText, _path: MessagePath, target?: ReadTarget): Promise<Decoder> {
-    const written = await this.#compile(schema)
-    const latest = target && (await this.#compile(target.schema))
+    const written = await loadAvroType(schema, this.#registry)
+    const latest = target && (await loadAvroType(target.schema, this.#registry))
     const wanted = (await this.#givenType?.()) ?? latest ?? written
-    return new AvroDecoder(written, wanted, target?.isMigrated ? latest : undefined)
+    return this.#decoder({ written, wanted, migrated: target?.isMigrated ? latest : undefined }, this.#form)
+  }
+
+  #encoder(type: AvroType, form: ValueForm): Encoder {
+    const encode = compileAvroEncoder(type, form, this.#output)
+    const encoder: Encoder = {
+      path: NO_PATH,
+      encode:
+        type.kind === 'bytes'
+          ? (value, output, prefix) => output.copy(prefix, removeLength(encode(value)))
+          : (value, _output, prefix) => encode(value, prefix),
+      fields: (metadata) => avroFields(type, { form: this.#ruleForm, metadata, tagged: [type] }),
+    }
+    if (!form.logicalTypes) return encoder
+    const forRules = cached(() => ({
+      encoder: this.#encoder(type, this.#ruleForm),
+      convert: converter({ type, form }, { type, form: this.#ruleForm }),
+    }))
+    return { ...encoder, forRules }
+  }
+
+  #decoder(types: ReadTypes, form: ValueForm): Decoder {
+    const { written, wanted, migrated } = types
+    const decoder: Decoder = {
+      recordName: recordNameOf(written),
+      decode: payloadDecoder(written, migrated === undefined ? wanted : written, form),
+      fields: (metadata) => avroFields(wanted, { form: this.#ruleForm, metadata, tagged: [written, wanted] }),
+      ...(migrated !== undefined && { settle: settler(migrated, wanted, form) }),
+    }
+    if (!form.logicalTypes) return decoder
+    const forRules = cached(() => ({
+      decoder: this.#decoder(types, this.#ruleForm),
+      convert: converter({ type: wanted, form: this.#ruleForm }, { type: wanted, form }),
+    }))
+    return { ...decoder, forRules }
   }
 }
 
-class AvroEncoder implements Encoder {
-  readonly path = new Uint8Array(0)
-  readonly #compiled: CompiledAvro
+interface ReadTypes {
+  readonly written: AvroType
+  readonly wanted: AvroType
+  /** If set, migration rules turn the written values into values of this schema. */
+  readonly migrated: AvroType | undefined
+}
 
-  constructor(compiled: CompiledAvro) {
-    this.#compiled = compiled
+interface Representation {
+  readonly type: AvroType
+  readonly form: ValueForm
+}
+
+function recordNameOf(type: AvroType): string | undefined {
+  return isNamed(type) ? fullName(type) : undefined
+}
+
+function payloadDecoder(written: AvroType, reader: AvroType, form: ValueForm): Decoder['decode'] {
+  if (written.kind === 'bytes' && reader.kind === 'bytes' && convertedTypeOf(reader, form) === undefined) {
+    return (bytes, start) => Buffer.from(bytes.buffer, bytes.byteOffset + start, bytes.length - start)
   }
+  const decode = compileAvroDecoder(written, { ...form, reader })
+  return written.kind === 'bytes' ? (bytes, start) => decode(addLength(bytes.subarray(start))) : decode
+}
 
-  encode(value: unknown, output: PrefixedWriter, prefix: Uint8Array): Uint8Array {
-    const { type } = this.#compiled
-    // As Confluent's: the bytes of a schema that is nothing but `bytes` stand there without their length.
-    if (type.typeName === 'bytes' && value instanceof Uint8Array) return output.copy(prefix, value)
+/** Converts by way of the binary encoding, which also validates the value. */
+function converter(from: Representation, to: Representation): (value: unknown) => unknown {
+  const encode = compileAvroEncoder(from.type, from.form)
+  const decode = compileAvroDecoder(from.type, { ...to.form, reader: to.type })
+  return (value) => decode(encode(value))
+}
+
+function settler(migrated: AvroType, wanted: AvroType, form: ValueForm): (value: unknown) => unknown {
+  const convert = converter({ type: migrated, form }, { type: wanted, form })
+  return (value) => {
     try {
-      return output.write(prefix, (buffer, position) => type.encode(value, buffer, position))
+      return convert(value)
     } catch (cause) {
-      throw new TypeError(problemOf(value, type) ?? (cause as Error).message, { cause })
+      throw new TypeError(`the result of the migrations is not valid: ${(cause as Error).message}`, { cause })
     }
   }
-
-  fields(tags: MetadataTags): FieldMap {
-    return avroFields(this.#compiled.type, this.#compiled.texts, tags)
-  }
 }
 
-class AvroDecoder implements Decoder {
-  readonly recordName: string | undefined
-  readonly settle?: (value: unknown) => unknown
-  readonly #wanted: CompiledAvro
-  readonly #texts: readonly string[]
-  readonly #read: (payload: Buffer) => unknown
-
-  /** With `migrated`, rules make values of that schema out of those that were written. */
-  constructor(written: CompiledAvro, wanted: CompiledAvro, migrated?: CompiledAvro) {
-    this.recordName = written.type.name
-    this.#wanted = wanted
-    this.#texts = [...written.texts, ...wanted.texts]
-    this.#read = readerOf(written.type, migrated === undefined ? wanted.type : written.type)
-    if (migrated === undefined) return
-    const { type } = migrated
-    const read = readerOf(type, wanted.type)
-    this.settle = (value) => {
-      const problem = problemOf(value, type)
-      if (problem !== undefined) throw new TypeError(`what the migrations make is not valid: ${problem}`)
-      return type.typeName === 'bytes' ? value : read(type.toBuffer(value))
-    }
+function cached<T>(create: () => T): () => T {
+  let value: T | undefined
+  return () => {
+    value ??= create()
+    return value
   }
-
-  decode(bytes: Uint8Array, start: number): unknown {
-    return this.#read(Buffer.from(bytes.buffer, bytes.byteOffset + start, bytes.length - start))
-  }
-
-  fields(tags: MetadataTags): FieldMap {
-    return avroFields(this.#wanted.type, this.#texts, tags)
-  }
-}
-
-function readerOf(written: AvroType, type: AvroType): (payload: Buffer) => unknown {
-  if (written.typeName === 'bytes' && type.typeName === 'bytes') return (payload) => payload
-  if (type === written) return (payload) => type.fromBuffer(payload)
-  // Java compares names without their namespaces.
-  const resolver = type.createResolver(written, { ignoreNamespaces: true } as object)
-  return (payload) => type.fromBuffer(payload, resolver)
-}
-
-/** The first place at which a value is not what the schema says. */
-function problemOf(value: unknown, type: AvroType): string | undefined {
-  let problem: string | undefined
-  const errorHook = (path: readonly string[], found: unknown, expected: AvroType) => {
-    const place = path.length === 0 ? 'the value' : path.join('.')
-    const shown = inspect(found, { depth: 0, maxStringLength: 50, breakLength: Number.POSITIVE_INFINITY })
-    problem ??= `${place} is ${shown}, which is not a valid ${expected.branchName ?? expected.typeName}`
-  }
-  type.isValid(value, { errorHook } as object)
-  return problem
 }

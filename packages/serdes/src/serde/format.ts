@@ -48,6 +48,8 @@ export interface Encoder extends Values {
   /** What stands between the id and the data. */
   readonly path: Uint8Array
   encode(value: unknown, output: PrefixedWriter, prefix: Uint8Array): Uint8Array
+  /** Present if rules see values in another form than the application: the conversion to that form, and its encoder. */
+  forRules?(): { readonly encoder: Encoder; convert(value: unknown): unknown }
 }
 
 export interface Decoder extends Values {
@@ -55,4 +57,6 @@ export interface Decoder extends Values {
   decode(bytes: Uint8Array, start: number): unknown
   /** Makes what a program gets of what migrations have made. */
   settle?(value: unknown): unknown
+  /** Present if rules see values in another form than the application: the decoder of that form, and the conversion from it. */
+  forRules?(): { readonly decoder: Decoder; convert(value: unknown): unknown }
 }

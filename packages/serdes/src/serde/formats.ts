@@ -1,3 +1,8 @@
+export { defaultBytes } from '../avro/codec/from-json.ts'
+export { compileAvroDecoder, compileAvroEncoder, type DecoderOptions } from '../avro/codec/index.ts'
+export { AvroInput } from '../avro/codec/input.ts'
+export { AvroOutput } from '../avro/codec/output.ts'
+export type { ValueForm } from '../avro/codec/value-form.ts'
 export { AvroParser } from '../avro/parser.ts'
 export type {
   ArrayType,
@@ -12,6 +17,7 @@ export type {
 } from '../avro/type.ts'
 export { fullName } from '../avro/type.ts'
 export { type Json, JsonNumber } from '../json.ts'
+export { loadAvroType } from './avro-type.ts'
 export type { Decoder, Encoder, Format, GivenSchema } from './format.ts'
 export type { MessagePath } from './message-path.ts'
 export type { PrefixedWriter } from './prefix.ts'

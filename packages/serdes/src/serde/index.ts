@@ -1,3 +1,4 @@
+export { PreciseDate } from '../avro/codec/temporal.ts'
 export type { AvroOptions } from './avro.ts'
 export { avro } from './avro.ts'
 export type { ConfluentSerdeOptions, ConfluentSettings } from './confluent-settings.ts'

@@ -138,9 +138,12 @@ export class SchemaSerde<T> implements Serde<T> {
   }
 
   async #writeByRules({ value, rules, writer, headers }: RuledRecord<T>): Promise<Uint8Array> {
-    const { encoder, prefix } = writer
-    const record = { original: value, headers: headers.slice() }
-    const changed = rules.domain === undefined ? value : await rules.domain.run(value, record)
+    const { prefix } = writer
+    const ruled = rules.domain && writer.encoder.forRules?.()
+    const { encoder } = ruled ?? writer
+    const given = ruled === undefined ? value : ruled.convert(value)
+    const record = { original: given, headers: headers.slice() }
+    const changed = rules.domain === undefined ? given : await rules.domain.run(given, record)
     if (rules.encoding === undefined)
       return this.#finish(encoder.encode(changed, this.#output, prefix), writer, headers)
     const data = await rules.encoding.run(encoder.encode(changed, this.#output, NOTHING), record)
@@ -255,6 +258,9 @@ function readerKeyOf(id: number | string, path: MessagePath): number | string {
 const loadRules = () => Promise.all([import('./rules/schema-rules.ts'), import('./rules/rule-world.ts')])
 
 async function readByRules({ bytes, start, headers, decoder, rules }: RuledBytes): Promise<unknown> {
+  const ruled = rules.domain !== undefined || rules.migrations.length > 0 ? decoder.forRules?.() : undefined
+  if (ruled !== undefined)
+    return ruled.convert(await readByRules({ bytes, start, headers, decoder: ruled.decoder, rules }))
   const record = { original: bytes, headers }
   const { encoding, migrations, domain } = rules
   let value: unknown

@@ -1,15 +1,16 @@
 import { canonicalText } from '../avro/canonical-text.ts'
-import { type AvroType, fullName, isNamed, type NamedType, type UnionType } from '../avro/type.ts'
+import { branchName, convertedTypeOf, isWrapped, kindOfType, type ValueForm } from '../avro/codec/value-form.ts'
+import { type AvroType, fullName, type NamedType, type UnionType } from '../avro/type.ts'
 import { bracketed, capitalized, comment, literal, objectType, type TypeModule, union } from './type-module.ts'
 
 /** What the serde of Avro gives and takes for values of a type. */
 export class AvroTypes {
   readonly #module: TypeModule
-  readonly #long: 'number' | 'bigint'
+  readonly #form: ValueForm
 
-  constructor(module: TypeModule, longs: 'number' | 'bigint') {
+  constructor(module: TypeModule, form: ValueForm) {
     this.#module = module
-    this.#long = longs
+    this.#form = form
   }
 
   /** The name of a type, which gets the one of its source where it has none itself. */
@@ -19,13 +20,16 @@ export class AvroTypes {
   }
 
   #type(type: AvroType): string {
+    if (convertedTypeOf(type, this.#form) !== undefined) {
+      return kindOfType(type, this.#form) === 'date' ? this.#module.global('Date') : 'string'
+    }
     switch (type.kind) {
       case 'int':
       case 'float':
       case 'double':
         return 'number'
       case 'long':
-        return this.#long
+        return this.#form.longs ?? 'number'
       case 'bytes':
       case 'fixed':
         return 'Buffer'
@@ -56,32 +60,15 @@ export class AvroTypes {
   }
 
   /** Branches that are one type in JavaScript have their names with them: `{ long: 5 }`. */
-  #union({ branches }: UnionType): string {
-    const kinds = branches.map((branch) => this.#kindInJavaScript(branch))
-    const isClear = new Set(kinds).size === kinds.length
+  #union(type: UnionType): string {
+    const hasWrappers = isWrapped(type, this.#form)
     return union(
-      branches.map((branch) => {
-        const type = this.#type(branch)
-        if (isClear || branch.kind === 'null') return type
-        return `{ ${keyOf(isNamed(branch) ? fullName(branch) : branch.kind)}: ${type} }`
+      type.branches.map((branch) => {
+        const text = this.#type(branch)
+        return hasWrappers && branch.kind !== 'null' ? `{ ${keyOf(branchName(branch))}: ${text} }` : text
       }),
     )
   }
-
-  #kindInJavaScript({ kind }: AvroType): string {
-    if (kind === 'long') return this.#long
-    return kinds[kind] ?? kind
-  }
-}
-
-const kinds: Readonly<Partial<Record<AvroType['kind'], string>>> = {
-  int: 'number',
-  float: 'number',
-  double: 'number',
-  fixed: 'bytes',
-  enum: 'string',
-  map: 'object',
-  record: 'object',
 }
 
 function keyOf(name: string): string {

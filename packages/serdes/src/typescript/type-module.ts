@@ -3,6 +3,7 @@ export class TypeModule {
   readonly #declarations: string[] = []
   readonly #names = new Map<unknown, string>()
   readonly #taken = new Set<string>(reserved)
+  readonly #globals = new Set<string>()
 
   /**
    * The name of the type that `key` stands for. `declare` writes what stands behind its name, when the type is first needed; it may
@@ -16,6 +17,14 @@ export class TypeModule {
     // In the order in which the types are named, so that a type comes before those that it has in it.
     const place = this.#declarations.push('') - 1
     this.#declarations[place] = declare(name)
+    return name
+  }
+
+  /** Refers to a global type. A schema that declares the same name later gets another one. */
+  global(name: string): string {
+    if (this.#taken.has(name) && !this.#globals.has(name)) return `globalThis.${name}`
+    this.#taken.add(name)
+    this.#globals.add(name)
     return name
   }
 

@@ -101,6 +101,27 @@ export interface Order {
   expect(String(types)).toContain("export type OtherState = 'A'")
 })
 
+it('gives Avro logical types the types that the serde converts them to', async () => {
+  const fields = [
+    { name: 'day', type: { type: 'enum', name: 'Date', symbols: ['TODAY'] } },
+    { name: 'at', type: ['null', 'long', { type: 'int', logicalType: 'date' }] },
+    { name: 'total', type: ['string', { type: 'bytes', logicalType: 'decimal', precision: 9, scale: 2 }] },
+  ]
+  const payment = { type: 'record', name: 'Payment', fields }
+  const types = new TypeScriptTypes({ logicalTypes: true })
+  types.add({ schemaType: 'AVRO', text: JSON.stringify(payment), name: 'x' })
+  schema = { id: 2, schema: JSON.stringify(payment), schemaType: 'AVRO' }
+  const value = "{ day: 'TODAY', at: new globalThis.Date(0), total: { bytes: '9.99' } }"
+  const others = [value.replace("'9.99'", "Buffer.from('a')"), value.replace('new globalThis.Date(0)', "'TODAY'")]
+  await expectValues(avro({ registry, schema: payment, logicalTypes: true }), {
+    types,
+    type: 'Payment',
+    values: [value],
+    others,
+  })
+  schema = { schema: JSON.stringify(order), schemaType: 'AVRO' }
+})
+
 it('gives Avro exact longs where it is asked to', async () => {
   const types = new TypeScriptTypes({ longs: 'bigint' })
   types.add({ schemaType: 'AVRO', text: JSON.stringify(order), name: 'x' })
@@ -211,7 +232,7 @@ it('gives all of them types that the compiler takes, and that refuse other value
     '--ignoreConfig --noEmit --strict --exactOptionalPropertyTypes --target es2022 --module nodenext --types node'
   const run = [join(modules, 'typescript/bin/tsc'), ...options.split(' '), '--typeRoots', join(modules, '@types')]
   const { status, stdout } = spawnSync(process.execPath, [...run, ...files], { encoding: 'utf8' })
-  expect(files).toHaveLength(5)
+  expect(files).toHaveLength(6)
   expect(stdout).toBe('')
   expect(status).toBe(0)
 })

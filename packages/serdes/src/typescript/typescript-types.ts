@@ -1,3 +1,4 @@
+import type { ValueForm } from '../avro/codec/value-form.ts'
 import { AvroParser } from '../avro/parser.ts'
 import { InvalidJsonError, type Json, parseJson } from '../json.ts'
 import { Documents } from '../json-schema/documents.ts'
@@ -21,13 +22,13 @@ export interface TypeSource {
 /** TypeScript types of schemas, as the serdes of `@ottla/serdes` give and take their values; all in one module. */
 export class TypeScriptTypes {
   readonly #module = new TypeModule()
-  readonly #longs: 'number' | 'bigint'
+  readonly #avroForm: ValueForm
   /** Equal texts are the same schema, whatever refers to them. */
   readonly #json = new Map<string, Json>()
 
-  /** `longs` is what the serde of Avro is told of them. */
-  constructor({ longs = 'number' }: { readonly longs?: 'number' | 'bigint' } = {}) {
-    this.#longs = longs
+  /** Pass the same `longs` and `logicalTypes` as to the Avro serde. */
+  constructor(avroForm: ValueForm = {}) {
+    this.#avroForm = avroForm
   }
 
   /** Adds the types of a schema, and gives the name of its own. */
@@ -38,7 +39,7 @@ export class TypeScriptTypes {
     if (schemaType === 'AVRO') {
       const parser = new AvroParser()
       for (const reference of references) parser.parse(reference.text)
-      return new AvroTypes(this.#module, this.#longs).add(parser.parse(text), name)
+      return new AvroTypes(this.#module, this.#avroForm).add(parser.parse(text), name)
     }
     const documents = new Documents()
     for (const reference of references) documents.add(reference.name, this.#parse(reference.text))

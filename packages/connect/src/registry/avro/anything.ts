@@ -1,10 +1,10 @@
+import type { AvroOutput } from '@ottla/serdes/formats'
 import { DataError } from '../../errors.ts'
 import { float64, int32, TypedNumber } from '../../values/typed-number.ts'
 import { type ConnectValue, setOwn } from '../../values/value.ts'
 import { bytesOf } from '../../values/value-bytes.ts'
 import { described, kindOfValue, type ValueKind } from '../../values/value-kind.ts'
 import type { AvroInput } from './avro-input.ts'
-import type { AvroOutput } from './avro-output.ts'
 
 /** The fields of the record for values without a schema. Each is null, but for the one of the value's type. */
 const fields = ['boolean', 'bytes', 'double', 'float', 'int', 'long', 'string', 'array', 'map'] as const

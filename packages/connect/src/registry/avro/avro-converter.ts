@@ -1,5 +1,5 @@
 import type { RegistryClient, SchemaText } from '@ottla/serdes'
-import { AvroParser, type AvroType, referencesOf } from '@ottla/serdes/formats'
+import { AvroOutput, type AvroType, loadAvroType } from '@ottla/serdes/formats'
 import { type ConfigDef, parseConfig } from '../../config/config-def.ts'
 import type { ConverterPlugin } from '../../plugin.ts'
 import { bytesOfDecimal, decimalOf, decimalOfBytes } from '../../values/logical-value.ts'
@@ -12,7 +12,6 @@ import { registrySettings, scrubSetting, serdeOptions, unsupported } from '../re
 import { keepName, renamedFullName, scrubbedForAvro } from '../scrubbed-name.ts'
 import { AvroInput } from './avro-input.ts'
 import { DEFAULT_NAME } from './avro-names.ts'
-import { AvroOutput } from './avro-output.ts'
 import { avroReader } from './avro-reader.ts'
 import { connectSchemaOf } from './avro-schema.ts'
 import { type AvroTextOptions, avroText } from './avro-text.ts'
@@ -70,7 +69,7 @@ class AvroMapping implements SchemaMapping {
   }
 
   async writer(text: SchemaText, schema: ConnectSchema | null, registry: RegistryClient) {
-    const type = await parse(text, registry)
+    const type = await loadAvroType(text, registry)
     const write = avroWriter(type, schema)
     return {
       path: new Uint8Array(0),
@@ -80,7 +79,7 @@ class AvroMapping implements SchemaMapping {
   }
 
   async reader(text: SchemaText & { readonly version?: number }, _path: unknown, registry: RegistryClient) {
-    const type = await parse(text, registry)
+    const type = await loadAvroType(text, registry)
     const schema = connectSchemaOf(type, text.version, this.#options.hasMetadata)
     const read = avroReader(type, schema)
     return {
@@ -91,12 +90,6 @@ class AvroMapping implements SchemaMapping {
       },
     }
   }
-}
-
-async function parse(text: SchemaText, registry: RegistryClient): Promise<AvroType> {
-  const parser = new AvroParser()
-  for (const reference of await referencesOf(text, registry)) parser.parse(reference.text)
-  return parser.parse(text.schema)
 }
 
 /** As Confluent's: where the whole of the data are bytes, they stand there without their length. */

@@ -1,5 +1,4 @@
 import type { AvroType, RecordType } from '@ottla/serdes/formats'
-import { DataError } from '../../errors.ts'
 import { dateOfNumber, decimalOfBytes } from '../../values/logical-value.ts'
 import { StructCompiler } from '../../values/recursion.ts'
 import { type ConnectSchema, fieldOf, logicalTypeOf } from '../../values/schema.ts'
@@ -43,13 +42,7 @@ export function avroReader(type: AvroType, schema: ConnectSchema | null): ReadAv
     case 'fixed':
       return bytesReader(type)
     case 'enum':
-      return (input) => {
-        const index = input.int()
-        if (type.symbols[index] !== undefined) return type.symbols[index]
-        throw new DataError(
-          `the data have the symbol ${index} of the enum ${type.name}, which has ${type.symbols.length}`,
-        )
-      }
+      return (input) => type.symbols[input.symbol(type.symbols.length)]!
     case 'array':
       return schema.type === 'map' ? entriesReader(type.items as RecordType, schema) : arrayReader(type.items, schema)
     case 'map':
@@ -74,16 +67,11 @@ function unionReader(type: AvroType & { kind: 'union' }, schema: ConnectSchema):
     const read = avroReader(branch, fieldOf(schema, name)!.schema)
     return (input: AvroInput) => {
       const struct = Object.fromEntries(schema.fields!.map((field) => [field.name, null as ConnectValue]))
-      struct[name] = read(input)
+      setOwn(struct, name, read(input))
       return struct
     }
   })
-  return (input) => {
-    const index = input.int()
-    const read = readers[index]
-    if (read !== undefined) return read(input)
-    throw new DataError(`the data have the branch ${index} of a union, which has ${readers.length}`)
-  }
+  return (input) => readers[input.branch(readers.length)]!(input)
 }
 
 function arrayReader(items: AvroType, schema: ConnectSchema): ReadAvro {
@@ -117,6 +105,8 @@ function entriesReader({ fields: [key, item] }: RecordType, schema: ConnectSchem
 function structReader({ fields }: RecordType, schema: ConnectSchema): ReadAvro {
   const readers = fields.map(({ name, type }) => ({ name, read: avroReader(type, fieldOf(schema, name)!.schema) }))
   return (input) => {
+    // StructCompiler limits the depth.
+    input.enter(0, readers.length)
     const struct = {}
     for (const { name, read } of readers) setOwn(struct, name, read(input))
     return struct

@@ -128,9 +128,8 @@ function intTypeOf(properties: Properties): SchemaType {
 }
 
 function decimalSchema(properties: Properties): ConnectSchema {
-  const scale = properties.get('scale')
-  if (!(scale instanceof JsonNumber))
-    throw new DataError('a decimal in the Avro schema has no "scale", which is a number')
+  const scale = properties.get('scale') ?? new JsonNumber('0')
+  if (!(scale instanceof JsonNumber)) throw new DataError('the "scale" of a decimal in the Avro schema is not a number')
   const precision = properties.get('precision')
   const text = precision instanceof JsonNumber ? precision.text : PRECISION_DEFAULT
   return schemas.decimal(Number(scale.text), text === PRECISION_DEFAULT ? {} : { parameters: { [PRECISION]: text } })

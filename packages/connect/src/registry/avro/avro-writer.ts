@@ -1,4 +1,4 @@
-import { type AvroType, fullName, type RecordType } from '@ottla/serdes/formats'
+import { type AvroOutput, type AvroType, defaultBytes, fullName, type RecordType } from '@ottla/serdes/formats'
 import { DataError } from '../../errors.ts'
 import { bytesOfDecimal, decimalOf, numberOfDate } from '../../values/logical-value.ts'
 import { numberCheck } from '../../values/number-check.ts'
@@ -11,7 +11,6 @@ import { described } from '../../values/value-kind.ts'
 import { scrubbedForAvro } from '../scrubbed-name.ts'
 import { writeAnything } from './anything.ts'
 import { DEFAULT_NAME, UNION } from './avro-names.ts'
-import type { AvroOutput } from './avro-output.ts'
 import { branchName, isAnything, isMapEntry } from './avro-schema.ts'
 
 export type WriteAvro = (value: ConnectValue, output: AvroOutput) => void
@@ -93,7 +92,7 @@ function requiredWriter(type: AvroType, schema: ConnectSchema): WriteAvro {
   }
   const logical = logicalTypeOf(schema)
   if (logical === 'decimal') {
-    return (value, output) => writeBytes(type, bytesOfDecimal(decimalOf(value), schema), output)
+    return (value, output) => writeBytes(type, signExtended(bytesOfDecimal(decimalOf(value), schema), type), output)
   }
   if (logical !== undefined) return (value, output) => output.long(numberOfDate(logical, value))
   switch (type.kind) {
@@ -138,6 +137,12 @@ function writeBytes(type: AvroType, bytes: Buffer, output: AvroOutput): void {
   if (type.kind !== 'fixed') output.bytes(bytes)
   else if (bytes.length === type.size) output.raw(bytes)
   else throw new DataError(`${bytes.length} bytes do not fit into the type ${type.name}, which has ${type.size}`)
+}
+
+/** A decimal in a `fixed` fills all of its bytes. */
+function signExtended(bytes: Buffer, type: AvroType): Buffer {
+  if (type.kind !== 'fixed' || bytes.length >= type.size) return bytes
+  return Buffer.concat([Buffer.alloc(type.size - bytes.length, bytes[0]! < 0x80 ? 0 : 0xff), bytes])
 }
 
 function arrayWriter(items: AvroType, schema: ConnectSchema): WriteAvro {
@@ -188,7 +193,8 @@ function entriesOf(value: ConnectValue, schema: ConnectSchema): readonly (readon
 }
 
 function structWriter(type: RecordType, schema: ConnectSchema): WriteAvro {
-  const fields = type.fields.map(({ name, type: fieldType }) => {
+  const fields = type.fields.map((avroField) => {
+    const { name, type: fieldType } = avroField
     const field = fieldOf(schema, name) ?? schema.fields?.find((own) => scrubbedForAvro(own.name) === name)
     if (field !== undefined) {
       return {
@@ -198,12 +204,23 @@ function structWriter(type: RecordType, schema: ConnectSchema): WriteAvro {
       }
     }
     const nullAt = fieldType.kind === 'union' ? fieldType.branches.findIndex(({ kind }) => kind === 'null') : -1
-    if (nullAt < 0) throw new DataError(`the Avro schema has the field ${name}, which the data do not have`)
-    return { name, isInherited: true, write: (_value: ConnectValue, output: AvroOutput) => output.long(nullAt) }
+    const write: WriteAvro = nullAt < 0 ? defaultWriter(avroField) : (_value, output) => output.long(nullAt)
+    return { name, isInherited: true, write }
   })
   return (value, output) => {
     if (!isPlainObject(value)) return refuse(value, schema)
     for (const { name, isInherited, write } of fields) write(isInherited ? getOwn(value, name) : value[name], output)
+  }
+}
+
+function defaultWriter(field: RecordType['fields'][number]): WriteAvro {
+  const problem = `the Avro schema has the field ${field.name}, which the data do not have`
+  if (field.defaultValue === undefined) throw new DataError(problem)
+  try {
+    const bytes = defaultBytes(field)
+    return (_value, output) => output.raw(bytes)
+  } catch (cause) {
+    throw new DataError(`${problem}, and ${(cause as Error).message}`, { cause })
   }
 }
 

@@ -1,0 +1,39 @@
+import { DECIMAL_BYTES_MAX } from './limits.ts'
+import type { DecimalType } from './logical-type.ts'
+
+/** Returns all digits without an exponent, or `undefined` if there are no bytes or too many. */
+export function formatDecimal(bytes: Buffer, scale: number): string | undefined {
+  const { length } = bytes
+  if (length === 0 || length > DECIMAL_BYTES_MAX) return undefined
+  const unscaled =
+    length <= 6 ? bytes.readIntBE(0, length) : BigInt.asIntN(8 * length, BigInt(`0x${bytes.toString('hex')}`))
+  if (scale === 0) return String(unscaled)
+  const digits = String(unscaled < 0 ? -unscaled : unscaled).padStart(scale + 1, '0')
+  return `${unscaled < 0 ? '-' : ''}${digits.slice(0, -scale)}.${digits.slice(-scale)}`
+}
+
+/** Returns the two's complement bytes of a number such as `19.99` or `2e3`, or `undefined` if the type cannot hold it exactly. */
+export function parseDecimal(text: string, { precision, scale, size }: DecimalType): Buffer | undefined {
+  const unscaled = parseScaled(text, precision, scale)
+  if (unscaled === undefined) return undefined
+  const length = size ?? ((unscaled < 0n ? ~unscaled : unscaled).toString(2).length >> 3) + 1
+  if (length > DECIMAL_BYTES_MAX) return undefined
+  const hex = BigInt.asUintN(8 * length, unscaled).toString(16)
+  return Buffer.from(hex.padStart(2 * length, '0'), 'hex')
+}
+
+/** Returns the number times `10^scale`, if that is an integer of at most `precision` digits. */
+export function parseScaled(text: string, precision: number, scale: number): bigint | undefined {
+  const [, sign, whole = '', fraction = '', exponent = '0'] =
+    /^([+-]?)(\d*)(?:\.(\d*))?(?:e([+-]?\d+))?$/i.exec(text) ?? []
+  if (whole === '' && fraction === '') return undefined
+  const digits = (whole + fraction).replace(/^0+/, '')
+  if (digits === '') return 0n
+  const length = digits.length + Number(exponent) + scale - fraction.length
+  if (length <= 0 || length > precision || /[^0]/.test(digits.slice(length))) return undefined
+  return BigInt(sign + digits.slice(0, length).padEnd(length, '0'))
+}
+
+export function describeDecimal({ precision, scale }: DecimalType): string {
+  return `decimal with at most ${precision - scale} digits before the point and ${scale} after it`
+}
