@@ -272,15 +272,33 @@ it("writes with another producer's schema: decimals in a fixed, without a scale,
     { name: 'total', type: { type: 'fixed', name: 'Money', size: 8, logicalType: 'decimal', precision: 18 } },
     { name: 'currency', type: 'string', default: 'EUR' },
   ]
-  await registry.register('foreign-value', { schema: JSON.stringify({ type: 'record', name: 'Payment', fields }) })
+  await registry.register('payment-value', { schema: JSON.stringify({ type: 'record', name: 'Payment', fields }) })
   const converter = converterWith({
     'auto.register.schemas': 'false',
     'use.latest.version': 'true',
-    'latest.compatibility.strict': 'false',
   })
   const total = Decimal.parse('-5')!
-  const bytes = await converter.fromConnectData('foreign', schemas.struct({ total: schemas.decimal(0) }), { total })
-  expect((await converter.toConnectData('foreign', bytes)).value).toEqual({ total, currency: 'EUR' })
+  const bytes = await converter.fromConnectData(
+    'payment',
+    schemas.struct({ total: schemas.decimal(0) }, { name: 'Payment' }),
+    { total },
+  )
+  expect((await converter.toConnectData('payment', bytes)).value).toEqual({ total, currency: 'EUR' })
+})
+
+it('keeps apart the branches of a union that have the same short name', async () => {
+  const schema = ['orders.Created', 'users.Created'].map((name) => ({
+    type: 'record',
+    name,
+    fields: [{ name: 'id', type: 'int' }],
+  }))
+  const [serde, context] = [avro({ registry, schema }), { topic: 'created', part: 'value' } as const]
+  const bytes = await serde.serialize({ 'users.Created': { id: 1 } }, context, [])
+  const converter = converterWith()
+  const { schema: found, value: event } = await converter.toConnectData('created', bytes as Uint8Array)
+  expect(event).toEqual({ 'orders.Created': null, 'users.Created': { id: 1 } })
+  const copy = await converter.fromConnectData('created-copy', found, event)
+  expect(await serde.deserialize(copy!, context, [])).toEqual({ 'users.Created': { id: 1 } })
 })
 
 describe('what it refuses', () => {

@@ -63,7 +63,7 @@ function unionReader(type: AvroType & { kind: 'union' }, schema: ConnectSchema):
   const readers = type.branches.map((branch) => {
     if (branch.kind === 'null') return () => null
     if (isOptional) return avroReader(branch, schema)
-    const name = branchName(branch)
+    const name = branchName(branch, type.branches)
     const read = avroReader(branch, fieldOf(schema, name)!.schema)
     return (input: AvroInput) => {
       const struct = Object.fromEntries(schema.fields!.map((field) => [field.name, null as ConnectValue]))

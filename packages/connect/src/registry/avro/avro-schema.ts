@@ -154,12 +154,19 @@ function recordOf(type: RecordType, context: Context): ConnectSchema {
 function unionOf(branches: readonly AvroType[], context: Context): ConnectSchema {
   const fields = branches
     .filter(({ kind }) => kind !== 'null')
-    .map((branch) => ({ name: branchName(branch), schema: schemaOf(branch, context, { optional: true })! }))
+    .map((branch) => ({ name: branchName(branch, branches), schema: schemaOf(branch, context, { optional: true })! }))
   const isOptional = fields.length < branches.length
   return structOf(fields, { name: UNION, ...(isOptional && { optional: true }) })
 }
 
-export function branchName(type: AvroType): string {
+/** The field for a branch has its short name, or its full name if another branch has the same short name. */
+export function branchName(type: AvroType, branches: readonly AvroType[]): string {
+  const name = shortName(type)
+  const isShared = branches.some((other) => other !== type && shortName(other) === name)
+  return isShared && 'name' in type ? fullName(type) : name
+}
+
+function shortName(type: AvroType): string {
   return 'name' in type ? type.name : type.kind
 }
 

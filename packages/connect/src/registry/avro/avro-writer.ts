@@ -49,7 +49,7 @@ function optionalWriter(branches: readonly AvroType[], schema: ConnectSchema): W
 /** Connect has a struct for these, in which the field of one branch is set. */
 function unionWriter(branches: readonly AvroType[], schema: ConnectSchema): WriteAvro {
   const writers = branches.map((branch) => {
-    const name = branch.kind === 'null' ? '' : branchName(branch)
+    const name = branch.kind === 'null' ? '' : branchName(branch, branches)
     const field = fieldOf(schema, name)
     return { name, write: field === undefined ? undefined : requiredWriter(branch, field.schema) }
   })
