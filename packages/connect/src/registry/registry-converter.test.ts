@@ -276,6 +276,7 @@ it("writes with another producer's schema: decimals in a fixed, without a scale,
   const converter = converterWith({
     'auto.register.schemas': 'false',
     'use.latest.version': 'true',
+    'latest.compatibility.strict': 'false',
   })
   const total = Decimal.parse('-5')!
   const bytes = await converter.fromConnectData(

@@ -57,6 +57,12 @@ export const registrySettings = {
     importance: 'LOW',
     doc: 'Whether data are written with the newest schema of the subject, whatever schema they have themselves.',
   },
+  'latest.compatibility.strict': {
+    type: 'BOOLEAN',
+    default: true,
+    importance: 'LOW',
+    doc: 'With use.latest.version: whether the latest schema must be backward compatible with the schema of the record.',
+  },
   'key.subject.name.strategy': strategy('key'),
   'value.subject.name.strategy': strategy('value'),
   'basic.auth.credentials.source': {
@@ -117,6 +123,7 @@ export function serdeOptions(config: ConfigOf<typeof registrySettings>, isKey: b
       registry,
       autoRegister: config['auto.register.schemas'],
       useLatest: config['use.latest.version'],
+      isChecked: config['latest.compatibility.strict'],
       subjects: strategies[name]!,
     }
   } catch (cause) {
