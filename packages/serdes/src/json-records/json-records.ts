@@ -9,7 +9,6 @@ import { Lookups } from '../serde/lookups.ts'
 import { FIRST_MESSAGE, type MessagePath, readMessagePath } from '../serde/message-path.ts'
 import { guidOf, HEADER_BYTES, PREFIX_BYTES, prefixOf, schemaHeaderIn, schemaIdOf } from '../serde/prefix.ts'
 import { compileProtobuf } from '../serde/protobuf-types.ts'
-import { referencesOf } from '../serde/references.ts'
 import {
   type RegisteredSchema,
   type RegistryClient,
