@@ -29,6 +29,7 @@ catalog:
   ajv-draft-04: 1.0.0
   ajv-formats: 3.0.1
   avsc: 5.7.9
+  aws-msk-iam-sasl-signer-js: 1.0.3
   cli-table3: 0.6.5
   commander: 14.0.3
   csv-parse: 7.0.3

@@ -20,7 +20,12 @@ export function connectionSecurity(
     const onUnreadable = (error: unknown) => logger?.warn({ error }, 'certificates have changed and cannot be used')
     const source = isEncrypted ? new TlsSource(config, disk, onUnreadable) : undefined
     const login = () => {
-      const mechanism = saslMechanism(given.sasl ?? saslOptionsOf(config, clock, disk), { clock, random, fetch })
+      const mechanism = saslMechanism(given.sasl ?? saslOptionsOf(config, clock, disk, logger), {
+        clock,
+        random,
+        fetch,
+        logger,
+      })
       return saslLogin(mechanism, random)
     }
     const authenticate = given.authenticate ?? (isSasl ? login() : undefined)

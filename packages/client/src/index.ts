@@ -2,7 +2,10 @@ export { isTransientFailure, TransientError } from '@ottla/platform'
 export type {
   AccessToken,
   Assertion,
+  AwsCredentials,
+  ClientAssertion,
   JwtBearer,
+  MskIamLogin,
   SaslExchange,
   SaslMechanism,
   SaslOptions,

@@ -31,7 +31,12 @@ export async function nodeMechanism(
     requireAllowedUrl({ setting: 'sasl.oauthbearer.token.endpoint.url', url }, values)
   }
   const settings = { ...revealed(values), saslMechanism: name, saslOauthbearerHeaderUrlencode: false }
-  return saslMechanism(saslOptionsFor(login, settings, { clock, files: disk }), { clock, random, fetch })
+  return saslMechanism(saslOptionsFor(login, settings, { clock, files: disk }), {
+    clock,
+    random,
+    fetch,
+    logger: platform.logger,
+  })
 }
 
 /** A rejected login becomes a connection error, which callers retry: the other node may not have the credential yet. */

@@ -7,10 +7,16 @@ export const securitySettings = {
     'PLAINTEXT',
     'Encrypt connections (SSL), log in (SASL), or both.',
   ),
-  'sasl.mechanism': optionalText('Log in this way: PLAIN, SCRAM-SHA-256, SCRAM-SHA-512, OAUTHBEARER or GSSAPI.'),
+  'sasl.mechanism': optionalText(
+    'Log in this way: PLAIN, SCRAM-SHA-256, SCRAM-SHA-512, OAUTHBEARER, GSSAPI or AWS_MSK_IAM.',
+  ),
   'sasl.jaas.config': secretText(
     'Log in as this user, written as for Java: `CLASS required username="..." password="...";`.',
   ),
+  'sasl.login.callback.handler.class': optionalText(
+    "Amazon's `IAMOAuthBearerLoginCallbackHandler` selects IAM authentication for MSK. No Java class is loaded.",
+  ),
+  'sasl.client.callback.handler.class': optionalText('The same as `sasl.login.callback.handler.class`.'),
   'sasl.kerberos.service.name': optionalText('Take brokers for this service of Kerberos, often `kafka`.'),
   'sasl.oauthbearer.token.endpoint.url': optionalText(
     'Get tokens from this identity provider, or out of a file (`file:///...`).',

@@ -1,5 +1,5 @@
-import type { Clock } from '@ottla/platform'
 import type { TokenProvider } from './oauth-bearer.ts'
+import type { TokenCacheWorld } from './token-cache.ts'
 import { endpointTokens, type Fetch } from './token-endpoint.ts'
 
 /** How a service gets tokens for itself (OpenID Connect, the grant `client_credentials`; KIP-768). */
@@ -16,7 +16,7 @@ export interface ClientCredentials {
 /** Gets a token when there is none that lives long enough; callers at the same time share it. */
 export function clientCredentialsTokens(
   { tokenEndpointUrl, clientId, clientSecret, scope, isHeaderUrlEncoded = false, timeoutMs }: ClientCredentials,
-  world: { readonly clock: Clock; readonly fetch: Fetch },
+  world: TokenCacheWorld & { readonly fetch: Fetch },
 ): TokenProvider {
   const [id, secret] = isHeaderUrlEncoded ? [clientId, clientSecret].map(encodeURIComponent) : [clientId, clientSecret]
   const endpoint = {

@@ -2,6 +2,7 @@ import { createPrivateKey, sign } from 'node:crypto'
 import type { Clock, Random } from '@ottla/platform'
 import { SecurityConfigError } from '../security-config-error.ts'
 import type { TokenProvider } from './oauth-bearer.ts'
+import type { TokenCacheWorld } from './token-cache.ts'
 import { endpointTokens, type Fetch } from './token-endpoint.ts'
 
 /** What a service says of itself and signs, so that an identity provider gives it a token (RFC 7523). */
@@ -24,11 +25,18 @@ export interface Assertion {
   readonly claims?: Readonly<Record<string, unknown>> | undefined
 }
 
+export type AssertionSource = Assertion | (() => string | Assertion | Promise<string | Assertion>)
+
+export interface AssertionWorld extends TokenCacheWorld {
+  readonly random: Random
+  readonly fetch: Fetch
+}
+
 /** How a service gets tokens by an assertion and without a secret that it shares with the provider (KIP-1139). */
 export interface JwtBearer {
   readonly tokenEndpointUrl: string
   /** What is signed here; or a function that gives an assertion that is signed already. Asked for each new token. */
-  readonly assertion: Assertion | (() => string | Assertion | Promise<string | Assertion>)
+  readonly assertion: AssertionSource
   readonly scope?: string | undefined
   readonly timeoutMs?: number | undefined
 }
@@ -37,7 +45,7 @@ const GRANT = 'urn:ietf:params:oauth:grant-type:jwt-bearer'
 
 export function jwtBearerTokens(
   { tokenEndpointUrl, assertion, scope, timeoutMs }: JwtBearer,
-  world: { readonly clock: Clock; readonly random: Random; readonly fetch: Fetch },
+  world: AssertionWorld,
 ): TokenProvider {
   const endpoint = {
     tokenEndpointUrl,
@@ -45,12 +53,17 @@ export function jwtBearerTokens(
     asker: 'the signer of the assertion',
     advice: 'check who it is issued by and for, its key and the scope',
     request: async () => {
-      const given = typeof assertion === 'function' ? await assertion() : assertion
-      const signed = typeof given === 'string' ? given : signedAssertion(given, world)
+      const signed = await resolveAssertion(assertion, world)
       return { form: { grant_type: GRANT, assertion: signed, ...(scope !== undefined && { scope }) } }
     },
   }
   return endpointTokens(endpoint, world)
+}
+
+/** Returns a signed assertion for one token request. */
+export async function resolveAssertion(source: AssertionSource, world: AssertionWorld): Promise<string> {
+  const given = typeof source === 'function' ? await source() : source
+  return typeof given === 'string' ? given : signedAssertion(given, world)
 }
 
 /** Throws a `SecurityConfigError` where the key cannot sign. */

@@ -52,6 +52,17 @@ export function fileTokens(url: string, files: TokenFiles): TokenProvider {
   return () => textOf(path, 'sasl.oauthbearer.token.endpoint.url', files)
 }
 
+/**
+ * Whether the grant `client_credentials` uses an assertion. As in Kafka, an assertion file comes first, then a key with an issuer,
+ * and then the secret.
+ */
+export function usesClientAssertion(settings: JwtSettings, hasSecret: boolean): boolean {
+  if (settings.saslOauthbearerAssertionFile !== undefined) return true
+  const hasKey = settings.saslOauthbearerAssertionPrivateKeyFile !== undefined
+  const hasIssuer = settings.saslOauthbearerAssertionClaimIss !== undefined
+  return hasSecret ? hasKey && hasIssuer : hasKey || hasIssuer
+}
+
 /** Files are read for each token, so that a key can be replaced while the program runs. */
 export function jwtBearerOf(tokenEndpointUrl: string, settings: JwtSettings, files: TokenFiles): JwtBearer {
   const {
@@ -63,13 +74,13 @@ export function jwtBearerOf(tokenEndpointUrl: string, settings: JwtSettings, fil
   } = settings
   if (assertionFile === undefined && keyFile === undefined) {
     throw new SecurityConfigError(
-      'JwtBearerJwtRetriever needs sasl.oauthbearer.assertion.private.key.file, or sasl.oauthbearer.assertion.file',
+      'an OAuth assertion needs sasl.oauthbearer.assertion.private.key.file, or sasl.oauthbearer.assertion.file',
     )
   }
   const assertion = async (): Promise<string | Assertion> => {
     if (assertionFile !== undefined) return textOf(assertionFile, 'sasl.oauthbearer.assertion.file', files)
     const privateKey = await textOf(keyFile!, 'sasl.oauthbearer.assertion.private.key.file', files)
-    const template = templateFile === undefined ? {} : await templateIn(templateFile, files)
+    const template = templateFile === undefined ? {} : await templateIn(templateFile, settings, files)
     return {
       privateKey,
       passphrase: settings.saslOauthbearerAssertionPrivateKeyPassphrase,
@@ -87,12 +98,20 @@ export function jwtBearerOf(tokenEndpointUrl: string, settings: JwtSettings, fil
 }
 
 /** `{ "header": {...}, "payload": {...} }`, each of which may be missing. */
-async function templateIn(path: string, files: TokenFiles): Promise<Pick<Assertion, 'header' | 'claims'>> {
+async function templateIn(
+  path: string,
+  settings: JwtSettings,
+  files: TokenFiles,
+): Promise<Pick<Assertion, 'header' | 'claims'>> {
   const setting = 'sasl.oauthbearer.assertion.template.file'
   const text = await textOf(path, setting, files)
   try {
     const { header, payload } = JSON.parse(text)
-    return { header, claims: payload }
+    // As in Kafka, the fields that are computed for each assertion override the template.
+    const { alg: _alg, typ: _typ, ...ownHeader } = header ?? {}
+    const { iat: _iat, exp: _exp, nbf: _nbf, ...claims } = payload ?? {}
+    if (settings.saslOauthbearerAssertionClaimJtiInclude === true) delete claims.jti
+    return { header: ownHeader, claims }
   } catch (error) {
     throw new SecurityConfigError(`${setting}=${path} is not JSON with header and payload`, { cause: error })
   }

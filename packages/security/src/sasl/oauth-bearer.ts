@@ -1,4 +1,5 @@
 import { KafkaError } from '@ottla/protocol'
+import { SecurityConfigError } from '../security-config-error.ts'
 import type { SaslMechanism } from './sasl-mechanism.ts'
 
 export interface AccessToken {
@@ -11,13 +12,21 @@ export interface AccessToken {
 export type TokenProvider = () => string | AccessToken | Promise<string | AccessToken>
 
 /** OAUTHBEARER (RFC 7628, KIP-255): a token that an identity provider has signed says who the client is. */
-export function oauthBearerMechanism(token: TokenProvider): SaslMechanism {
+export function oauthBearerMechanism(token: TokenProvider, extensions: AccessToken['extensions'] = {}): SaslMechanism {
+  const invalid = findInvalidExtension(extensions)
+  if (invalid !== undefined) {
+    throw new SecurityConfigError(
+      `OAUTHBEARER cannot carry the extension ${invalid}: the name must have only letters and not be "auth", ` +
+        'and the value must be an ASCII string',
+    )
+  }
   return {
     mechanism: 'OAUTHBEARER',
     advice: 'check that the token is valid still, and made out for this cluster by an issuer that it knows',
     async authenticate({ send }) {
       const given = await token()
-      const answer = await send(tokenMessage(typeof given === 'string' ? { value: given } : given))
+      const access: AccessToken = typeof given === 'string' ? { value: given } : given
+      const answer = await send(tokenMessage({ ...access, extensions: { ...extensions, ...access.extensions } }))
       if (answer.length === 0) return
       // A token that is not taken is no error yet: the broker says why, and refuses once it knows that we have heard it.
       await send(Uint8Array.of(1))
@@ -28,16 +37,20 @@ export function oauthBearerMechanism(token: TokenProvider): SaslMechanism {
 
 /** `n,,` and then fields that end with \x01; one more ends the message. */
 export function tokenMessage({ value, extensions = {} }: AccessToken): Uint8Array {
-  // With \x01 or another control character in it, a value would add fields of its own.
-  const isPlain = (text: string) => /^[\x20-\x7e\t\r\n]*$/.test(text)
-  for (const [name, text] of Object.entries(extensions)) {
-    if (!/^[A-Za-z]+$/.test(name) || name === 'auth' || !isPlain(text)) {
-      throw new KafkaError('SASL_AUTHENTICATION_FAILED', `OAUTHBEARER cannot carry the extension ${name}`)
-    }
+  const invalid = findInvalidExtension(extensions)
+  if (invalid !== undefined) {
+    throw new KafkaError('SASL_AUTHENTICATION_FAILED', `OAUTHBEARER cannot carry the extension ${invalid}`)
   }
   if (!/^[A-Za-z0-9._~+/-]+=*$/.test(value)) {
     throw new KafkaError('SASL_AUTHENTICATION_FAILED', 'the token is empty, or has characters that no token has')
   }
   const fields = [...Object.entries(extensions).map(([name, text]) => `${name}=${text}`), `auth=Bearer ${value}`]
   return Buffer.from(`n,,\x01${fields.map((field) => `${field}\x01`).join('')}\x01`)
+}
+
+/** With \x01 or another control character in it, a value would add fields of its own. */
+function findInvalidExtension(extensions: Readonly<Record<string, string>>): string | undefined {
+  const isValid = (name: string, value: string) =>
+    /^[A-Za-z]+$/.test(name) && name !== 'auth' && value !== undefined && /^[\x20-\x7e\t\r\n]*$/.test(value)
+  return Object.entries(extensions).find(([name, value]) => !isValid(name, value))?.[0]
 }

@@ -1,8 +1,10 @@
-import type { Clock, Random } from '@ottla/platform'
+import type { Clock, Logger, Random } from '@ottla/platform'
 import { SecurityConfigError } from '../security-config-error.ts'
+import { type ClientAssertion, clientAssertionTokens } from './client-assertion.ts'
 import { type ClientCredentials, clientCredentialsTokens } from './client-credentials.ts'
 import { gssapiMechanism, type KerberosLogin } from './gssapi.ts'
 import { type JwtBearer, jwtBearerTokens } from './jwt-bearer.ts'
+import { type MskIamLogin, mskIamMechanism } from './msk-iam.ts'
 import { oauthBearerMechanism, type TokenProvider } from './oauth-bearer.ts'
 import { type PasswordLogin, plainMechanism } from './plain.ts'
 import type { SaslMechanism } from './sasl-mechanism.ts'
@@ -10,13 +12,21 @@ import { type ScramLogin, scramMechanism } from './scram-client.ts'
 import { type ScramName, scramNames } from './scram-keys.ts'
 import type { Fetch } from './token-endpoint.ts'
 
+interface OAuthBearer {
+  readonly mechanism: 'OAUTHBEARER'
+  /** Sent with every token (KIP-342), such as `logicalCluster` and `identityPoolId` for Confluent Cloud. */
+  readonly extensions?: Readonly<Record<string, string>> | undefined
+}
+
 /** Who a client is, and how it says so; or a mechanism of the program's own. */
 export type SaslOptions =
   | (PasswordLogin & { readonly mechanism: 'PLAIN' })
   | (ScramLogin & { readonly mechanism: ScramName })
-  | { readonly mechanism: 'OAUTHBEARER'; readonly token: TokenProvider }
-  | (ClientCredentials & { readonly mechanism: 'OAUTHBEARER' })
-  | (JwtBearer & { readonly mechanism: 'OAUTHBEARER' })
+  | (OAuthBearer & { readonly token: TokenProvider })
+  | (OAuthBearer & ClientCredentials)
+  | (OAuthBearer & ClientAssertion)
+  | (OAuthBearer & JwtBearer)
+  | (MskIamLogin & { readonly mechanism: 'AWS_MSK_IAM' })
   | (KerberosLogin & { readonly mechanism: 'GSSAPI' })
   | SaslMechanism
 
@@ -24,6 +34,7 @@ export interface SaslWorld {
   readonly clock: Clock
   readonly random: Random
   readonly fetch: Fetch
+  readonly logger?: Pick<Logger, 'warn'> | undefined
 }
 
 /** Throws a `SecurityConfigError` for options that are not complete, which plain JavaScript can hand over. */
@@ -40,28 +51,37 @@ export function saslMechanism(options: SaslOptions, world: SaslWorld): SaslMecha
       'GSSAPI needs the first part of the principal of the brokers: serviceName, often kafka',
     )
   }
+  if (name === 'AWS_MSK_IAM') return mskIamMechanism(options as MskIamLogin, world)
   if (name !== 'OAUTHBEARER') {
-    const known = ['PLAIN', ...scramNames, 'OAUTHBEARER', 'GSSAPI'].join(', ')
+    const known = ['PLAIN', ...scramNames, 'OAUTHBEARER', 'GSSAPI', 'AWS_MSK_IAM'].join(', ')
     throw new SecurityConfigError(
       `${options.mechanism} is not a SASL mechanism that comes with the client (${known}); ` +
         `others are objects with a function: sasl: { mechanism, authenticate }`,
     )
   }
-  if ('token' in options) return oauthBearerMechanism(options.token)
-  const credentials = options as ClientCredentials | JwtBearer
-  const isComplete = 'assertion' in credentials || (credentials.clientId && credentials.clientSecret)
-  if (!credentials.tokenEndpointUrl || !isComplete) {
+  const { extensions } = options as OAuthBearer
+  if ('token' in options) return oauthBearerMechanism(options.token, extensions)
+  return oauthBearerMechanism(providerTokens(options as ProviderLogin, world), extensions)
+}
+
+type ProviderLogin = ClientCredentials &
+  Partial<Pick<JwtBearer, 'assertion'> & Pick<ClientAssertion, 'clientAssertion'>>
+
+function providerTokens(credentials: ProviderLogin, world: SaslWorld): TokenProvider {
+  const { assertion, clientAssertion, clientId, clientSecret } = credentials
+  if (!credentials.tokenEndpointUrl || !(assertion || clientAssertion || (clientId && clientSecret))) {
     throw new SecurityConfigError(
-      'OAUTHBEARER needs a token, a function that gives one, or tokenEndpointUrl, clientId and clientSecret',
+      'OAUTHBEARER needs a token, a function that gives one, or tokenEndpointUrl, clientId and clientSecret; ' +
+        'a clientAssertion can replace the secret',
     )
   }
   if (!/^https?:\/\//i.test(credentials.tokenEndpointUrl) || !URL.canParse(credentials.tokenEndpointUrl)) {
     throw new SecurityConfigError(`the token endpoint is an address with https://, not ${credentials.tokenEndpointUrl}`)
   }
-  const isSigned = 'assertion' in credentials
-  return oauthBearerMechanism(
-    isSigned ? jwtBearerTokens(credentials, world) : clientCredentialsTokens(credentials, world),
-  )
+  if (assertion && clientAssertion) throw new SecurityConfigError('set either assertion or clientAssertion, not both')
+  if (assertion) return jwtBearerTokens({ ...credentials, assertion }, world)
+  if (clientAssertion) return clientAssertionTokens({ ...credentials, clientAssertion }, world)
+  return clientCredentialsTokens(credentials, world)
 }
 
 function passwordLogin<Login extends PasswordLogin>(login: Login): Login {

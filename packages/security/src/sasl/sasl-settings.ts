@@ -1,9 +1,17 @@
-import type { Clock } from '@ottla/platform'
+import type { Clock, Logger } from '@ottla/platform'
 import type { KerberosIdentity } from '../kerberos/gss-context.ts'
 import { SecurityConfigError } from '../security-config-error.ts'
 import { type JaasLogin, parseJaasConfig } from './jaas-config.ts'
 import { unsecuredToken } from './json-web-token.ts'
-import { fileTokens, type JwtSettings, jwtBearerOf, retrieverOf, type TokenFiles } from './jwt-settings.ts'
+import {
+  fileTokens,
+  type JwtSettings,
+  jwtBearerOf,
+  retrieverOf,
+  type TokenFiles,
+  usesClientAssertion,
+} from './jwt-settings.ts'
+import { isMskIamHandler, mskIamLoginOf } from './msk-iam-settings.ts'
 import type { TokenProvider } from './oauth-bearer.ts'
 import type { SaslOptions } from './sasl-options.ts'
 import { type ScramName, scramNames } from './scram-keys.ts'
@@ -12,6 +20,8 @@ import { type ScramName, scramNames } from './scram-keys.ts'
 export interface SaslSettings extends JwtSettings {
   readonly saslMechanism: string | undefined
   readonly saslJaasConfig: string | undefined
+  readonly saslLoginCallbackHandlerClass?: string | undefined
+  readonly saslClientCallbackHandlerClass?: string | undefined
   readonly saslKerberosServiceName?: string | undefined
   readonly saslOauthbearerClientCredentialsClientId: string | undefined
   readonly saslOauthbearerClientCredentialsClientSecret: string | undefined
@@ -22,24 +32,40 @@ export interface SaslSettings extends JwtSettings {
  * What a file for Java's clients says about the login. There a Java class does it; the options that it is given tell us enough.
  * Throws a `SecurityConfigError` for what only Java can do.
  */
-export function saslOptionsOf(settings: SaslSettings, clock: Clock, files: TokenFiles = noFiles): SaslOptions {
+export function saslOptionsOf(
+  settings: SaslSettings,
+  clock: Clock,
+  files: TokenFiles = noFiles,
+  logger?: Pick<Logger, 'warn'>,
+): SaslOptions {
   const { saslJaasConfig } = settings
   const login = saslJaasConfig === undefined ? undefined : parseJaasConfig(saslJaasConfig)
-  return saslOptionsFor(login, settings, { clock, files })
+  return saslOptionsFor(login, settings, { clock, files, logger })
+}
+
+interface SettingsWorld {
+  readonly clock: Clock
+  readonly files: TokenFiles
+  readonly logger?: Pick<Logger, 'warn'> | undefined
 }
 
 /** The same for a login module that is parsed already. */
 export function saslOptionsFor(
   login: JaasLogin | undefined,
   settings: SaslSettings,
-  { clock, files }: { readonly clock: Clock; readonly files: TokenFiles },
+  { clock, files, logger }: SettingsWorld,
 ): SaslOptions {
   const mechanism = settings.saslMechanism
   if (mechanism === undefined) {
     throw new SecurityConfigError('sasl.mechanism is missing: PLAIN, SCRAM-SHA-256, SCRAM-SHA-512 or OAUTHBEARER')
   }
   const name = mechanism.toUpperCase()
-  if (name === 'OAUTHBEARER') return tokenOptions(settings, login?.options ?? new Map(), { clock, files })
+  const options = login?.options ?? new Map<string, string>()
+  const handlers = [settings.saslLoginCallbackHandlerClass, settings.saslClientCallbackHandlerClass]
+  if (name === 'AWS_MSK_IAM' || (name === 'OAUTHBEARER' && handlers.some(isMskIamHandler))) {
+    return { mechanism: 'AWS_MSK_IAM', ...mskIamLoginOf(options, logger), timeoutMs: settings.saslLoginReadTimeoutMs }
+  }
+  if (name === 'OAUTHBEARER') return tokenOptions(settings, options, { clock, files })
   if (name === 'GSSAPI') {
     const serviceName = settings.saslKerberosServiceName ?? login?.options.get('serviceName')
     if (serviceName !== undefined) return { mechanism: name, serviceName, ...kerberosIdentityOf(login?.options) }
@@ -74,39 +100,51 @@ function classFor(name: string): string {
 function tokenOptions(
   settings: SaslSettings,
   options: ReadonlyMap<string, string>,
-  { clock, files }: { readonly clock: Clock; readonly files: TokenFiles },
+  { clock, files }: SettingsWorld,
 ): SaslOptions {
-  const mechanism = 'OAUTHBEARER'
+  const extensions = withPrefix(options, 'extension_')
+  const login = {
+    mechanism: 'OAUTHBEARER',
+    ...(extensions.length > 0 && { extensions: Object.fromEntries(extensions) }),
+  } as const
   const tokenEndpointUrl = settings.saslOauthbearerTokenEndpointUrl
   if (tokenEndpointUrl === undefined) {
-    if ([...options.keys()].some((name) => name.startsWith('unsecuredLogin'))) {
-      return { mechanism, token: unsecuredTokens(options, clock) }
-    }
+    if (withPrefix(options, 'unsecuredLogin').length > 0) return { ...login, token: unsecuredTokens(options, clock) }
+    const handler = settings.saslLoginCallbackHandlerClass
+    const isForeign = handler !== undefined && !handler.startsWith('org.apache.kafka.')
     throw new SecurityConfigError(
-      'OAUTHBEARER needs sasl.oauthbearer.token.endpoint.url with the id and the secret of a client; ' +
+      `${isForeign ? `${handler} is a Java class, which this client cannot run. ` : ''}` +
+        'OAUTHBEARER needs sasl.oauthbearer.token.endpoint.url with the id and the secret of a client; ' +
         'a program can give tokens itself: sasl: { mechanism, token }',
     )
   }
   const retriever = retrieverOf(settings)
-  if (retriever === 'FileJwtRetriever') return { mechanism, token: fileTokens(tokenEndpointUrl, files) }
-  if (retriever === 'JwtBearerJwtRetriever') return { mechanism, ...jwtBearerOf(tokenEndpointUrl, settings, files) }
-  return {
-    mechanism,
+  if (retriever === 'FileJwtRetriever') return { ...login, token: fileTokens(tokenEndpointUrl, files) }
+  if (retriever === 'JwtBearerJwtRetriever') return { ...login, ...jwtBearerOf(tokenEndpointUrl, settings, files) }
+  const clientSecret = settings.saslOauthbearerClientCredentialsClientSecret ?? options.get('clientSecret') ?? ''
+  const client = {
+    ...login,
     tokenEndpointUrl,
     clientId: settings.saslOauthbearerClientCredentialsClientId ?? options.get('clientId') ?? '',
-    clientSecret: settings.saslOauthbearerClientCredentialsClientSecret ?? options.get('clientSecret') ?? '',
     scope: settings.saslOauthbearerScope ?? options.get('scope'),
-    isHeaderUrlEncoded: settings.saslOauthbearerHeaderUrlencode,
     timeoutMs: settings.saslLoginReadTimeoutMs,
   }
+  if (usesClientAssertion(settings, clientSecret !== '')) {
+    return { ...client, clientAssertion: jwtBearerOf(tokenEndpointUrl, settings, files).assertion }
+  }
+  return { ...client, clientSecret, isHeaderUrlEncoded: settings.saslOauthbearerHeaderUrlencode }
+}
+
+/** The options whose names start with the prefix, without the prefix. */
+function withPrefix(options: ReadonlyMap<string, string>, prefix: string): (readonly [string, string])[] {
+  return [...options].flatMap(([name, text]) =>
+    name.startsWith(prefix) ? [[name.slice(prefix.length), text] as const] : [],
+  )
 }
 
 /** Tokens that say what the options of Kafka's login module for trying things out tell them to. */
 function unsecuredTokens(options: ReadonlyMap<string, string>, clock: Clock): TokenProvider {
-  const named = (prefix: string) =>
-    [...options].flatMap(([name, text]) =>
-      name.startsWith(prefix) ? [[name.slice(prefix.length), text] as const] : [],
-    )
+  const named = (prefix: string) => withPrefix(options, prefix)
   const listOf = (text: string) => (/^\w/.test(text) ? [text] : text.slice(1).split(text.slice(0, 1)))
   const extensions = Object.fromEntries(named('unsecuredLoginExtension_'))
   const claims = Object.fromEntries<unknown>([

@@ -2,6 +2,7 @@ import type { Clock } from '@ottla/platform'
 import { KafkaError } from '@ottla/protocol'
 import { claimsOf } from './json-web-token.ts'
 import type { TokenProvider } from './oauth-bearer.ts'
+import { cachedTokens, type TokenCacheWorld } from './token-cache.ts'
 
 /** The question to a token endpoint, without what is the same for all. */
 export interface TokenRequest {
@@ -21,33 +22,13 @@ export interface TokenEndpoint {
 export type Fetch = typeof globalThis.fetch
 
 const ANSWER_BYTES_MAX = 1 << 20
-/** A token is used for so much of its life; logins never wait for a new one that is not needed yet. */
-const USED_PART = 0.8
 
-/** Gets a token when there is none that lives long enough; callers at the same time share it. */
+/** Requests a token when the cached one is due for a refresh. Concurrent callers share the request. */
 export function endpointTokens(
   endpoint: TokenEndpoint,
-  { clock, fetch }: { readonly clock: Clock; readonly fetch: Fetch },
+  world: TokenCacheWorld & { readonly fetch: Fetch },
 ): TokenProvider {
-  let current: { readonly token: Promise<string>; renewAtMs: number } | undefined
-  return () => {
-    if (current !== undefined && clock.now() < current.renewAtMs) return current.token
-    const asking = { token: Promise.resolve(''), renewAtMs: Number.POSITIVE_INFINITY }
-    const ask = async () => {
-      const beginMs = clock.now()
-      try {
-        const { token, expiresAtMs } = await requestToken(endpoint, clock, fetch)
-        asking.renewAtMs = beginMs + (expiresAtMs - beginMs) * USED_PART
-        return token
-      } catch (error) {
-        asking.renewAtMs = 0
-        throw error
-      }
-    }
-    asking.token = ask()
-    current = asking
-    return asking.token
-  }
+  return cachedTokens(() => requestToken(endpoint, world.clock, world.fetch), world)
 }
 
 async function requestToken(
@@ -88,7 +69,7 @@ async function requestToken(
   const reasons = [answer.error, answer.error_description].filter((reason) => typeof reason === 'string')
   const why = `${url} gives no token to ${asker}: ${[status, ...reasons].join(' ')}`
   // What the identity provider cannot do now it may do later; what it refuses it will refuse again.
-  if (status >= 500 || status === 429) throw new Error(why)
+  if (status >= 500 || status === 429 || status === 408) throw new Error(why)
   throw new KafkaError('SASL_AUTHENTICATION_FAILED', `${why}; ${advice}`)
 }
 
