@@ -16,8 +16,10 @@ function beforePacking(manifest) {
     ...published,
     main: main.default,
     types: main.types,
-    exports: Object.fromEntries(
-      entries.map(([name, entry]) => [
+    exports: Object.fromEntries([
+      // Libraries read the version of KafkaJS from there.
+      ...Object.entries(manifest.exports).filter(([name]) => name === './package.json'),
+      ...entries.map(([name, entry]) => [
         name,
         {
           // Taken for `import` and `require` alike by Node from 20.19 on, and by Bun: one copy of every class.
@@ -27,7 +29,7 @@ function beforePacking(manifest) {
           default: filesOf('cjs', entry),
         },
       ]),
-    ),
+    ]),
     // For versions and settings of TypeScript that do not read `exports`.
     typesVersions: {
       '*': Object.fromEntries(

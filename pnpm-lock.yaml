@@ -206,7 +206,7 @@ overrides:
   light-my-request: 6.6.0
   file-type: 21.3.4
 
-pnpmfileChecksum: sha256-o9lIgtmdkX2/S7ReY9/QSYlVKjZQ+wGevjfyG/+Bviw=
+pnpmfileChecksum: sha256-DGPZj1weW8FBMPTPbTMJoj8j5aGk37zfTgSceNCuRg8=
 
 importers:
 

@@ -121,7 +121,9 @@ test('without native libraries the codecs are WebAssembly', async () => {
 function entries(): string[] {
   return published().flatMap((name) => {
     const manifest = readFileSync(join(project, 'node_modules', name, 'package.json'), 'utf8')
-    return Object.keys(JSON.parse(manifest).exports).map((entry) => `${name}${entry.slice(1)}`)
+    return Object.keys(JSON.parse(manifest).exports)
+      .filter((entry) => entry !== './package.json')
+      .map((entry) => `${name}${entry.slice(1)}`)
   })
 }
 

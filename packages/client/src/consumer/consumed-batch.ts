@@ -97,6 +97,11 @@ export class ConsumedBatch<K = Uint8Array, V = Uint8Array> implements Iterable<C
     }
   }
 
+  /** @internal The record batches as the producers wrote them. */
+  get recordBatches(): readonly OpenBatch[] {
+    return this.#batches
+  }
+
   get #batches(): readonly OpenBatch[] {
     if (this.#opened !== undefined) return this.#opened
     const place = `${this.topic}-${this.partition} at offset ${this.firstOffset}`

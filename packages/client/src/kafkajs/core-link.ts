@@ -8,7 +8,8 @@ import { setCodecs } from './compression-codecs.ts'
 import { KafkaJSConnectionError, KafkaJSError, KafkaJSNonRetriableError } from './errors.ts'
 import { coreLogger } from './logger.ts'
 import { patienceMs, type RetrySettings, retrying, TIMER_MS_MAX } from './retry.ts'
-import { saslOptions } from './security.ts'
+import { loginError, saslOptions } from './security.ts'
+import { clampSetting } from './setting-ranges.ts'
 import { SilenceWatch } from './silence-watch.ts'
 import type { KafkaConfig, Logger } from './types/config.ts'
 
@@ -18,8 +19,13 @@ export interface CoreLinkOptions {
   readonly platform: ClientPlatform
   readonly logger: Logger
   readonly observer: ExchangeObserver
+  /** Whether OpenTelemetry's instrumentation of KafkaJS creates the spans. The core then creates none, or each would exist twice. */
+  readonly isInstrumented?: boolean | undefined
   readonly metadataMaxAgeMs?: number | undefined
 }
+
+/** KafkaJS refreshes old metadata on demand. The core uses a timer, which must not spin. */
+const METADATA_AGE_MS_MIN = 100
 
 /**
  * The client's core under one producer, consumer or admin. Each has its own, with its own connections, because each is connected
@@ -110,7 +116,7 @@ export class CoreLink {
         await client.metadata.refresh(await client.anyConnection(), [])
       } catch (error) {
         await client.close()
-        throw error
+        throw loginError(this.#options.config.sasl, error)
       }
       this.#client = client
       return client
@@ -119,7 +125,7 @@ export class CoreLink {
 
   #login({ authenticationTimeout, reauthenticationThreshold }: KafkaConfig, sasl: NonNullable<KafkaConfig['sasl']>) {
     const { platform, logger } = this.#options
-    const mechanism = saslMechanism(saslOptions(sasl, logger), { ...platform, fetch })
+    const mechanism = saslMechanism(saslOptions(sasl, logger), { ...platform, fetch, logger: coreLogger(logger) })
     return saslLogin(mechanism, platform.random, {
       timeoutMs: authenticationTimeout ?? 10_000,
       renewBeforeMs: reauthenticationThreshold ?? 10_000,
@@ -130,15 +136,15 @@ export class CoreLink {
     const { config, platform, logger, metadataMaxAgeMs = 300_000 } = this.#options
     return new Client({
       platform,
-      metadataMaxAgeMs,
+      metadataMaxAgeMs: clampSetting(metadataMaxAgeMs, METADATA_AGE_MS_MIN),
       observer: this.#observer,
       // KafkaJS sends none, and its events would tell of these requests.
       enableMetricsPush: false,
-      openTelemetry: loadOpenTelemetry(),
+      openTelemetry: this.#options.isInstrumented === true ? undefined : loadOpenTelemetry(),
       logger: coreLogger(logger.namespace('Client')),
       bootstrapServers: await bootstrapServers(config),
       clientId: config.clientId ?? 'kafkajs',
-      socketConnectionSetupTimeoutMs: config.connectionTimeout ?? 1_000,
+      socketConnectionSetupTimeoutMs: clampSetting(config.connectionTimeout ?? 1_000, 1),
       requestTimeoutMs: requestTimeoutMs(config),
       codecs: setCodecs,
       ...(config.sasl && { authenticate: this.#login(config, config.sasl) }),
@@ -147,7 +153,7 @@ export class CoreLink {
 }
 
 export function requestTimeoutMs({ requestTimeout = 30_000, enforceRequestTimeout = true }: KafkaConfig): number {
-  return enforceRequestTimeout ? requestTimeout : TIMER_MS_MAX
+  return enforceRequestTimeout ? clampSetting(requestTimeout ?? 30_000, 1) : TIMER_MS_MAX
 }
 
 /** The list, or what a function gives each time. */
@@ -162,10 +168,11 @@ async function bootstrapServers({ brokers }: KafkaConfig): Promise<string[]> {
       })
     }
   }
-  if (!Array.isArray(list) || list.length === 0) {
-    throw new KafkaJSNonRetriableError("Failed to connect: brokers has to be a list such as ['kafka:9092']")
-  }
-  const invalid = list.findIndex((broker) => typeof broker !== 'string' || broker === '')
-  if (invalid < 0) return list as string[]
-  throw new KafkaJSNonRetriableError(`Failed to connect: broker at index ${invalid} is not host:port`)
+  const invalid = (problem: string) => new KafkaJSNonRetriableError(`Failed to connect: ${problem}`)
+  if (!list) throw invalid('brokers should not be null')
+  if (!Array.isArray(list)) throw invalid("brokers has to be an array such as ['kafka:9092']")
+  if (list.length === 0) throw invalid('brokers array is empty')
+  const index = list.findIndex((broker) => typeof broker !== 'string' || broker === '')
+  if (index >= 0) throw invalid(`broker at index ${index} is invalid "${typeof list[index]}"`)
+  return list as string[]
 }

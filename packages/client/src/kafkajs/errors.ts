@@ -43,12 +43,20 @@ export class KafkaJSProtocolError extends KafkaJSError {
   /** Kafka's name of the error. */
   readonly type: string
   readonly code: number
+  /** The explanation of the broker or the client, which KafkaJS does not keep. */
+  readonly detail?: string
 
   constructor(error: Error | string, { retriable, cause }: KafkaJSErrorMetadata = {}) {
-    const told = error as { readonly type?: string; readonly code?: number; readonly retriable?: boolean }
+    const told = error as {
+      readonly type?: string
+      readonly code?: number
+      readonly retriable?: boolean
+      readonly detail?: string
+    }
     super(error, { retriable: retriable ?? told.retriable ?? true, cause })
     this.type = told.type as string
     this.code = told.code as number
+    if (told.detail !== undefined) this.detail = told.detail
   }
 }
 
@@ -230,6 +238,10 @@ export class KafkaJSUnsupportedMagicByteInMessageSet extends KafkaJSNonRetriable
 
 export class KafkaJSInvariantViolation extends KafkaJSNonRetriableError {
   override readonly name: string = 'KafkaJSInvariantViolation'
+
+  constructor(error: Error | string, options?: { readonly cause?: unknown }) {
+    super(`Invariant violated: ${textOf(error)}. This is likely a bug and should be reported.`, options)
+  }
 }
 
 export class KafkaJSInvalidVarIntError extends KafkaJSNonRetriableError {}
@@ -280,7 +292,7 @@ export class KafkaJSNoBrokerAvailableError extends KafkaJSError {
 }
 
 function textOf(error: Error | string): string {
-  return typeof error === 'string' ? error : error.message
+  return (error as Error | undefined)?.message ?? String(error)
 }
 
 export interface KafkaJSDeleteGroupsErrorGroups {

@@ -32,7 +32,7 @@ export class EventEmitter {
   on(name: string, listener: Listener): () => void {
     if (!Object.values(this.#names).includes(name)) {
       const known = Object.keys(this.#names).map((key) => `${this.#owner}.events.${key}`)
-      throw new KafkaJSNonRetriableError(`${name} is not an event; there are ${known.join(', ')}`)
+      throw new KafkaJSNonRetriableError(`Event name should be one of ${known.join(', ')}`)
     }
     const listeners = this.#listeners.get(name) ?? new Set()
     this.#listeners.set(name, listeners)
@@ -47,7 +47,7 @@ export class EventEmitter {
     return (this.#listeners.get(name)?.size ?? 0) > 0
   }
 
-  emit(name: string, payload: unknown = null): void {
+  emit(name: string, payload?: unknown): void {
     const listeners = this.#listeners.get(name)
     if (listeners === undefined || listeners.size === 0) return
     const event = { id: nextId as unknown as string, type: name, timestamp: this.#clock.now(), payload }

@@ -27,11 +27,11 @@ export class Kafka {
   }
 
   producer(config?: ProducerConfig): Producer {
-    return createProducer(this.#context, config)
+    return createProducer({ ...this.#context, isInstrumented: isWrapped(this.producer) }, config)
   }
 
   consumer(config: ConsumerConfig): Consumer {
-    return createConsumer(this.#context, config)
+    return createConsumer({ ...this.#context, isInstrumented: isWrapped(this.consumer) }, config)
   }
 
   admin(config?: AdminConfig): Admin {
@@ -41,4 +41,9 @@ export class Kafka {
   logger(): Logger {
     return this.#context.logger
   }
+}
+
+/** OpenTelemetry's instrumentation marks the methods that it has replaced. */
+function isWrapped(method: object): boolean {
+  return '__wrapped' in method && method.__wrapped === true
 }

@@ -102,7 +102,7 @@ export async function retrying<T>(
 }
 
 /** As it is where it is one of this API's own. */
-function asFinal(error: Error): Error {
+export function asFinal(error: Error): Error {
   const isOwn = error instanceof KafkaJSError || error instanceof KafkaJSAggregateError
   return isOwn ? error : new KafkaJSNonRetriableError(error, { cause: error })
 }

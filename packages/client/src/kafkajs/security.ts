@@ -1,4 +1,5 @@
 import { openTls, type StreamFactory } from '@ottla/platform/node'
+import { KafkaError } from '@ottla/protocol'
 import type { SaslExchange, SaslMechanism, SaslOptions } from '@ottla/security'
 import { KafkaJSNonRetriableError, KafkaJSSASLAuthenticationError } from './errors.ts'
 import type { KafkaConfig, Logger, Mechanism, SASLOptions, SaslAuthenticateArgs } from './types/config.ts'
@@ -19,15 +20,38 @@ export function streamFactory({ ssl, socketFactory }: KafkaConfig): StreamFactor
 /** Logins in the form of the client's core. */
 export function saslOptions(sasl: SASLOptions | Mechanism, logger: Logger): SaslOptions {
   const name = sasl.mechanism.toUpperCase()
-  if ('authenticationProvider' in sasl) return ownMechanism(name, sasl.authenticationProvider, logger)
-  switch (sasl.mechanism) {
-    case 'oauthbearer':
-      return { mechanism: 'OAUTHBEARER', token: () => sasl.oauthBearerProvider() }
-    case 'aws':
-      return awsMechanism(sasl)
-    default:
-      return { ...sasl, mechanism: name } as SaslOptions
+  const { authenticationProvider } = sasl as Partial<Mechanism>
+  if (authenticationProvider) return ownMechanism(name, authenticationProvider, logger)
+  if (name === 'AWS') return awsMechanism(sasl as AwsLogin)
+  if (name === 'OAUTHBEARER') return oauthBearer(sasl as Extract<SASLOptions, { mechanism: 'oauthbearer' }>)
+  const { username, password } = sasl as { username?: string; password?: string }
+  if (/^(PLAIN|SCRAM-SHA-(256|512))$/.test(name) && (!username || !password)) {
+    const prefix = name === 'PLAIN' ? 'SASL Plain' : loginPrefix(name)
+    throw new KafkaJSSASLAuthenticationError(`${prefix}: Invalid username or password`)
   }
+  return { ...sasl, mechanism: name } as SaslOptions
+}
+
+/** Words a rejected login as KafkaJS does. Returns other errors unchanged. */
+export function loginError(sasl: KafkaConfig['sasl'], error: unknown): unknown {
+  if (!sasl || !(error instanceof KafkaError) || error.errorName !== 'SASL_AUTHENTICATION_FAILED') return error
+  const { message } = error.cause instanceof KafkaError ? error.cause : error
+  return new KafkaJSSASLAuthenticationError(`${loginPrefix(sasl.mechanism.toUpperCase())} failed: ${message}`)
+}
+
+function loginPrefix(mechanism: string): string {
+  return `SASL ${mechanism.replace('SCRAM-SHA-', 'SCRAM SHA')} authentication`
+}
+
+function oauthBearer(sasl: Extract<SASLOptions, { mechanism: 'oauthbearer' }>): SaslOptions {
+  const invalid = (problem: string) => new KafkaJSSASLAuthenticationError(`SASL OAUTHBEARER: ${problem}`)
+  if (!sasl.oauthBearerProvider) throw invalid('Missing OAuth bearer token provider')
+  const token = async () => {
+    const provided = await sasl.oauthBearerProvider()
+    if (typeof provided?.value !== 'string') throw invalid('Invalid OAuth bearer token')
+    return provided
+  }
+  return { mechanism: 'OAUTHBEARER', token }
 }
 
 /** What a program has written for KafkaJS: there every message begins with its length, which Kafka adds by itself. */

@@ -12,6 +12,7 @@ import {
   KafkaJSSASLAuthenticationError,
   KafkaJSServerDoesNotSupportApiKey,
 } from './errors.ts'
+import { protocolMessages } from './protocol-messages.ts'
 
 /** KafkaJS keeps names that Kafka had before groups and transactions shared them. */
 const oldNames: Partial<Record<ErrorName, string>> = {
@@ -21,12 +22,6 @@ const oldNames: Partial<Record<ErrorName, string>> = {
   COORDINATOR_NOT_AVAILABLE: 'GROUP_COORDINATOR_NOT_AVAILABLE',
   NOT_COORDINATOR: 'NOT_COORDINATOR_FOR_GROUP',
 }
-
-const authenticationErrors: ReadonlySet<ErrorName> = new Set([
-  'SASL_AUTHENTICATION_FAILED',
-  'UNSUPPORTED_SASL_MECHANISM',
-  'ILLEGAL_SASL_STATE',
-])
 
 /**
  * Whatever the client's core threw, as users of KafkaJS know it. Errors of brokers and connections have no cause: programs look for the
@@ -53,22 +48,28 @@ export function protocolErrorOf(code: number, detail?: string): KafkaJSProtocolE
   return error === undefined ? undefined : (protocolError(error) as KafkaJSProtocolError)
 }
 
+/** KafkaJS's name of the error code. */
+export function protocolTypeOf({ errorName }: KafkaError): string {
+  return oldNames[errorName] ?? errorName
+}
+
 function protocolError(error: KafkaError): KafkaJSError {
-  if (authenticationErrors.has(error.errorName)) return new KafkaJSSASLAuthenticationError(error)
-  const { errorName, code, retriable, message } = error
-  const told = { message, code, retriable, type: oldNames[errorName] ?? errorName }
+  if (error.errorName === 'SASL_AUTHENTICATION_FAILED') return new KafkaJSSASLAuthenticationError(error)
+  const { code, retriable, message: detail } = error
+  const message = protocolMessages.get(code) ?? detail
+  const told = { message, detail, code, retriable, type: protocolTypeOf(error) }
   return new KafkaJSProtocolError(told as unknown as Error)
 }
 
 const makers: Record<ConnectionErrorKind, (error: ConnectionError) => KafkaJSError> = {
-  unreachable: (error) => new KafkaJSConnectionError(error, placeOf(error)),
+  unreachable: (error) => new KafkaJSConnectionError(`Connection error: ${error.message}`, placeOf(error)),
   closed: (error) => new KafkaJSConnectionClosedError(error),
   timeout: (error) => new KafkaJSRequestTimeoutError(error),
   'unsupported-version': (error) => new KafkaJSServerDoesNotSupportApiKey(error),
   'malformed-response': (error) => new KafkaJSNonRetriableError(error, { cause: error }),
   'response-too-large': (error) => new KafkaJSNonRetriableError(error, { cause: error }),
-  tls: (error) => new KafkaJSConnectionError(error, placeOf(error)),
-  login: (error) => new KafkaJSSASLAuthenticationError(error),
+  tls: (error) => new KafkaJSConnectionError(`Connection error: ${error.message}`, placeOf(error)),
+  login: (error) => (error.cause instanceof KafkaJSError ? error.cause : new KafkaJSSASLAuthenticationError(error)),
 }
 
 function connectionError(error: ConnectionError): KafkaJSError {

@@ -66,7 +66,7 @@ describe('eachMessage', () => {
     const seen: unknown[] = []
     await consumer.run({ eachMessage: async ({ partition, message }) => void seen.push({ partition, ...message }) })
     await until(() => expect(seen).toHaveLength(3))
-    expect(seen[1]).toEqual({
+    expect(seen[1]).toMatchObject({
       partition: 0,
       key: null,
       value: Buffer.from('b'),

@@ -57,11 +57,8 @@ const lasting = /Offset|^offsetLag|highWatermark|batchSize|groupProtocol|isLeade
 
 /** What has to be the same at any time and on any machine. */
 function shapeOf(payload: Payload, topic: string): unknown {
-  if (payload === null || payload === undefined) return null
-  // KafkaJS declares numbers here, and gives text.
-  const text = JSON.stringify(payload)
-    .replaceAll(`"${topic}"`, '"topic"')
-    .replace(/"(nodeId|partition)":"(\d+)"/g, '"$1":$2')
+  if (payload === null || payload === undefined) return payload
+  const text = JSON.stringify(payload).replaceAll(`"${topic}"`, '"topic"')
   const entries = Object.entries(JSON.parse(text) as object).sort(([left], [right]) => (left < right ? -1 : 1))
   return Object.fromEntries(entries.map(([name, value]) => [name, lasting.test(name) ? value : typeof value]))
 }

@@ -1,4 +1,6 @@
+import { createRequire } from 'node:module'
 import ours from '@ottla/kafkajs'
+import { errorCodes } from '@ottla/kafkajs/src/protocol/error'
 import kafkajs from 'kafkajs'
 import { expect, it } from 'vitest'
 
@@ -15,6 +17,31 @@ it('has every name of KafkaJS, and the same constants', () => {
   for (const name of ['logLevel', 'CompressionTypes', 'AclOperationTypes', 'ConfigSource'] as const) {
     expect(ours[name], name).toEqual((kafkajs as unknown as Record<string, unknown>)[name])
   }
+})
+
+const require = createRequire(import.meta.url)
+
+it.each([
+  'src/errors',
+  'src/errors.js',
+  'src/protocol/error',
+  'src/loggers',
+  'src/consumer/assignerProtocol',
+  'src/consumer/assigners',
+  'src/producer/partitioners/index.js',
+])('has every name of kafkajs/%s', async (path) => {
+  const { default: whole, ...named } = await import(/* @vite-ignore */ `@ottla/kafkajs/${path}`)
+  const names = Object.keys(require(`kafkajs/${path}`)).sort()
+  expect([Object.keys(named).sort(), Object.keys(whole).sort()]).toEqual([names, names])
+})
+
+it("has KafkaJS's name, message and retriability for each error code", () => {
+  const theirs = require('kafkajs/src/protocol/error').errorCodes as Record<string, unknown>[]
+  expect(errorCodes).toEqual(theirs.map(({ helpUrl: _, ...error }) => error))
+})
+
+it('has a version that libraries accept for KafkaJS', () => {
+  expect(require('@ottla/kafkajs/package.json').version).toMatch(/^2\./)
 })
 
 it('makes errors that look like those of KafkaJS', () => {
@@ -54,8 +81,7 @@ it('makes errors that look like those of KafkaJS', () => {
       } = { ...error, message: error.message } as Error & { helpUrl?: string }
       // What KafkaJS leaves undefined is left out here.
       const defined = Object.fromEntries(Object.entries(fields).filter(([, value]) => value !== undefined))
-      const told = name === 'KafkaJSInvariantViolation' ? '' : message
-      return { ...defined, message: told, chain: chainOf(error) }
+      return { ...defined, message, chain: chainOf(error) }
     }
     expect(make(ours), name).toEqual(make(kafkajs))
   }

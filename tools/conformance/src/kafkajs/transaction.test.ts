@@ -42,11 +42,11 @@ it('shows what is committed and nothing of what is aborted', async () => {
     const transaction = await producer.transaction()
     await transaction.send({ topic: 'written', messages: [{ value }] })
     await transaction.sendBatch({ topicMessages: [{ topic: 'written', messages: [{ value: `${value}${value}` }] }] })
-    await expect(producer.transaction()).rejects.toThrow('has a transaction already')
+    await expect(producer.transaction()).rejects.toThrow('already an ongoing transaction')
     expect(transaction.isActive()).toBe(true)
     await (value === 'b' ? transaction.abort() : transaction.commit())
     expect(transaction.isActive()).toBe(false)
-    await expect(transaction.send({ topic: 'written', messages: [{ value }] })).rejects.toThrow('has ended')
+    await expect(transaction.send({ topic: 'written', messages: [{ value }] })).rejects.toThrow('once ended')
   }
   // Outside of a transaction a producer writes as any other.
   await producer.send({ topic: 'written', messages: [{ value: 'd' }] })

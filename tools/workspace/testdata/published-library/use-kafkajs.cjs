@@ -1,4 +1,6 @@
 const { Kafka, KafkaJSError } = require('kafkajs')
+const { version } = require('kafkajs/package.json')
+const { KafkaJSError: deep } = require('kafkajs/src/errors')
 
 const kafka = new Kafka({ brokers: [process.env.BOOTSTRAP_SERVER], logLevel: 0 })
 
@@ -14,7 +16,7 @@ async function main() {
   })
   await consumer.disconnect()
   const { KafkaJSError: imported } = await import('kafkajs')
-  console.log(text, imported === KafkaJSError)
+  console.log(text, imported === KafkaJSError && deep === KafkaJSError && version.startsWith('2.'))
 }
 
 main()

@@ -33,6 +33,9 @@ export interface ChunkOptions {
 export interface OpenBatch {
   /** A new walk over the records, those before the offset of the chunk included. */
   read(): RecordIterator
+  /** The batch starts at `position` in `bytes`. */
+  readonly bytes: Uint8Array
+  readonly position: number
   readonly baseOffset: number
   /** -1 where the batch does not say. */
   readonly recordCount: number
@@ -93,7 +96,7 @@ export class FetchedChunk {
     const { timestampType, partitionLeaderEpoch: leaderEpoch, baseOffset, recordCount, bytes, position } = view
     const opened = (read: () => RecordIterator, inflatedBytes: number): OpenBatch => {
       this.nextOffset = nextOffset
-      return { read, timestampType, leaderEpoch, baseOffset, recordCount, inflatedBytes, nextOffset }
+      return { read, bytes, position, timestampType, leaderEpoch, baseOffset, recordCount, inflatedBytes, nextOffset }
     }
     if (view.compression === 'none' && view.magic === 2) {
       return opened(() => new BatchView(bytes, position).recordCursor(), 0)

@@ -1,7 +1,7 @@
 import { createAclsApi, deleteAclsApi, describeAclsApi } from '@ottla/protocol/messages'
 import { AclOperationTypes, AclPermissionTypes, AclResourceTypes, ResourcePatternTypes } from '../enumerations.ts'
 import type { AclEntry, AclFilter, Admin } from '../types/admin.ts'
-import { type AdminContext, demand } from './admin-context.ts'
+import { type AdminContext, demand, demandEach } from './admin-context.ts'
 import { throwFirst } from './topics.ts'
 
 export function aclMethods(context: AdminContext): Pick<Admin, 'createAcls' | 'describeAcls' | 'deleteAcls'> {
@@ -9,7 +9,7 @@ export function aclMethods(context: AdminContext): Pick<Admin, 'createAcls' | 'd
     async createAcls({ acl }) {
       demand(Array.isArray(acl), `Invalid ACL array ${acl}`)
       demand(acl.length > 0, 'Empty ACL array')
-      for (const entry of acl) demandRight(entry, true)
+      demandEntries(acl, 'ACL array', (value) => typeof value === 'string')
       return context.atController(async (controller) => {
         const { results } = await controller.send(createAclsApi, { creations: acl })
         throwFirst(results)
@@ -18,7 +18,7 @@ export function aclMethods(context: AdminContext): Pick<Admin, 'createAcls' | 'd
     },
 
     async describeAcls(filter) {
-      demandRight(filter, false)
+      demandFilter(filter)
       return context.atController(async (controller) => {
         const { errorCode, errorMessage, resources } = await controller.send(describeAclsApi, filterToSend(filter))
         throwFirst([{ errorCode, errorMessage }])
@@ -36,16 +36,17 @@ export function aclMethods(context: AdminContext): Pick<Admin, 'createAcls' | 'd
     async deleteAcls({ filters }) {
       demand(Array.isArray(filters), `Invalid ACL Filter array ${filters}`)
       demand(filters.length > 0, 'Empty ACL Filter array')
-      for (const filter of filters) demandRight(filter, false)
+      demandEntries(filters, 'ACL Filter array', isOptionalString)
       return context.atController(async (controller) => {
         const { filterResults } = await controller.send(deleteAclsApi, { filters: filters.map(filterToSend) })
         throwFirst([...filterResults, ...filterResults.flatMap(({ matchingAcls }) => matchingAcls)])
         return {
           throttleTime: 0,
-          filterResponses: filterResults.map(({ errorCode, matchingAcls }) => ({
+          filterResponses: filterResults.map(({ errorCode, errorMessage, matchingAcls }) => ({
             errorCode,
-            matchingAcls: matchingAcls.map(({ patternType: resourcePatternType, errorMessage: _, ...rest }) => {
-              return { ...rest, resourcePatternType }
+            errorMessage: errorMessage as string,
+            matchingAcls: matchingAcls.map(({ patternType: resourcePatternType, errorMessage, ...rest }) => {
+              return { ...rest, errorMessage: errorMessage as string, resourcePatternType }
             }),
           })),
         }
@@ -67,20 +68,41 @@ function filterToSend({ resourceType, resourceName, resourcePatternType, princip
   }
 }
 
-function demandRight(given: AclEntry | AclFilter, isWhole: boolean): void {
-  for (const name of ['principal', 'host', 'resourceName'] as const) {
-    const value = given?.[name]
-    const isRight = typeof value === 'string' || (value === undefined && !isWhole)
-    demand(isRight, `Invalid ${name} ${value}: it has to be a string`)
+const stringFields = ['principal', 'host', 'resourceName'] as const
+/** In the order in which KafkaJS checks them, with their names in its messages. */
+const enumFields = [
+  ['operation', 'operation', AclOperationTypes],
+  ['resourcePatternType', 'resource pattern', ResourcePatternTypes],
+  ['permissionType', 'permission', AclPermissionTypes],
+  ['resourceType', 'resource', AclResourceTypes],
+] as const
+
+function isOptionalString(value: unknown): boolean {
+  return value === undefined || typeof value === 'string'
+}
+
+function demandEntries(entries: readonly (AclEntry | AclFilter)[], noun: string, isValid: (value: unknown) => boolean) {
+  for (const field of stringFields) {
+    demand(
+      entries.every((entry) => isValid(entry[field])),
+      `Invalid ${noun}, the ${field}s have to be a valid string`,
+    )
   }
-  const enumerations = {
-    operation: AclOperationTypes,
-    permissionType: AclPermissionTypes,
-    resourceType: AclResourceTypes,
-    resourcePatternType: ResourcePatternTypes,
+  for (const [field, name, values] of enumFields) {
+    demandEach(
+      entries,
+      (entry) => Object.values(values).includes(entry[field]),
+      (entry) => `Invalid ${name} type ${entry[field]}: ${JSON.stringify(entry)}`,
+    )
   }
-  for (const [name, values] of Object.entries(enumerations)) {
-    const value = given[name as keyof typeof enumerations]
-    demand((Object.values(values) as unknown[]).includes(value), `Invalid ${name} ${value}: ${JSON.stringify(given)}`)
+}
+
+function demandFilter(filter: AclFilter): void {
+  for (const field of stringFields) {
+    demand(isOptionalString(filter[field]), `Invalid ${field}, the ${field} have to be a valid string`)
+  }
+  for (const [field, name, values] of enumFields) {
+    const shown = field === 'resourcePatternType' ? `${name} filter` : name
+    demand(Object.values(values).includes(filter[field]), `Invalid ${shown} type ${filter[field]}`)
   }
 }

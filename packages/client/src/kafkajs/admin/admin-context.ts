@@ -43,18 +43,25 @@ export function demand(isRight: boolean, text: string): asserts isRight {
   if (!isRight) throw new KafkaJSNonRetriableError(text)
 }
 
-/** Entries with a topic of their own, each topic once. */
-export function demandTopics(entries: unknown, isEmptyRight = true): void {
-  demand(Array.isArray(entries), `Invalid topics array ${entries}`)
-  demand(isEmptyRight || entries.length > 0, 'Empty topics array')
+/** Checks that `entries` is an array in which each entry names another topic. `noun` is the name of the array in messages. */
+export function demandTopics(entries: unknown, noun = 'topics'): void {
+  demand(Array.isArray(entries), `Invalid ${noun} array ${entries}`)
   const names = entries.map((entry: { readonly topic?: unknown }) => entry?.topic)
-  const invalid = names.find((name) => typeof name !== 'string')
   demand(
     names.every((name) => typeof name === 'string'),
-    `Invalid topics array: ${invalid} is not the name of a topic`,
+    `Invalid ${noun} array, the topic names have to be a valid string`,
   )
   demand(
     new Set(names).size === names.length,
-    'Invalid topics array, it cannot have multiple entries for the same topic',
+    `Invalid ${noun} array, it cannot have multiple entries for the same topic`,
   )
+}
+
+/** Throws with the message for the first entry that is not valid. */
+export function demandEach<Entry>(
+  entries: readonly Entry[],
+  isValid: (entry: Entry) => boolean,
+  describe: (entry: Entry) => string,
+): void {
+  for (const entry of entries) if (!isValid(entry)) throw new KafkaJSNonRetriableError(describe(entry))
 }

@@ -1,8 +1,9 @@
 import { alterConfigsApi, describeConfigsApi } from '@ottla/protocol/messages'
 import type { Connection } from '../../connection/connection.ts'
 import { ConfigResourceTypes } from '../enumerations.ts'
+import { KafkaJSBrokerNotFound } from '../errors.ts'
 import type { Admin, ConfigEntries } from '../types/admin.ts'
-import { type AdminContext, demand } from './admin-context.ts'
+import { type AdminContext, demand, demandEach } from './admin-context.ts'
 import { throwFirst } from './topics.ts'
 
 interface Resource {
@@ -24,6 +25,9 @@ export function configMethods(context: AdminContext): Pick<Admin, 'describeConfi
     const answers = await context.atController(async (controller, client) => {
       const ofBroker = resources.filter(({ type }) => brokerTypes.includes(type))
       const others = resources.filter(({ type }) => !brokerTypes.includes(type))
+      const unknown = ofBroker.find(({ name }) => !client.cluster.metadata.brokers.has(Number(name)))
+      if (unknown !== undefined)
+        throw new KafkaJSBrokerNotFound(`Broker ${unknown.name} not found in the cached metadata`)
       const asked = ofBroker.map(async (one) => ask(await client.connectionTo(Number(one.name)), [one]))
       if (others.length > 0) asked.push(ask(controller, others))
       return (await Promise.all(asked)).flat()
@@ -46,7 +50,7 @@ export function configMethods(context: AdminContext): Pick<Admin, 'describeConfi
           resources: asked.map(({ type, name, configNames }) => ({
             resourceType: type,
             resourceName: name,
-            configurationKeys: configNames ?? null,
+            configurationKeys: configNames?.length ? configNames : null,
           })),
           includeSynonyms,
         })
@@ -79,13 +83,16 @@ export function configMethods(context: AdminContext): Pick<Admin, 'describeConfi
 
     async alterConfigs({ resources, validateOnly = false }) {
       demandResources(resources)
-      for (const one of resources) {
-        const entries = one.configEntries
-        const isRight =
-          Array.isArray(entries) &&
-          entries.every(({ name, value }) => typeof name === 'string' && typeof value === 'string')
-        demand(isRight, `Invalid resource configEntries: ${JSON.stringify(one)}`)
-      }
+      demandEach(
+        resources,
+        ({ configEntries }) => Array.isArray(configEntries),
+        (one) => `Invalid resource configEntries ${one.configEntries}: ${JSON.stringify(one)}`,
+      )
+      demandEach(
+        resources,
+        (one) => one.configEntries.every(({ name, value }) => typeof name === 'string' && typeof value === 'string'),
+        (one) => `Invalid resource config value: ${JSON.stringify(one)}`,
+      )
       const altered = await atBrokers(resources, async (connection, asked) => {
         const { responses } = await connection.send(alterConfigsApi, {
           resources: asked.map(({ type, name, configEntries: configs }) => ({
@@ -110,8 +117,14 @@ function demandResources(resources: readonly Resource[]): void {
   demand(Array.isArray(resources), `Invalid resources array ${resources}`)
   demand(resources.length > 0, 'Resources array cannot be empty')
   const types: readonly unknown[] = Object.values(ConfigResourceTypes)
-  for (const one of resources) {
-    demand(types.includes(one.type), `Invalid resource type ${one.type}: ${JSON.stringify(one)}`)
-    demand(typeof one.name === 'string' && one.name !== '', `Invalid resource name ${one.name}: ${JSON.stringify(one)}`)
-  }
+  demandEach(
+    resources,
+    ({ type }) => types.includes(type),
+    (one) => `Invalid resource type ${one.type}: ${JSON.stringify(one)}`,
+  )
+  demandEach(
+    resources,
+    ({ name }) => typeof name === 'string' && name !== '',
+    (one) => `Invalid resource name ${one.name}: ${JSON.stringify(one)}`,
+  )
 }

@@ -20,8 +20,12 @@ export function groupMethods(context: AdminContext): Pick<Admin, 'listGroups' | 
     },
 
     async deleteGroups(groupIds) {
-      const isRight = Array.isArray(groupIds) && groupIds.every((groupId) => typeof groupId === 'string')
-      demand(isRight, `Invalid groupIds array ${groupIds}`)
+      demand(Array.isArray(groupIds), `Invalid groupIds array ${groupIds}`)
+      // KafkaJS prints the result of its check where the name should be.
+      demand(
+        groupIds.every((groupId) => typeof groupId === 'string'),
+        'Invalid groupId name: true',
+      )
       const remove = (groupId: string): Promise<DeleteGroupsResult> =>
         context.retrying(async (client) => {
           const { connection } = await coordinatorOf(client, 'group', groupId)

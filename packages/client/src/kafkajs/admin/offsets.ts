@@ -2,6 +2,7 @@ import type { Client } from '../../client.ts'
 import { EARLIEST, LATEST, listOffsets } from '../../consumer/offsets/list-offsets.ts'
 import { placeOf } from '../../consumer/offsets/topic-partition.ts'
 import { describeGroup } from '../cluster/group-description.ts'
+import { checkedSeek } from '../consumer/offsets-to-commit.ts'
 import type { Admin, FetchOffsetsPartition } from '../types/admin.ts'
 import type { PartitionOffset } from '../types/messages.ts'
 import { type AdminContext, demand } from './admin-context.ts'
@@ -29,7 +30,8 @@ export function offsetMethods(context: AdminContext): OffsetMethods {
   return {
     resetOffsets,
 
-    async fetchOffsets({ groupId, topics = [], resolveOffsets = false }) {
+    async fetchOffsets({ groupId, topics: given, resolveOffsets = false }) {
+      const topics = given || []
       demand(Boolean(groupId), `Invalid groupId ${groupId}`)
       demand(Array.isArray(topics), 'Expected topics array to be set')
       return context.retrying(async (client) => {
@@ -83,9 +85,13 @@ export function offsetMethods(context: AdminContext): OffsetMethods {
     async setOffsets({ groupId, topic, partitions }) {
       demandGroupAndTopic(groupId, topic)
       demand(Array.isArray(partitions) && partitions.length > 0, 'Invalid partitions')
+      const resolved = partitions.map((one) => {
+        const { partition, offset } = checkedSeek({ topic, ...one })
+        return { partition, offset: String(offset), metadata: null }
+      })
       await context.retrying(async (client) => {
+        await client.topic(topic)
         await demandEmpty(client, groupId)
-        const resolved = partitions.map((one) => ({ ...one, metadata: null }))
         await resolve(client, { groupId, topic, partitions: resolved, commitsAll: true })
       })
     },
@@ -112,7 +118,6 @@ async function resolve(
   for (const one of partitions) {
     const { partition } = one
     let offset = Number(one.offset)
-    demand(Number.isSafeInteger(offset), `Invalid offset ${one.offset} for partition ${partition}`)
     if (offset === EARLIEST || offset === LATEST) {
       const found = ends.get(offset) ?? (await offsetsAt(client, topic, offset))
       ends.set(offset, found)
@@ -121,6 +126,7 @@ async function resolve(
     } else if (!commitsAll) continue
     changed.push({ topic, partition, offset })
   }
+  if (changed.length > 0 && !commitsAll) await demandEmpty(client, groupId)
   if (changed.length > 0) await client.admin.groups.commit(groupId, changed)
 }
 

@@ -20,8 +20,9 @@ export function reassignmentMethods(context: AdminContext): ReassignmentMethods 
         )
         for (const { partition, replicas } of partitionAssignment) {
           demand(isIndex(partition), `Invalid partitions index: ${partition} for topic: ${topic}`)
-          const isRight = Array.isArray(replicas) && replicas.every(isIndex)
-          demand(isRight, `Invalid replica assignment: ${replicas} for topic: ${topic} on partition: ${partition}`)
+          const invalid = `Invalid replica assignment: ${replicas} for topic: ${topic} on partition: ${partition}`
+          demand(Array.isArray(replicas), invalid)
+          demand(replicas.every(isIndex), `${invalid}. Replicas must be a non negative number`)
         }
       }
       const request = topics.map(({ topic: name, partitionAssignment }) => ({
@@ -46,15 +47,20 @@ export function reassignmentMethods(context: AdminContext): ReassignmentMethods 
     },
 
     async listPartitionReassignments({ topics, timeout = TIMEOUT_MS } = {}) {
-      if (topics !== undefined && topics !== null) {
+      if (topics) {
         demandTopics(topics)
         for (const { topic, partitions } of topics) {
-          const isRight = Array.isArray(partitions) && partitions.every(isIndex)
-          demand(isRight, `Invalid partition array: ${partitions} for topic: ${topic}`)
+          const invalid = `Invalid partition array: ${partitions} for topic: ${topic}`
+          demand(Array.isArray(partitions), invalid)
+          demand(
+            partitions.every(isIndex),
+            `${invalid}. The partition indices have to be a valid number greater than 0.`,
+          )
         }
       }
-      const wanted =
-        topics?.map(({ topic: name, partitions: partitionIndexes }) => ({ name, partitionIndexes })) ?? null
+      const wanted = topics
+        ? topics.map(({ topic: name, partitions: partitionIndexes }) => ({ name, partitionIndexes }))
+        : null
       return context.atController(async (controller) => {
         const answer = await controller.send(listPartitionReassignmentsApi, { topics: wanted, timeoutMs: timeout })
         throwFirst([answer])

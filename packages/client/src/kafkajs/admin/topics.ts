@@ -1,6 +1,7 @@
 import { createPartitionsApi, createTopicsApi, deleteRecordsApi, deleteTopicsApi } from '@ottla/protocol/messages'
 import {
   KafkaJSAggregateError,
+  KafkaJSBrokerNotFound,
   KafkaJSCreateTopicError,
   KafkaJSDeleteTopicRecordsError,
   type KafkaJSDeleteTopicRecordsErrorPartition,
@@ -8,7 +9,7 @@ import {
 import { partitionMetadataOf } from '../partition-metadata.ts'
 import { kafkaJSErrorOf, protocolErrorOf } from '../translate-error.ts'
 import type { Admin, ITopicConfig } from '../types/admin.ts'
-import { type AdminContext, demand, demandTopics } from './admin-context.ts'
+import { type AdminContext, demand, demandEach, demandTopics } from './admin-context.ts'
 
 type TopicMethods = Pick<
   Admin,
@@ -23,11 +24,12 @@ export function topicMethods(context: AdminContext): TopicMethods {
     listTopics: () =>
       context.retrying(async (client) => [...(await client.cluster.refresh({ topics: 'all' })).topics.keys()]),
 
-    async fetchTopicMetadata({ topics = [] } = { topics: [] }) {
-      const invalid = topics.find((topic) => !topic || typeof topic !== 'string')
-      demand(
-        topics.every((topic) => topic && typeof topic === 'string'),
-        `Invalid topic ${invalid}`,
+    async fetchTopicMetadata(options) {
+      const topics = options?.topics || []
+      demandEach(
+        topics,
+        (topic) => typeof topic === 'string' && topic !== '',
+        (topic) => `Invalid topic ${topic}`,
       )
       return context.retrying(async ({ cluster }) => {
         const metadata = await cluster.refresh({ topics: topics.length === 0 ? 'all' : topics })
@@ -44,16 +46,7 @@ export function topicMethods(context: AdminContext): TopicMethods {
 
     async createTopics({ topics, validateOnly = false, waitForLeaders = true, timeout = TIMEOUT_MS }) {
       demandTopics(topics)
-      for (const { topic, configEntries } of topics) {
-        const isEntry = (entry: unknown) => isText(entry, 'name') && isText(entry, 'value')
-        const isRight = configEntries === undefined || configEntries === null || Array.isArray(configEntries)
-        demand(isRight, `Invalid configEntries for topic "${topic}", must be an array`)
-        const invalid = configEntries?.findIndex((entry) => !isEntry(entry)) ?? -1
-        demand(
-          invalid < 0,
-          `Invalid configEntries for topic "${topic}": entry ${invalid} needs a name and a value, as text`,
-        )
-      }
+      for (const topic of topics) demandConfigEntries(topic)
       return context.atController(async (controller, { cluster }) => {
         const request = { topics: topics.map(topicToCreate), validateOnly, timeoutMs: timeout }
         const { topics: results } = await controller.send(createTopicsApi, request, { timeoutMs: timeout + TIMEOUT_MS })
@@ -74,12 +67,13 @@ export function topicMethods(context: AdminContext): TopicMethods {
     },
 
     async createPartitions({ topicPartitions, validateOnly = false, timeout = TIMEOUT_MS }) {
-      demandTopics(topicPartitions, false)
+      demandTopics(topicPartitions, 'topic partitions')
+      demand(topicPartitions.length > 0, 'Empty topic partitions array')
       return context.atController(async (controller, { metadata }) => {
         const topics = topicPartitions.map(({ topic: name, count, assignments }) => ({
           name,
           count,
-          assignments: assignments?.map((brokerIds) => ({ brokerIds })) ?? null,
+          assignments: assignments?.length ? assignments.map((brokerIds) => ({ brokerIds })) : null,
         }))
         const { results } = await controller.send(createPartitionsApi, { topics, validateOnly, timeoutMs: timeout })
         throwFirst(results)
@@ -89,7 +83,11 @@ export function topicMethods(context: AdminContext): TopicMethods {
     },
 
     async deleteTopics({ topics, timeout = TIMEOUT_MS }) {
-      demandTopics(Array.isArray(topics) ? topics.map((topic) => ({ topic })) : topics)
+      demand(Array.isArray(topics), `Invalid topics array ${topics}`)
+      demand(
+        topics.every((topic) => typeof topic === 'string'),
+        'Invalid topics array, the names must be a valid string',
+      )
       await context.atController(async (controller, { metadata }) => {
         const named = { topicNames: topics, topics: topics.map((name) => ({ name })) }
         const { responses } = await controller.send(deleteTopicsApi, { ...named, timeoutMs: timeout })
@@ -103,6 +101,12 @@ export function topicMethods(context: AdminContext): TopicMethods {
       demand(Array.isArray(partitions) && partitions.length > 0, 'Invalid partitions')
       let missing = partitions
       await context.retrying(async (client) => {
+        const { partitions: known } = await client.topic(topic)
+        const unknown = missing.filter(({ partition }) => known[partition] === undefined)
+        if (unknown.length > 0) {
+          const error = new KafkaJSBrokerNotFound('Could not find the leader for the partition', { retriable: false })
+          throw new KafkaJSDeleteTopicRecordsError({ partitions: unknown.map((one) => ({ ...one, error })) })
+        }
         const outcomes = await Promise.all(
           missing.map(async ({ partition, offset }): Promise<KafkaJSDeleteTopicRecordsErrorPartition[]> => {
             try {
@@ -139,8 +143,16 @@ export function throwFirst(
   }
 }
 
-function isText(entry: unknown, property: string): boolean {
-  return typeof (entry as Record<string, unknown> | null | undefined)?.[property] === 'string'
+function demandConfigEntries({ topic, configEntries }: ITopicConfig): void {
+  const invalid = `Invalid configEntries for topic "${topic}"`
+  const entries = configEntries ?? []
+  demand(Array.isArray(entries), `${invalid}, must be an array`)
+  for (const [index, entry] of entries.entries()) {
+    demand(typeof entry === 'object' && entry !== null, `${invalid}. Entry ${index} must be an object`)
+    for (const field of ['name', 'value'] as const) {
+      demand(typeof entry[field] === 'string', `${invalid}. Entry ${index} must have a valid "${field}" property`)
+    }
+  }
 }
 
 function topicToCreate({

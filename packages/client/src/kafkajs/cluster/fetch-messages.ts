@@ -3,6 +3,7 @@ import type { Connection } from '../../connection/connection.ts'
 import { FetchedChunk } from '../../consumer/fetch/fetched-chunk.ts'
 import { RecordDecoder } from '../../consumer/record-decoder.ts'
 import { throwFirst } from '../admin/topics.ts'
+import { batchContextOf } from '../consumer/batch-context.ts'
 import { type BufferRecord, buffers, messageOf } from '../consumer/message.ts'
 import type { Broker } from '../types/assigner.ts'
 import type { KafkaMessage } from '../types/messages.ts'
@@ -53,8 +54,9 @@ async function messagesIn(bytes: Uint8Array, topic: string, partition: number): 
   for (let batch = await chunk.open(); batch !== undefined; batch = await chunk.open()) {
     const { timestampType } = batch
     const cursor = batch.read()
+    const context = batchContextOf(batch)
     while (cursor.moveNext()) {
-      messages.push(messageOf(decoder.decode(cursor, { partition, timestampType }) as BufferRecord))
+      messages.push(messageOf(decoder.decode(cursor, { partition, timestampType }) as BufferRecord, context))
     }
   }
   return messages

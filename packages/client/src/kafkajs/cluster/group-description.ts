@@ -1,4 +1,4 @@
-import { errorCodes } from '@ottla/protocol'
+import { errorCodes, KafkaError } from '@ottla/protocol'
 import { type DescribeGroupsResponse, describeGroupsApi } from '@ottla/protocol/messages'
 import type { Client } from '../../client.ts'
 import { coordinatorOf } from '../../coordinator.ts'
@@ -10,7 +10,10 @@ type Described = DescribeGroupsResponse['groups'][number]
 export async function describeGroup(client: Client, groupId: string): Promise<GroupDescription> {
   const { connection } = await coordinatorOf(client, 'group', groupId)
   const { groups } = await connection.send(describeGroupsApi, { groups: [groupId] })
-  return groupDescription(groups[0]!)
+  const description = groupDescription(groups[0]!)
+  const error = KafkaError.fromCode(description.errorCode, `group ${groupId}`)
+  if (error !== undefined) throw error
+  return description
 }
 
 export function groupDescription(group: Described): GroupDescription & { errorCode: number } {

@@ -12,12 +12,13 @@ import type { ConsumerConfig, ConsumerRunConfig, EachBatchHandler, EachMessageHa
 import type { ConsumerEvents } from '../types/events.ts'
 import type { Offsets } from '../types/messages.ts'
 import { batchOf } from './batch.ts'
+import { BatchContexts } from './batch-context.ts'
 import { Handling, isRebalanceError, rebalanceError } from './handling.ts'
 import { type BufferRecord, messageOf } from './message.ts'
 import { type OffsetBook, offsetsByTopic } from './offset-book.ts'
 import type { OffsetCommits } from './offset-commits.ts'
 import { coreOffsets, offsetOf } from './offsets-to-commit.ts'
-import type { PausedPartitions } from './paused-partitions.ts'
+import type { RunControls } from './run-controls.ts'
 
 export interface BatchRunnerOptions {
   readonly core: CoreConsumer<BufferRecord>
@@ -31,7 +32,8 @@ export interface BatchRunnerOptions {
   readonly events: ConsumerEvents
   readonly book: OffsetBook
   readonly commits: OffsetCommits
-  readonly paused: PausedPartitions
+  readonly controls: RunControls
+  readonly rootLogger: Logger
   readonly tracing: Tracing | undefined
 }
 
@@ -102,7 +104,7 @@ export class BatchRunner {
   }
 
   async #persist(handling: Handling): Promise<void> {
-    const { retry, random, clock, logger, settings } = this.#options
+    const { retry, random, clock, rootLogger, settings } = this.#options
     let pauses = new Pauses(retry, random)
     while (this.#mayGoOn(handling)) {
       const before = handling.nextOffset
@@ -116,10 +118,9 @@ export class BatchRunner {
         if (isRebalanceError(error) && handling.isLeaving) return
         const { topic, partition, nextOffset } = handling
         const place = { topic, partition, offset: String(nextOffset) }
-        logger.error(`A handler has failed: ${error.message}`, { ...place, stack: error.stack })
-        if (!mayRetry(error)) {
-          throw error instanceof KafkaJSError ? error : new KafkaJSNonRetriableError(error, { cause: error })
-        }
+        const handler = settings.eachMessage ? 'eachMessage' : 'eachBatch'
+        rootLogger.namespace('Runner').error(`Error when calling ${handler}`, { ...place, stack: error.stack, error })
+        if (!mayRetry(error)) throw new KafkaJSNonRetriableError(error, { cause: error.cause ?? error })
         if (nextOffset > before) pauses = new Pauses(retry, random)
         if (pauses.isOver) throw pauses.exceeded(error)
         await this.#commit(handling)
@@ -134,7 +135,9 @@ export class BatchRunner {
   }
 
   async #eachMessage(handling: Handling, eachMessage: EachMessageHandler): Promise<void> {
-    const { clock, paused, commits, settings, config } = this.#options
+    const { clock, controls, commits, settings, config } = this.#options
+    const { paused } = controls
+    const contexts = new BatchContexts(handling.consumed)
     const { topic, partition, consumed } = handling
     const heartbeat = () => this.#heartbeat(handling)
     const pause = () => this.#pause(handling)
@@ -142,7 +145,8 @@ export class BatchRunner {
     for (const record of consumed) {
       if (record.offset < handling.nextOffset) continue
       if (!this.#mayGoOn(handling) || paused.has(topic, partition)) return
-      const handle = () => eachMessage({ topic, partition, message: messageOf(record), heartbeat, pause })
+      const handle = () =>
+        eachMessage({ topic, partition, message: messageOf(record, contexts.at(record.offset)), heartbeat, pause })
       const result = tracing === undefined ? handle() : tracing.process(tracedRecords(record), config.groupId, handle)
       if (isPromise(result)) await result
       handling.resolveUpTo(record.offset + 1)
@@ -198,15 +202,10 @@ export class BatchRunner {
   }
 
   #pause({ topic, partition }: { readonly topic: string; readonly partition: number }): () => void {
-    const { core, paused } = this.#options
+    const { controls } = this.#options
     const topics = [{ topic, partitions: [partition] }]
-    const isAssigned = () => core.assigned.some((one) => one.topic === topic && one.partition === partition)
-    paused.pause(topics)
-    if (isAssigned()) core.pause([{ topic, partition }])
-    return () => {
-      paused.resume(topics)
-      if (isAssigned()) core.resume([{ topic, partition }])
-    }
+    controls.pause(topics)
+    return () => controls.resume(topics)
   }
 
   /** What is resolved. Before a partition leaves, and at the end, the consumer commits by itself. */

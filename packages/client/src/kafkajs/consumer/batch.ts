@@ -1,13 +1,17 @@
 import type { ConsumedBatch } from '../../consumer/consumed-batch.ts'
 import type { Batch } from '../types/consumer.ts'
 import type { KafkaMessage } from '../types/messages.ts'
+import { BatchContexts } from './batch-context.ts'
 import { messageOf } from './message.ts'
 
 /** What is left of a batch from an offset on, as handlers get it. */
 export function batchOf(consumed: ConsumedBatch<Buffer, Buffer>, fromOffset: number): Batch {
   const { topic, partition, highWatermark, nextOffset } = consumed
   const messages: KafkaMessage[] = []
-  for (const record of consumed) if (record.offset >= fromOffset) messages.push(messageOf(record))
+  const contexts = new BatchContexts(consumed)
+  for (const record of consumed) {
+    if (record.offset >= fromOffset) messages.push(messageOf(record, contexts.at(record.offset)))
+  }
   const firstOffset = messages[0]?.offset ?? null
   // Behind the last message there may be what ends a transaction.
   const lastOffset = nextOffset - 1

@@ -6,11 +6,10 @@ import { kafkaJSErrorOf } from '../translate-error.ts'
 import type { ConsumerRunConfig } from '../types/consumer.ts'
 import { ConsumerRun, type ConsumerRunOptions } from './consumer-run.ts'
 import type { GroupReaders } from './group-readers.ts'
-import { PausedPartitions } from './paused-partitions.ts'
-import { Seeks } from './seeks.ts'
+import { RunControls } from './run-controls.ts'
 import type { Topics } from './topics.ts'
 
-export interface ConsumerLifeOptions extends Omit<ConsumerRunOptions, 'settings' | 'seeks' | 'paused' | 'topics'> {
+export interface ConsumerLifeOptions extends Omit<ConsumerRunOptions, 'settings' | 'controls' | 'topics'> {
   readonly topics: Topics
   readonly readers: GroupReaders
   readonly restartOnFailure: ((error: Error) => Promise<boolean>) | undefined
@@ -19,22 +18,20 @@ export interface ConsumerLifeOptions extends Omit<ConsumerRunOptions, 'settings'
 /** Runs a consumer, and again after a failure that may pass. */
 export class ConsumerLife {
   readonly #options: ConsumerLifeOptions
-  #current: ConsumerRun | undefined
+  #current: RunControls<ConsumerRun> | undefined
   #restart: Timer | undefined
   #stopping: Promise<void> | undefined
   #watch: SilenceWatch | undefined
-  /** Counts the stops, so that a start that takes long sees that it is not wanted any more. */
-  #stopCount = 0
 
   constructor(options: ConsumerLifeOptions) {
     this.#options = options
   }
 
-  get current(): ConsumerRun | undefined {
+  get current(): RunControls<ConsumerRun> | undefined {
     return this.#current
   }
 
-  demandCurrent(): ConsumerRun {
+  demandCurrent(): RunControls<ConsumerRun> {
     if (this.#current !== undefined) return this.#current
     throw new KafkaJSNonRetriableError('Consumer group was not initialized, consumer#run must be called first')
   }
@@ -68,37 +65,44 @@ export class ConsumerLife {
     const { emitter, events, logger, config } = this.#options
     this.#restart?.cancel()
     this.#watch?.stop()
-    this.#stopCount += 1
     const current = this.#current
     if (current !== undefined) {
-      await current.stop()
-      this.#options.readers.delete(config.groupId, current.core)
+      if (current.run !== undefined) {
+        await current.run.stop()
+        this.#options.readers.delete(config.groupId, current.run.core)
+      }
       this.#current = undefined
       emitter.emit(events.STOP)
     }
     logger.info('Stopped', { groupId: config.groupId })
   }
 
-  async #start(settings: ConsumerRunConfig): Promise<void> {
-    const { link, logger, config, topics } = this.#options
+  /** Sets `#current` synchronously, so that the application can seek and pause at once. */
+  #start(settings: ConsumerRunConfig): Promise<void> {
+    const controls = new RunControls<ConsumerRun>(this.#options.rootLogger.namespace('ConsumerGroup'))
+    this.#restart?.cancel()
+    this.#current = controls
+    controls.started = this.#join(controls, settings)
+    return controls.started
+  }
+
+  async #join(controls: RunControls<ConsumerRun>, settings: ConsumerRunConfig): Promise<void> {
+    const { link, logger, config, topics, emitter, events } = this.#options
     logger.info('Starting', { groupId: config.groupId })
-    const stopCount = this.#stopCount
     let run: ConsumerRun
     try {
       await link.connect()
-      if (stopCount !== this.#stopCount) return
-      run = new ConsumerRun({
-        ...this.#options,
-        settings,
-        topics: topics.fromBeginning,
-        seeks: new Seeks(),
-        paused: new PausedPartitions(),
-      })
+      if (controls !== this.#current) return
+      emitter.emit(events.CONNECT)
+      await topics.settled()
+      if (controls !== this.#current) return
+      run = new ConsumerRun({ ...this.#options, settings, controls, topics: topics.fromBeginning })
     } catch (error) {
-      await this.#onCrash(kafkaJSErrorOf(error), settings)
+      if (controls === this.#current) await this.#onCrash(kafkaJSErrorOf(error), settings)
+      else logger.debug(`Could not connect while stopping: ${(error as Error).message}`)
       return
     }
-    this.#current = run
+    controls.run = run
     this.#options.readers.add(config.groupId, run.core)
     this.#watch = link.watchSilence((error) => void this.#onSilence(run, kafkaJSErrorOf(error)))
     this.#watch.start()
@@ -129,7 +133,7 @@ export class ConsumerLife {
     const error = exceeded(cause, retry)
     this.#logCrash(error)
     const restart = await this.#allowsRestart(error)
-    if (run !== this.#current) return
+    if (run !== this.#current?.run) return
     if (!restart) {
       // There is no coordinator to commit to or to take leave of.
       await link.client.cluster.close()
@@ -140,7 +144,7 @@ export class ConsumerLife {
     if (!restart) return
     this.#watch?.start()
     await link.nextAnswer()
-    if (run === this.#current) emitter.emit(events.CONNECT)
+    if (run === this.#current?.run) emitter.emit(events.CONNECT)
   }
 
   /** No caller waits for what goes wrong here, and must not keep the program from hearing of the crash. */
@@ -155,7 +159,8 @@ export class ConsumerLife {
   #logCrash(error: Error): void {
     const { logger, config } = this.#options
     const { retryCount } = error as Partial<KafkaJSNumberOfRetriesExceeded>
-    const fields = { groupId: config.groupId, retryCount, stack: error.stack }
+    const { detail } = (error.cause ?? error) as { readonly detail?: string }
+    const fields = { groupId: config.groupId, retryCount, stack: error.stack, detail }
     logger.error(`Crash: ${error.name}: ${error.message}`, fields)
   }
 

@@ -1,9 +1,11 @@
+import type { Timer } from '@ottla/platform'
 import type { Consumer as CoreConsumer } from '../../consumer/consumer.ts'
-import type { TopicPartition } from '../../consumer/offsets/topic-partition.ts'
-import type { StartPosition } from '../../consumer/partition-reader.ts'
+import { listOffsets } from '../../consumer/offsets/list-offsets.ts'
+import { placeOf, type TopicPartition } from '../../consumer/offsets/topic-partition.ts'
 import { clusterView } from '../cluster/cluster-view.ts'
 import type { CoreLink } from '../core-link.ts'
 import { TIMER_MS_MAX } from '../retry.ts'
+import { clampSetting } from '../setting-ranges.ts'
 import type { ConsumerConfig, ConsumerRunConfig } from '../types/consumer.ts'
 import type { TopicPartitions } from '../types/messages.ts'
 import { assignorsOf } from './assigners.ts'
@@ -11,30 +13,35 @@ import { BatchRunner, type BatchRunnerOptions } from './batch-runner.ts'
 import type { Handling } from './handling.ts'
 import { type BufferRecord, buffers } from './message.ts'
 import { OffsetCommits } from './offset-commits.ts'
-import type { PausedPartitions, TopicsToPause } from './paused-partitions.ts'
-import type { Seeks } from './seeks.ts'
 
 export interface ConsumerRunOptions
-  extends Pick<BatchRunnerOptions, 'retry' | 'clock' | 'random' | 'logger' | 'emitter' | 'events' | 'book' | 'paused'> {
+  extends Pick<
+    BatchRunnerOptions,
+    'retry' | 'clock' | 'random' | 'logger' | 'emitter' | 'events' | 'book' | 'controls' | 'rootLogger'
+  > {
   readonly link: CoreLink
   readonly config: ConsumerConfig
   readonly settings: ConsumerRunConfig
   /** Topics, and whether each is read from its beginning where the group has no offset. */
   readonly topics: ReadonlyMap<string, boolean>
-  readonly seeks: Seeks
-  readonly paused: PausedPartitions
 }
 
 /** How long a handler may go on without a sign of life before others get its partitions. KafkaJS has no such setting. */
 const SILENCE_MS_MAX = 300_000
 /** How often what no handler sees, such as the ends of transactions, is committed. */
 const IDLE_COMMIT_MS = 5_000
+/** In KafkaJS an interval of 0 means "at every opportunity". The core uses timers, which must not spin. */
+const INTERVAL_MS_MIN = 50
+const LOOKUP_MS = 30_000
+const LOOKUP_RETRY_MS = 1_000
 
 /** One run of a consumer, from joining its group to leaving it. */
 export class ConsumerRun {
   readonly #options: ConsumerRunOptions
   readonly #core: CoreConsumer<BufferRecord>
   readonly #runner: BatchRunner
+  #idleTimer: Timer | undefined
+  #isStopped = false
   #onJoined: () => void = () => undefined
   /** Resolves once the consumer has its first partitions, or knows that it gets none. */
   readonly joined: Promise<void>
@@ -60,10 +67,15 @@ export class ConsumerRun {
   /** Resolves when the consumer was stopped, and rejects with what it cannot go on after. */
   async consume(): Promise<void> {
     const { partitionsConsumedConcurrently: concurrency = 1 } = this.#options.settings
+    // The core rejects a consumer without topics, but KafkaJS idles until it is stopped.
+    if (this.#options.topics.size === 0) {
+      this.#options.logger.warn('consumer#run was called without a subscription that matches a topic')
+      return
+    }
     await this.#core.run({
-      concurrency,
+      concurrency: clampSetting(concurrency ?? 1, 1),
       // Each message has a span of its own then.
-      isTraced: this.#options.settings.eachMessage === undefined,
+      isTraced: !this.#options.settings.eachMessage,
       eachBatch: (batch) => this.#runner.handle(batch),
       busySince: () => this.#runner.busySince,
     })
@@ -80,52 +92,77 @@ export class ConsumerRun {
 
   /** Waits for the messages that handlers are at, commits, and leaves the group. */
   async stop(): Promise<void> {
+    this.#isStopped = true
+    this.#idleTimer?.cancel()
     this.#runner.stop()
     await this.#core.close({ timeoutMs: TIMER_MS_MAX })
   }
 
-  /** Reads on there. Where the partition is not assigned, as soon as it is. */
-  seek(place: TopicPartition, position: StartPosition): void {
-    const { seeks } = this.#options
-    seeks.set(place, position)
-    if (this.#has(place)) this.#seekNow([place])
+  /** Applies the pending seek of a partition, if it is assigned. */
+  applySeek(partition: TopicPartition): void {
+    const { controls, book, logger } = this.#options
+    const seek = controls.seeks.get(partition)
+    if (seek === undefined || !this.#has(partition)) return
+    for (const handling of this.#handlingsOf([partition])) handling.seek()
+    book.forget([partition])
+    if (seek.offset < 0) void this.#resolveSeek(partition, seek)
+    else {
+      controls.seeks.delete(partition)
+      this.#core.seek(partition, seek.offset).catch((error: Error) => {
+        logger.warn(`Could not seek: ${error.message}`, { ...partition, ...seek })
+      })
+    }
+    this.applyPauses([partition])
   }
 
-  pause(topics: readonly TopicsToPause[]): void {
-    this.#options.paused.pause(topics)
-    this.#applyPauses(this.#core.assigned)
-  }
-
-  resume(topics: readonly TopicsToPause[]): void {
-    this.#options.paused.resume(topics)
-    this.#applyPauses(this.#core.assigned)
+  applyPauses(assigned: readonly TopicPartition[] = this.#core.assigned): void {
+    const { paused, seeks } = this.#options.controls
+    // No record may be delivered from the old position while the target of a seek is looked up.
+    const isPaused = (one: TopicPartition) => paused.has(one.topic, one.partition) || seeks.get(one) !== undefined
+    this.#core.pause(assigned.filter(isPaused))
+    this.#core.resume(assigned.filter((one) => !isPaused(one)))
   }
 
   get paused(): TopicPartitions[] {
-    return this.#options.paused.among(this.#core.assigned)
+    return this.#options.controls.paused.among(this.#core.assigned)
   }
 
   #has({ topic, partition }: TopicPartition): boolean {
     return this.#core.assigned.some((one) => one.topic === topic && one.partition === partition)
   }
 
-  #applyPauses(assigned: readonly TopicPartition[]): void {
-    const isPaused = ({ topic, partition }: TopicPartition) => this.#options.paused.has(topic, partition)
-    this.#core.pause(assigned.filter(isPaused))
-    this.#core.resume(assigned.filter((one) => !isPaused(one)))
+  /** Replaces a seek to the earliest or latest offset with a seek to that offset. */
+  async #resolveSeek(partition: TopicPartition, seek: { readonly offset: number }): Promise<void> {
+    const { link, controls, config, clock, logger } = this.#options
+    const isWanted = () => !this.#isStopped && controls.seeks.get(partition) === seek && this.#has(partition)
+    const options = { timeoutMs: LOOKUP_MS, isCommittedOnly: config.readUncommitted !== true }
+    while (isWanted()) {
+      try {
+        const found = await listOffsets(link.client.cluster, [{ ...partition, timestamp: seek.offset }], options)
+        if (isWanted()) controls.seek(partition, found.get(placeOf(partition))!.offset)
+        return
+      } catch (error) {
+        if (!isWanted()) return
+        logger.warn(`Could not look up the offset of a seek, retrying: ${(error as Error).message}`, { ...partition })
+        await clock.sleep(LOOKUP_RETRY_MS)
+      }
+    }
   }
 
-  #seekNow(places: readonly TopicPartition[]): void {
-    const { seeks, book, logger } = this.#options
-    for (const place of places) {
-      const position = seeks.take(place)
-      if (position === undefined) continue
-      for (const handling of this.#handlingsOf([place])) handling.seek()
-      book.forget([place])
-      this.#core.seek(place, position).catch((error: Error) => {
-        logger.warn(`Could not seek: ${error.message}`, { ...place, position })
-      })
-    }
+  /** KafkaJS reports its fetch loop even if there is nothing to fetch, and liveness probes rely on that. */
+  #reportIdleFetches(): void {
+    const { clock, config, controls, emitter, events, link } = this.#options
+    const duration = clampSetting(config.maxWaitTimeInMs ?? 5_000, INTERVAL_MS_MIN)
+    if (this.#isStopped) return
+    this.#idleTimer = clock.setTimer(duration, () => {
+      this.#reportIdleFetches()
+      if (!link.isConnected) return
+      if (!this.#core.assigned.every(({ topic, partition }) => controls.paused.has(topic, partition))) return
+      for (const id of link.client.cluster.metadata.brokers.keys()) {
+        emitter.emit(events.FETCH_START, { nodeId: String(id) })
+        emitter.emit(events.FETCH, { numberOfBatches: 0, duration, nodeId: String(id) })
+      }
+    })
   }
 
   *#handlingsOf(places: readonly TopicPartition[]): Iterable<Handling> {
@@ -156,22 +193,23 @@ export class ConsumerRun {
       ...(topics.size > 0 && { topics: [...topics.keys()] }),
       offsetResetOf: (topic) => (topics.get(topic) === true ? 'earliest' : 'latest'),
       partitionAssignmentStrategy: assignorsOf(config.partitionAssigners, context),
-      sessionTimeoutMs: sessionTimeout,
-      rebalanceTimeoutMs: rebalanceTimeout,
-      heartbeatIntervalMs: config.heartbeatInterval ?? 3_000,
-      maxPollIntervalMs: Math.max(SILENCE_MS_MAX, rebalanceTimeout),
-      maxPartitionFetchBytes: config.maxBytesPerPartition ?? 1_048_576,
-      fetchMinBytes: config.minBytes ?? 1,
-      fetchMaxBytes: config.maxBytes ?? 10_485_760,
-      fetchMaxWaitMs: config.maxWaitTimeInMs ?? 5_000,
+      sessionTimeoutMs: clampSetting(sessionTimeout, 1),
+      rebalanceTimeoutMs: clampSetting(rebalanceTimeout, 1),
+      heartbeatIntervalMs: clampSetting(config.heartbeatInterval ?? 3_000, INTERVAL_MS_MIN),
+      maxPollIntervalMs: clampSetting(rebalanceTimeout, SILENCE_MS_MAX),
+      maxPartitionFetchBytes: clampSetting(config.maxBytesPerPartition ?? 1_048_576, 1),
+      fetchMinBytes: clampSetting(config.minBytes ?? 1),
+      fetchMaxBytes: clampSetting(config.maxBytes ?? 10_485_760, 1),
+      fetchMaxWaitMs: clampSetting(config.maxWaitTimeInMs ?? 5_000),
       isolationLevel: isCommittedOnly ? 'read_committed' : 'read_uncommitted',
       clientRack: config.rackId ?? '',
       allowAutoCreateTopics: config.allowAutoTopicCreation ?? true,
       enableAutoCommit: settings.autoCommit ?? true,
-      autoCommitIntervalMs: autoCommitInterval ?? IDLE_COMMIT_MS,
+      autoCommitIntervalMs: clampSetting(autoCommitInterval ?? IDLE_COMMIT_MS, INTERVAL_MS_MIN),
       onAssigned: (partitions) => {
-        this.#applyPauses(partitions)
-        this.#seekNow(partitions)
+        this.applyPauses(partitions)
+        for (const partition of partitions) this.applySeek(partition)
+        if (this.#idleTimer === undefined) this.#reportIdleFetches()
         this.#onJoined()
       },
       onLeaving: (partitions) => {

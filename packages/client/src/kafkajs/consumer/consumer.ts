@@ -1,5 +1,4 @@
 import type { ClientPlatform } from '../../client-platform.ts'
-import { EARLIEST, LATEST } from '../../consumer/offsets/list-offsets.ts'
 import { describeGroup } from '../cluster/group-description.ts'
 import { CoreLink } from '../core-link.ts'
 import { KafkaJSNonRetriableError } from '../errors.ts'
@@ -13,7 +12,7 @@ import { ConsumerLife } from './consumer-life.ts'
 import { GroupEvents } from './group-events.ts'
 import type { GroupReaders } from './group-readers.ts'
 import { OffsetBook } from './offset-book.ts'
-import { checkedPartition, offsetOf, offsetToCommit } from './offsets-to-commit.ts'
+import { checkedSeek, offsetToCommit } from './offsets-to-commit.ts'
 import type { TopicsToPause } from './paused-partitions.ts'
 import { Topics } from './topics.ts'
 
@@ -22,14 +21,15 @@ export interface ConsumerContext {
   readonly platform: ClientPlatform
   readonly logger: Logger
   readonly readers: GroupReaders
+  readonly isInstrumented?: boolean
 }
 
 const events: ConsumerEvents = {
   HEARTBEAT: 'consumer.heartbeat',
   COMMIT_OFFSETS: 'consumer.commit_offsets',
   GROUP_JOIN: 'consumer.group_join',
-  FETCH_START: 'consumer.fetch_start',
   FETCH: 'consumer.fetch',
+  FETCH_START: 'consumer.fetch_start',
   START_BATCH_PROCESS: 'consumer.start_batch_process',
   END_BATCH_PROCESS: 'consumer.end_batch_process',
   CONNECT: 'consumer.connect',
@@ -43,19 +43,15 @@ const events: ConsumerEvents = {
   REQUEST_QUEUE_SIZE: 'consumer.network.request_queue_size',
 }
 
-/** Stand for an end of the partition where an offset is expected. */
-const ends = new Map([
-  [EARLIEST, 'earliest'],
-  [LATEST, 'latest'],
-] as const)
-
 export function createConsumer(context: ConsumerContext, config: ConsumerConfig): Consumer {
   const { platform } = context
   const { groupId, sessionTimeout = 30_000, heartbeatInterval = 3_000 } = config ?? {}
   if (!groupId) throw new KafkaJSNonRetriableError('Consumer groupId must be a non-empty string.')
   if (heartbeatInterval >= sessionTimeout) {
-    const text = `heartbeatInterval (${heartbeatInterval}) has to be lower than sessionTimeout (${sessionTimeout})`
-    throw new KafkaJSNonRetriableError(`${text}: a third of it is usual`)
+    throw new KafkaJSNonRetriableError(
+      `Consumer heartbeatInterval (${heartbeatInterval}) must be lower than sessionTimeout (${sessionTimeout}). ` +
+        'It is recommended to set heartbeatInterval to approximately a third of the sessionTimeout.',
+    )
   }
   const { clock, random } = platform
   const retry = retrySettings(context.config.retry, config.retry)
@@ -79,6 +75,7 @@ export function createConsumer(context: ConsumerContext, config: ConsumerConfig)
     retry,
     platform,
     logger: context.logger,
+    isInstrumented: context.isInstrumented,
     metadataMaxAgeMs: config.metadataMaxAge,
     observer: {
       onSent: (exchange) => ofGroup.onSent(exchange),
@@ -101,6 +98,7 @@ export function createConsumer(context: ConsumerContext, config: ConsumerConfig)
     book,
     topics,
     readers: context.readers,
+    rootLogger: context.logger,
     restartOnFailure: config.retry?.restartOnFailure ?? context.config.retry?.restartOnFailure,
   })
 
@@ -118,42 +116,44 @@ export function createConsumer(context: ConsumerContext, config: ConsumerConfig)
       if (life.current !== undefined) {
         throw new KafkaJSNonRetriableError('Cannot subscribe to topic while consumer is running')
       }
-      const allowsCreation = config.allowAutoTopicCreation ?? true
-      await link.retrying(({ cluster }) => topics.add(subscription, { cluster, allowsCreation }))
+      await topics.subscribe(subscription, link, config.allowAutoTopicCreation ?? true)
     },
     run: (settings) => life.run(settings ?? {}),
     async commitOffsets(offsets = []) {
       const checked = offsets.map(offsetToCommit)
-      const { core } = life.demandCurrent()
-      if (checked.length > 0) await link.retrying(() => core.commit(checked))
+      const controls = life.demandCurrent()
+      if (checked.length === 0) return
+      await controls.started
+      const { run } = controls
+      if (run === undefined) throw new KafkaJSNonRetriableError('The consumer stopped before it had joined its group')
+      await ofGroup.duringManualCommit(checked, () => link.retrying(() => run.core.commit(checked)))
     },
     seek(given) {
-      const place = checkedPartition(given)
-      const offset = offsetOf(given.offset)
-      const end = ends.get(offset as typeof EARLIEST)
-      if (offset < 0 && end === undefined) throw new KafkaJSNonRetriableError('Offset must not be a negative number')
-      life.demandCurrent().seek(place, end ?? offset)
+      const { offset, ...partition } = checkedSeek(given)
+      life.demandCurrent().seek(partition, offset)
     },
     pause(given = []) {
-      const checked = topicsToPause(given)
+      const checked = checkedTopics(given, 'pause')
       life.demandCurrent().pause(checked)
     },
     resume(given = []) {
-      const checked = topicsToPause(given)
+      const checked = checkedTopics(given, 'resume')
       life.demandCurrent().resume(checked)
     },
-    paused: () => life.current?.paused ?? [],
+    paused: () => life.current?.run?.paused ?? [],
     describeGroup: () => link.retrying((client) => describeGroup(client, groupId)),
   }
 }
 
-function topicsToPause(given: readonly TopicsToPause[]): readonly TopicsToPause[] {
-  for (const one of given) {
-    if (!one?.topic) throw new KafkaJSNonRetriableError(`Invalid topic ${one?.topic ?? one}`)
-    const { partitions } = one
-    if (partitions !== undefined && (!Array.isArray(partitions) || partitions.some((number) => Number.isNaN(number)))) {
-      throw new KafkaJSNonRetriableError(`Partitions of ${one.topic} have to be an array of numbers, not ${partitions}`)
+function checkedTopics(given: readonly TopicsToPause[], action: 'pause' | 'resume'): TopicsToPause[] {
+  return [...given].map((one) => {
+    if (!one?.topic) throw new KafkaJSNonRetriableError(`Invalid topic ${one}`)
+    const { topic, partitions } = one
+    if (partitions === undefined) return { topic }
+    if (!Array.isArray(partitions) || partitions.map(Number).some(Number.isNaN)) {
+      const text = `Array of valid partitions required to ${action} specific partitions instead of ${partitions}`
+      throw new KafkaJSNonRetriableError(text)
     }
-  }
-  return given
+    return { topic, partitions: partitions.map(Number) }
+  })
 }

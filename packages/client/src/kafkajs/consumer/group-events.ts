@@ -15,6 +15,7 @@ import {
   syncGroupApi,
 } from '@ottla/protocol/messages'
 import type { Exchange, ExchangeObserver } from '../../connection/connection.ts'
+import type { OffsetToCommit } from '../../consumer/consumer.ts'
 import { decodeAssignment } from '../../consumer/group/consumer-protocol.ts'
 import type { MetadataSnapshot } from '../../metadata-snapshot.ts'
 import type { EventEmitter } from '../event-emitter.ts'
@@ -43,6 +44,7 @@ export class GroupEvents implements ExchangeObserver {
   #joined: JoinGroupResponse | undefined
   /** The generation whose end was told. */
   #toldGeneration = -1
+  readonly #manualCommits = new Set<readonly OffsetToCommit[]>()
 
   constructor(options: GroupEventsOptions) {
     this.#options = options
@@ -69,6 +71,16 @@ export class GroupEvents implements ExchangeObserver {
   }
 
   onTimedOut(): void {}
+
+  /** KafkaJS reports the partitions of `commitOffsets` as numbers with their metadata, and those of automatic commits as strings. */
+  async duringManualCommit(offsets: readonly OffsetToCommit[], commit: () => Promise<void>): Promise<void> {
+    this.#manualCommits.add(offsets)
+    try {
+      await commit()
+    } finally {
+      this.#manualCommits.delete(offsets)
+    }
+  }
 
   #onFetched(exchange: Exchange, { responses }: FetchResponse): void {
     const { emitter, events, clock } = this.#options
@@ -105,7 +117,16 @@ export class GroupEvents implements ExchangeObserver {
     )
     for (const one of committed) book.setCommitted(one, one.offset)
     if (committed.length === 0 || !emitter.has(events.COMMIT_OFFSETS)) return
-    emitter.emit(events.COMMIT_OFFSETS, { groupId, memberId, groupGenerationId, ...offsetsByTopic(committed) })
+    const manual = [...this.#manualCommits].flat()
+    const topics = offsetsByTopic(committed).topics.map(({ topic, partitions }) => ({
+      topic,
+      partitions: partitions.map((one) => {
+        const partition = Number(one.partition)
+        const given = manual.find((each) => each.topic === topic && each.partition === partition)
+        return String(given?.offset) === one.offset ? { ...one, partition, metadata: given?.metadata || null } : one
+      }),
+    }))
+    emitter.emit(events.COMMIT_OFFSETS, { groupId, memberId, groupGenerationId, topics })
   }
 
   #onRefused(errorCode: number, memberId: string, generationId: number): void {
@@ -151,10 +172,11 @@ export class GroupEvents implements ExchangeObserver {
     emitter.emit(events.GROUP_JOIN, payload)
   }
 
-  #nodeOf({ host, port }: Exchange): number {
+  /** KafkaJS declares a number and reports a string. */
+  #nodeOf({ host, port }: Exchange): string {
     for (const broker of this.#options.metadata()?.brokers.values() ?? []) {
-      if (broker.host === host && broker.port === port) return broker.id
+      if (broker.host === host && broker.port === port) return String(broker.id)
     }
-    return -1
+    return '-1'
   }
 }

@@ -2,21 +2,30 @@ import type { RecordHeader } from '@ottla/protocol/record'
 import type { ConsumedRecord } from '../../consumer/consumed-record.ts'
 import type { Deserializer } from '../../serde/index.ts'
 import type { IHeaders, KafkaMessage } from '../types/messages.ts'
+import type { BatchContext } from './batch-context.ts'
 
 /** Bytes as a `Buffer`, where they lie. */
 export const buffers: Deserializer<Buffer> = { isImmediate: true, deserialize: bufferOf }
 
 export type BufferRecord = ConsumedRecord<Buffer, Buffer>
 
-export function messageOf({ key, value, timestampMs, offset, headers }: BufferRecord): KafkaMessage {
-  return {
+/** KafkaJS's types omit `magicByte`, `isControlRecord` and `batchContext`, but its messages have them. */
+export function messageOf(
+  { key, value, timestampMs, offset, headers }: BufferRecord,
+  batchContext?: BatchContext,
+): KafkaMessage {
+  const message = {
+    magicByte: batchContext?.magicByte ?? 2,
+    attributes: 0,
+    timestamp: String(timestampMs),
+    offset: String(offset),
     key,
     value,
-    timestamp: String(timestampMs),
-    attributes: 0,
-    offset: String(offset),
     headers: headersOf(headers),
+    isControlRecord: false,
+    batchContext,
   }
+  return message
 }
 
 /** A name that comes several times has a list. */

@@ -43,6 +43,7 @@ export class OffsetBook {
   }
 }
 
+/** KafkaJS declares `partition` as a number, but in the offsets that it tracks it is a string. */
 export function offsetsByTopic(
   offsets: readonly { readonly topic: string; readonly partition: number; readonly offset: number }[],
 ): OffsetsByTopicPartition {
@@ -50,7 +51,7 @@ export function offsetsByTopic(
   for (const { topic, partition, offset } of offsets) {
     const found = topics.get(topic) ?? { topic, partitions: [] }
     topics.set(topic, found)
-    found.partitions.push({ partition, offset: String(offset) })
+    found.partitions.push({ partition: String(partition) as unknown as number, offset: String(offset) })
   }
   return { topics: [...topics.values()] }
 }

@@ -1,18 +1,19 @@
 import { placeOf, type TopicPartition } from '../../consumer/offsets/topic-partition.ts'
-import type { StartPosition } from '../../consumer/partition-reader.ts'
 
-/** Where the program wants to read on in partitions that the consumer does not have yet. */
+/** Seeks that are not applied yet: the partition is not assigned, or its earliest or latest offset is being looked up. */
 export class Seeks {
-  readonly #positions = new Map<string, StartPosition>()
+  readonly #offsets = new Map<string, { readonly offset: number }>()
 
-  set(partition: TopicPartition, position: StartPosition): void {
-    this.#positions.set(placeOf(partition), position)
+  set(partition: TopicPartition, offset: number): void {
+    this.#offsets.set(placeOf(partition), { offset })
   }
 
-  take(partition: TopicPartition): StartPosition | undefined {
-    const place = placeOf(partition)
-    const position = this.#positions.get(place)
-    this.#positions.delete(place)
-    return position
+  /** Returns another object after each `set`, so that a lookup can tell that a later seek has replaced its own. */
+  get(partition: TopicPartition): { readonly offset: number } | undefined {
+    return this.#offsets.get(placeOf(partition))
+  }
+
+  delete(partition: TopicPartition): void {
+    this.#offsets.delete(placeOf(partition))
   }
 }

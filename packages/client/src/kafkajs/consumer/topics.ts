@@ -1,19 +1,39 @@
 import type { Cluster } from '../../cluster.ts'
+import type { CoreLink } from '../core-link.ts'
 import { KafkaJSNonRetriableError } from '../errors.ts'
 import type { ConsumerSubscribeTopic, ConsumerSubscribeTopics } from '../types/consumer.ts'
+
+type Subscription = ConsumerSubscribeTopics | ConsumerSubscribeTopic
 
 /** What a consumer has subscribed to. */
 export class Topics {
   /** By name: whether it is read from its beginning where the group has no offset. */
   readonly fromBeginning = new Map<string, boolean>()
+  readonly #pending = new Set<Promise<void>>()
 
   get names(): string[] {
     return [...this.fromBeginning.keys()]
   }
 
+  /** Resolves when every subscription so far has succeeded or failed. Applications may call `run` without awaiting them. */
+  async settled(): Promise<void> {
+    await Promise.allSettled(this.#pending)
+  }
+
+  async subscribe(subscription: Subscription, link: CoreLink, allowsCreation: boolean): Promise<void> {
+    wantedOf(subscription)
+    const adding = link.retrying(({ cluster }) => this.#add(subscription, { cluster, allowsCreation }))
+    this.#pending.add(adding)
+    try {
+      await adding
+    } finally {
+      this.#pending.delete(adding)
+    }
+  }
+
   /** A pattern stands for the topics that are there now. Those that are only named are created, where the broker does that. */
-  async add(
-    subscription: ConsumerSubscribeTopics | ConsumerSubscribeTopic,
+  async #add(
+    subscription: Subscription,
     { cluster, allowsCreation }: { readonly cluster: Cluster; readonly allowsCreation: boolean },
   ): Promise<void> {
     const { fromBeginning = false } = subscription
@@ -34,16 +54,16 @@ export class Topics {
   }
 }
 
-function wantedOf(subscription: ConsumerSubscribeTopics | ConsumerSubscribeTopic): (string | RegExp)[] {
+function wantedOf(subscription: Subscription): (string | RegExp)[] {
   const { topic, topics } = subscription as Partial<ConsumerSubscribeTopics & ConsumerSubscribeTopic>
-  if (topics !== undefined && topics !== null && !Array.isArray(topics)) {
-    throw new KafkaJSNonRetriableError('Argument "topics" must be an array')
-  }
-  const wanted = topics ?? (topic ? [topic] : undefined)
-  if (wanted === undefined) throw new KafkaJSNonRetriableError('Missing required argument "topics"')
+  if (!topic && !topics) throw new KafkaJSNonRetriableError('Missing required argument "topics"')
+  const wanted = topics ?? [topic!]
+  if (!Array.isArray(wanted)) throw new KafkaJSNonRetriableError('Argument "topics" must be an array')
   for (const one of wanted) {
     if (typeof one === 'string' || one instanceof RegExp) continue
-    throw new KafkaJSNonRetriableError(`Invalid topic ${one} (${typeof one}): it has to be a String or a RegExp`)
+    throw new KafkaJSNonRetriableError(
+      `Invalid topic ${one} (${typeof one}), the topic name has to be a String or a RegExp`,
+    )
   }
   return wanted
 }

@@ -4,7 +4,7 @@ import { isRetriableError } from '../../errors.ts'
 import type { Producer as CoreProducer } from '../../producer/producer.ts'
 import { KafkaJSNonRetriableError } from '../errors.ts'
 import { partitionMetadataOf } from '../partition-metadata.ts'
-import { exceeded, patienceMs, type RetrySettings } from '../retry.ts'
+import { asFinal, exceeded, patienceMs, type RetrySettings } from '../retry.ts'
 import { kafkaJSErrorOf } from '../translate-error.ts'
 import type {
   ICustomPartitioner,
@@ -52,11 +52,14 @@ export class MessageSender {
     compression = 0,
     topicMessages = [],
   }: ProducerBatch): Promise<RecordMetadata[]> {
-    const byTopic = this.#checked(topicMessages)
+    if (topicMessages.some(({ topic }) => !topic)) throw new KafkaJSNonRetriableError('Invalid topic')
     if (this.#options.demandsAllAcks && acks !== -1) {
-      throw new KafkaJSNonRetriableError(`acks=${acks}: an idempotent producer has to wait for all replicas (-1)`)
+      throw new KafkaJSNonRetriableError(
+        "Not requiring ack for all messages invalidates the idempotent producer's EoS guarantees",
+      )
     }
-    const codec = compressionById[compression]
+    const byTopic = this.#checked(topicMessages)
+    const codec = compressionById[compression ?? 0]
     if (codec === undefined) throw new KafkaJSNonRetriableError(`${compression} is not a compression type`)
     const client = this.#options.client()
     const producer = this.#options.producerFor(acks, timeout)
@@ -76,7 +79,6 @@ export class MessageSender {
   #checked(topicMessages: readonly TopicMessages[]): Map<string, readonly Message[]> {
     const byTopic = new Map<string, readonly Message[]>()
     for (const { topic, messages } of topicMessages) {
-      if (!topic) throw new KafkaJSNonRetriableError(`Invalid topic ${topic}`)
       if (!Array.isArray(messages)) {
         throw new KafkaJSNonRetriableError(`Invalid messages array [${messages}] for topic "${topic}"`)
       }
@@ -105,6 +107,6 @@ export class MessageSender {
   #failed(cause: unknown): Error {
     const error = kafkaJSErrorOf(cause)
     const isRetriable = isRetriableError(cause) || (error as { readonly retriable?: boolean }).retriable === true
-    return isRetriable ? exceeded(error, this.#options.retry) : error
+    return isRetriable ? exceeded(error, this.#options.retry) : asFinal(error)
   }
 }

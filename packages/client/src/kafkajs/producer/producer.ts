@@ -7,6 +7,7 @@ import { KafkaJSError, KafkaJSNonRetriableError } from '../errors.ts'
 import { EventEmitter } from '../event-emitter.ts'
 import { requestEvents } from '../request-events.ts'
 import { patienceMs, type RetrySettings, retrySettings, TIMER_MS_MAX } from '../retry.ts'
+import { clampSetting } from '../setting-ranges.ts'
 import type { KafkaConfig, Logger } from '../types/config.ts'
 import type { ProducerEvents } from '../types/events.ts'
 import type { Producer, ProducerConfig } from '../types/producer.ts'
@@ -20,6 +21,7 @@ export interface ProducerContext {
   readonly platform: ClientPlatform
   readonly logger: Logger
   readonly readers: GroupReaders
+  readonly isInstrumented?: boolean
 }
 
 const events: ProducerEvents = {
@@ -38,7 +40,7 @@ export function createProducer(context: ProducerContext, given: ProducerConfig =
   const { idempotent = false, transactionalId, transactionTimeout, allowAutoTopicCreation = true } = given
   const retry = retrySettings(config.retry, given.retry)
   if (idempotent && retry.retries < 1) {
-    throw new KafkaJSNonRetriableError('An idempotent producer has to retry: retries has to be at least 1')
+    throw new KafkaJSNonRetriableError('Idempotent producer must allow retries to protect against transient errors')
   }
   const logger = context.logger.namespace('Producer')
   const emitter = new EventEmitter({ names: { ...events }, owner: 'producer', clock: platform.clock, logger })
@@ -47,13 +49,17 @@ export function createProducer(context: ProducerContext, given: ProducerConfig =
     retry,
     platform,
     logger: context.logger,
+    isInstrumented: context.isInstrumented,
     metadataMaxAgeMs: given.metadataMaxAge,
     observer: requestEvents(emitter, events, platform.clock),
   })
   let isDisconnecting = false
   const client = (): Client => {
-    if (isDisconnecting) throw new KafkaJSNonRetriableError('The producer is disconnecting and takes no more messages')
-    if (!link.isConnected) throw new KafkaJSError('The producer is disconnected: call connect() first')
+    if (isDisconnecting)
+      throw new KafkaJSNonRetriableError(
+        "The producer is disconnecting; therefore, it can't safely accept messages anymore",
+      )
+    if (!link.isConnected) throw new KafkaJSError('The producer is disconnected')
     return link.client
   }
   const silence = link.watchSilence((error) => {
@@ -82,15 +88,14 @@ export function createProducer(context: ProducerContext, given: ProducerConfig =
     demandsAllAcks: idempotent,
     producerFor: (acks, timeoutMs) => producers.get(acks, timeoutMs),
   })
-  const transactions =
-    transactionalId === undefined
-      ? undefined
-      : new Transactions({
-          ...shared,
-          readers,
-          makeProducer: (client) =>
-            client.producer({ ...settings, transactionalId, transactionTimeoutMs: transactionTimeout }),
-        })
+  const transactions = !transactionalId
+    ? undefined
+    : new Transactions({
+        ...shared,
+        readers,
+        makeProducer: (client) =>
+          client.producer({ ...settings, transactionalId, transactionTimeoutMs: transactionTimeout ?? undefined }),
+      })
 
   return {
     events,
@@ -113,7 +118,7 @@ export function createProducer(context: ProducerContext, given: ProducerConfig =
     sendBatch: (batch) => sender.sendBatch(batch),
     async transaction() {
       if (transactions !== undefined) return transactions.begin()
-      throw new KafkaJSNonRetriableError('The producer has no transactions: give it a transactionalId')
+      throw new KafkaJSNonRetriableError('Must provide transactional id for transactional producer')
     },
     logger: () => logger,
   }
@@ -141,11 +146,17 @@ class CoreProducers {
     const client = this.#client()
     if (this.#owner !== client) this.#producers = new Map()
     this.#owner = client
-    const waitMs = Math.max(timeoutMs, this.#settings.requestTimeoutMs)
+    const waitMs = clampSetting(timeoutMs, this.#settings.requestTimeoutMs)
     const key = `${acks} ${waitMs}`
     let producer = this.#producers.get(key)
     if (producer === undefined) {
-      producer = client.producer({ ...this.#settings, acks: acksSetting(acks), requestTimeoutMs: waitMs })
+      const deliveryTimeoutMs = Math.max(this.#settings.deliveryTimeoutMs, waitMs)
+      producer = client.producer({
+        ...this.#settings,
+        acks: acksSetting(acks),
+        requestTimeoutMs: waitMs,
+        deliveryTimeoutMs,
+      })
       this.#producers.set(key, producer)
     }
     return producer
@@ -155,7 +166,7 @@ class CoreProducers {
 function coreSettings(config: KafkaConfig, retry: RetrySettings) {
   const timeoutMs = requestTimeoutMs(config)
   // Each attempt may take as long as a request, but one that is refused takes no time.
-  const patience = Math.min(patienceMs(retry) + timeoutMs, TIMER_MS_MAX)
+  const patience = clampSetting(patienceMs(retry) + timeoutMs)
   return {
     lingerMs: 0,
     // KafkaJS leaves it to the broker how large a message may be.
@@ -163,12 +174,12 @@ function coreSettings(config: KafkaConfig, retry: RetrySettings) {
     requestTimeoutMs: timeoutMs,
     deliveryTimeoutMs: patience,
     maxBlockMs: patience,
-    retries: Math.min(retry.retries, TIMER_MS_MAX),
-    retryBackoffMs: retry.initialRetryTime,
-    retryBackoffMaxMs: retry.maxRetryTime,
+    retries: clampSetting(retry.retries),
+    retryBackoffMs: clampSetting(retry.initialRetryTime),
+    retryBackoffMaxMs: clampSetting(retry.maxRetryTime),
   }
 }
 
 function inFlight({ maxInFlightRequests }: ProducerConfig) {
-  return { maxInFlightRequestsPerConnection: Math.min(maxInFlightRequests ?? IN_FLIGHT_MAX, IN_FLIGHT_MAX) }
+  return { maxInFlightRequestsPerConnection: Math.min(maxInFlightRequests || IN_FLIGHT_MAX, IN_FLIGHT_MAX) }
 }

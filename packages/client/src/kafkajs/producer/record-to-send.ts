@@ -6,8 +6,9 @@ export function recordToSend({ key, value, headers, timestamp }: Message, partit
   return {
     key,
     value,
-    partition,
-    headers: headers === undefined ? undefined : headersToSend(headers),
+    // KafkaJS also accepts a partition as a string.
+    partition: Number(partition),
+    headers: headers ? headersToSend(headers) : undefined,
     timestampMs: timestamp ? Number(timestamp) : undefined,
   }
 }

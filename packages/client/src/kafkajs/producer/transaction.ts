@@ -1,3 +1,4 @@
+import assert from 'node:assert'
 import type { Client } from '../../client.ts'
 import type { Producer as CoreProducer } from '../../producer/producer.ts'
 import type { GroupReaders } from '../consumer/group-readers.ts'
@@ -27,7 +28,8 @@ export class Transactions {
 
   async begin(): Promise<Transaction> {
     if (this.#open?.isOver === false) {
-      const text = 'This producer has a transaction already: commit or abort it before the next'
+      const text =
+        'There is already an ongoing transaction for this producer. Please end the transaction before beginning another.'
       throw new KafkaJSNonRetriableError(text)
     }
     const core = this.#core
@@ -98,7 +100,7 @@ class OpenTransaction {
 
   async #whileActive<T>(act: () => Promise<T>, orFailed = false): Promise<T> {
     if (this.#state !== 'active' && !(orFailed && this.#state === 'failed')) {
-      throw new KafkaJSNonRetriableError('The transaction has ended: begin another one')
+      throw new KafkaJSNonRetriableError('Cannot continue to use transaction once ended')
     }
     return act()
   }
@@ -115,10 +117,10 @@ class OpenTransaction {
   }
 
   async #sendOffsets({ consumerGroupId, topics }: Offsets & { consumerGroupId: string }): Promise<void> {
-    if (!consumerGroupId) throw new KafkaJSNonRetriableError('Missing consumerGroupId')
-    if (!Array.isArray(topics)) throw new KafkaJSNonRetriableError('Missing offset topics')
+    assert(consumerGroupId, 'Missing consumerGroupId')
+    assert(topics, 'Missing offset topics')
     const offsets = topics.flatMap(({ topic, partitions }) =>
-      partitions.map(({ partition, offset }) => ({ topic, partition, offset: Number(offset) })),
+      partitions.map(({ partition, offset }) => ({ topic, partition: Number(partition), offset: Number(offset) })),
     )
     try {
       await this.#core.sendOffsets(offsets, this.#readers.memberFor(consumerGroupId, offsets))

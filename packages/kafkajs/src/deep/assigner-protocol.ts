@@ -1,0 +1,4 @@
+import { AssignerProtocol } from '@ottla/client/kafkajs'
+
+export const { MemberMetadata, MemberAssignment } = AssignerProtocol
+export default AssignerProtocol

@@ -1,0 +1,4 @@
+import { Partitioners } from '@ottla/client/kafkajs'
+
+export const { DefaultPartitioner, LegacyPartitioner, JavaCompatiblePartitioner } = Partitioners
+export default Partitioners
