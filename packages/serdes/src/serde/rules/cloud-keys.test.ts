@@ -1,6 +1,6 @@
 import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
-import { expect, it } from 'vitest'
+import { expect, it, onTestFinished } from 'vitest'
 import { awsKeys, azureKeys, googleKeys, vaultKeys } from './cloud-keys.ts'
 
 const kek = (kmsType: string, kmsKeyId: string) => {
@@ -66,4 +66,73 @@ it('asks Vault, and hands its token to no other address', async () => {
   const elsewhere = kek('hcvault', 'https://vault.example.com/transit/keys/orders')
   await expect(keys.encrypt(elsewhere, material)).rejects.toThrow(`is not at ${url}`)
   server.close()
+})
+
+it('stores the Azure key version if the key asks for it, and decrypts with that version after a rotation', async () => {
+  const id = 'https://vault.test/keys/orders'
+  const [first, second] = ['a'.repeat(32), 'b'.repeat(32)]
+  let current: string | undefined = first
+  const azure = azureKeys((asked) => ({
+    encrypt: async (_algorithm, plaintext) => ({
+      result: reversed(plaintext),
+      keyID: current ? `${id}/${current}` : id,
+    }),
+    decrypt: async (_algorithm, ciphertext) => {
+      if (asked !== `${id}/${first}`) throw new Error(`wrong key ${asked}`)
+      return { result: reversed(ciphertext) }
+    },
+  }))
+  const saving = { ...kek('azure-kms', id), kmsProps: { 'encrypt.azure.key.version.save': 'true' } }
+  const wrapped = await azure.encrypt(saving, material)
+  expect(Buffer.from(wrapped).toString()).toBe(`azure:v1:${first}:yek eht`)
+  current = second
+  for (const keyId of [id, `${id}/${second}`]) {
+    expect(Buffer.from(await azure.decrypt(kek('azure-kms', keyId), wrapped))).toEqual(material)
+  }
+  const tampered = Buffer.from(`azure:v1:${'../'.padEnd(32, 'a')}:yek eht`)
+  await expect(azure.decrypt(saving, tampered)).rejects.toThrow('no valid key version follows')
+  current = undefined
+  await expect(azure.encrypt(saving, material)).rejects.toThrow('Azure did not report the version')
+})
+
+it('encrypts with a Google key version, and decrypts with its key', async () => {
+  const key = 'projects/p/locations/eu/keyRings/r/cryptoKeys/orders'
+  const google = googleKeys({
+    encrypt: async ({ name }) => [{ ciphertext: Buffer.from(name) }],
+    decrypt: async ({ name }) => [{ plaintext: Buffer.from(name) }],
+  })
+  const version = kek('gcp-kms', `${key}/cryptoKeyVersions/3`)
+  expect(String(await google.encrypt(version, material))).toBe(version.kmsKeyId)
+  expect(String(await google.decrypt(version, material))).toBe(key)
+})
+
+it('uses the mount in a Vault key id, and still opens data keys of the default mount', async () => {
+  const server = createServer(async (request, response) => {
+    const { plaintext, ciphertext } = JSON.parse(Buffer.concat(await request.toArray()).toString())
+    const [, mount, verb] = /^\/v1\/(.+)\/(\w+)\/orders$/.exec(request.url!)!
+    const prefix = `vault:v1:${mount}:`
+    if (mount === 'sealed') response.writeHead(503).end('{"errors":["Vault is sealed"]}')
+    else if (mount === 'kv') response.end('{"data":{}}')
+    else if (verb === 'encrypt') response.end(JSON.stringify({ data: { ciphertext: prefix + plaintext } }))
+    else if (!ciphertext.startsWith(prefix)) response.writeHead(400).end('{"errors":["message authentication failed"]}')
+    else response.end(JSON.stringify({ data: { plaintext: ciphertext.slice(prefix.length) } }))
+  })
+  await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve))
+  onTestFinished(() => void server.close())
+  const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`
+  const keys = vaultKeys({ url, token: 'hush' })
+  const at = (path: string) => kek('hcvault', `${url}/${path}/orders`)
+  const wrappedIn = (mount: string) => Buffer.from(`vault:v1:${mount}:${material.toString('base64')}`)
+  for (const [path, mount] of [
+    ['teams/billing/keys', 'teams/billing'],
+    ['v1/transit/keys', 'transit'],
+    ['keys', 'transit'],
+  ] as const) {
+    expect(await keys.encrypt(at(path), material)).toEqual(wrappedIn(mount))
+    expect(await keys.decrypt(at(path), wrappedIn(mount))).toEqual(material)
+  }
+  expect(await keys.decrypt(at('billing/keys'), wrappedIn('transit'))).toEqual(material)
+  await expect(keys.decrypt(at('billing/keys'), wrappedIn('other'))).rejects.toThrow('billing/keys/orders: 400')
+  await expect(keys.decrypt(at('sealed/keys'), wrappedIn('transit'))).rejects.toMatchObject({ statusCode: 503 })
+  await expect(keys.encrypt(at('kv/keys'), material)).rejects.toThrow('has no ciphertext')
 })

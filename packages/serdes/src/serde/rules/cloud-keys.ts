@@ -22,16 +22,57 @@ export function awsKeys(client: AwsKms | ((region: string) => AwsKms)): KeyServi
 
 /** A `CryptographyClient` of `@azure/keyvault-keys`, as far as it is needed. */
 export interface AzureKey {
-  encrypt(algorithm: 'RSA-OAEP-256', plaintext: Uint8Array): Promise<{ result: Uint8Array }>
+  encrypt(algorithm: 'RSA-OAEP-256', plaintext: Uint8Array): Promise<{ result: Uint8Array; keyID?: string | undefined }>
   decrypt(algorithm: 'RSA-OAEP-256', ciphertext: Uint8Array): Promise<{ result: Uint8Array }>
 }
 
-/** For keys of type `azure-kms`: `azureKeys((id) => new CryptographyClient(id, credential))`. */
+const AZURE_SAVES_VERSION = 'encrypt.azure.key.version.save'
+const AZURE_PREFIX = 'azure:v1:'
+const AZURE_VERSION_LENGTH = 32
+
+/**
+ * For keys of type `azure-kms`. Azure's ciphertext does not name the key version that made it, so a rotation makes it unreadable.
+ * If the `kmsProps` of the key have `encrypt.azure.key.version.save`, it is stored as `azure:v1:VERSION:CIPHERTEXT`.
+ *
+ * @example
+ * azureKeys((id) => new CryptographyClient(id, credential))
+ */
 export function azureKeys(keyOf: (id: string) => AzureKey): KeyService {
   return {
-    encrypt: async ({ kmsKeyId }, material) => (await keyOf(kmsKeyId).encrypt('RSA-OAEP-256', material)).result,
-    decrypt: async ({ kmsKeyId }, encrypted) => (await keyOf(kmsKeyId).decrypt('RSA-OAEP-256', encrypted)).result,
+    async encrypt({ kmsKeyId, kmsProps }, material) {
+      const { result, keyID = kmsKeyId } = await keyOf(kmsKeyId).encrypt('RSA-OAEP-256', material)
+      if (kmsProps[AZURE_SAVES_VERSION]?.toLowerCase() !== 'true') return result
+      const { version } = parseAzureId(keyID)
+      if (!isAzureVersion(version)) {
+        const advice = 'allow the client to get the key, or put the version in the key id'
+        throw new Error(`${AZURE_SAVES_VERSION} is set, but Azure did not report the version of ${kmsKeyId}; ${advice}`)
+      }
+      return Buffer.concat([Buffer.from(`${AZURE_PREFIX}${version}:`), result])
+    },
+    // Both forms are read, whatever the setting is now.
+    async decrypt({ kmsKeyId }, encrypted) {
+      const headerBytes = AZURE_PREFIX.length + AZURE_VERSION_LENGTH + 1
+      const header = Buffer.from(encrypted.subarray(0, headerBytes)).toString('latin1')
+      if (!header.startsWith(AZURE_PREFIX)) return (await keyOf(kmsKeyId).decrypt('RSA-OAEP-256', encrypted)).result
+      const version = header.slice(AZURE_PREFIX.length, -1)
+      // The version becomes part of a URL.
+      if (!isAzureVersion(version) || !header.endsWith(':')) {
+        throw new Error(`the encrypted key starts with ${AZURE_PREFIX}, but no valid key version follows`)
+      }
+      const key = keyOf(`${parseAzureId(kmsKeyId).key}/${version}`)
+      return (await key.decrypt('RSA-OAEP-256', encrypted.subarray(headerBytes))).result
+    },
   }
+}
+
+function parseAzureId(id: string): { readonly key: string; readonly version: string } {
+  const [, key, version = ''] = /^(\w+:\/\/[^/]+\/keys\/[^/]+)(?:\/([^/]+))?\/?$/.exec(id) ?? []
+  if (key === undefined) throw new TypeError(`${id} is not an Azure key id such as https://VAULT/keys/NAME`)
+  return { key, version }
+}
+
+function isAzureVersion(version: string): boolean {
+  return version.length === AZURE_VERSION_LENGTH && /^[\da-f]+$/i.test(version)
 }
 
 /** A `KeyManagementServiceClient` of `@google-cloud/kms`, as far as it is needed. */
@@ -50,7 +91,11 @@ export interface GoogleKms {
 export function googleKeys(client: GoogleKms): KeyService {
   return {
     encrypt: async ({ kmsKeyId: name }, plaintext) => given((await client.encrypt({ name, plaintext }))[0].ciphertext),
-    decrypt: async ({ kmsKeyId: name }, ciphertext) => given((await client.decrypt({ name, ciphertext }))[0].plaintext),
+    async decrypt({ kmsKeyId }, ciphertext) {
+      // Google encrypts with a key or one of its versions, but decrypts only with the key: the ciphertext names the version.
+      const name = kmsKeyId.replace(/\/cryptoKeyVersions\/[^/]+\/?$/, '')
+      return given((await client.decrypt({ name, ciphertext }))[0].plaintext)
+    },
   }
 }
 
@@ -61,42 +106,57 @@ export interface VaultOptions {
   readonly namespace?: string
 }
 
-/** For keys of type `hcvault`, in the transit engine of HashiCorp's Vault. */
+const DEFAULT_MOUNT = 'transit'
+
+/** For keys of type `hcvault`, in a transit engine of HashiCorp's Vault. A key id is `https://VAULT/MOUNT/keys/NAME`. */
 export function vaultKeys({ url, token, namespace }: VaultOptions): KeyService {
   const http = new HttpForwarder({ timeoutMs: 10_000 })
   const { origin } = new URL(url)
-  const ask = async (
-    verb: 'encrypt' | 'decrypt',
-    id: string,
-    body: object,
-  ): Promise<Readonly<Record<string, string>>> => {
+  const headers = {
+    'content-type': 'application/json',
+    'x-vault-token': token,
+    ...(namespace !== undefined && { 'x-vault-namespace': namespace }),
+  }
+  const parseId = (id: string) => {
     if (!URL.canParse(id) || new URL(id).origin !== origin) throw new TypeError(`the key ${id} is not at ${origin}`)
-    const name = new URL(id).pathname.split('/').at(-1)
-    const headers = {
-      'content-type': 'application/json',
-      'x-vault-token': token,
-      ...(namespace !== undefined && { 'x-vault-namespace': namespace }),
+    const { pathname } = new URL(id)
+    const [, mount = DEFAULT_MOUNT] = /^(?:\/v1)?\/(.+)\/keys\/[^/]+$/.exec(pathname) ?? []
+    return { mount, name: pathname.split('/').at(-1)! }
+  }
+  const ask = async (verb: 'encrypt' | 'decrypt', { mount, name }: ReturnType<typeof parseId>, input: string) => {
+    const [inputName, outputName] = verb === 'encrypt' ? ['plaintext', 'ciphertext'] : ['ciphertext', 'plaintext']
+    const body = JSON.stringify({ [inputName]: input })
+    const response = await http.forward(origin, { method: 'POST', url: `/v1/${mount}/${verb}/${name}`, headers, body })
+    const text = response.body.toString()
+    if (response.status !== 200) {
+      const error = new Error(`Vault refused to ${verb} with ${mount}/keys/${name}: ${response.status} ${text}`)
+      throw Object.assign(error, { statusCode: response.status })
     }
-    const request = { method: 'POST', url: `/v1/transit/${verb}/${name}`, headers, body: JSON.stringify(body) }
-    const { status, body: answer } = await http.forward(origin, request)
-    if (status !== 200) {
-      const error = new Error(`Vault refused to ${verb} with ${name}: ${status} ${answer.toString()}`)
-      throw Object.assign(error, { statusCode: status })
-    }
-    return (JSON.parse(answer.toString()) as { data: Record<string, string> }).data
+    const output = (JSON.parse(text) as { data?: Record<string, unknown> }).data?.[outputName]
+    if (typeof output !== 'string') throw new Error(`the response of Vault has no ${outputName}`)
+    return output
   }
   return {
     async encrypt({ kmsKeyId }, material) {
-      const { ciphertext = '' } = await ask('encrypt', kmsKeyId, {
-        plaintext: Buffer.from(material).toString('base64'),
-      })
-      return Buffer.from(ciphertext)
+      return Buffer.from(await ask('encrypt', parseId(kmsKeyId), Buffer.from(material).toString('base64')))
     },
     async decrypt({ kmsKeyId }, encrypted) {
-      const { plaintext = '' } = await ask('decrypt', kmsKeyId, { ciphertext: Buffer.from(encrypted).toString() })
+      const [key, ciphertext] = [parseId(kmsKeyId), Buffer.from(encrypted).toString()]
+      const plaintext = await ask('decrypt', key, ciphertext).catch((error: Error) => {
+        if (key.mount === DEFAULT_MOUNT || !isRejected(error)) throw error
+        // Data keys exist that were wrapped in the default mount, whichever mount their key id names.
+        return ask('decrypt', { ...key, mount: DEFAULT_MOUNT }, ciphertext).catch((second: Error) => {
+          throw isRejected(second) ? error : second
+        })
+      })
       return Buffer.from(plaintext, 'base64')
     },
   }
+}
+
+/** Whether Vault has rejected the key, the ciphertext or the token, as opposed to being unavailable. */
+function isRejected({ statusCode }: Error & { statusCode?: number }): boolean {
+  return statusCode === 400 || statusCode === 403 || statusCode === 404
 }
 
 function given(bytes: Uint8Array | string | null | undefined): Uint8Array {
