@@ -47,6 +47,16 @@ it('registers, refuses what old readers or data could not bear, deletes, and kno
   const refused = await ask('POST', '/subjects/orders-value/versions', order(id, note))
   expect(refused).toMatchObject({ status: 409, answer: { error_code: 40901 } })
   expect(JSON.stringify(refused.answer)).toContain("errorType:'READER_FIELD_MISSING_DEFAULT_VALUE'")
+  for (const path of [
+    '/compatibility/subjects/orders-value/versions',
+    '/compatibility/subjects/orders-value/versions/1',
+  ]) {
+    expect(await ask('POST', path, { schema: '{' })).toMatchObject({ status: 422, answer: { error_code: 42201 } })
+    expect((await ask('POST', `${path}?verbose=true`, { schema: '{' })).answer).toEqual({
+      is_compatible: false,
+      messages: [expect.stringContaining('Invalid schema')],
+    })
+  }
   expect(await ask('POST', '/compatibility/subjects/orders-value/versions/latest', order(id, note))).toEqual({
     status: 200,
     answer: { is_compatible: false },

@@ -127,7 +127,11 @@ export function lookUp(
 export function checkCompatibility(
   state: RegistryState,
   subject: string,
-  { request, version }: { readonly request: SchemaRequest; readonly version?: string },
+  {
+    request,
+    version,
+    isVerbose,
+  }: { readonly request: SchemaRequest; readonly version?: string; readonly isVerbose?: boolean },
 ): readonly string[] {
   let versions = state.versionsOf(subject).filter(({ isDeleted }) => !isDeleted)
   if (version !== undefined) {
@@ -139,8 +143,8 @@ export function checkCompatibility(
   try {
     candidate = understand(state, subject, completed(state, subject, request))
   } catch (error) {
-    // The client asks whether the schema would do: that it is not valid is an answer.
-    if (error instanceof RegistryError && error.errorName === 'invalidSchema') return [error.message]
+    // Only a verbose response has messages that can explain an invalid schema.
+    if (isVerbose && error instanceof RegistryError && error.errorName === 'invalidSchema') return [error.message]
     throw error
   }
   return incompatibilities(state, candidate, { subject, versions })

@@ -23,9 +23,13 @@ export function subjectRoutes(registry: SchemaRegistry, answers: Answers): Route
   const compatibility = async ({ params: { subject = '', version }, query, body }: Call) => {
     const request = requestOf(query, body)
     await registry.remoteSchemas.prepare(() => understand(state, subject, request))
-    const messages = checkCompatibility(state, subject, { request, ...(version !== undefined && { version }) })
-    const isVerbose = isSet(query, 'verbose') && messages.length > 0
-    return { is_compatible: messages.length === 0, ...(isVerbose && { messages }) }
+    const isVerbose = isSet(query, 'verbose')
+    const messages = checkCompatibility(state, subject, {
+      request,
+      isVerbose,
+      ...(version !== undefined && { version }),
+    })
+    return { is_compatible: messages.length === 0, ...(isVerbose && messages.length > 0 && { messages }) }
   }
   return {
     'GET /subjects': (call) => {
