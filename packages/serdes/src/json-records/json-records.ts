@@ -173,7 +173,14 @@ async function jsonCodec(schema: SchemaText, registry: RegistryClient): Promise<
     text: (data) => jsonText(parseJson(Buffer.from(data).toString()), ({ text }) => text),
     data: (text) => {
       parseValue(text)
-      const problem = problemOf(JSON.parse(text))
+      let problem: string | undefined
+      try {
+        problem = problemOf(JSON.parse(text))
+      } catch (error) {
+        // The value has a comment, or has reached a limit of the validator.
+        if (!(error instanceof SyntaxError || error instanceof RangeError)) throw error
+        problem = error.message
+      }
       if (problem !== undefined) throw new JsonValueError(problem)
       return Buffer.from(text)
     },

@@ -31,17 +31,27 @@ const drafts: Readonly<Record<string, Draft>> = {
 /** What stands below these is data, and may look like a schema. */
 const dataKeywords = new Set(['enum', 'const', 'default', 'examples', 'example'])
 
+/** The keys below these are names, not keywords. */
+const nameKeywords = new Set([
+  'properties',
+  'patternProperties',
+  'definitions',
+  '$defs',
+  'dependencies',
+  'dependentSchemas',
+])
+
 /** A schema and those that it refers to, by their names and by the ids within them. */
 export class Documents {
   readonly #byUri = new Map<string, Target>()
   readonly #byName = new Map<string, Target>()
-  readonly #remote = new Map<string, () => Json>()
+  readonly #remote = new Map<string, { readonly read: () => Json; readonly draft: Draft }>()
   /** Objects that change what references below them are relative to. */
   readonly #bases = new Map<JsonObject, string>()
 
-  /** `name` is the one in the references, and empty for the schema itself. */
-  add(name: string, json: Json): Target {
-    const place = { path: name, base: absolute(name, NOWHERE), draft: draftOf(json) }
+  /** `name` is the one in the references, and empty for the schema itself. `draft` applies if it has no `$schema`. */
+  add(name: string, json: Json, draft: Draft = 7): Target {
+    const place = { path: name, base: absolute(name, NOWHERE), draft: draftOf(json) ?? draft }
     const target = { json, place }
     this.#byName.set(name, target)
     this.#byUri.set(place.base, target)
@@ -50,14 +60,34 @@ export class Documents {
   }
 
   /** A schema of another host, which is read when something refers to its address. */
-  addRemote(address: string, read: () => Json): void {
-    this.#remote.set(address, read)
+  addRemote(address: string, read: () => Json, draft: Draft = 7): void {
+    this.#remote.set(address, { read, draft })
   }
 
   /** Below an object with an id of its own, references are relative to that. */
   enter(json: JsonObject, place: Place): Place {
     const base = this.#bases.get(json)
-    return base === undefined ? place : { ...place, base }
+    return base === undefined ? place : { ...place, base, draft: draftOf(json) ?? place.draft }
+  }
+
+  /** The schema with this absolute address, which may end in an anchor. */
+  at(uri: string): Target | undefined {
+    return this.#byUri.get(uri)
+  }
+
+  /**
+   * Resolves a reference of `json`, which is at `outer`. Up to draft 7 an id beside `$ref` is ignored. Bundlers rely on it all the
+   * same, so it is used if the reference leads nowhere without it.
+   */
+  findFrom(json: JsonObject, outer: Place, reference: string): Target | undefined {
+    const place = this.enter(json, outer)
+    if (place.draft > 7 || place === outer) return this.find(reference, place)
+    try {
+      return this.find(reference, outer)
+    } catch (error) {
+      if (!(error instanceof InvalidSchemaError)) throw error
+      return this.find(reference, place)
+    }
   }
 
   /** What `$ref` means here. `undefined` stands for a schema of schemas, which every schema conforms to. */
@@ -74,14 +104,15 @@ export class Documents {
       throw new UnknownSchemaError(refusal(place, problem).message, uri)
     }
     if (fragment === '') return document
-    const found = fragment.startsWith('/') ? this.#follow(document, fragment) : this.#byUri.get(`${uri}#${fragment}`)
+    const { base } = isObject(document.json) ? this.enter(document.json, document.place) : document.place
+    const found = fragment.startsWith('/') ? this.#follow(document, fragment) : this.#byUri.get(`${base}#${fragment}`)
     if (found !== undefined) return found
     throw refusal(place, `"$ref" names ${JSON.stringify(reference)}, which is not there`)
   }
 
   #remoteDocument(address: string): Target | undefined {
-    const read = this.#remote.get(address)
-    return read && this.add(address, read())
+    const remote = this.#remote.get(address)
+    return remote && this.add(address, remote.read(), remote.draft)
   }
 
   #follow(document: Target, pointer: string): Target | undefined {
@@ -101,7 +132,7 @@ export class Documents {
     return { json, place }
   }
 
-  #index(json: Json, place: Place): void {
+  #index(json: Json, place: Place, hasNames = false): void {
     if (Array.isArray(json)) {
       for (const [index, one] of (json as readonly Json[]).entries()) {
         this.#index(one, { ...place, path: `${place.path}/${index}` })
@@ -115,7 +146,7 @@ export class Documents {
       this.#byUri.set(uri.endsWith('#') ? uri.slice(0, -1) : uri, { json, place })
       // Until 2019, an id may be nothing but a name within the document.
       if (!id.startsWith('#')) {
-        here = { ...place, base: uri.split('#')[0]! }
+        here = { ...place, base: uri.split('#')[0]!, draft: draftOf(json) ?? place.draft }
         this.#bases.set(json, here.base)
       }
     }
@@ -124,7 +155,8 @@ export class Documents {
       if (typeof anchor === 'string') this.#byUri.set(`${here.base}#${anchor}`, { json, place: here })
     }
     for (const [key, one] of json) {
-      if (!dataKeywords.has(key)) this.#index(one, { ...here, path: `${here.path}/${escaped(key)}` })
+      if (!hasNames && dataKeywords.has(key)) continue
+      this.#index(one, { ...here, path: `${here.path}/${escaped(key)}` }, !hasNames && nameKeywords.has(key))
     }
   }
 }
@@ -138,13 +170,14 @@ export function escaped(key: string): string {
   return key.replaceAll('~', '~0').replaceAll('/', '~1')
 }
 
-function draftOf(json: Json): Draft {
+function draftOf(json: Json): Draft | undefined {
   const uri = isObject(json) ? json.get('$schema') : undefined
-  return (typeof uri === 'string' ? draftOfUri(uri) : undefined) ?? 7
+  return typeof uri === 'string' ? draftOfUri(uri) : undefined
 }
 
-function draftOfUri(uri: string): Draft | undefined {
-  return drafts[uri.replace(/^https?:\/\//, '').replace(/#$/, '')]
+export function draftOfUri(uri: string): Draft | undefined {
+  const name = uri.replace(/^https?:\/\//, '').replace(/#$/, '')
+  return Object.hasOwn(drafts, name) ? drafts[name] : undefined
 }
 
 function absolute(reference: string, base: string): string {

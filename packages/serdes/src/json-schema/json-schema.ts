@@ -1,6 +1,6 @@
 import { InvalidJsonError, isObject, type Json, jsonText, parseJson } from '../json.ts'
 import {
-  type Comparison as Asked,
+  type Comparison,
   type CompatibilityPolicy,
   InvalidSchemaError,
   type ReferencedSchema,
@@ -9,11 +9,11 @@ import {
   type SchemaFinding,
 } from '../schema.ts'
 import type { Retag } from '../schema-tags.ts'
-import { Comparison } from './comparison.ts'
 import { decimalText } from './decimal.ts'
 import { explain } from './difference.ts'
 import { Documents } from './documents.ts'
 import type { ResolvedNode } from './node.ts'
+import { PairGraph } from './pair-graph.ts'
 import { JsonSchemaParser } from './parser.ts'
 import { retaggedJsonSchema } from './tags.ts'
 
@@ -56,18 +56,18 @@ export class JsonSchema implements Schema {
 
   /** All that has changed since an older schema, whether or not its data still do. */
   differencesFrom(older: JsonSchema, policy: CompatibilityPolicy = 'STRICT'): readonly SchemaDifference[] {
-    const comparison = new Comparison(policy)
-    return comparison.compare(older.#node, this.#node).map((difference) => {
+    const graph = new PairGraph(older.#node, this.#node, policy)
+    return graph.differences().map((difference) => {
       const { kind, path } = difference
-      return { kind, path: pointer(path), isCompatible: comparison.isCompatible([difference]) }
+      return { kind, path: pointer(path), isCompatible: graph.isTolerated(difference) }
     })
   }
 
-  findingsFor(writer: JsonSchema, { newer, policy }: Asked): readonly SchemaFinding[] {
-    const comparison = new Comparison(policy)
-    return comparison
-      .compare(writer.#node, this.#node)
-      .filter((difference) => !comparison.isCompatible([difference]))
+  findingsFor(writer: JsonSchema, { newer, policy }: Comparison): readonly SchemaFinding[] {
+    const graph = new PairGraph(writer.#node, this.#node, policy)
+    return graph
+      .differences()
+      .filter((difference) => !graph.isTolerated(difference))
       .slice(0, FINDINGS_MAX)
       .map((difference) => {
         const { kind, path, subject = '' } = difference

@@ -83,15 +83,15 @@ export class JsonSchemaParser {
     const known = this.#parsed.get(json)
     if (known !== undefined) return known
     // Until it is there, it can only be found through a reference, which waits.
-    const place = this.#documents.enter(json, outer)
-    const node = this.#object(json, place)
+    const node = this.#object(json, outer)
     this.#parsed.set(json, node)
     return node
   }
 
-  #object(json: JsonObject, place: Place): SchemaNode {
+  #object(json: JsonObject, outer: Place): SchemaNode {
+    const place = this.#documents.enter(json, outer)
     const notes = notesOf(json, place)
-    const reference = this.#reference(json, place)
+    const reference = this.#reference(json, outer)
     if (reference !== undefined && place.draft <= 7) return reference
     const parts = [...(reference === undefined ? [] : [reference]), ...this.#parts(json, place)]
     const [only] = parts
@@ -100,13 +100,13 @@ export class JsonSchemaParser {
     return only.kind === 'reference' ? only : { ...only, notes }
   }
 
-  #reference(json: JsonObject, place: Place): ReferenceNode | undefined {
+  #reference(json: JsonObject, outer: Place): ReferenceNode | undefined {
     const keyword = ['$ref', '$dynamicRef', '$recursiveRef'].find((one) => json.has(one))
     if (keyword === undefined) return undefined
     const reference = json.get(keyword)
-    if (typeof reference !== 'string') throw refusal(place, `"${keyword}" has to be the address of a schema, in quotes`)
+    if (typeof reference !== 'string') throw refusal(outer, `"${keyword}" has to be the address of a schema, in quotes`)
     const node: ReferenceNode = { kind: 'reference', target: ANY }
-    const target = this.#documents.find(reference, place)
+    const target = this.#documents.findFrom(json, outer, reference)
     if (target !== undefined) this.#references.push({ node, find: () => this.#node(target.json, target.place) })
     return node
   }

@@ -1,4 +1,5 @@
-import type { Ajv, AnySchemaObject, Options } from 'ajv'
+import type { Formats } from '../json-validator/scalar-checks.ts'
+import type { Validate } from '../json-validator/validator.ts'
 import type { JsonDocuments } from './json-fields.ts'
 import type { RegistryClient, SchemaText } from './registry-client.ts'
 
@@ -10,8 +11,6 @@ export interface JsonType {
   readonly documents: JsonDocuments
 }
 
-/** The registry has judged the schemas already. */
-const options: Options = { strict: false, validateSchema: false, validateFormats: false, logger: false }
 /** The address of a schema that has none itself. */
 const UNNAMED = 'schema:'
 
@@ -23,56 +22,76 @@ export async function compileJsonSchema(
 ): Promise<JsonType> {
   if (schema.schemaType !== 'JSON')
     throw new TypeError(`the schema is of type ${schema.schemaType ?? 'AVRO'}, not JSON`)
-  const root = JSON.parse(schema.schema) as AnySchemaObject | boolean
-  const { $schema: draft = '', $id, id } = Object(root) as { $schema?: string; $id?: string; id?: string }
-  const base = $id ?? (draft.includes('draft-04') ? id : undefined)
-  const ajv = await validatorFor(draft, { ...options, validateFormats: isFormatChecked })
-  if (isFormatChecked) (await import('ajv-formats')).default.default(ajv)
+  // The validator is loaded with the first schema.
+  const [{ parseJson }, { Documents }, { Validator }] = await Promise.all([
+    import('../json.ts'),
+    import('../json-schema/documents.ts'),
+    import('../json-validator/validator.ts'),
+  ])
+  const resolver = new Documents()
+  const root = resolver.add('', parseJson(schema.schema))
+  const { draft } = root.place
+  const plainRoot: unknown = JSON.parse(schema.schema)
+  const idOf = (plain: unknown) => (Object(plain) as Record<string, string | undefined>)[draft === 4 ? 'id' : '$id']
+  const base = idOf(plainRoot)
   const documents = new Map<string, unknown>()
   const add = async ({ references = [] }: SchemaText, from: string | undefined): Promise<void> => {
     for (const reference of references) {
       // A `$ref` is relative to the id of the schema that it stands in.
-      const address = from !== undefined && URL.canParse(from) ? new URL(reference.name, from).href : reference.name
+      const address =
+        from !== undefined && URL.canParse(reference.name, from) ? new URL(reference.name, from).href : reference.name
       if (documents.has(address)) continue
       const referenced = await registry.referenced(reference)
-      const parsed = JSON.parse(referenced.schema) as AnySchemaObject
-      documents.set(address, parsed)
-      ajv.addSchema(parsed, address)
-      await add(referenced, (Object(parsed) as { $id?: string }).$id ?? address)
+      const plain: unknown = JSON.parse(referenced.schema)
+      documents.set(address, plain)
+      resolver.add(reference.name, parseJson(referenced.schema), draft)
+      resolver.addRemote(address, () => parseJson(referenced.schema), draft)
+      await add(referenced, idOf(plain) ?? address)
     }
   }
   await add(schema, base)
   const address = base ?? UNNAMED
-  documents.set(address, root)
-  if (base === undefined) ajv.addSchema(root as AnySchemaObject, address)
-  const validate = base === undefined ? ajv.getSchema(address)! : ajv.compile(root)
-  const problemOf: JsonCheck = (value) => {
-    if (validate(value)) return undefined
-    const [error] = validate.errors ?? []
-    return `${error?.instancePath || 'the value'} ${error?.message ?? 'is not valid'}`
-  }
+  documents.set(address, plainRoot)
+  const validator = new Validator(resolver, isFormatChecked ? await loadFormats() : undefined)
+  const parts = new Map<string, Validate>()
   return {
-    problemOf,
+    problemOf: validator.compile(root),
     documents: {
       root: address,
       find: (wanted) => documents.get(wanted),
       isValid(place, value) {
-        const validateAt = ajv.getSchema(place)
-        if (validateAt === undefined) throw new TypeError(`there is no schema at ${place}`)
-        return validateAt(value) === true
+        if (!parts.has(place)) {
+          const target = resolver.find(
+            place.startsWith(`${address}#`) ? place.slice(address.length) : place,
+            root.place,
+          )
+          if (target === undefined) throw new TypeError(`there is no schema at ${place}`)
+          parts.set(place, validator.compile(target))
+        }
+        return parts.get(place)!(value) === undefined
       },
     },
   }
 }
 
-async function validatorFor(draft: string, options: Options): Promise<Ajv> {
-  if (draft.includes('draft-04')) return new (await import('ajv-draft-04')).default.default(options) as never
-  if (draft.includes('2020-12')) return new (whole(await import('ajv/dist/2020.js')).Ajv2020)(options)
-  if (draft.includes('2019-09')) return new (whole(await import('ajv/dist/2019.js')).Ajv2019)(options)
-  return new (whole(await import('ajv')).Ajv)(options)
-}
-
-/** A bundler gives all that a CommonJS module exports as its default alone. */
-function whole<T extends object>(module: T): T {
-  return 'Ajv' in module || !('default' in module) ? module : (module.default as T)
+async function loadFormats(): Promise<Formats> {
+  const { get } = (await import('ajv-formats')).default.default
+  return (name) => {
+    let format: ReturnType<typeof get>
+    try {
+      format = get(name as Parameters<typeof get>[0])
+    } catch (error) {
+      // An unknown format is an annotation in every draft.
+      if (/^Unknown format/.test((error as Error).message)) return undefined
+      throw error
+    }
+    const { type = 'string', validate } = (
+      typeof format === 'object' && 'validate' in format ? format : { validate: format }
+    ) as {
+      readonly type?: string
+      readonly validate: unknown
+    }
+    if (validate instanceof RegExp) return (value) => typeof value !== 'string' || validate.test(value)
+    return typeof validate === 'function' ? (value) => typeof value !== type || validate(value) === true : undefined
+  }
 }

@@ -320,6 +320,45 @@ it('explains a refusal, and names what would do', () => {
   expect(now.findingsFor(before, { newer: 'reader', policy: 'LENIENT' })).toEqual([])
 })
 
+it.each([
+  [{ ...string, enum: ['a'] }, { oneOf: [{ type: 'null' }, { ...string, enum: ['a', 'b'] }] }, true],
+  [{ anyOf: [integer, number] }, { anyOf: [number, integer, string] }, true],
+  [
+    { anyOf: [{ ...integer, minimum: 0 }, number] },
+    {
+      anyOf: [
+        { ...number, title: 'a' },
+        { ...integer, title: 'b' },
+      ],
+    },
+    true,
+  ],
+  [{ patternProperties: { '^a': string } }, { patternProperties: { '^a': number } }, false],
+  [object({}), object({}, { patternProperties: { '^a': string } }), false],
+  [closed({}, { patternProperties: { '^a': string } }), closed({}), false],
+  [object({}), object({ a: true }, { required: ['a'] }), false],
+  [{ contains: number }, { contains: integer }, false],
+  [object({}), object({}, { propertyNames: { maxLength: 3 } }), false],
+  [{ if: string, else: integer }, { if: string, else: number }, true],
+  [{ if: string, else: integer }, { if: number, else: integer }, false],
+  [true, string, false],
+  [false, string, true],
+])('decides whether data of %j are valid for %j', (original, update, isCompatible) => {
+  const findings = parse(update).findingsFor(parse(original), { newer: 'reader', policy: 'STRICT' })
+  expect(findings.length === 0).toBe(isCompatible)
+})
+
+it('compares large unions that were reordered or changed throughout', () => {
+  const events = (more: object) =>
+    Array.from({ length: 500 }, (_, n) => closed({ type: { ...string, const: `e${n}` }, ...more }))
+  const before = { oneOf: events({}) }
+  expect(differences(before, { oneOf: [closed({}), ...events({}).reverse()] })).toEqual(['SUM_TYPE_EXTENDED #/'])
+  expect(differences(before, { oneOf: events({ note: string }) })).toHaveLength(500)
+  expect(differences(before, { oneOf: events({}).with(7, string as never) })).toEqual([
+    'COMBINED_TYPE_SUBSCHEMAS_CHANGED #/',
+  ])
+})
+
 it('ends with schemas that are made to be compared for ever', () => {
   const many = (keyword: string) => ({
     oneOf: Array.from({ length: 300 }, (_, n) => closed({ [keyword + n]: string })),

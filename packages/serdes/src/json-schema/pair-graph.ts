@@ -1,0 +1,152 @@
+import { InvalidPatternError, Pattern, SlowPatternError } from '../json-validator/pattern.ts'
+import { type CompatibilityPolicy, TooManyTypesError } from '../schema.ts'
+import type { Claim, Oracle } from './claim.ts'
+import { type Difference, verdictOf } from './difference.ts'
+import { claimsAbout } from './keyword-claims.ts'
+import { type ResolvedNode, resolved, type SchemaNode } from './node.ts'
+
+/** A schema of the writer and one of the reader. */
+interface Pair {
+  readonly writer: ResolvedNode
+  readonly reader: ResolvedNode
+  claims: readonly Claim[]
+  isBroken: boolean
+  /** The pairs whose claims assume that this one is not broken. */
+  readonly dependents: Set<Pair>
+}
+
+/** Enough for 100,000 pairs, which take well under a second. */
+const STEPS_MAX = 2_500_000
+const STEPS_PER_PAIR = 20
+const PATH_DEPTH_MAX = 1000
+/** Beyond this many differences, a subschema that is used in several places is reported at the first one only. */
+const REPEATED_DIFFERENCES_MAX = 1000
+
+/**
+ * Decides whether a reader's schema accepts the data of a writer's, as the greatest fixed point over pairs of their subschemas.
+ *
+ * Every pair is assumed to be compatible until its own claims refute that. The pairs that relied on it are then evaluated again.
+ * A pair breaks at most once, so this ends, also for recursive schemas. Nothing recurses, so no schema can exhaust the stack.
+ */
+export class PairGraph {
+  readonly #policy: CompatibilityPolicy
+  readonly #pairs = new Map<ResolvedNode, Map<ResolvedNode, Pair>>()
+  readonly #patterns = new Map<string, Pattern | undefined>()
+  /** New pairs go first, so that a pair with many subschemas is evaluated again once for all that have broken. */
+  readonly #unseen: Pair[] = []
+  readonly #stale = new Set<Pair>()
+  readonly #root: Pair
+  #steps = 0
+
+  constructor(writer: SchemaNode, reader: SchemaNode, policy: CompatibilityPolicy) {
+    this.#policy = policy
+    this.#root = this.#pairOf(writer, reader)
+    this.#evaluateUnseen()
+    // The iteration of a set includes the pairs that are added meanwhile.
+    for (const pair of this.#stale) {
+      this.#stale.delete(pair)
+      this.#evaluate(pair)
+      this.#evaluateUnseen()
+    }
+  }
+
+  isTolerated(difference: Difference): boolean {
+    const verdict = verdictOf(difference)
+    return verdict === 'fits' || (verdict === 'lenient' && this.#policy === 'LENIENT')
+  }
+
+  /** The differences of all pairs that the root leads to, in the order of their claims and with full paths. */
+  differences(): Difference[] {
+    const found: Difference[] = []
+    /** The pairs on the current path, and those that have nothing more to report. */
+    const closed = new Set([this.#root])
+    const stack = [{ pair: this.#root, path: '', next: 0, foundBefore: 0 }]
+    for (let top = stack.at(-1); top !== undefined; top = stack.at(-1)) {
+      this.#spend(1)
+      const claim = top.pair.claims[top.next++]
+      if (claim === undefined) {
+        if (found.length > top.foundBefore && found.length < REPEATED_DIFFERENCES_MAX) closed.delete(top.pair)
+        stack.pop()
+      } else if ('kind' in claim) {
+        if (stack.length > PATH_DEPTH_MAX) {
+          throw new TooManyTypesError(`the schemas differ more than ${PATH_DEPTH_MAX} levels deep`)
+        }
+        found.push({ ...claim, path: top.path + claim.path })
+      } else {
+        const pair = this.#pairOf(claim.writer, claim.reader)
+        if (!closed.has(pair)) stack.push({ pair, path: top.path + claim.path, next: 0, foundBefore: found.length })
+        closed.add(pair)
+      }
+    }
+    return found
+  }
+
+  #evaluateUnseen(): void {
+    for (let pair = this.#unseen.pop(); pair !== undefined; pair = this.#unseen.pop()) this.#evaluate(pair)
+  }
+
+  #evaluate(pair: Pair): void {
+    const oracle: Oracle = {
+      accepts: (writer, reader) => {
+        this.#spend(1)
+        const other = this.#pairOf(writer, reader)
+        if (!other.isBroken) other.dependents.add(pair)
+        return !other.isBroken
+      },
+      matches: (pattern, name) => this.#matches(pattern, name),
+    }
+    pair.claims = claimsAbout(pair.writer, pair.reader, oracle)
+    this.#spend(pair.claims.length)
+    // All obligations are looked up, not only those before the first failure, because the report follows them all.
+    const failures = pair.claims.filter((claim) =>
+      'kind' in claim ? !this.isTolerated(claim) : !oracle.accepts(claim.writer, claim.reader),
+    )
+    if (pair.isBroken || failures.length === 0) return
+    pair.isBroken = true
+    for (const dependent of pair.dependents) this.#stale.add(dependent)
+    pair.dependents.clear()
+  }
+
+  #pairOf(writerNode: SchemaNode, readerNode: SchemaNode): Pair {
+    const [writer, reader] = [resolved(writerNode), resolved(readerNode)]
+    const byReader = this.#pairs.get(writer) ?? new Map<ResolvedNode, Pair>()
+    let pair = byReader.get(reader)
+    if (pair === undefined) {
+      this.#spend(STEPS_PER_PAIR)
+      pair = { writer, reader, claims: [], isBroken: false, dependents: new Set() }
+      this.#pairs.set(writer, byReader.set(reader, pair))
+      this.#unseen.push(pair)
+    }
+    return pair
+  }
+
+  #matches(source: string, name: string): boolean {
+    if (!this.#patterns.has(source)) {
+      this.#spend(STEPS_PER_PAIR * source.length)
+      this.#patterns.set(source, compileIfValid(source))
+    }
+    const pattern = this.#patterns.get(source)
+    if (pattern === undefined) return false
+    this.#spend(1 + pattern.stepsOf(name) / 100)
+    try {
+      return pattern.test(name)
+    } catch (error) {
+      throw error instanceof SlowPatternError ? new TooManyTypesError(error.message, { cause: error }) : error
+    }
+  }
+
+  #spend(steps: number): void {
+    this.#steps += steps
+    if (this.#steps > STEPS_MAX) throw new TooManyTypesError('the schemas have too many subschemas to be compared')
+  }
+}
+
+/** The registry stores schemas with invalid patterns. No name matches such a pattern. */
+function compileIfValid(source: string): Pattern | undefined {
+  try {
+    return new Pattern(source)
+  } catch (error) {
+    if (error instanceof InvalidPatternError) return undefined
+    throw error
+  }
+}

@@ -1,0 +1,63 @@
+import type { Json, JsonObject } from '../json.ts'
+import type { Draft } from '../json-schema/documents.ts'
+
+/** The state of one validation. */
+export class Run {
+  /** The latest failure, and the JSON pointer of its value, which grows as the checks return. */
+  message = ''
+  path = ''
+  depth = 0
+  references = 0
+  /** The addresses of the schema resources that have been entered, for `$dynamicRef`. */
+  readonly scope: string[] = []
+
+  fail(message: string): false {
+    this.message = message
+    this.path = ''
+    return false
+  }
+
+  /** Records that the latest failure is inside a member of the current value. */
+  failIn(key: string | number): false {
+    this.path = `/${String(key).replaceAll('~', '~0').replaceAll('/', '~1')}${this.path}`
+    return false
+  }
+}
+
+/** The keys or indexes of the current value that a schema has looked at. Only collected under `unevaluated…` keywords. */
+export type Evaluated = Set<string | number>
+
+export type Check = (value: unknown, run: Run, evaluated: Evaluated | undefined) => boolean
+
+export type JsonRecord = Readonly<Record<string, unknown>>
+
+/** A schema object whose keywords are being compiled. A keyword whose value has the wrong type is ignored. */
+export interface Site {
+  readonly json: JsonObject
+  readonly draft: Draft
+  /** The value of a keyword, if the draft is at least the one that introduced it. */
+  get(keyword: string, since?: Draft): Json | undefined
+  number(keyword: string, since?: Draft): number | undefined
+  compile(subschema: Json): Check
+}
+
+export const acceptAll: Check = () => true
+
+export function isRecord(value: unknown): value is JsonRecord {
+  return typeof value === 'object' && value !== null && !Array.isArray(value)
+}
+
+export function listOf(json: Json | undefined): readonly Json[] | undefined {
+  return Array.isArray(json) ? json : undefined
+}
+
+export function allOf(checks: readonly Check[]): Check {
+  const [first, second] = checks
+  if (first === undefined || second === undefined) return first ?? acceptAll
+  if (checks.length === 2)
+    return (value, run, evaluated) => first(value, run, evaluated) && second(value, run, evaluated)
+  return (value, run, evaluated) => {
+    for (let index = 0; index < checks.length; index++) if (!checks[index]!(value, run, evaluated)) return false
+    return true
+  }
+}

@@ -1,0 +1,104 @@
+import { isObject, type Json } from '../json.ts'
+import { type Check, isRecord, listOf, type Site } from './check.ts'
+import { Pattern } from './pattern.ts'
+
+/** The checks of the keywords for objects. They look at own properties only. */
+export function* objectChecks(site: Site): Generator<Check> {
+  const [max, min] = [site.number('maxProperties'), site.number('minProperties')]
+  if (max !== undefined) {
+    yield (value, run) =>
+      !isRecord(value) || Object.keys(value).length <= max || run.fail(`must NOT have more than ${max} properties`)
+  }
+  if (min !== undefined) {
+    yield (value, run) =>
+      !isRecord(value) || Object.keys(value).length >= min || run.fail(`must NOT have fewer than ${min} properties`)
+  }
+  const names = site.get('propertyNames', 6)
+  if (names !== undefined) yield namesCheck(site.compile(names))
+  if (
+    ['required', 'properties', 'patternProperties', 'additionalProperties'].some((keyword) => site.json.has(keyword))
+  ) {
+    yield membersCheck(site)
+  }
+  // `dependencies` was split in 2019-09, but schemas of later drafts still use it.
+  for (const dependents of [
+    site.get('dependencies'),
+    site.get('dependentRequired', 2019),
+    site.get('dependentSchemas', 2019),
+  ]) {
+    for (const [name, dependent] of entriesOf(dependents)) yield dependencyCheck(site, name, dependent)
+  }
+}
+
+function requiredCheck(list: readonly Json[], messageOf: (name: string) => string): Check {
+  const names = list.filter((name) => typeof name === 'string')
+  return (value, run) => {
+    if (!isRecord(value)) return true
+    for (const name of names) if (!Object.hasOwn(value, name)) return run.fail(messageOf(name))
+    return true
+  }
+}
+
+function namesCheck(check: Check): Check {
+  return (value, run) => {
+    if (!isRecord(value)) return true
+    const invalid = Object.keys(value).find((name) => !check(name, run, undefined))
+    return invalid === undefined || run.fail(`has the property name '${invalid}', which ${run.message}`)
+  }
+}
+
+function membersCheck(site: Site): Check {
+  const required = new Set(listOf(site.get('required'))?.filter((name) => typeof name === 'string'))
+  const checkRequired = requiredCheck([...required], (name) => `must have required property '${name}'`)
+  const named = new Map(
+    entriesOf(site.get('properties')).map(([name, json]) => [
+      name,
+      { check: site.compile(json), requiredCount: Number(required.has(name)) },
+    ]),
+  )
+  const patterns = entriesOf(site.get('patternProperties')).map(([source, json]) => ({
+    pattern: new Pattern(source),
+    check: site.compile(json),
+  }))
+  const additional = site.get('additionalProperties')
+  const checkAdditional = additional === undefined ? undefined : site.compile(additional)
+  return (value, run, evaluated) => {
+    if (!isRecord(value)) return true
+    let requiredCount = 0
+    // Values come from JSON.parse or have been found to be plain, so they inherit nothing enumerable.
+    for (const key in value) {
+      const property = named.get(key)
+      let isDeclared = property !== undefined
+      if (property !== undefined) {
+        if (!property.check(value[key], run, undefined)) return run.failIn(key)
+        requiredCount += property.requiredCount
+      }
+      for (let index = 0; index < patterns.length; index++) {
+        const { pattern, check } = patterns[index]!
+        if (!pattern.test(key)) continue
+        if (!check(value[key], run, undefined)) return run.failIn(key)
+        isDeclared = true
+      }
+      if (!isDeclared) {
+        if (checkAdditional === undefined) continue
+        if (additional === false) return run.fail(`must NOT have additional properties, but has '${key}'`)
+        if (!checkAdditional(value[key], run, undefined)) return run.failIn(key)
+      }
+      evaluated?.add(key)
+    }
+    return requiredCount === required.size || checkRequired(value, run, undefined)
+  }
+}
+
+function dependencyCheck(site: Site, name: string, dependent: Json): Check {
+  const names = listOf(dependent)
+  const check =
+    names === undefined
+      ? site.compile(dependent)
+      : requiredCheck(names, (other) => `must have property '${other}' when property '${name}' is present`)
+  return (value, run, evaluated) => !isRecord(value) || !Object.hasOwn(value, name) || check(value, run, evaluated)
+}
+
+function entriesOf(json: Json | undefined): [string, Json][] {
+  return isObject(json) ? [...json] : []
+}

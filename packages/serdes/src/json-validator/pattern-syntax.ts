@@ -1,0 +1,243 @@
+/** A pattern in the syntax that JavaScript and RE2 share, except that code points are written as `\u{…}`. */
+export interface Translation {
+  readonly source: string
+  /** Whether it has nested classes, which need JavaScript's `v` flag. */
+  readonly hasClassSets: boolean
+  readonly hasBackReference: boolean
+  /** The number of choices that a match may backtrack into; infinite if a group is repeated. */
+  readonly choices: number
+}
+
+const SPACE = String.raw`\t-\r \u{a0}\u{1680}\u{2000}-\u{200a}\u{2028}\u{2029}\u{202f}\u{205f}\u{3000}\u{feff}`
+const HORIZONTAL = String.raw` \t\u{a0}\u{1680}\u{180e}\u{2000}-\u{200a}\u{202f}\u{205f}\u{3000}`
+const VERTICAL = String.raw`\n-\r\u{85}\u{2028}\u{2029}`
+const EVERYTHING = String.raw`\u{0}-\u{10ffff}`
+
+/** The character classes of Java that JavaScript lacks or defines differently. */
+const javaClasses: ReadonlyMap<string, string> = new Map(
+  Object.entries({
+    Lower: 'a-z',
+    Upper: 'A-Z',
+    ASCII: String.raw`\u{0}-\u{7f}`,
+    Alpha: 'a-zA-Z',
+    Digit: '0-9',
+    Alnum: 'a-zA-Z0-9',
+    Punct: String.raw`\u{21}-\u{2f}\u{3a}-\u{40}\u{5b}-\u{60}\u{7b}-\u{7e}`,
+    Graph: String.raw`\u{21}-\u{7e}`,
+    Print: String.raw`\u{20}-\u{7e}`,
+    Blank: String.raw` \t`,
+    Cntrl: String.raw`\u{0}-\u{1f}\u{7f}`,
+    XDigit: '0-9a-fA-F',
+    Space: String.raw` \t-\r`,
+    IsDigit: String.raw`\p{Nd}`,
+    IsPunctuation: String.raw`\p{P}`,
+    javaLowerCase: String.raw`\p{Lowercase}`,
+    javaUpperCase: String.raw`\p{Uppercase}`,
+    javaLetter: String.raw`\p{L}`,
+    javaDigit: String.raw`\p{Nd}`,
+    javaLetterOrDigit: String.raw`\p{L}\p{Nd}`,
+    javaWhitespace: String.raw`\p{White_Space}`,
+    InBasicLatin: String.raw`\u{0}-\u{7f}`,
+  }),
+)
+
+const controls: Readonly<Record<string, number>> = { t: 9, n: 10, v: 11, f: 12, r: 13, a: 7, e: 27, b: 8, 0: 0 }
+const anchors: Readonly<Record<string, string>> = {
+  b: String.raw`\b`,
+  B: String.raw`\B`,
+  A: '^',
+  G: '^',
+  z: '$',
+  Z: String.raw`(?=\r?\n?$)`,
+  R: String.raw`(?:\r\n|[${VERTICAL}])`,
+}
+
+/** Rewrites a pattern of ECMA-262, or else of `java.util.regex`. Throws a `SyntaxError` for what it cannot express. */
+export function translatePattern(pattern: string, dialect: 'ecma' | 'java'): Translation {
+  return new Translator(pattern, dialect === 'java').translate()
+}
+
+class Translator {
+  readonly #text: string
+  readonly #isJava: boolean
+  #at = 0
+  /** Java's inline flags, such as `(?i)`. They last until the end of the enclosing group. */
+  #flags = ''
+  readonly #outerFlags: string[] = []
+  #hasClassSets = false
+  #hasBackReference = false
+  #choices = 0
+
+  constructor(pattern: string, isJava: boolean) {
+    const unquote = (all: string, quoted?: string) =>
+      quoted === undefined ? all : [...quoted].map(escapeChar).join('')
+    this.#text = isJava ? pattern.replace(/\\Q([\s\S]*?)(?:\\E|$)|\\[\s\S]/g, unquote) : pattern
+    this.#isJava = isJava
+  }
+
+  translate(): Translation {
+    let source = ''
+    let last = ''
+    while (this.#at < this.#text.length) {
+      if (this.#flags.includes('x') && this.#take(/\s+|#.*/y)) continue
+      // A possessive quantifier becomes a greedy one.
+      const [, quantifier] = this.#take(/((?:[*+?]|\{\d+(?:,\d*)?\})\??)\+?/y) ?? []
+      if (quantifier !== undefined) this.#countChoice(quantifier, last)
+      last = quantifier ?? this.#term()
+      source += last
+    }
+    return {
+      source,
+      hasClassSets: this.#hasClassSets,
+      hasBackReference: this.#hasBackReference,
+      choices: this.#choices,
+    }
+  }
+
+  #countChoice(quantifier: string, repeated: string): void {
+    // A choice between two ways costs much less than one between all lengths.
+    if (quantifier.startsWith('?')) this.#choices += 0.25
+    else if (repeated.endsWith(')')) this.#choices = Number.POSITIVE_INFINITY
+    else if (!/^\{\d+\}/.test(quantifier)) this.#choices++
+  }
+
+  #term(): string {
+    const [, on, off = '', end] = this.#take(/\(\?([idmsuxU]*)(?:-([idmsuxU]*))?([:)])/y) ?? []
+    if (on !== undefined) {
+      if (end === ':') this.#outerFlags.push(this.#flags)
+      this.#flags = [...new Set(this.#flags + on)].filter((flag) => !off.includes(flag)).join('')
+      return end === ':' ? '(?:' : ''
+    }
+    const [opening] = this.#take(/\((?:\?(?:[=!>]|<[=!]|<[^>]+>))?/y) ?? []
+    if (opening !== undefined) {
+      this.#outerFlags.push(this.#flags)
+      return opening === '(?>' ? '(?:' : opening
+    }
+    const [reference] = this.#take(/\\(?:[1-9]\d*|k<[^>]+>)/y) ?? []
+    if (reference !== undefined) {
+      this.#hasBackReference = true
+      return reference
+    }
+    const [, anchor] = this.#take(/\\([bBAGzZR])/y) ?? []
+    return anchor === undefined ? this.#simpleTerm() : anchors[anchor]!
+  }
+
+  #simpleTerm(): string {
+    const [symbol] = this.#take(/[)|.^$[]/y) ?? []
+    if (symbol === '[') return this.#characterClass(0)
+    if (symbol === ')') this.#flags = this.#outerFlags.pop() ?? ''
+    if (symbol === '|') this.#choices += 0.25
+    if (symbol === '.') return this.#flags.includes('s') ? `[${EVERYTHING}]` : String.raw`[^\n\r\u{2028}\u{2029}]`
+    if (symbol === '^' && this.#flags.includes('m')) return `(?<![^${VERTICAL}])`
+    if (symbol === '$' && this.#flags.includes('m')) return `(?![^${VERTICAL}])`
+    if (symbol !== undefined) return symbol
+    const set = this.#namedSet()
+    if (set !== undefined) return `[${set.isNegated ? '^' : ''}${set.members}]`
+    const code = this.#character()
+    return `[${this.#range(code, code)}]`
+  }
+
+  #characterClass(depth: number): string {
+    if (depth > 100) throw new SyntaxError('character classes are nested too deeply')
+    const negation = this.#take(/\^/y) ? '^' : ''
+    if (!this.#isJava && this.#take(/\]/y)) return `[${negation === '' ? '^' : ''}${EVERYTHING}]`
+    const operands = [this.#classMember(depth)]
+    while (!this.#take(/\]/y)) {
+      if (this.#isJava && this.#take(/&&/y)) operands.push('')
+      else operands[operands.length - 1] += this.#classMember(depth)
+    }
+    if (operands.length === 1) return `[${negation}${operands[0]}]`
+    this.#hasClassSets = true
+    return `[${negation}${operands.map((operand) => `[${operand}]`).join('&&')}]`
+  }
+
+  #classMember(depth: number): string {
+    if (this.#isJava && this.#take(/\[/y)) {
+      this.#hasClassSets = true
+      return this.#characterClass(depth + 1)
+    }
+    const set = this.#namedSet()
+    if (set !== undefined) {
+      this.#hasClassSets ||= set.isNegated
+      return set.isNegated ? `[^${set.members}]` : set.members
+    }
+    const from = this.#character()
+    const isRange = this.#take(this.#isJava ? /-(?![[\]]|\\[dDwWsShHpP])/y : /-(?!\])/y)
+    return this.#range(from, isRange ? this.#character() : from)
+  }
+
+  /** A class such as `\d` or `\p{Alpha}`. */
+  #namedSet(): { readonly members: string; readonly isNegated: boolean } | undefined {
+    const [, letter] = this.#take(this.#isJava ? /\\([dwshv])/iy : /\\([dws])/iy) ?? []
+    if (letter !== undefined) {
+      const members = { d: '0-9', w: 'a-zA-Z0-9_', s: SPACE, h: HORIZONTAL, v: VERTICAL }[letter.toLowerCase()]!
+      return { members, isNegated: letter < 'a' }
+    }
+    const [, sign, long, short] = this.#take(/\\([pP])(?:\{([^}]+)\}|(\w))/y) ?? []
+    const name = long ?? short
+    if (name === undefined) return undefined
+    return { members: this.#isJava ? javaProperty(name) : `\\p{${name}}`, isNegated: sign === 'P' }
+  }
+
+  #character(): number {
+    const [, high, low] = this.#take(/\\u(d[89ab][\da-f]{2})\\u(d[c-f][\da-f]{2})/iy) ?? []
+    if (high !== undefined) return String.fromCharCode(Number(`0x${high}`), Number(`0x${low}`)).codePointAt(0)!
+    const hex = this.#take(/\\(?:[ux]\{([\da-fA-F]{1,8})\}|u([\da-fA-F]{4})|x([\da-fA-F]{2}))/y)
+    if (hex !== null) return Number(`0x${hex[1] ?? hex[2] ?? hex[3]}`)
+    const [, octal, control] = this.#take(/\\(?:0([0-3]?[0-7]{1,2})|c([A-Za-z]))/y) ?? []
+    if (octal !== undefined) return Number.parseInt(octal, 8)
+    if (control !== undefined) return control.charCodeAt(0) % 32
+    const [, backslash, character] = this.#take(/(\\?)(.)/suy) ?? []
+    if (character === undefined || (character === '\\' && backslash === '')) throw new SyntaxError('it ends too early')
+    if (backslash === '' || !/[a-z\d]/i.test(character)) return character.codePointAt(0)!
+    const code = controls[character]
+    if (code === undefined) throw new SyntaxError(`the escape \\${character} is not supported`)
+    return code
+  }
+
+  /** With `(?i)`, Java ignores the case of ASCII letters only. */
+  #range(from: number, to: number): string {
+    const text = (low: number, high: number) =>
+      low === high ? escapeCode(low) : `${escapeCode(low)}-${escapeCode(high)}`
+    if (!this.#flags.includes('i')) return text(from, to)
+    const otherCase = (first: number, shift: number) => {
+      const [low, high] = [Math.max(from, first), Math.min(to, first + 25)]
+      return low > high ? '' : text(low + shift, high + shift)
+    }
+    return text(from, to) + otherCase(65, 32) + otherCase(97, -32)
+  }
+
+  #take(pattern: RegExp): RegExpExecArray | null {
+    pattern.lastIndex = this.#at
+    const found = pattern.exec(this.#text)
+    if (found !== null) this.#at = pattern.lastIndex
+    return found
+  }
+}
+
+/** Java writes categories, binary properties and scripts alike as `IsName`. A block `InName` is taken for the script. */
+function javaProperty(name: string): string {
+  const known = javaClasses.get(name)
+  if (known !== undefined) return known
+  const bare = name.replace(/^I[sn](?=[A-Z])/, '').replace(/^script=/, 'Script=')
+  const found = [`\\p{${bare}}`, `\\p{Script=${bare}}`].find(isEcmaPattern)
+  if (found === undefined) throw new SyntaxError(`the character class ${name} is not supported`)
+  return found
+}
+
+export function isEcmaPattern(source: string): boolean {
+  try {
+    return new RegExp(source, 'u').unicode
+  } catch (error) {
+    if (error instanceof SyntaxError) return false
+    throw error
+  }
+}
+
+function escapeChar(character: string): string {
+  return escapeCode(character.codePointAt(0)!)
+}
+
+function escapeCode(code: number): string {
+  return `\\u{${code.toString(16)}}`
+}

@@ -1,0 +1,80 @@
+import { compileLinearRegex, InvalidRegexError, type LinearRegex } from '@ottla/java-compat'
+import { RULE_MS_MAX, withinLimit } from '../serde/rules/time-limit.ts'
+import { isEcmaPattern, type Translation, translatePattern } from './pattern-syntax.ts'
+
+export class InvalidPatternError extends TypeError {}
+
+/** A match was stopped at its time limit. */
+export class SlowPatternError extends RangeError {}
+
+/** The worst case that an engine is trusted with: some milliseconds. */
+const BACKTRACKING_STEPS_MAX = 2_000_000
+const LINEAR_STEPS_MAX = 100_000
+
+/**
+ * A `pattern` of JSON Schema: ECMA-262 if it is valid as that, and Java's dialect otherwise, in which many schemas were written.
+ *
+ * Both the pattern and the string may come from a peer. JavaScript's engine backtracks, so it runs unguarded only if its worst case
+ * is small. Otherwise the match runs in linear time or, where RE2 cannot do it, under a time limit.
+ */
+export class Pattern {
+  readonly #source: string
+  readonly #native: RegExp
+  readonly #translation: Translation
+  /** The exponent of the string's length in the worst case of backtracking. */
+  readonly #degree: number
+  #linear: LinearRegex | 'unsupported' | undefined
+
+  constructor(source: string) {
+    this.#source = source
+    try {
+      const isEcma = isEcmaPattern(source)
+      const translation = translatePattern(source, isEcma ? 'ecma' : 'java')
+      const isAnchored = source.startsWith('^') && !source.includes('|')
+      this.#translation = translation
+      this.#degree = translation.choices + (isAnchored ? 0 : 1)
+      this.#native = isEcma
+        ? new RegExp(source, 'u')
+        : new RegExp(translation.source, translation.hasClassSets ? 'v' : 'u')
+    } catch (error) {
+      if (!(error instanceof SyntaxError)) throw error
+      const reason = error.message.split(': ').at(-1)
+      throw new InvalidPatternError(`the pattern ${JSON.stringify(source)} is not valid: ${reason}`, { cause: error })
+    }
+  }
+
+  /** An estimate of the work of `test`, for callers that have a budget. */
+  stepsOf(text: string): number {
+    return Math.min(this.#backtrackingSteps(text), BACKTRACKING_STEPS_MAX)
+  }
+
+  /** Whether the pattern matches anywhere in the string. */
+  test(text: string): boolean {
+    if (this.#backtrackingSteps(text) <= BACKTRACKING_STEPS_MAX) return this.#native.test(text)
+    this.#linear ??= compileLinear(this.#translation)
+    if (this.#linear !== 'unsupported' && this.#linear.stepsOf(text) <= LINEAR_STEPS_MAX)
+      return this.#linear.matches(text)
+    try {
+      return withinLimit(() => this.#native.test(text))
+    } catch (error) {
+      if ((error as { code?: string }).code !== 'ERR_SCRIPT_EXECUTION_TIMEOUT') throw error
+      const message = `the pattern ${JSON.stringify(this.#source)} took more than ${RULE_MS_MAX} ms to match`
+      throw new SlowPatternError(message, { cause: error })
+    }
+  }
+
+  /** A quarter of a choice is a factor of two or more, because the base is at least 16. */
+  #backtrackingSteps(text: string): number {
+    return Math.max(text.length, 16) ** this.#degree
+  }
+}
+
+function compileLinear({ source, hasClassSets, hasBackReference }: Translation): LinearRegex | 'unsupported' {
+  if (hasClassSets || hasBackReference) return 'unsupported'
+  try {
+    return compileLinearRegex(`(?s:.*)(?:${source.replaceAll('\\u{', '\\x{')})(?s:.*)`, 'The pattern')
+  } catch (error) {
+    if (error instanceof InvalidRegexError) return 'unsupported'
+    throw error
+  }
+}

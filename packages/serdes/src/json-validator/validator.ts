@@ -1,0 +1,194 @@
+import { isObject, type Json, JsonNumber, type JsonObject, parseJson } from '../json.ts'
+import { type Documents, draftOfUri, type Place, type Target } from '../json-schema/documents.ts'
+import { arrayChecks } from './array-checks.ts'
+import { acceptAll, allOf, type Check, type Evaluated, Run, type Site } from './check.ts'
+import { logicChecks, withUnevaluated } from './logic-checks.ts'
+import { metaSchemaOf } from './meta-schema.ts'
+import { objectChecks } from './object-checks.ts'
+import { type Formats, scalarChecks } from './scalar-checks.ts'
+
+/** Returns the problem of a value, or `undefined` if it is valid. */
+export type Validate = (value: unknown) => string | undefined
+
+/** Schemas that are applied within each other. Each takes a few stack frames. */
+const DEPTH_MAX = 1000
+/** References can double the work at every level. This many take about a second. */
+const REFERENCES_MAX = 10_000_000
+
+const rejectAll: Check = (_value, run) => run.fail('must NOT be present')
+
+/** A schema that references lead to. It is compiled after the one that refers to it, so that chains do not nest calls. */
+interface Link {
+  check: Check
+  readonly target: Target
+  /** The address of the resource that contains it. */
+  readonly base: string
+}
+
+/** Compiles JSON Schemas of drafts 4 to 2020-12 to closures. No part of a schema becomes code. */
+export class Validator {
+  readonly #documents: Documents
+  readonly #formats: Formats | undefined
+  readonly #links = new Map<Json, Link>()
+  readonly #pending: Link[] = []
+  /** A reference may lead into a schema that is compiled already. */
+  readonly #compiled = new Map<JsonObject, Check>()
+  /** The checks that follow a reference. Only they can nest deeper than a document, so only they count their depth. */
+  readonly #referring = new Set<Check>()
+
+  constructor(documents: Documents, formats?: Formats) {
+    this.#documents = documents
+    this.#formats = formats
+  }
+
+  /** The function throws a `RangeError` if a value reaches a limit before it is found to be valid or invalid. */
+  compile(target: Target): Validate {
+    const link = this.#compileNow(target)
+    return (value) => {
+      const run = new Run()
+      run.scope.push(link.base)
+      return link.check(value, run, undefined) ? undefined : `${run.path || 'the value'} ${run.message}`
+    }
+  }
+
+  #compileNow(target: Target): Link {
+    const link = this.#link(target)
+    for (let next = this.#pending.pop(); next !== undefined; next = this.#pending.pop()) {
+      next.check = this.#schema(next.target.json, next.target.place)
+    }
+    return link
+  }
+
+  #link(target: Target): Link {
+    const { json, place } = target
+    let link = this.#links.get(json)
+    if (link === undefined) {
+      const { base } = isObject(json) ? this.#documents.enter(json, place) : place
+      link = { check: (_value, run) => run.fail('cannot be checked, because its schema is not valid'), target, base }
+      this.#links.set(json, link)
+      this.#pending.push(link)
+    }
+    return link
+  }
+
+  #schema(json: Json, outer: Place): Check {
+    if (!isObject(json)) return json === false ? rejectAll : acceptAll
+    let check = this.#compiled.get(json)
+    if (check === undefined) {
+      check = this.#keywords(json, outer)
+      this.#compiled.set(json, check)
+    }
+    return check
+  }
+
+  #keywords(json: JsonObject, outer: Place): Check {
+    const place = this.#documents.enter(json, outer)
+    const { draft } = place
+    let hasReferences = false
+    const get: Site['get'] = (keyword, since = 4) => (draft < since ? undefined : json.get(keyword))
+    const site: Site = {
+      json,
+      draft,
+      get,
+      number: (keyword, since) => {
+        const value = get(keyword, since)
+        return value instanceof JsonNumber ? Number(value.text) : undefined
+      },
+      compile: (subschema) => {
+        const check = this.#schema(subschema, place)
+        hasReferences ||= this.#referring.has(check)
+        return check
+      },
+    }
+    const references = [...this.#references(site, outer)]
+    // Up to draft 7, a reference replaces the object that it is in.
+    const checks =
+      draft <= 7 && references.length > 0
+        ? references
+        : [
+            ...scalarChecks(site, this.#formats),
+            ...references,
+            ...objectChecks(site),
+            ...arrayChecks(site),
+            ...logicChecks(site),
+          ]
+    const own = checks === references ? allOf(checks) : withUnevaluated(site, allOf(checks))
+    const scoped = place.base === outer.base ? own : inScope(place.base, own)
+    if (!hasReferences && references.length === 0) return scoped
+    const guarded = withinDepth(scoped)
+    this.#referring.add(guarded)
+    return guarded
+  }
+
+  *#references({ json, get }: Site, outer: Place): Generator<Check> {
+    for (const [keyword, since] of [
+      ['$ref', 4],
+      ['$recursiveRef', 2019],
+      ['$dynamicRef', 2019],
+    ] as const) {
+      const reference = get(keyword, since)
+      if (typeof reference !== 'string') continue
+      const target = this.#documents.findFrom(json, outer, reference) ?? this.#metaSchema(reference)
+      const link = this.#link(target)
+      const override = keyword === '$ref' ? undefined : this.#overrideFinder(keyword, reference, target.json)
+      if (override === undefined) yield (value, run, evaluated) => follow(link, value, run, evaluated)
+      else yield (value, run, evaluated) => follow(override(run) ?? link, value, run, evaluated)
+    }
+  }
+
+  /** A dynamic reference whose target has the matching anchor leads to the outermost entered resource that has it too. */
+  #overrideFinder(keyword: string, reference: string, initial: Json): ((run: Run) => Link | undefined) | undefined {
+    const name = reference.split('#')[1] ?? ''
+    const isRecursive = keyword === '$recursiveRef'
+    const hasAnchor = (json: Json) =>
+      isObject(json) && (isRecursive ? json.get('$recursiveAnchor') === true : json.get('$dynamicAnchor') === name)
+    if (!hasAnchor(initial)) return undefined
+    return ({ scope }) => {
+      for (const base of scope) {
+        const target = this.#documents.at(isRecursive ? base : `${base}#${name}`)
+        if (target !== undefined && hasAnchor(target.json)) return this.#compileNow(target)
+      }
+      return undefined
+    }
+  }
+
+  /** A part of a meta-schema accepts every value, because ours is not laid out like the official one. */
+  #metaSchema(reference: string): Target {
+    const draft = draftOfUri(reference)
+    const name = `ottla:meta-schema/${draft}`
+    return this.#documents.at(name) ?? this.#documents.add(name, draft === undefined || parseJson(metaSchemaOf(draft)))
+  }
+}
+
+function follow(link: Link, value: unknown, run: Run, evaluated: Evaluated | undefined): boolean {
+  if (++run.references > REFERENCES_MAX) {
+    throw new RangeError(`validating the value follows more than ${REFERENCES_MAX} references`)
+  }
+  if (run.scope.at(-1) === link.base) return link.check(value, run, evaluated)
+  run.scope.push(link.base)
+  const isValid = link.check(value, run, evaluated)
+  run.scope.pop()
+  return isValid
+}
+
+function inScope(base: string, check: Check): Check {
+  return (value, run, evaluated) => {
+    run.scope.push(base)
+    const isValid = check(value, run, evaluated)
+    run.scope.pop()
+    return isValid
+  }
+}
+
+function withinDepth(check: Check): Check {
+  return (value, run, evaluated) => {
+    if (++run.depth > DEPTH_MAX) {
+      throw new RangeError(
+        `validating the value nests more than ${DEPTH_MAX} schemas; the value is too deep, or the schema refers to itself without end`,
+      )
+    }
+    const isValid = check(value, run, evaluated)
+    run.depth--
+    return isValid
+  }
+}
