@@ -66,9 +66,6 @@ catalogs:
     ajv:
       specifier: 8.20.0
       version: 8.20.0
-    ajv-draft-04:
-      specifier: 1.0.0
-      version: 1.0.0
     ajv-formats:
       specifier: 3.0.1
       version: 3.0.1
@@ -252,9 +249,6 @@ importers:
       ajv:
         specifier: 8.20.0
         version: 8.20.0
-      ajv-draft-04:
-        specifier: 1.0.0
-        version: 1.0.0(ajv@8.20.0)
       ajv-formats:
         specifier: 3.0.1
         version: 3.0.1(ajv@8.20.0)
@@ -1138,12 +1132,6 @@ importers:
       '@ottla/security':
         specifier: workspace:*
         version: link:../security
-      ajv:
-        specifier: 'catalog:'
-        version: 8.20.0
-      ajv-draft-04:
-        specifier: 'catalog:'
-        version: 1.0.0(ajv@8.20.0)
       ajv-formats:
         specifier: 'catalog:'
         version: 3.0.1(ajv@8.20.0)
@@ -1154,6 +1142,9 @@ importers:
       '@noble/ciphers':
         specifier: 'catalog:'
         version: 2.5.0
+      ajv:
+        specifier: 'catalog:'
+        version: 8.20.0
       jsonata:
         specifier: 'catalog:'
         version: 2.3.0
@@ -3271,14 +3262,6 @@ packages:
   agent-base@6.0.2:
     resolution: {integrity: sha512-RZNwNclF7+MS/8bDg70amg32dyeZGZxiDuQmZxKLAlQjr3jGyLx+4Kkk58UO7D2QdgFIQCovuSuZESne6RG6XQ==}
     engines: {node: '>= 6.0.0'}
-
-  ajv-draft-04@1.0.0:
-    resolution: {integrity: sha512-mv00Te6nmYbRp5DCwclxtt7yV/joXJPGS7nM+97GdxvuttCOfgI3K4U25zboyeX0O+myI8ERluxQe5wljMmVIw==}
-    peerDependencies:
-      ajv: ^8.5.0
-    peerDependenciesMeta:
-      ajv:
-        optional: true
 
   ajv-formats@3.0.1:
     resolution: {integrity: sha512-8iUql50EUR+uUcdRQ3HDqa6EVyo3docL8g5WJ3FNcWmu62IbkGUue/pEyLBW8VGKKucTPgqeks4fIU1DA4yowQ==}
@@ -6823,10 +6806,6 @@ snapshots:
       debug: 4.4.3(supports-color@7.2.0)
     transitivePeerDependencies:
       - supports-color
-
-  ajv-draft-04@1.0.0(ajv@8.20.0):
-    optionalDependencies:
-      ajv: 8.20.0
 
   ajv-formats@3.0.1(ajv@8.20.0):
     optionalDependencies:

@@ -26,7 +26,6 @@ catalog:
   "@types/pg": 8.23.1
   "@types/ws": 8.18.2
   ajv: 8.20.0
-  ajv-draft-04: 1.0.0
   ajv-formats: 3.0.1
   avsc: 5.7.9
   aws-msk-iam-sasl-signer-js: 1.0.3

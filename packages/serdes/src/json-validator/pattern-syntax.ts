@@ -83,6 +83,10 @@ class Translator {
       // A possessive quantifier becomes a greedy one.
       const [, quantifier] = this.#take(/((?:[*+?]|\{\d+(?:,\d*)?\})\??)\+?/y) ?? []
       if (quantifier !== undefined) this.#countChoice(quantifier, last)
+      // Java allows a quantifier after an anchor, as in `^?`.
+      if (quantifier !== undefined && /^(?:[$^]|\\[bB])$/.test(last)) {
+        source = `${source.slice(0, -last.length)}(?:${last})`
+      }
       last = quantifier ?? this.#term()
       source += last
     }
