@@ -15,8 +15,8 @@ interface Pair {
   readonly dependents: Set<Pair>
 }
 
-/** Enough for 100,000 pairs, which take well under a second. */
-const STEPS_MAX = 2_500_000
+/** Enough for 60,000 pairs, which take well under a second. */
+const STEPS_MAX = 1_500_000
 const STEPS_PER_PAIR = 20
 const PATH_DEPTH_MAX = 1000
 /** Beyond this many differences, a subschema that is used in several places is reported at the first one only. */
