@@ -28,8 +28,8 @@ async function work(name) {
   for await (const mail of client.shareConsumer({ groupId, topics: [mails], ...settings, signal: allDone.signal })) {
     const outcome = await send(mail.value.to, mail.deliveryCount)
     console.log(`${name}: ${mail.value.to}, attempt ${mail.deliveryCount}: ${outcome}`)
-    if (outcome === 'try again') mail.release()
-    else if (outcome === 'invalid') mail.reject()
+    if (outcome === 'try again') mail.retry(outcome, { delayMs: 200 })
+    else if (outcome === 'invalid') mail.reject(outcome)
     // A record without a verdict is accepted when the loop asks for the next one.
     if (outcome !== 'try again' && --left === 0) allDone.abort()
   }

@@ -4,6 +4,7 @@ import { untilAllBrokersSee } from './broker-views.ts'
 import type { TestBroker } from './machine/test-node.ts'
 import { RequestFaults } from './requests/request-faults.ts'
 import { only, type TestContext } from './test-context.ts'
+import { describeGroup } from './topics/test-group.ts'
 import { until } from './waiting.ts'
 
 /** Everything that a test can break: single requests, connections, leaders, sessions, transactions and disks. */
@@ -80,7 +81,12 @@ export class Faults extends RequestFaults {
 
   /** Removes the members of a group as a session timeout does: all of them, or those of one client id. */
   async expireSession(groupId: string, { clientId }: { readonly clientId?: string } = {}): Promise<void> {
-    const { groups } = (await this.#context.client()).admin
+    const client = await this.#context.client()
+    if ((await describeGroup(client, groupId))?.isShare === true) {
+      const advice = "faults.fail('ShareGroupHeartbeat', 'UNKNOWN_MEMBER_ID') makes a worker join again"
+      throw new Error(`${groupId} is a share group, and Kafka has no request that removes its members; ${advice}`)
+    }
+    const { groups } = client.admin
     const members = (await groups.describe(groupId)).members
       .filter((member) => clientId === undefined || member.clientId === clientId)
       .map(({ memberId }) => ({ memberId }))

@@ -18,7 +18,7 @@ export interface KafkaMatchers {
   toHaveRecords(expected: number | readonly RecordPattern[], options?: ExpectRecordsOptions): Promise<void>
   /** Of a topic: it holds such a record among others. */
   toContainRecord(pattern: RecordPattern, options?: ReadOptions & WaitOptions): Promise<void>
-  /** Of a group: it has committed every record of its partitions. */
+  /** Of a group: it has committed every record of its partitions, or as a share group has finished each. */
   toBeCaughtUp(options?: WaitOptions): Promise<void>
   /** Of a Kafka: clients have sent requests of this API. */
   toHaveReceived(api: ApiName, options?: ReceivedOptions): Promise<void>

@@ -1,5 +1,5 @@
 import type { OffsetRun } from '@ottla/coordinator'
-import { KafkaError, type MessageInput } from '@ottla/protocol'
+import { asExtension, extensionIn, KafkaError, type MessageInput } from '@ottla/protocol'
 import {
   type ShareFetchRequest,
   type ShareFetchResponse,
@@ -7,6 +7,7 @@ import {
   type ShareFetchResponsePartitionData,
   shareFetchApi,
 } from '@ottla/protocol/messages'
+import { deliveryLimit, deliveryLimitQuery } from '@ottla/protocol/records'
 import type { RequestContext } from '../server/context.ts'
 import { defineHandler } from '../server/handler.ts'
 import type { SharePartition } from '../share/share-partition.ts'
@@ -18,6 +19,7 @@ import { errorFields, orRefusal } from './share-group-gate.ts'
 type Exchange = ShareExchange<MessageInput<ShareFetchResponsePartitionData>>
 
 const RECORD_LIMIT = 1
+const QUERY_TAGS_MAX = 16
 /** A client that finds no room for its session asks again at once. */
 const FULL_PAUSE_MS_MAX = 1_000
 
@@ -47,7 +49,9 @@ export const handler = defineHandler<ShareFetchRequest, ShareFetchResponse>({
         const { errorCode, errorMessage } = errorFields(each.error)
         exchange.answer(each, { acknowledgeErrorCode: errorCode, acknowledgeErrorMessage: errorMessage }, each.error)
       }
-      return exchange.response()
+      if (extensionIn(deliveryLimitQuery, request, QUERY_TAGS_MAX) === undefined) return exchange.response()
+      const count = exchange.queues.configOf(exchange.groupId).deliveryCountLimit
+      return { ...exchange.response(), unknownTags: asExtension(deliveryLimit, { count }) }
     }),
 
   failed: (_request, errorCode) => ({ errorCode }),

@@ -1,4 +1,5 @@
-import { KafkaError } from '@ottla/protocol'
+import { DecodeError, extensionIn, KafkaError, type UnknownTag } from '@ottla/protocol'
+import { deliveryFailure } from '@ottla/protocol/records'
 
 export const AcknowledgeType = { GAP: 0, ACCEPT: 1, RELEASE: 2, REJECT: 3, RENEW: 4 } as const
 
@@ -7,23 +8,31 @@ export interface AcknowledgementBatch {
   readonly firstOffset: number
   readonly lastOffset: number
   readonly acknowledgeTypes: readonly number[]
+  readonly unknownTags?: readonly UnknownTag[] | undefined
 }
 
 export interface Acknowledgement {
   readonly first: number
   readonly last: number
   readonly type: number
+  /** The worker's error, which Ottla's client sends for the dead letters. */
+  readonly failure?: string
 }
+
+const FAILURE_LENGTH_MAX = 1_000
+const FAILURE_TAGS_MAX = 16
 
 /** Ranges of one type each, in ascending order. Throws INVALID_REQUEST for batches that make no sense. */
 export function acknowledgementsOf(batches: readonly AcknowledgementBatch[], mayRenew: boolean): Acknowledgement[] {
   const ranges: Acknowledgement[] = []
-  for (const { firstOffset, lastOffset, acknowledgeTypes: types } of batches) {
+  for (const batch of batches) {
+    const { firstOffset, lastOffset, acknowledgeTypes: types } = batch
     const refuse = (problem: string) =>
       new KafkaError('INVALID_REQUEST', `The acknowledgement of offsets ${firstOffset} to ${lastOffset} ${problem}.`)
     if (firstOffset > lastOffset || !Number.isSafeInteger(lastOffset)) throw refuse('is not a valid range')
     if (firstOffset <= (ranges.at(-1)?.last ?? -1)) throw refuse('is out of order')
     if (types.length !== 1 && types.length !== lastOffset - firstOffset + 1) throw refuse(`has ${types.length} types`)
+    const failure = readFailure(batch, refuse)
     let first = firstOffset
     for (let index = 0; index < types.length; index += 1) {
       const type = types[index]!
@@ -31,9 +40,19 @@ export function acknowledgementsOf(batches: readonly AcknowledgementBatch[], may
       if (type < AcknowledgeType.GAP || type > AcknowledgeType.RENEW) throw refuse(`has the unknown type ${type}`)
       if (type === AcknowledgeType.RENEW && !mayRenew) throw refuse('renews, but the request does not say so')
       const last = index === types.length - 1 ? lastOffset : firstOffset + index
-      ranges.push({ first, last, type })
+      ranges.push(failure === undefined ? { first, last, type } : { first, last, type, failure })
       first = last + 1
     }
   }
   return ranges
+}
+
+function readFailure(batch: AcknowledgementBatch, refuse: (problem: string) => KafkaError): string | undefined {
+  try {
+    const message = extensionIn(deliveryFailure, batch, FAILURE_TAGS_MAX)?.message
+    // A slice alone would keep the whole string in memory until the letter is written.
+    return message && Buffer.from(message.slice(0, FAILURE_LENGTH_MAX)).toString()
+  } catch (error) {
+    throw error instanceof DecodeError ? refuse('has an error text that cannot be read') : error
+  }
 }

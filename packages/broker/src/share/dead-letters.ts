@@ -25,6 +25,7 @@ const MESSAGES = {
   exhausted: 'Offset delivery count exceeded the threshold.',
 } as const
 const OMITTED_HEADER = 'ottla.dlq.record.omitted'
+const ERROR_HEADER = 'ottla.dlq.error'
 
 const READ_BYTES = 1024 * 1024
 /** For the header of the batch and the lengths in a record. */
@@ -102,12 +103,19 @@ function letterOf(record: DeadRecord, source: DeadLetterSource, run: DeadRun, by
     'delivery.count': run.value,
     message: MESSAGES[run.cause],
   }).map(([name, text]) => ({ key: PREFIX + name, value: encoder.encode(String(text)) }))
+  const error = run.failure ? { key: ERROR_HEADER, value: encoder.encode(run.failure) } : undefined
+  // The error must not make a letter too large even without its copy, or the partition would stop.
+  if (error && sizeOfHeaders([...context, error]) + 2 * OVERHEAD_BYTES <= bytesMax) context.push(error)
   if (!source.config.copiesDeadRecords) return sized({ key: null, value: null, headers: context })
-  const own = record.headers.filter(({ key }) => !key.startsWith(PREFIX))
+  const own = record.headers.filter(({ key }) => !isContextHeader(key))
   const copy = sized({ key: record.key, value: record.value, headers: [...own, ...context] })
   if (copy.sizeBytes <= bytesMax) return copy
   const omitted = { key: OMITTED_HEADER, value: encoder.encode('too large for max.message.bytes') }
   return sized({ key: null, value: null, headers: [...context, omitted] })
+}
+
+function isContextHeader(key: string): boolean {
+  return key.startsWith(PREFIX) || key === ERROR_HEADER
 }
 
 function sized(letter: Pick<RecordView, 'key' | 'value' | 'headers'>) {

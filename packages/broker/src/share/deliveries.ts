@@ -39,6 +39,8 @@ export interface Acquired {
 
 export interface DeadRun extends OffsetRun {
   readonly cause: 'rejected' | 'exhausted'
+  /** The error that the worker reported with its last acknowledgement. */
+  readonly failure?: string | undefined
 }
 
 /** What goes to the share coordinator in one write. */
@@ -182,11 +184,11 @@ export class Deliveries {
       throw new KafkaError('INVALID_RECORD_STATE', `The member does not hold the lock of offset ${offset}.`)
     }
     const renewed: OffsetRun[] = []
-    for (const { first, last, type } of acknowledgements) {
+    for (const { first, last, type, failure } of acknowledgements) {
       for (const run of this.#locks.unlock(first, last)) {
         if (type === AcknowledgeType.RENEW) renewed.push(run)
-        else if (type === AcknowledgeType.RELEASE) this.#release([run])
-        else if (type === AcknowledgeType.REJECT) this.#setAside({ ...run, cause: 'rejected' })
+        else if (type === AcknowledgeType.RELEASE) this.#release([run], failure)
+        else if (type === AcknowledgeType.REJECT) this.#setAside({ ...run, cause: 'rejected', failure })
         else this.#finishLocked(run, type === AcknowledgeType.ACCEPT ? 'ACKNOWLEDGED' : 'ARCHIVED')
       }
     }
@@ -270,11 +272,11 @@ export class Deliveries {
     return Math.max(1, Math.floor((last - first + 1) / 2 ** (deliveryCount - threshold + 1)))
   }
 
-  #release(runs: readonly OffsetRun[]): void {
+  #release(runs: readonly OffsetRun[], failure?: string): void {
     for (const run of runs) {
       if (run.value >= this.#options.config().deliveryCountLimit) {
         this.#options.onLost('exhausted', countOf([run]))
-        this.#setAside({ ...run, cause: 'exhausted' })
+        this.#setAside({ ...run, cause: 'exhausted', failure })
       } else {
         this.#leaving.set(run.first, run.last, 0)
         this.#note(run, DeliveryState.AVAILABLE)

@@ -9,6 +9,8 @@ export interface AcknowledgedRange {
   readonly firstOffset: number
   readonly lastOffset: number
   readonly type: AcknowledgeType
+  /** The error for the dead letters of these records, if this acknowledgement gives them up. */
+  readonly failure?: string
 }
 
 /** The answer to acknowledgements of one partition. */
@@ -20,16 +22,18 @@ export interface AcknowledgementOutcome extends TopicPartition {
 
 /** Collects offsets as ranges, so that a run of accepted records costs one entry. */
 export class RangeList {
-  #ranges: { firstOffset: number; lastOffset: number; type: AcknowledgeType }[] = []
+  #ranges: { firstOffset: number; lastOffset: number; type: AcknowledgeType; failure?: string }[] = []
 
   get isEmpty(): boolean {
     return this.#ranges.length === 0
   }
 
-  add(firstOffset: number, lastOffset: number, type: AcknowledgeType): void {
+  add(firstOffset: number, lastOffset: number, type: AcknowledgeType, failure?: string): void {
     const last = this.#ranges[this.#ranges.length - 1]
-    if (last?.type === type && last.lastOffset + 1 === firstOffset) last.lastOffset = lastOffset
-    else this.#ranges.push({ firstOffset, lastOffset, type })
+    if (last?.type === type && last.lastOffset + 1 === firstOffset && last.failure === failure)
+      last.lastOffset = lastOffset
+    else if (failure === undefined) this.#ranges.push({ firstOffset, lastOffset, type })
+    else this.#ranges.push({ firstOffset, lastOffset, type, failure })
   }
 
   /** Gives the ranges and empties the list. */
@@ -43,8 +47,8 @@ export class RangeList {
 /** In ascending order, as brokers require, and with neighbours joined. */
 export function sortedRanges(ranges: readonly AcknowledgedRange[]): AcknowledgedRange[] {
   const list = new RangeList()
-  for (const { firstOffset, lastOffset, type } of ranges.toSorted((a, b) => a.firstOffset - b.firstOffset)) {
-    list.add(firstOffset, lastOffset, type)
+  for (const { firstOffset, lastOffset, type, failure } of ranges.toSorted((a, b) => a.firstOffset - b.firstOffset)) {
+    list.add(firstOffset, lastOffset, type, failure)
   }
   return list.take()
 }

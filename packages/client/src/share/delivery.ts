@@ -1,8 +1,10 @@
+import type { Clock, Timer } from '@ottla/platform'
 import { KafkaError, type Uuid } from '@ottla/protocol'
 import type { ConsumedRecord } from '../consumer/consumed-record.ts'
 import type { TopicPartition } from '../consumer/offsets/topic-partition.ts'
 import { type AcknowledgedRange, type AcknowledgeType, RangeList } from './acknowledgements.ts'
-import { ShareRecord, type Verdict, type Verdicts } from './share-record.ts'
+import { describeFailure, type RetryPolicy } from './retry-policy.ts'
+import { type Failure, ShareRecord, type Verdict, type Verdicts } from './share-record.ts'
 
 export interface SharePartition extends TopicPartition {
   readonly topicId: Uuid
@@ -10,6 +12,8 @@ export interface SharePartition extends TopicPartition {
 
 /** The share session in which records were acquired. Only that session can acknowledge them. */
 export interface DeliveryOwner {
+  readonly clock: Clock
+  readonly retryPolicy: RetryPolicy
   /** The delivery has its first acknowledgement to send. */
   onPending(delivery: Delivery): void
   onRenew(delivery: Delivery): void
@@ -30,11 +34,17 @@ export class Delivery implements Verdicts {
   isRenewable = true
   /** True until all acquired offsets have been read. */
   isDecoding = true
+  /** The offsets that wait for a deserializer to become available. Their locks are renewed meanwhile. */
+  stalled: readonly AcknowledgedRange[] | undefined
+  /** The group's delivery limit. Only Ottla's broker reports it, and only that broker takes errors for dead letters. */
+  deliveryLimit: number | undefined
   /** What could not be read. The program is told after it has had the readable records. */
   failure: { readonly error: unknown } | undefined
   readonly #owner: DeliveryOwner
   readonly #verdicts: (Verdict | undefined)[] = []
   readonly #pending = new RangeList()
+  /** The offsets that are released when a timer fires. They stay locked until then. */
+  readonly #backoffs = new Map<Timer, readonly number[]>()
   #openCount = 0
   #loss: unknown
 
@@ -46,9 +56,13 @@ export class Delivery implements Verdicts {
     this.lockDurationMs = lockDurationMs
   }
 
-  /** Whether some record has no verdict yet. */
+  /** Whether some record has no verdict yet, or waits for its retry. */
   get isOpen(): boolean {
-    return this.#openCount > 0 || this.isDecoding
+    return this.#openCount > 0 || this.isDecoding || this.isBackingOff
+  }
+
+  get isBackingOff(): boolean {
+    return this.#backoffs.size > 0
   }
 
   /** Whether the program has one of the records and has given no verdict on it. */
@@ -67,6 +81,8 @@ export class Delivery implements Verdicts {
 
   lose(reason: unknown): void {
     this.#loss ??= reason
+    for (const timer of this.#backoffs.keys()) timer.cancel()
+    this.#backoffs.clear()
   }
 
   add(record: ConsumedRecord<unknown, unknown>, deliveryCount: number): void {
@@ -76,24 +92,60 @@ export class Delivery implements Verdicts {
   }
 
   /** Queues an acknowledgement. Called directly for offsets that the program never sees. */
-  acknowledge(firstOffset: number, lastOffset: number, type: AcknowledgeType): void {
+  acknowledge(firstOffset: number, lastOffset: number, type: AcknowledgeType, failure?: string): void {
     const isFirst = this.#pending.isEmpty
-    this.#pending.add(firstOffset, lastOffset, type)
+    this.#pending.add(firstOffset, lastOffset, type, this.deliveryLimit === undefined ? undefined : failure)
     if (isFirst) this.#owner.onPending(this)
   }
 
-  settle(index: number, verdict: Verdict): Verdict {
-    const standing = this.#verdicts[index]
-    if (standing !== undefined) return standing
-    this.#verdicts[index] = verdict
-    this.#openCount -= 1
-    const { offset } = this.records[index]!
-    this.acknowledge(offset, offset, verdict)
-    return verdict
+  settle(index: number, verdict: Verdict, failure?: Failure): Verdict {
+    this.settleRange(index, index + 1, verdict, failure)
+    return this.#verdicts[index]!
   }
 
-  settleRange(start: number, end: number, verdict: Verdict): void {
-    for (let index = start; index < end; index += 1) this.settle(index, verdict)
+  settleRange(start: number, end: number, verdict: Verdict, failure?: Failure): void {
+    const message = failure && describeFailure(failure.error)
+    /** Offsets by delivery count. Records that failed together come back together. */
+    let retries: Map<number, number[]> | undefined
+    for (let index = start; index < end; index += 1) {
+      if (this.#verdicts[index] !== undefined) continue
+      this.#verdicts[index] = verdict
+      this.#openCount -= 1
+      const { offset, deliveryCount } = this.records[index]!
+      if (failure === undefined || verdict !== 'release' || this.#isLastAttempt(deliveryCount)) {
+        this.acknowledge(offset, offset, verdict, message)
+        continue
+      }
+      retries ??= new Map()
+      if (!retries.has(deliveryCount)) retries.set(deliveryCount, [])
+      retries.get(deliveryCount)!.push(offset)
+    }
+    if (retries === undefined) return
+    for (const [deliveryCount, offsets] of retries) {
+      this.#releaseAfter(failure?.delayMs ?? this.#owner.retryPolicy(deliveryCount), offsets)
+    }
+  }
+
+  #isLastAttempt(deliveryCount: number): boolean {
+    return this.deliveryLimit !== undefined && deliveryCount >= this.deliveryLimit
+  }
+
+  #releaseAfter(delayMs: number, offsets: readonly number[]): void {
+    const { clock } = this.#owner
+    const release = () => {
+      for (const offset of offsets) this.acknowledge(offset, offset, 'release')
+    }
+    if (delayMs === 0) {
+      release()
+      return
+    }
+    // The broker redelivers a record whose lock is gone, which is all that a retry asks for.
+    if (this.lossAt(clock.monotonicMs()) !== undefined) return
+    const timer = clock.setTimer(delayMs, () => {
+      this.#backoffs.delete(timer)
+      if (this.lossAt(clock.monotonicMs()) === undefined) release()
+    })
+    this.#backoffs.set(timer, offsets)
   }
 
   renew(): void {
@@ -104,12 +156,13 @@ export class Delivery implements Verdicts {
     return this.#pending.take()
   }
 
-  /** The records without a verdict, as a renewal. */
+  /** The records without a verdict, and those that wait for a retry or a deserializer, as a renewal. */
   renewal(): AcknowledgedRange[] {
     const list = new RangeList()
     for (const [index, { offset }] of this.records.entries()) {
       if (this.#verdicts[index] === undefined) list.add(offset, offset, 'renew')
     }
-    return list.take()
+    for (const offsets of this.#backoffs.values()) for (const offset of offsets) list.add(offset, offset, 'renew')
+    return [...list.take(), ...(this.stalled ?? [])]
   }
 }

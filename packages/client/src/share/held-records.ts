@@ -1,6 +1,7 @@
 import type { Clock, Timer } from '@ottla/platform'
 import type { AcknowledgedRange, AcknowledgementOutcome } from './acknowledgements.ts'
 import { Delivery, type DeliveryOwner, type SharePartition } from './delivery.ts'
+import type { RetryPolicy } from './retry-policy.ts'
 import { keyOf, RequestedPartitions } from './share-requests.ts'
 import type { ShareConfig } from './share-settings.ts'
 
@@ -12,6 +13,7 @@ const RENEW_AFTER = 0.5
 export interface HeldRecordsOptions {
   readonly clock: Clock
   readonly config: ShareConfig
+  readonly retryPolicy: RetryPolicy
   /** There are acknowledgements or renewals to send now. */
   readonly onDue: () => void
   readonly onOutcome: (outcome: AcknowledgementOutcome) => void
@@ -23,6 +25,8 @@ export interface HeldRecordsOptions {
 
 /** The deliveries of one share session: which have acknowledgements to send, and whose locks need renewing. */
 export class HeldRecords implements DeliveryOwner {
+  readonly clock: Clock
+  readonly retryPolicy: RetryPolicy
   readonly #options: HeldRecordsOptions
   readonly #held = new Set<Delivery>()
   readonly #pending = new Set<Delivery>()
@@ -33,6 +37,8 @@ export class HeldRecords implements DeliveryOwner {
 
   constructor(options: HeldRecordsOptions) {
     this.#options = options
+    this.clock = options.clock
+    this.retryPolicy = options.retryPolicy
   }
 
   /** Whether acknowledgements or renewals have waited long enough. */
@@ -138,7 +144,10 @@ export class HeldRecords implements DeliveryOwner {
     for (const delivery of this.#held) {
       const isAging = nowMs - delivery.lockedMs >= delivery.lockDurationMs * RENEW_AFTER
       const isIdle = nowMs - delivery.touchedMs >= config.maxPollIntervalMs || (isParked() && !delivery.isInUse)
-      if (isAging && !isIdle && delivery.isRenewable && !delivery.isDecoding) this.#renewing.add(delivery)
+      // The records of a delivery share one lock time, so a backoff keeps all of them locked.
+      const isWanted = !isIdle || delivery.isBackingOff
+      const isComplete = !delivery.isDecoding || delivery.stalled !== undefined
+      if (isAging && isWanted && delivery.isRenewable && isComplete) this.#renewing.add(delivery)
     }
     if (this.#renewing.size > 0) onDue()
   }

@@ -1,10 +1,18 @@
 import type { RecordIterator } from '@ottla/protocol/record'
+import { backoffAfter } from '../backoff.ts'
+import type { Cluster } from '../cluster.ts'
 import type { ConsumedRecord } from '../consumer/consumed-record.ts'
 import { FetchedChunk } from '../consumer/fetch/fetched-chunk.ts'
-import { isPromise, type RecordDecoder, type RecordOrigin } from '../consumer/record-decoder.ts'
+import {
+  DeserializerUnavailableError,
+  isPromise,
+  type RecordDecoder,
+  type RecordOrigin,
+} from '../consumer/record-decoder.ts'
 import type { OwnCodecs } from '../own-codecs.ts'
-import type { AcknowledgeType } from './acknowledgements.ts'
+import type { AcknowledgedRange, AcknowledgeType } from './acknowledgements.ts'
 import type { Delivery } from './delivery.ts'
+import { describeFailure } from './retry-policy.ts'
 
 export interface AcquiredRange {
   readonly firstOffset: number
@@ -22,7 +30,10 @@ export interface ReadOptions {
   readonly decoder: RecordDecoder<unknown, unknown>
   readonly isCrcChecked: boolean
   readonly codecs: OwnCodecs | undefined
+  readonly cluster: Pick<Cluster, 'clock' | 'random' | 'logger'>
 }
+
+const UNAVAILABLE_BACKOFF = { backoffMs: 100, backoffMaxMs: 5_000 }
 
 /**
  * Fills a delivery with its records, and acknowledges every acquired offset that the program will not see. Offsets without a
@@ -44,8 +55,13 @@ export async function readAcquired(delivery: Delivery, acquired: Acquired, optio
       for (const cursor = batch.read(); !walk.isDone && cursor.moveNext(); ) {
         const deliveryCount = walk.moveTo(cursor.offset)
         if (deliveryCount === undefined) continue
-        const adding = addRecord(delivery, cursor, deliveryCount, decoder, origin)
-        if (adding !== undefined) await adding
+        for (let failureCount = 1; ; failureCount += 1) {
+          const adding = addRecord(delivery, cursor, deliveryCount, decoder, origin)
+          const outage = isPromise(adding) ? await adding : adding
+          if (outage === undefined) break
+          delivery.stalled = walk.renewalFrom(cursor.offset)
+          if (await outlastsLock(delivery, outage, failureCount, options)) return
+        }
       }
     }
     // Offsets beyond the last batch may hold records that were cut off, so they are not gaps.
@@ -57,14 +73,30 @@ export async function readAcquired(delivery: Delivery, acquired: Acquired, optio
   delivery.isDecoding = false
 }
 
-/** Gives a promise only where a deserializer does. */
+/**
+ * Waits before the next attempt to decode. Releasing the records instead would use up their attempts during an outage of the
+ * schema registry. Returns true if the lock is gone meanwhile, in which case the broker delivers them again.
+ */
+async function outlastsLock(delivery: Delivery, error: Error, failureCount: number, { cluster }: ReadOptions) {
+  const { clock, random, logger } = cluster
+  const { topic, partition } = delivery.partition
+  if (failureCount === 1) logger?.warn({ topic, partition, error }, 'a deserializer is unavailable; waiting for it')
+  delivery.touchedMs = clock.monotonicMs()
+  const delayMs = backoffAfter(failureCount, { ...UNAVAILABLE_BACKOFF, random })
+  await new Promise<void>((resolve) => clock.setTimer(delayMs, resolve))
+  const isLost = delivery.lossAt(clock.monotonicMs()) !== undefined
+  if (isLost) delivery.isDecoding = false
+  return isLost
+}
+
+/** Returns the error if the deserializer is unavailable, and a promise only if the deserializer does. */
 function addRecord(
   delivery: Delivery,
   cursor: RecordIterator,
   deliveryCount: number,
   decoder: RecordDecoder<unknown, unknown>,
   origin: RecordOrigin,
-): Promise<void> | undefined {
+): Promise<Error | undefined> | Error | undefined {
   const { offset } = cursor
   try {
     const record = decoder.decode(cursor, origin)
@@ -76,7 +108,7 @@ function addRecord(
     }
     keep(delivery, offset, record, deliveryCount)
   } catch (error) {
-    giveBack(delivery, offset, error)
+    return giveBack(delivery, offset, error)
   }
   return undefined
 }
@@ -86,14 +118,18 @@ function keep(
   offset: number,
   record: ConsumedRecord<unknown, unknown> | undefined,
   deliveryCount: number,
-): void {
-  if (record === undefined) delivery.acknowledge(offset, offset, 'reject')
+): undefined {
+  delivery.stalled = undefined
+  if (record === undefined) delivery.acknowledge(offset, offset, 'reject', 'The record cannot be deserialized.')
   else delivery.add(record, deliveryCount)
 }
 
-function giveBack(delivery: Delivery, offset: number, error: unknown): void {
-  delivery.acknowledge(offset, offset, 'release')
+function giveBack(delivery: Delivery, offset: number, error: unknown): Error | undefined {
+  if (error instanceof DeserializerUnavailableError) return error
+  delivery.stalled = undefined
+  delivery.acknowledge(offset, offset, 'release', describeFailure(error))
   delivery.failure ??= { error }
+  return undefined
 }
 
 /** Walks over the acquired offsets in ascending order. It allocates nothing by offset: compaction may leave huge gaps. */
@@ -121,6 +157,13 @@ class RangeWalk {
     this.nextOffset = offset + 1
     const range = this.#ranges[this.#index]
     return range !== undefined && range.firstOffset <= offset ? range.deliveryCount : undefined
+  }
+
+  /** The acquired offsets from this one on, as a renewal. */
+  renewalFrom(offset: number): AcknowledgedRange[] {
+    return this.#ranges
+      .filter(({ lastOffset }) => lastOffset >= offset)
+      .map(({ firstOffset, lastOffset }) => ({ firstOffset: Math.max(firstOffset, offset), lastOffset, type: 'renew' }))
   }
 
   /** Acknowledges the acquired offsets before `end` that have not been passed. */

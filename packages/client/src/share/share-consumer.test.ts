@@ -1,3 +1,4 @@
+import { TransientError } from '@ottla/platform'
 import { World } from '@ottla/platform/simulated'
 import { type ErrorName, errorCodes } from '@ottla/protocol'
 import {
@@ -363,4 +364,52 @@ describe('run', () => {
       await consumer.commit()
       expect(told).toEqual(['release 0-0'])
     }))
+})
+
+describe('retry', () => {
+  it('renews the lock during a long backoff, also after the loop is left, and then releases', () =>
+    world.run(async () => {
+      offer(0, 'a', 'b')
+      const consumer = consume({ maxPollIntervalMs: 600_000 })
+      for await (const record of consumer) {
+        if (record.value === 'a') record.retry(new Error('busy'), { delayMs: 40_000 })
+        else break
+      }
+      await consumer.commit()
+      await world.sleep(41_000)
+      expect(told).toEqual(['release 1-1', 'renew 0-0', 'renew 0-0', 'release 0-0'])
+    }))
+
+  it('reports no failure if the lock expires during the backoff', () =>
+    world.run(async () => {
+      offer(0, 'a')
+      const consumer = consume({ shareAutoRenew: false, retry: { backoffMs: 2 * LOCK_MS } })
+      const [record] = await consumer.poll()
+      record!.retry()
+      await world.sleep(3 * LOCK_MS)
+      await consumer.commit()
+      expect([told, outcomes]).toEqual([[], []])
+    }))
+
+  it.each(['skip', 'stop'] as const)('keeps records locked while a deserializer is unavailable (%s)', (undecodable) =>
+    world.run(async () => {
+      offer(0, 'a', 'b', 'c')
+      let isDown = true
+      const deserialize = async (bytes: Uint8Array) => {
+        if (isDown && bytes[0] !== 0x61) throw new TransientError('503')
+        return Buffer.from(bytes).toString()
+      }
+      const consumer = consume({ value: { deserialize }, undecodable })
+      expect(await consumer.poll({ timeoutMs: LOCK_MS + 5_000 })).toEqual([])
+      isDown = false
+      expect((await consumer.poll({ timeoutMs: 10_000 })).map(({ value }) => value)).toEqual(['a', 'b', 'c'])
+      await consumer.commit()
+      expect(told).toEqual(['renew 0-2', 'renew 0-2', 'accept 0-2'])
+    }),
+  )
+
+  it('rejects invalid options', () => {
+    expect(() => consume({ retry: { backoffMs: -1 } })).toThrow('retry.backoffMs=-1: expected a number from 0')
+    expect(() => consume({ retry: { attempts: 3 } as object })).toThrow('set share.delivery.count.limit on the group')
+  })
 })

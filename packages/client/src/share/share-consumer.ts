@@ -11,6 +11,7 @@ import { ClientError } from '../errors.ts'
 import type { TracedRecords } from '../tracing/tracing.ts'
 import { within } from '../within.ts'
 import type { AcknowledgementOutcome } from './acknowledgements.ts'
+import { createRetryPolicy, type ShareRetryOptions } from './retry-policy.ts'
 import { ShareFetcher } from './share-fetcher.ts'
 import { ShareMember } from './share-member.ts'
 import { ShareOutcomes } from './share-outcomes.ts'
@@ -22,6 +23,8 @@ import { type Decoding, ShareSubscription, type ShareTopics } from './share-subs
 /** Kafka's settings for share consumers, in camelCase or under Kafka's own names, and what is ours. */
 export interface ShareConsumerOptions<K = Uint8Array, V = Uint8Array> extends ShareSettings, Decoding<K, V> {
   readonly topics?: ShareTopics | undefined
+  /** The backoff of `record.retry` and of handlers that fail. */
+  readonly retry?: ShareRetryOptions | undefined
   /** Hears the broker's answer to each acknowledgement, by partition. */
   readonly onAcknowledged?: ((outcome: AcknowledgementOutcome) => void) | undefined
   /** Ends loops and `run` after the records that are being handled. */
@@ -36,7 +39,7 @@ type AnyRecord = ShareRecord<unknown, unknown>
 type AnyItem = AnyRecord | ShareBatch<unknown, unknown>
 type Take<Item> = (nowMs: number) => Handed<Item> | undefined
 
-const ownOptions = ['topics', 'key', 'value', 'undecodable', 'onAcknowledged', 'signal']
+const ownOptions = ['topics', 'key', 'value', 'undecodable', 'retry', 'onAcknowledged', 'signal']
 /** How long `close` waits for a record that a loop is still handling, and for the handlers of `run`. */
 const LOOP_CLOSE_MS = 1_000
 const RUN_CLOSE_MS = 30_000
@@ -50,7 +53,7 @@ const ended = { done: true, value: undefined } as const
  *
  *     await using worker = client.shareConsumer({ groupId: 'mailers', topics: [mails] })
  *     for await (const mail of worker) {
- *       if (!(await deliver(mail.value))) mail.release()
+ *       if (!(await deliver(mail.value))) mail.retry()
  *     }
  *
  * A record without a verdict is accepted when the program asks for the next one, unless `share.acknowledgement.mode` is explicit.
@@ -98,6 +101,7 @@ export class ShareConsumer<R extends AnyRecord = ShareRecord> implements AsyncIt
     this.#outcomes = new ShareOutcomes({ groupId, logger: cluster.logger, onAcknowledged, onFailed })
     this.#fetcher = new ShareFetcher({
       ...shared,
+      retryPolicy: createRetryPolicy(options.retry, cluster.random),
       decoderOf: (topic) => subscription.decoderOf(topic),
       onData: () => supply.wake(),
       onOutcome: (outcome) => this.#outcomes.report(outcome),

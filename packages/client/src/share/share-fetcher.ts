@@ -7,6 +7,7 @@ import { isRetriableError } from '../errors.ts'
 import type { AcknowledgementOutcome } from './acknowledgements.ts'
 import type { Delivery, SharePartition } from './delivery.ts'
 import { type Acquired, readAcquired } from './read-acquired.ts'
+import type { RetryPolicy } from './retry-policy.ts'
 import { ShareSession } from './share-session.ts'
 import type { ShareConfig } from './share-settings.ts'
 
@@ -17,6 +18,7 @@ export interface ShareFetcherOptions {
   readonly cluster: Cluster
   readonly config: ShareConfig
   readonly memberId: string
+  readonly retryPolicy: RetryPolicy
   readonly topics: () => readonly string[]
   readonly decoderOf: (topic: string) => RecordDecoder<unknown, unknown>
   readonly onData: () => void
@@ -150,7 +152,7 @@ export class ShareFetcher {
     const decoder = decoderOf(delivery.partition.topic)
     this.fetchedBytes += acquired.bytes.length
     this.#decodingCount += 1
-    await readAcquired(delivery, acquired, { decoder, isCrcChecked: config.checkCrcs, codecs: cluster.codecs })
+    await readAcquired(delivery, acquired, { decoder, isCrcChecked: config.checkCrcs, codecs: cluster.codecs, cluster })
     this.#decodingCount -= 1
     this.#isWanted = false
     this.#ready.push(delivery)

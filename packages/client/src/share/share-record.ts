@@ -1,16 +1,27 @@
 import type { RecordHeader } from '@ottla/protocol/record'
 import type { ConsumedRecord } from '../consumer/consumed-record.ts'
 import { ClientError } from '../errors.ts'
+import { checkDelay } from './retry-policy.ts'
 
 /** What the program decides about a record. */
 export type Verdict = 'accept' | 'release' | 'reject'
 
-/** Keeps the verdicts on records that came together, by their index. */
+export interface RetryRecordOptions {
+  /** Waits this long instead of the consumer's backoff, for example as a `Retry-After` header says. */
+  readonly delayMs?: number | undefined
+}
+
+/** Why records are released or rejected. */
+export interface Failure extends RetryRecordOptions {
+  readonly error: unknown
+}
+
+/** Keeps the verdicts on records that came together, by their index. A release with a failure waits for the backoff. */
 export interface Verdicts {
   /** Gives the verdict that stands, which is the first one. */
-  settle(index: number, verdict: Verdict): Verdict
+  settle(index: number, verdict: Verdict, failure?: Failure): Verdict
   /** Settles the records of the range that have no verdict yet. */
-  settleRange(start: number, end: number, verdict: Verdict): void
+  settleRange(start: number, end: number, verdict: Verdict, failure?: Failure): void
   renew(): void
 }
 
@@ -53,14 +64,26 @@ export class ShareRecord<K = Uint8Array, V = Uint8Array> implements ConsumedReco
     this.#settle('accept')
   }
 
-  /** Gives the record back for another attempt by any member, until the group's delivery limit is reached. */
+  /** Gives the record back at once, which uses up one of its attempts. After a failure, prefer `retry`. */
   release(): void {
     this.#settle('release')
   }
 
-  /** Marks the record as one that cannot be processed. The group does not get it again. */
-  reject(): void {
-    this.#settle('reject')
+  /**
+   * Releases the record after a backoff, while the consumer goes on with other records. If this was its last attempt, the error goes
+   * into its dead letter.
+   *
+   * @example
+   * for await (const mail of worker) await deliver(mail.value).catch((error) => mail.retry(error))
+   */
+  retry(error?: unknown, { delayMs }: RetryRecordOptions = {}): void {
+    checkDelay(delayMs)
+    this.#settle('release', { error, delayMs })
+  }
+
+  /** Marks the record as one that cannot be processed. The group does not get it again. The error goes into its dead letter. */
+  reject(error?: unknown): void {
+    this.#settle('reject', { error })
   }
 
   /** Restarts the lock of this record, and of the unacknowledged records that were acquired with it. */
@@ -68,8 +91,8 @@ export class ShareRecord<K = Uint8Array, V = Uint8Array> implements ConsumedReco
     this.#verdicts.renew()
   }
 
-  #settle(verdict: Verdict): void {
-    const standing = this.#verdicts.settle(this.#index, verdict)
+  #settle(verdict: Verdict, failure?: Failure): void {
+    const standing = this.#verdicts.settle(this.#index, verdict, failure)
     if (standing === verdict) return
     const place = `${this.topic}-${this.partition} at offset ${this.offset}`
     throw new ClientError('invalid-state', `cannot ${verdict} ${place}: it is already ${pastTense[standing]}`)
@@ -108,9 +131,15 @@ export class ShareBatch<K = Uint8Array, V = Uint8Array> implements Iterable<Shar
     this.#verdicts.settleRange(this.#start, this.#end, 'release')
   }
 
-  /** Rejects the records that are not acknowledged yet. */
-  rejectAll(): void {
-    this.#verdicts.settleRange(this.#start, this.#end, 'reject')
+  /** Releases the records that are not acknowledged yet after a backoff, like `ShareRecord.retry`. */
+  retryAll(error?: unknown, { delayMs }: RetryRecordOptions = {}): void {
+    checkDelay(delayMs)
+    this.#verdicts.settleRange(this.#start, this.#end, 'release', { error, delayMs })
+  }
+
+  /** Rejects the records that are not acknowledged yet. The error goes into their dead letters. */
+  rejectAll(error?: unknown): void {
+    this.#verdicts.settleRange(this.#start, this.#end, 'reject', { error })
   }
 
   /** Restarts the locks of the records that are not acknowledged yet. */

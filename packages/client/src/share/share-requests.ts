@@ -1,4 +1,5 @@
-import { errorNameOf, errorText, KafkaError, type Uuid } from '@ottla/protocol'
+import { asExtension, errorNameOf, errorText, KafkaError, type Uuid } from '@ottla/protocol'
+import { deliveryFailure } from '@ottla/protocol/records'
 import { type AcknowledgedRange, acknowledgeTypes, sortedRanges } from './acknowledgements.ts'
 import type { Delivery, SharePartition } from './delivery.ts'
 
@@ -34,10 +35,11 @@ export class RequestedPartitions extends Map<string, RequestedPartition> {
   get topics() {
     return byTopicId(this.values(), ({ partition, ranges }) => ({
       partitionIndex: partition.partition,
-      acknowledgementBatches: sortedRanges(ranges).map(({ firstOffset, lastOffset, type }) => ({
+      acknowledgementBatches: sortedRanges(ranges).map(({ firstOffset, lastOffset, type, failure }) => ({
         firstOffset,
         lastOffset,
         acknowledgeTypes: [acknowledgeTypes[type]],
+        ...(failure !== undefined && { unknownTags: asExtension(deliveryFailure, { message: failure }) }),
       })),
     }))
   }

@@ -10,8 +10,8 @@ export interface ShareRunOptions<R, B> {
   /** How many calls may be under way at once; 1 where it is left out. */
   readonly concurrency?: number | undefined
   /**
-   * What becomes of the unacknowledged records of a call that fails; `run` then goes on. Without it they are released, and `run`
-   * ends with the error.
+   * What becomes of the unacknowledged records of a call that fails; `run` then goes on. `release` waits for the consumer's
+   * `retry` backoff. Without it they are released at once, and `run` ends with the error.
    */
   readonly onFailure?: ShareFailurePolicy | undefined
 }
@@ -86,11 +86,11 @@ export async function runShareHandlers<Item>(
       const first = delivery.records[start]!
       const verdict = typeof onFailure === 'function' ? await onFailure(error, first) : onFailure
       checkVerdict(verdict, error)
-      delivery.settleRange(start, end, verdict)
+      delivery.settleRange(start, end, verdict, { error })
       reader.onFailure(error, first, verdict)
-    } catch (error) {
-      delivery.settleRange(start, end, 'release')
-      failure ??= { error }
+    } catch (fatal) {
+      delivery.settleRange(start, end, 'release', { error, delayMs: 0 })
+      failure ??= { error: fatal }
       reader.wake()
     }
   }

@@ -1,6 +1,7 @@
 import type { Timer } from '@ottla/platform'
-import { KafkaError, type Uuid } from '@ottla/protocol'
+import { asExtension, extensionIn, KafkaError, type Uuid } from '@ottla/protocol'
 import { type ShareFetchResponse, shareAcknowledgeApi, shareFetchApi } from '@ottla/protocol/messages'
+import { deliveryLimit, deliveryLimitQuery } from '@ottla/protocol/records'
 import { backoffAfter } from '../backoff.ts'
 import type { Cluster } from '../cluster.ts'
 import type { Connection } from '../connection/connection.ts'
@@ -12,6 +13,7 @@ import { type AcknowledgementOutcome, sortedRanges } from './acknowledgements.ts
 import type { Delivery, SharePartition } from './delivery.ts'
 import { HeldRecords } from './held-records.ts'
 import type { Acquired } from './read-acquired.ts'
+import type { RetryPolicy } from './retry-policy.ts'
 import { answeredError, byTopicId, keyOf, type RequestedPartitions } from './share-requests.ts'
 import type { ShareConfig } from './share-settings.ts'
 
@@ -33,6 +35,7 @@ export interface ShareSessionOptions {
   readonly cluster: Cluster
   readonly config: ShareConfig
   readonly memberId: string
+  readonly retryPolicy: RetryPolicy
   readonly purpose: ConnectionPurpose
   /** Whether the program is waiting for records. */
   readonly isWanted: () => boolean
@@ -71,6 +74,8 @@ export class ShareSession {
   #wanted: ReadonlyMap<string, SharePartition> = new Map()
   /** The partitions that the broker has in the session. */
   #known: ReadonlyMap<string, SharePartition> = new Map()
+  readonly #limitQuery = asExtension(deliveryLimitQuery, {})
+  #deliveryLimit: number | undefined
   #connection: Connection | undefined
   #epoch = OPENING_EPOCH
   #isBusy = false
@@ -242,6 +247,7 @@ export class ShareSession {
       shareAcquireMode: isLimited ? 1 : 0,
       topics: requested.topics,
       forgottenTopicsData: byTopicId(forgotten, ({ partition }) => partition.partition),
+      unknownTags: this.#limitQuery,
     }
   }
 
@@ -252,6 +258,7 @@ export class ShareSession {
       this.#report(requested, key, errorOf(partition, acknowledgeErrorCode, acknowledgeErrorMessage))
     }
     const lockMs = response.acquisitionLockTimeoutMs > 0 ? response.acquisitionLockTimeoutMs : LOCK_MS
+    this.#deliveryLimit = extensionIn(deliveryLimit, response)?.count
     let failure: KafkaError | undefined
     let hasRecords = false
     for (const [key, answer] of answers) {
@@ -271,7 +278,9 @@ export class ShareSession {
     const error = errorOf(partition, answer.errorCode, answer.errorMessage)
     if (error === undefined && answer.acquiredRecords.length > 0) {
       const bytes = answer.records ?? new Uint8Array(0)
-      onAcquired(this.#held.hold(partition, lockMs), { bytes, ranges: answer.acquiredRecords })
+      const delivery = this.#held.hold(partition, lockMs)
+      delivery.deliveryLimit = this.#deliveryLimit
+      onAcquired(delivery, { bytes, ranges: answer.acquiredRecords })
     }
     if (error === undefined) return undefined
     this.#noticeMove(partition, error)

@@ -45,3 +45,24 @@ export const settingTime = record({
     field('isExact', 'bool', '0+'),
   ],
 })
+
+export const deliveryLimitQuery = record({
+  name: 'DeliveryLimitQuery',
+  about: 'Ottla only, in a ShareFetch request: asks for the delivery limit of the group.',
+  ...extension,
+  fields: [],
+})
+
+export const deliveryLimit = record({
+  name: 'DeliveryLimit',
+  about: 'Ottla only, in a ShareFetch response: how often the group delivers a record at most.',
+  ...extension,
+  fields: [field('count', 'int32', '0+')],
+})
+
+export const deliveryFailure = record({
+  name: 'DeliveryFailure',
+  about: 'Ottla only, in an acknowledgement batch: why the worker failed, for the dead letters of its records.',
+  ...extension,
+  fields: [field('message', 'string', '0+')],
+})

@@ -161,6 +161,14 @@ const defaultPrincipalDataFields: StructFields = [
   { name: 'name', from: 0, to: 0 },
   { name: 'tokenAuthenticated', from: 0, to: 0 },
 ]
+const deliveryFailureFields: StructFields = [
+  { name: 'message', from: 0, to: 0 },
+]
+const deliveryLimitFields: StructFields = [
+  { name: 'count', from: 0, to: 0 },
+]
+const deliveryLimitQueryFields: StructFields = [
+]
 const lagHistoryAnswerLagLineFields: StructFields = [
   { name: 'points', from: 0, to: 0 },
 ]
@@ -812,6 +820,9 @@ export const recordFields: Readonly<Record<string, StructFields>> = {
   SnapshotHeaderRecord: snapshotHeaderRecordFields,
   VotersRecord: votersRecordFields,
   DefaultPrincipalData: defaultPrincipalDataFields,
+  DeliveryFailure: deliveryFailureFields,
+  DeliveryLimit: deliveryLimitFields,
+  DeliveryLimitQuery: deliveryLimitQueryFields,
   LagHistoryAnswer: lagHistoryAnswerFields,
   LagHistoryQuery: lagHistoryQueryFields,
   SettingTime: settingTimeFields,

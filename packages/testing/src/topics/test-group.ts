@@ -1,16 +1,28 @@
-import type { Client, GroupDescription, TopicPartition } from '@ottla/client'
+import type { Client, TopicPartition } from '@ottla/client'
+import type { Settings } from '../options.ts'
 import { only, type TestContext } from '../test-context.ts'
 import { type Condition, expectThat, type WaitOptions } from '../waiting.ts'
 import { counted, listed, shown } from './test-record.ts'
 
 export interface GroupOffset extends TopicPartition {
-  /** `undefined` where the group has committed nothing for an assigned partition. */
+  /** `undefined` where the group has committed nothing for an assigned partition. For a share group, its start offset. */
   readonly committed: number | undefined
-  /** How many committed records the group has yet to pass. Transaction markers and aborted records do not count. */
+  /**
+   * How many committed records the group has yet to pass. Transaction markers and aborted records do not count.
+   * For a share group, how many records are neither accepted nor given up.
+   */
   readonly lag: number
 }
 
-/** A consumer group as a test looks at it. */
+interface Description {
+  readonly isShare: boolean
+  readonly state: string
+  readonly members: readonly { readonly clientId: string; readonly assignment: readonly TopicPartition[] }[]
+}
+
+type Position = TopicPartition & { readonly offset?: number | undefined; readonly lag?: number | undefined }
+
+/** A consumer group or a share group as a test looks at it. */
 export class TestGroup {
   readonly id: string
   readonly #context: TestContext
@@ -24,23 +36,40 @@ export class TestGroup {
   /** The partitions that the group has committed or is assigned. */
   async offsets(): Promise<GroupOffset[]> {
     const client = await this.#context.client()
-    const assigned = (await this.#describe(client))?.members.flatMap(({ assignment }) => assignment) ?? []
-    const places = new Map<string, TopicPartition & { offset?: number }>()
-    for (const one of [...assigned, ...(await client.admin.groups.committed(this.id))]) {
+    const { members = [], isShare = false } = (await describeGroup(client, this.id)) ?? {}
+    const positions = isShare ? await sharePositions(client, this.id) : await client.admin.groups.committed(this.id)
+    const places = new Map<string, Position>()
+    for (const one of [...members.flatMap(({ assignment }) => assignment), ...positions]) {
       places.set(`${one.topic} ${one.partition}`, one)
     }
     const sorted = [...places.values()].sort((a, b) => a.topic.localeCompare(b.topic) || a.partition - b.partition)
     return Promise.all(
-      sorted.map(async ({ topic, partition, offset }) => ({
+      sorted.map(async ({ topic, partition, offset, lag }) => ({
         topic,
         partition,
         committed: offset,
-        lag: await lagOf(client, { topic, partition }, offset),
+        lag: lag ?? (await lagOf(client, { topic, partition }, offset)),
       })),
     )
   }
 
-  /** Waits until the group has committed every record of its partitions. */
+  /**
+   * Sets group settings, also before the group exists.
+   *
+   * @example
+   * await kafka.group('mailers').configure({ 'share.auto.offset.reset': 'earliest', 'share.delivery.count.limit': 2 })
+   */
+  async configure(settings: Settings): Promise<void> {
+    const { admin } = await this.#context.client()
+    const changes = Object.entries(settings).map(([name, value]) => ({
+      name,
+      value: String(value),
+      operation: 'set' as const,
+    }))
+    only(await admin.configs.alter([{ resource: { type: 'group', name: this.id }, changes }]))
+  }
+
+  /** Waits until the group has committed every record of its partitions; a share group, until it has finished each. */
   expectCaughtUp(options?: WaitOptions): Promise<GroupOffset[]> {
     return expectThat(this.isCaughtUp(options))
   }
@@ -49,7 +78,7 @@ export class TestGroup {
   expectMembers(count: number, { timeout = this.#context.timeout }: WaitOptions = {}): Promise<void> {
     const look = async () => {
       const { state = 'unknown to the broker', members = [] } =
-        (await this.#describe(await this.#context.client())) ?? {}
+        (await describeGroup(await this.#context.client(), this.id)) ?? {}
       return {
         holds: members.length === count && (count === 0 || state === 'Stable'),
         value: undefined,
@@ -76,11 +105,28 @@ export class TestGroup {
     }
     return { timeout, look }
   }
+}
 
-  async #describe(client: Client): Promise<GroupDescription | undefined> {
-    const outcomes = await client.admin.groups.describeAll([this.id])
-    return outcomes[0]?.error?.errorName === 'GROUP_ID_NOT_FOUND' ? undefined : only(outcomes)
-  }
+/** Returns `undefined` for a group that does not exist yet. */
+export async function describeGroup({ admin }: Client, groupId: string): Promise<Description | undefined> {
+  const isMissing = (outcomes: readonly { readonly error: { readonly errorName: string } | undefined }[]) =>
+    outcomes[0]?.error?.errorName === 'GROUP_ID_NOT_FOUND'
+  const outcomes = await admin.groups.describeAll([groupId])
+  const consumerGroup = isMissing(outcomes) ? undefined : only(outcomes)
+  if (consumerGroup !== undefined && consumerGroup.state !== 'Dead') return { ...consumerGroup, isShare: false }
+  // Listing works on a broker without share groups too, where describing one would fail.
+  if (!(await admin.groups.list({ types: ['Share'] })).some((group) => group.groupId === groupId)) return undefined
+  const shared = await admin.groups.share.describe([groupId])
+  const shareGroup = isMissing(shared) ? undefined : only(shared)
+  return shareGroup && { ...shareGroup, isShare: true }
+}
+
+/** A partition in which the group has not started yet has neither an offset nor a lag. */
+async function sharePositions({ admin }: Client, groupId: string): Promise<Position[]> {
+  return only(await admin.groups.share.offsets([{ groupId }])).offsets.map((outcome) => {
+    const { topic, partition, startOffset, lag } = only([outcome])
+    return startOffset < 0 ? { topic, partition } : { topic, partition, offset: startOffset, lag }
+  })
 }
 
 async function lagOf(client: Client, place: TopicPartition, committed = 0): Promise<number> {

@@ -5,6 +5,120 @@ import type { Reader } from '../../reader.ts'
 import type { UnknownTag } from '../../unknown-tag.ts'
 import type { Writer } from '../../writer.ts'
 
+/** Ottla only, in an acknowledgement batch: why the worker failed, for the dead letters of its records. */
+export interface DeliveryFailure {
+  message: string
+  unknownTags?: UnknownTag[]
+}
+
+export const deliveryFailure: MessageCodec<DeliveryFailure> = {
+  name: 'DeliveryFailure',
+  lowestVersion: 0,
+  highestVersion: 0,
+  flexibleFrom: 0,
+  read: readDeliveryFailure,
+  write: writeDeliveryFailure,
+  create: createDeliveryFailure,
+}
+
+function readDeliveryFailure(reader: Reader, version: number): DeliveryFailure {
+  checkVersion('DeliveryFailure', version, 0, 0)
+  const message = reader.compactString()
+  const unknownTags = reader.unknownTags()
+  const value: DeliveryFailure = { message }
+  if (unknownTags !== undefined) value.unknownTags = unknownTags
+  return value
+}
+
+function writeDeliveryFailure(writer: Writer, value: MessageInput<DeliveryFailure>, version: number): void {
+  checkVersion('DeliveryFailure', version, 0, 0)
+  const { message = '', unknownTags } = value
+  writer.compactString(message)
+  writer.unknownTags(unknownTags)
+}
+
+function createDeliveryFailure(value: MessageInput<DeliveryFailure> = {}): DeliveryFailure {
+  const { message = '', unknownTags } = value
+  const created: DeliveryFailure = { message }
+  if (unknownTags !== undefined) created.unknownTags = unknownTags.slice()
+  return created
+}
+
+/** Ottla only, in a ShareFetch response: how often the group delivers a record at most. */
+export interface DeliveryLimit {
+  count: number
+  unknownTags?: UnknownTag[]
+}
+
+export const deliveryLimit: MessageCodec<DeliveryLimit> = {
+  name: 'DeliveryLimit',
+  lowestVersion: 0,
+  highestVersion: 0,
+  flexibleFrom: 0,
+  read: readDeliveryLimit,
+  write: writeDeliveryLimit,
+  create: createDeliveryLimit,
+}
+
+function readDeliveryLimit(reader: Reader, version: number): DeliveryLimit {
+  checkVersion('DeliveryLimit', version, 0, 0)
+  const countField = reader.int32()
+  const unknownTags = reader.unknownTags()
+  const value: DeliveryLimit = { count: countField }
+  if (unknownTags !== undefined) value.unknownTags = unknownTags
+  return value
+}
+
+function writeDeliveryLimit(writer: Writer, value: MessageInput<DeliveryLimit>, version: number): void {
+  checkVersion('DeliveryLimit', version, 0, 0)
+  const { count: countField = 0, unknownTags } = value
+  writer.int32(countField)
+  writer.unknownTags(unknownTags)
+}
+
+function createDeliveryLimit(value: MessageInput<DeliveryLimit> = {}): DeliveryLimit {
+  const { count: countField = 0, unknownTags } = value
+  const created: DeliveryLimit = { count: countField }
+  if (unknownTags !== undefined) created.unknownTags = unknownTags.slice()
+  return created
+}
+
+/** Ottla only, in a ShareFetch request: asks for the delivery limit of the group. */
+export interface DeliveryLimitQuery {
+  unknownTags?: UnknownTag[]
+}
+
+export const deliveryLimitQuery: MessageCodec<DeliveryLimitQuery> = {
+  name: 'DeliveryLimitQuery',
+  lowestVersion: 0,
+  highestVersion: 0,
+  flexibleFrom: 0,
+  read: readDeliveryLimitQuery,
+  write: writeDeliveryLimitQuery,
+  create: createDeliveryLimitQuery,
+}
+
+function readDeliveryLimitQuery(reader: Reader, version: number): DeliveryLimitQuery {
+  checkVersion('DeliveryLimitQuery', version, 0, 0)
+  const unknownTags = reader.unknownTags()
+  const value: DeliveryLimitQuery = {}
+  if (unknownTags !== undefined) value.unknownTags = unknownTags
+  return value
+}
+
+function writeDeliveryLimitQuery(writer: Writer, value: MessageInput<DeliveryLimitQuery>, version: number): void {
+  checkVersion('DeliveryLimitQuery', version, 0, 0)
+  const { unknownTags } = value
+  writer.unknownTags(unknownTags)
+}
+
+function createDeliveryLimitQuery(value: MessageInput<DeliveryLimitQuery> = {}): DeliveryLimitQuery {
+  const { unknownTags } = value
+  const created: DeliveryLimitQuery = {}
+  if (unknownTags !== undefined) created.unknownTags = unknownTags.slice()
+  return created
+}
+
 /** Ottla only, in a DescribeGroups response: lag over time, one line for each group of the query. */
 export interface LagHistoryAnswer {
   /** int16. */

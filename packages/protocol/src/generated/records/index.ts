@@ -69,10 +69,16 @@ export {
   type DefaultPrincipalData,
 } from './default-principal.ts'
 export {
+  deliveryFailure,
+  deliveryLimit,
+  deliveryLimitQuery,
   lagHistoryAnswer,
   lagHistoryQuery,
   settingTime,
   settingTimeQuery,
+  type DeliveryFailure,
+  type DeliveryLimit,
+  type DeliveryLimitQuery,
   type LagHistoryAnswer,
   type LagHistoryAnswerLagLine,
   type LagHistoryQuery,

@@ -1,0 +1,23 @@
+import { connect } from '@ottla/client'
+import { expect, it } from 'vitest'
+import { startBroker } from '../start.ts'
+
+it('follows the members and the progress of a share group', async () => {
+  await using kafka = await startBroker({ timeout: '60s' })
+  await using client = await connect({ bootstrapServers: kafka.bootstrapServers })
+  const group = kafka.group('mailers')
+  await group.configure({ 'share.auto.offset.reset': 'earliest' })
+  await kafka.topic('mails').produce('a', 'b', 'c')
+  const worker = client.shareConsumer({ groupId: 'mailers', topics: 'mails', shareAcknowledgementMode: 'explicit' })
+  const [first, second, third] = await worker.poll({ timeoutMs: 60_000 })
+  await group.expectMembers(1)
+  second!.accept()
+  third!.reject()
+  await worker.commit()
+  await expect(group.expectCaughtUp({ timeout: 0 })).rejects.toThrow('mails-0 committed=0 lag=1')
+  await expect(kafka.faults.expireSession('mailers')).rejects.toThrow('mailers is a share group')
+  first!.accept()
+  await worker.close()
+  await group.expectMembers(0)
+  expect(await group.expectCaughtUp()).toEqual([{ topic: 'mails', partition: 0, committed: 3, lag: 0 }])
+})
