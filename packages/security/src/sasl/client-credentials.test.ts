@@ -1,5 +1,6 @@
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http'
 import type { AddressInfo } from 'node:net'
+import { inspect } from 'node:util'
 import { NodeClock } from '@ottla/platform/node'
 import { afterEach, expect, it } from 'vitest'
 import { clientCredentialsTokens } from './client-credentials.ts'
@@ -91,4 +92,12 @@ it('says which provider does not answer', async () => {
   await close()
   const gone = clientCredentialsTokens({ ...login, tokenEndpointUrl }, world)
   await expect(gone()).rejects.toThrow('ECONNREFUSED')
+})
+
+it('keeps a password in the URL out of its errors', async () => {
+  const tokenEndpointUrl = (await provider(() => undefined)).replace('//', '//shop:hunter2@')
+  const tokens = clientCredentialsTokens({ ...login, tokenEndpointUrl }, { clock: new NodeClock(), fetch })
+  const error = inspect(await Promise.resolve(tokens()).catch((thrown: unknown) => thrown))
+  expect(error).toContain('no token from http://shop:')
+  expect(error).not.toContain('hunter2')
 })

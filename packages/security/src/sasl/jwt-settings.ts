@@ -1,5 +1,5 @@
 import { fileURLToPath } from 'node:url'
-import type { Disk } from '@ottla/platform'
+import { type Disk, maskUrlPasswords } from '@ottla/platform'
 import { SecurityConfigError } from '../security-config-error.ts'
 import type { Assertion, JwtBearer } from './jwt-bearer.ts'
 import type { TokenProvider } from './oauth-bearer.ts'
@@ -45,7 +45,7 @@ export function retrieverOf({ saslOauthbearerJwtRetrieverClass, ...settings }: J
 export function fileTokens(url: string, files: TokenFiles): TokenProvider {
   if (!/^file:\/\//i.test(url)) {
     throw new SecurityConfigError(
-      `sasl.oauthbearer.token.endpoint.url=${url}: expected file:// and the path of a token`,
+      `sasl.oauthbearer.token.endpoint.url=${maskUrlPasswords(url)}: expected file:// and the path of a token`,
     )
   }
   const path = fileURLToPath(url)

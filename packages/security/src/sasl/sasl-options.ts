@@ -1,4 +1,4 @@
-import type { Clock, Logger, Random } from '@ottla/platform'
+import { type Clock, type Logger, maskUrlPasswords, type Random } from '@ottla/platform'
 import { SecurityConfigError } from '../security-config-error.ts'
 import { type ClientAssertion, clientAssertionTokens } from './client-assertion.ts'
 import { type ClientCredentials, clientCredentialsTokens } from './client-credentials.ts'
@@ -76,7 +76,9 @@ function providerTokens(credentials: ProviderLogin, world: SaslWorld): TokenProv
     )
   }
   if (!/^https?:\/\//i.test(credentials.tokenEndpointUrl) || !URL.canParse(credentials.tokenEndpointUrl)) {
-    throw new SecurityConfigError(`the token endpoint is an address with https://, not ${credentials.tokenEndpointUrl}`)
+    throw new SecurityConfigError(
+      `the token endpoint is an address with https://, not ${maskUrlPasswords(credentials.tokenEndpointUrl)}`,
+    )
   }
   if (assertion && clientAssertion) throw new SecurityConfigError('set either assertion or clientAssertion, not both')
   if (assertion) return jwtBearerTokens({ ...credentials, assertion }, world)

@@ -1,4 +1,4 @@
-import type { Clock } from '@ottla/platform'
+import { type Clock, maskUrlPasswords } from '@ottla/platform'
 import { KafkaError } from '@ottla/protocol'
 import { claimsOf } from './json-web-token.ts'
 import type { TokenProvider } from './oauth-bearer.ts'
@@ -55,7 +55,10 @@ async function requestToken(
   } catch (error) {
     // fetch says no more than that it failed, and why in its cause.
     const { message, cause } = error as Error
-    throw new Error(`no token from ${url}: ${cause instanceof Error ? cause.message : message}`, { cause: error })
+    const problem = `no token from ${url}: ${cause instanceof Error ? cause.message : message}`
+    const masked = maskUrlPasswords(problem)
+    // The error of fetch quotes the URL too, so it is not kept if that has a password.
+    throw new Error(masked, masked === problem ? { cause: error } : {})
   } finally {
     timer.cancel()
   }
@@ -67,7 +70,7 @@ async function requestToken(
     return { token, expiresAtMs: typeof exp === 'number' ? exp * 1_000 : clock.now() + (lifeMs || 0) }
   }
   const reasons = [answer.error, answer.error_description].filter((reason) => typeof reason === 'string')
-  const why = `${url} gives no token to ${asker}: ${[status, ...reasons].join(' ')}`
+  const why = `${maskUrlPasswords(url)} gives no token to ${asker}: ${[status, ...reasons].join(' ')}`
   // What the identity provider cannot do now it may do later; what it refuses it will refuse again.
   if (status >= 500 || status === 429 || status === 408) throw new Error(why)
   throw new KafkaError('SASL_AUTHENTICATION_FAILED', `${why}; ${advice}`)
