@@ -246,9 +246,6 @@ importers:
       '@noble/ciphers':
         specifier: 2.5.0
         version: 2.5.0
-      ajv:
-        specifier: 8.20.0
-        version: 8.20.0
       ajv-formats:
         specifier: 3.0.1
         version: 3.0.1(ajv@8.20.0)
