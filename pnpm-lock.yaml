@@ -1142,6 +1142,9 @@ importers:
       ajv:
         specifier: 'catalog:'
         version: 8.20.0
+      esbuild:
+        specifier: 'catalog:'
+        version: 0.28.2
       jsonata:
         specifier: 'catalog:'
         version: 2.3.0

@@ -6,7 +6,18 @@ export interface JsonTexts {
   readonly valueJson?: string | undefined
 }
 
-export type ShownRecord = ConsumedRecord & JsonTexts
+/** The big-endian formats of Java's IntegerSerializer, LongSerializer, FloatSerializer and DoubleSerializer, and a UUID as 16 bytes. */
+export const primitiveTypes = ['int', 'long', 'float', 'double', 'uuid'] as const
+
+export type PrimitiveType = (typeof primitiveTypes)[number]
+
+/** Set for a part whose JSON does not come from a schema. */
+export interface BuiltInFormats {
+  readonly keyFormat?: PrimitiveType | 'json'
+  readonly valueFormat?: PrimitiveType | 'json'
+}
+
+export type ShownRecord = ConsumedRecord & JsonTexts & BuiltInFormats
 
 /** A view of the same bytes, not a copy. */
 export function bufferOf(bytes: Uint8Array): Buffer {

@@ -14,6 +14,7 @@ export { newKeyMaterial } from './keys/key-material.ts'
 export { type KeyService, LocalKeyService } from './keys/key-service.ts'
 export { avroNamesIn, outsideNames, recordNames } from './outside-names.ts'
 export { ProtobufSchema } from './protobuf/protobuf-schema.ts'
+export { createSamples, type Sample } from './samples/samples.ts'
 export {
   type Comparison,
   type CompatibilityPolicy,

@@ -49,6 +49,43 @@ describe('ottla consume', () => {
     expect(await offsets(...args)).toBe(expected)
   })
 
+  it('prints and finds binary keys and values by their types', async () => {
+    const value = Buffer.from('4033fd70a3d70a3d', 'hex')
+    const keys = ['0020000000000000', '0020000000000001'].map((hex) => Buffer.from(hex, 'hex'))
+    await kafka.topic(
+      'balances',
+      1,
+      keys.map((key) => ({ key, value })),
+    )
+    const find = (key: string) =>
+      kafka.ottla(
+        'consume',
+        'balances',
+        '-e',
+        '--key-type',
+        'long',
+        '--value-type',
+        'double',
+        '--key',
+        key,
+        '-f',
+        '%o %k %v',
+      )
+    expect((await find('9007199254740993')).out).toBe('1 9007199254740993 19.99')
+    expect(await find('c-17')).toMatchObject({ code: 2, err: expect.stringContaining('not a valid long') })
+  })
+
+  it('decodes __consumer_offsets with --readable, and otherwise pipes its bytes', async () => {
+    await kafka.client.admin.groups.commit('billing', [{ topic: 'orders', partition: 0, offset: 4 }])
+    const read = async (...more: string[]) =>
+      (await kafka.ottla('consume', '__consumer_offsets', '-e', '--grep', 'billing', ...more)).out
+    expect(JSON.parse(await read('--readable', '-o', 'json'))).toMatchObject({
+      key: { type: 'OffsetCommit', group: 'billing', topic: 'orders' },
+      value: { offset: 4 },
+    })
+    expect(await read()).toMatch(/^\0/)
+  })
+
   it('reads several topics and patterns, and names the topic in a table then', async () => {
     const { out } = await kafka.ottla('consume', 'orders', 'orders.eu', '--from', '-1:end', '--headers')
     expect(out.split('\n').sort()).toEqual([

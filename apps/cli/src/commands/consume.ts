@@ -1,3 +1,4 @@
+import { primitiveTypes } from '@ottla/records'
 import { Command, Option } from 'commander'
 import { accessOptions } from '../connect.ts'
 import { readOptions } from '../consume/read-options.ts'
@@ -60,6 +61,14 @@ export function consumeCommand(): Command {
         'print keys and values that have a schema in this registry as JSON, in the form of kafka-avro-console-consumer',
       ).env('OTTLA_REGISTRY'),
     )
+    .addOption(
+      new Option('--key-type <type>', 'decode binary keys of this type; --key then takes such a value').choices(
+        primitiveTypes,
+      ),
+    )
+    .addOption(new Option('--value-type <type>', 'decode binary values of this type').choices(primitiveTypes))
+    .option('--readable', 'decode the records of internal topics; the default on a terminal, with -o value or table')
+    .option('--no-readable', 'print records on a terminal as in a pipe')
     .addHelpText(
       'after',
       `
@@ -79,6 +88,7 @@ Examples:
   ottla consume orders --partition 0 --from 1200 --max 10 -o json
   ottla consume orders --from @-1h:end --grep A-1042 -o table
   ottla consume orders -e --filter 'value.total > 100' -f '%p:%o %k %v\\n'
+  ottla consume counts -e --key-type long --key 42 --value-type long -o table
   ottla consume --regex 'orders.*' --group audit
   ottla consume jobs --share-group workers --max 1
   ottla consume orders --registry http://127.0.0.1:8081

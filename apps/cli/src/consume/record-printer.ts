@@ -53,7 +53,9 @@ export class RecordPrinter {
 
   /** A user who sees nothing but escapes is told once how to read them. */
   #advise(records: readonly ShownRecord[]): void {
-    const binary = records.find(({ value, isControl }) => !isControl && value && (value.includes(0) || !isUtf8(value)))
+    const binary = records.find(
+      ({ value, valueJson, isControl }) => !isControl && !valueJson && value && (value.includes(0) || !isUtf8(value)),
+    )
     if (!binary?.value) return
     this.#mayAdvise = false
     const { value } = binary
@@ -62,7 +64,7 @@ export class RecordPrinter {
     tell(
       hasSchema
         ? 'these values seem to have schemas: --registry http://HOST:8081 prints them as JSON'
-        : "these values are binary: -o hex shows their bytes, and -f '%v{unpack[q]}\\n' reads numbers",
+        : 'these values are binary: -o hex shows their bytes, and --value-type long reads numbers',
     )
   }
 }

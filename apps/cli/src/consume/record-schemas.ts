@@ -2,7 +2,7 @@ import type { ConsumedRecord } from '@ottla/client'
 import { type RegistryClient, RegistryClientError } from '@ottla/serdes'
 import { JsonRecords } from '@ottla/serdes/schemas'
 import { tell } from '../output/status-line.ts'
-import type { JsonTexts } from './record-text.ts'
+import type { ShownRecord } from './record-text.ts'
 
 /** Records with their keys and values as JSON, where these have a schema in the registry. */
 export class RecordSchemas {
@@ -13,11 +13,14 @@ export class RecordSchemas {
     this.#json = new JsonRecords(registry)
   }
 
-  async read(records: readonly ConsumedRecord[]): Promise<readonly (ConsumedRecord & JsonTexts)[]> {
-    const read: (ConsumedRecord & JsonTexts)[] = []
+  async read(records: readonly ShownRecord[]): Promise<readonly ShownRecord[]> {
+    const read: ShownRecord[] = []
     for (const record of records) {
       // Most need no promise.
-      let [keyJson, valueJson] = [this.#textOf(record, 'key'), this.#textOf(record, 'value')]
+      let [keyJson, valueJson] = [
+        record.keyJson ?? this.#textOf(record, 'key'),
+        record.valueJson ?? this.#textOf(record, 'value'),
+      ]
       if (keyJson instanceof Promise) keyJson = await keyJson
       if (valueJson instanceof Promise) valueJson = await valueJson
       read.push({ ...record, keyJson, valueJson })

@@ -1,4 +1,5 @@
 import type { ConsumedRecord } from '@ottla/client'
+import { createBuiltInDecoder, matchPrimitive, type PrimitiveType } from '@ottla/records'
 import type { ClusterAccess } from '../connect.ts'
 import { counted } from '../output/amounts.ts'
 import { printable } from '../output/printable.ts'
@@ -13,6 +14,10 @@ export interface SelectionOptions extends ClusterAccess {
   readonly filter?: string
   /** Where the schemas of records are. */
   readonly registry?: string
+  readonly keyType?: PrimitiveType
+  readonly valueType?: PrimitiveType
+  /** Whether records are decoded for people rather than for programs. */
+  readonly readable?: boolean
 }
 
 /** Gives the records that match, with their keys and values as JSON where they have schemas. */
@@ -20,23 +25,25 @@ export type Select = (records: readonly ConsumedRecord[]) => Promise<readonly Sh
 
 /** Runs `work` with the selection that the options ask for. The registry and the engine are loaded only where needed. */
 export async function withSelection<T>(options: SelectionOptions, work: (select: Select) => Promise<T>): Promise<T> {
-  const { key, grep, filter: expression, registry } = options
+  const { key, grep, filter: expression, registry, keyType, valueType, readable = false } = options
+  const decode = await createBuiltInDecoder({ keyType, valueType, internalTopics: readable })
+  const isTypedKey = key && keyType && matchPrimitive(String(key), keyType)
   const filter = expression === undefined ? undefined : await compiled(expression)
   if (expression !== undefined && seemsToAssign(expression)) tell('--filter: a single = assigns; == compares')
   const matches = (record: ShownRecord) =>
-    (key === undefined || hasKey(record, key)) &&
+    (key === undefined || (isTypedKey ? isTypedKey(record.key) : hasKey(record, key))) &&
     (grep === undefined || contains(record, grep)) &&
     (filter === undefined || filter.matches(record))
   const chosen = (records: readonly ShownRecord[]) => (isSelective(options) ? records.filter(matches) : records)
   try {
-    if (registry === undefined) return await work(async (records) => chosen(records))
+    if (registry === undefined) return await work(async (records) => chosen(records.map(decode)))
     const [{ withRegistry }, { RecordSchemas }] = await Promise.all([
       import('../schema/registry-access.ts'),
       import('./record-schemas.ts'),
     ])
     return await withRegistry({ ...options, registry }, (client) => {
       const schemas = new RecordSchemas(client)
-      return work(async (records) => chosen(await schemas.read(records)))
+      return work(async (records) => chosen(await schemas.read(records.map(decode))))
     })
   } finally {
     if (filter?.firstFailure !== undefined) {

@@ -40,7 +40,8 @@ export async function runConsume(names: readonly string[], given: ConsumeOptions
   checkShareOptions(given)
   // A range with only an end, or a search that ends, would find nothing behind the last record.
   const looksBack = given.until !== undefined || (given.exitAtEnd && isSelective(given))
-  const options: Settled = { ...given, from: given.from ?? (looksBack ? 'earliest' : 'latest') }
+  const isForPeople = process.stdout.isTTY === true && /^(value|table)$/.test(given.output)
+  const options: Settled = { readable: isForPeople, ...given, from: given.from ?? (looksBack ? 'earliest' : 'latest') }
   const range = wantedRange(options, options.exitAtEnd === true)
   const topics = options.regex ? topicPattern(names) : names
   const printer = new RecordPrinter(options, options.regex === true || names.length > 1)

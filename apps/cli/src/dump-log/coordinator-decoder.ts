@@ -1,19 +1,10 @@
 import { type MessageCodec, Reader } from '@ottla/protocol'
 import type { RecordIterator } from '@ottla/protocol/record'
 import { type Json, recordToJson } from '@ottla/protocol/record-json'
+import { type CoordinatorRecord, isUndecodable } from '@ottla/records/internal-topics'
 import type { Shown } from './shown.ts'
-import { isUndecodable } from './undecodable.ts'
 
 type AnyCodec = MessageCodec<object>
-
-export interface CoordinatorRecord {
-  // biome-ignore lint/suspicious/noExplicitAny: what comes out of `read` goes into `recordToJson` of the same codec
-  readonly key: MessageCodec<any>
-  // biome-ignore lint/suspicious/noExplicitAny: as above
-  readonly value: MessageCodec<any>
-  /** Makes more of a value than its schema says. */
-  readonly refine?: (value: object, json: Json, bytes: Uint8Array) => Json
-}
 
 const KEY_VERSION = 0
 

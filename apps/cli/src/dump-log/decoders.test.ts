@@ -10,8 +10,7 @@ import {
   topicRecord,
 } from '@ottla/protocol/records'
 import { describe, expect, it } from 'vitest'
-import { clusterMetadataDecoder, remoteLogMetadataDecoder, shareGroupStateDecoder } from './decoders.ts'
-import { offsetsDecoder } from './offsets-decoder.ts'
+import { clusterMetadataDecoder, offsetsDecoder, remoteLogMetadataDecoder, shareGroupStateDecoder } from './decoders.ts'
 
 const record = (key: Uint8Array | null, value: Uint8Array | null) => ({ offset: 7, key, value }) as RecordIterator
 

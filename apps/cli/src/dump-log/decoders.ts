@@ -1,10 +1,10 @@
 import { DecodeError, type MessageCodec, Reader } from '@ottla/protocol'
 import { type Json, recordToJson } from '@ottla/protocol/record-json'
 import * as records from '@ottla/protocol/records'
+import { isUndecodable, offsetsRecords, shareStateRecords, transactionRecords } from '@ottla/records/internal-topics'
 import { coordinatorDecoder } from './coordinator-decoder.ts'
 import { kafkaTextOf } from './kafka-text.ts'
 import type { RecordDecoder, Shown } from './shown.ts'
-import { isUndecodable } from './undecodable.ts'
 
 type ValueDecoder = (bytes: Uint8Array) => Json
 
@@ -98,14 +98,9 @@ export const clusterMetadataDecoder: RecordDecoder = ({ offset, value }) =>
 export const remoteLogMetadataDecoder: RecordDecoder = ({ offset, value }) =>
   framedRecord(remoteLogCodecs, value, `Error at offset ${offset}, skipping.`)
 
-export const transactionLogDecoder = coordinatorDecoder([
-  { key: records.transactionLogKey, value: records.transactionLogValue },
-])
-
-export const shareGroupStateDecoder = coordinatorDecoder([
-  { key: records.shareSnapshotKey, value: records.shareSnapshotValue },
-  { key: records.shareUpdateKey, value: records.shareUpdateValue },
-])
+export const offsetsDecoder = coordinatorDecoder(offsetsRecords)
+export const transactionLogDecoder = coordinatorDecoder(transactionRecords)
+export const shareGroupStateDecoder = coordinatorDecoder(shareStateRecords)
 
 type AnyCodec = MessageCodec<object>
 

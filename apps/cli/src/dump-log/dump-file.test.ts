@@ -4,10 +4,15 @@ import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { SeededRandom } from '@ottla/platform/simulated'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { clusterMetadataDecoder, plainDecoder, shareGroupStateDecoder, transactionLogDecoder } from './decoders.ts'
+import {
+  clusterMetadataDecoder,
+  offsetsDecoder,
+  plainDecoder,
+  shareGroupStateDecoder,
+  transactionLogDecoder,
+} from './decoders.ts'
 import { classifyFile, dumpFile } from './dump-file.ts'
 import { type DumpOptions, MAX_BYTES_UNLIMITED } from './dump-options.ts'
-import { offsetsDecoder } from './offsets-decoder.ts'
 import { type DumpFormat, Output } from './output.ts'
 
 const data = fileURLToPath(new URL('../../testdata/dump-log/', import.meta.url))

@@ -2,6 +2,7 @@ import { exitCode } from '../exit-code.ts'
 import { printText } from '../output/print-text.ts'
 import {
   clusterMetadataDecoder,
+  offsetsDecoder,
   plainDecoder,
   remoteLogMetadataDecoder,
   shareGroupStateDecoder,
@@ -9,7 +10,6 @@ import {
 } from './decoders.ts'
 import { dumpFile } from './dump-file.ts'
 import { type DumpFlags, type DumpOptions, STRING_DECODER } from './dump-options.ts'
-import { offsetsDecoder } from './offsets-decoder.ts'
 import { Output } from './output.ts'
 import type { RecordDecoder } from './shown.ts'
 

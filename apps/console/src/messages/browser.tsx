@@ -7,9 +7,10 @@ import { Problem } from '../parts/layout.tsx'
 import { type Column, Table, Toggle } from '../parts/table.tsx'
 import { state } from '../state.ts'
 import { Detail, placeText } from './detail.tsx'
+import { primitiveChoices } from './part-types.ts'
 import { useSearch } from './use-search.ts'
 
-const QUERY = ['from', 'at', 'partition', 'key', 'text', 'filter', 'control', 'committed']
+const QUERY = ['from', 'at', 'partition', 'key', 'text', 'filter', 'keyType', 'valueType', 'control', 'committed']
 
 const starts = [
   ['', 'Newest'],
@@ -18,6 +19,8 @@ const starts = [
   ['time', 'Time'],
   ['live', 'Live'],
 ] as const
+
+const types = [['', 'Automatic'], ...primitiveChoices] as const
 
 const columns: readonly Column<Message>[] = [
   {
@@ -152,6 +155,20 @@ function QueryForm({ onSearch }: { onSearch: () => void }) {
         defaultValue={param('partition')}
       />
       <Field label="Key" name="key" placeholder="equals" defaultValue={param('key')} />
+      <Choice
+        label="Key type"
+        name="keyType"
+        of={types}
+        initial={param('keyType')}
+        onPick={(keyType) => go(here({ keyType }))}
+      />
+      <Choice
+        label="Value type"
+        name="valueType"
+        of={types}
+        initial={param('valueType')}
+        onPick={(valueType) => go(here({ valueType }))}
+      />
       <Field label="Text" name="text" type="search" placeholder="contains" defaultValue={param('text')} />
       <Field
         label="JavaScript filter"

@@ -8,6 +8,7 @@ import { hexDump } from '../parts/json-layout.ts'
 import { Loaded, Name, Problem } from '../parts/layout.tsx'
 import { change, useRead } from '../server.ts'
 import { notify, update } from '../state.ts'
+import { chosenTypes } from './part-types.ts'
 import { WriteMessage, writtenText } from './write.tsx'
 
 /** The message that waits for another to be compared with, as `topic:partition:offset`. */
@@ -25,7 +26,7 @@ export function isJson({ format }: Content): boolean {
 export function Detail({ topic, place }: { topic: string; place: string }) {
   const [partition = 0, offset = 0] = place.split(':').map(Number)
   const at = { topic, partition, offset }
-  const reading = useRead('message', at, false)
+  const reading = useRead('message', { ...at, ...chosenTypes() }, false)
   const panel = useRef<HTMLElement>(null)
   useLayoutEffect(() => panel.current?.scrollIntoView({ block: 'nearest' }), [])
   return (

@@ -1,9 +1,11 @@
-import type { Content, InputOf, Message, ResultOf } from '@ottla/console/api'
+import type { InputOf, Message, ResultOf } from '@ottla/console/api'
 import { counted } from '../parts/figures.ts'
-import { Action, Area, Choice, Field, numberOf, pairsOf, type Values } from '../parts/form.tsx'
+import { Action, Area, Choice, Field, numberOf, pairsOf, type Values, valuesOf } from '../parts/form.tsx'
 import { Problem } from '../parts/layout.tsx'
 import { change, useRead } from '../server.ts'
 import { state } from '../state.ts'
+import { restoreLineEnds } from './line-ends.ts'
+import { primitiveChoices } from './part-types.ts'
 
 const FILE_BYTES_MAX = 24 * 1024 * 1024
 
@@ -11,43 +13,31 @@ export function writtenText({ partition, offset }: ResultOf<'write-message'>): s
   return `Written to partition ${partition} at offset ${offset}`
 }
 
+type Part = 'key' | 'value'
+type Samples = ResultOf<'topic-schemas'>[Part]
+
 /** With `like`, the form starts with that message. */
 export function WriteMessage({ topic, like }: { topic: string; like?: Message }) {
   const write = async (values: Values) => {
-    const part = (name: 'key' | 'value') => {
-      const [format, text = ''] = [values[`${name}Format`], values[name]]
+    const part = (name: Part) => {
+      const format = values[`${name}Format`]
+      // FormData of some browsers has CRLF for each line end of a text area.
+      const text = restoreLineEnds((values[name] ?? '').replaceAll('\r\n', '\n'), like?.[name]?.text ?? '')
       const isNoKey = name === 'key' && text === '' && like?.key?.text !== ''
-      // The type of the edited message applies even before the choices have loaded.
       const messageType =
         format === 'schema' && !isNoKey ? (values[`${name}Type`] ?? like?.[name]?.messageType) : undefined
       return { format: isNoKey ? 'null' : format, text, messageType } as InputOf<'write-message'>['key']
     }
+    if (values.valueFormat === undefined) throw new Error("The topic's schemas are still loading; try again")
     const headers = pairsOf(values.headers).map(([key, value]) => ({ key, value }))
     const message = { key: part('key'), value: part('value'), headers }
     return writtenText(await change('write-message', { topic, partition: numberOf(values.partition), ...message }))
   }
-  const formats: [string, string][] = [
-    ['text', 'Text'],
-    ['json', 'JSON'],
-    ['hex', 'Hex'],
-  ]
-  if (state.session?.hasRegistry) formats.push(['schema', 'JSON, encoded by the latest schema'])
-  const formatOf = (content: Content | null | undefined) => (content === null ? 'null' : (content?.format ?? 'text'))
   return (
     <Action label={like ? 'Edit and write' : 'Write message'} title={`Write a message to ${topic}`} onSubmit={write}>
       <Area label="Key" name="key" rows={1} placeholder="none" defaultValue={like?.key?.text ?? ''} />
       <Area label="Value" name="value" rows={8} defaultValue={like?.value?.text ?? ''} />
-      <div class="row">
-        <Choice label="Key format" name="keyFormat" of={formats} initial={like?.key?.format ?? 'text'} />
-        <Choice
-          label="Value format"
-          name="valueFormat"
-          of={[...formats, ['null', 'Tombstone']]}
-          initial={formatOf(like?.value)}
-        />
-        <Field label="Partition" name="partition" type="number" min={0} placeholder="by key" />
-      </div>
-      {state.session?.hasRegistry && <MessageTypes topic={topic} like={like} />}
+      {state.session?.hasRegistry ? <SchemaFormats topic={topic} like={like} /> : <Formats like={like} />}
       <Area
         label="Headers"
         name="headers"
@@ -59,22 +49,62 @@ export function WriteMessage({ topic, like }: { topic: string; like?: Message })
   )
 }
 
-/** Offers the messages of a Protobuf schema that has several. */
-function MessageTypes({ topic, like }: { topic: string; like: Message | undefined }) {
-  const { data, error } = useRead('message-types', { topic }, false)
-  const choiceOf = (part: 'key' | 'value', label: string) => {
-    const [known, kept] = [data?.[part] ?? [], like?.[part]?.messageType]
-    // A type that the latest schema lacks stays selected, so that the message is not written as another one.
-    const types = kept === undefined || known.includes(kept) ? known : [kept, ...known]
-    return types.length > 1 && <Choice label={label} name={`${part}Type`} of={types} initial={kept ?? types[0]!} />
-  }
-  if (error !== undefined) return <Problem text={`The message types could not be loaded: ${error}`} />
-  const [key, value] = [choiceOf('key', 'Key message type'), choiceOf('value', 'Value message type')]
-  if (!key && !value) return null
+/** The formats appear once the topic's schemas are known, so that no message is written as text by accident. */
+function SchemaFormats({ topic, like }: { topic: string; like: Message | undefined }) {
+  const { data, error } = useRead('topic-schemas', { topic }, false)
+  if (data === undefined && error === undefined) return <p class="faint">Loading the topic's schemas…</p>
+  return (
+    <>
+      <Formats like={like} schemas={data} />
+      <Problem text={error && `The topic's schemas could not be loaded: ${error}`} />
+      <SchemaTools part="key" samples={data?.key ?? null} like={like} />
+      <SchemaTools part="value" samples={data?.value ?? null} like={like} />
+    </>
+  )
+}
+
+function Formats({ like, schemas }: { like: Message | undefined; schemas?: ResultOf<'topic-schemas'> | undefined }) {
+  const formats: (readonly [string, string])[] = [
+    ['text', 'Text'],
+    ['json', 'JSON'],
+    ['hex', 'Hex'],
+    ...primitiveChoices,
+  ]
+  if (state.session?.hasRegistry) formats.push(['schema', 'JSON, encoded by the latest schema'])
+  const initialOf = (part: Part) => like?.[part]?.format ?? (schemas?.[part] ? 'schema' : 'text')
   return (
     <div class="row">
-      {key}
-      {value}
+      <Choice label="Key format" name="keyFormat" of={formats} initial={initialOf('key')} />
+      <Choice
+        label="Value format"
+        name="valueFormat"
+        of={[...formats, ['null', 'Tombstone']]}
+        initial={like?.value === null ? 'null' : initialOf('value')}
+      />
+      <Field label="Partition" name="partition" type="number" min={0} placeholder="by key" />
+    </div>
+  )
+}
+
+/** Offers a sample, and the choice of a message type if a Protobuf schema has several. */
+function SchemaTools({ part, samples, like }: { part: Part; samples: Samples; like: Message | undefined }) {
+  if (samples === null || samples.length === 0) return null
+  const [known, kept] = [samples.flatMap(({ messageType }) => messageType ?? []), like?.[part]?.messageType]
+  // A type that the latest schema lacks stays selected, so that the message is not written as another one.
+  const types = kept === undefined || known.includes(kept) ? known : [kept, ...known]
+  const insert = (form: HTMLFormElement) => {
+    const chosen = valuesOf(form)[`${part}Type`]
+    const area = form.elements.namedItem(part) as HTMLTextAreaElement
+    area.value = (samples.find(({ messageType }) => messageType === chosen) ?? samples[0]!).text
+    area.focus()
+  }
+  const label = `${part === 'key' ? 'Key' : 'Value'} message type`
+  return (
+    <div class="row">
+      {types.length > 1 && <Choice label={label} name={`${part}Type`} of={types} initial={kept ?? types[0]!} />}
+      <button type="button" class="sample" onClick={({ currentTarget }) => insert(currentTarget.form!)}>
+        Insert a sample {part}
+      </button>
     </div>
   )
 }

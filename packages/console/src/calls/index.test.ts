@@ -224,7 +224,10 @@ it('keeps the type of a Protobuf message that is edited and written again', asyn
   await create('events')
   const schema = 'syntax = "proto3"; message Created { string id = 1; } message Cancelled { string id = 1; }'
   await change('register-schema', { subject: 'events-value', schemaType: 'PROTOBUF', schema, references: [] })
-  expect(await served.read('message-types', { topic: 'events' })).toEqual({ key: [], value: ['Created', 'Cancelled'] })
+  expect(await served.read('topic-schemas', { topic: 'events' })).toMatchObject({
+    key: null,
+    value: [{ messageType: 'Created' }, { messageType: 'Cancelled' }],
+  })
   const input = (value: unknown) => ({ topic: 'events', key: { format: 'null', text: '' }, value, headers: [] })
   const valueAt = async (offset: number) =>
     (await served.read('message', { topic: 'events', partition: '0', offset: String(offset) })).value
@@ -237,4 +240,29 @@ it('keeps the type of a Protobuf message that is edited and written again', asyn
     input({ ...cancelled, messageType: 'Paid' }),
     'no message Paid; it has Created, Cancelled',
   )
+})
+
+it('writes, shows and finds binary keys, which are not mistaken for schema ids', async () => {
+  await create('balances')
+  for (const key of ['9007199254740993', '9007199254740992']) {
+    const parts = { key: { format: 'long', text: key }, value: { format: 'double', text: '19.99' } }
+    await change('write-message', { topic: 'balances', ...parts, headers: [] }, { topic: 'balances' })
+  }
+  const types = { topic: 'balances', keyType: 'long', valueType: 'double' }
+  const { messages, notes } = await served.search({ ...types, key: '9007199254740993', filter: 'value > 10' })
+  expect(messages).toMatchObject([
+    { offset: 0, key: { format: 'long', text: '9007199254740993' }, value: { text: '19.99' } },
+  ])
+  expect(notes).toEqual([])
+  await expect(served.search({ ...types, key: 'c-17' })).rejects.toThrow("'c-17' is not a valid long")
+})
+
+it('decodes the records of __consumer_offsets', async () => {
+  await create('invoices')
+  await client.admin.groups.commit('billing', [{ topic: 'invoices', partition: 0, offset: 0 }])
+  const filter = 'key.type == "OffsetCommit" && key.group == "billing"'
+  const { messages } = await served.search({ topic: '__consumer_offsets', filter })
+  expect(messages.map(({ key, value }) => [JSON.parse(key!.text).topic, JSON.parse(value!.text).offset])).toEqual([
+    ['invoices', 0],
+  ])
 })

@@ -1,24 +1,27 @@
 import { HttpError } from '@ottla/http-server'
+import { encodePrimitive, primitiveTypes, UsageError } from '@ottla/records'
 import { RegistryClientError } from '@ottla/serdes'
-import { JsonRecords, JsonValueError, MessageTypeError } from '@ottla/serdes/schemas'
+import { createSamples, JsonRecords, JsonValueError, MessageTypeError } from '@ottla/serdes/schemas'
 import { z } from 'zod'
 import type { MaskedRecord } from '../messages/masks.ts'
 import { type Content, messageOf, WHOLE } from '../messages/message.ts'
 import { readRange } from '../messages/ranges.ts'
-import { messageQuery, Selection } from '../messages/selection.ts'
+import { messageQuery, partTypes, Selection } from '../messages/selection.ts'
 import { recordsOfFile, writeRecords } from '../messages/transfer.ts'
 import { type CallContext, call, name, whole } from './call.ts'
 import { registryOf } from './schemas.ts'
+import { requireReadable } from './subject-permissions.ts'
 
-export const messagePlace = z.object({ topic: name, partition: whole, offset: whole })
+export const messagePlace = z.object({ topic: name, partition: whole, offset: whole, ...partTypes })
 
 /** One record, decoded and masked, and what went wrong with decoding it. */
 export async function recordAt(
   context: CallContext,
-  { topic, partition, offset }: z.output<typeof messagePlace>,
+  { partition, offset, ...given }: z.output<typeof messagePlace>,
 ): Promise<{ record: MaskedRecord; selection: Selection }> {
   const { client, ended } = context
-  const query = messageQuery.parse({ topic, control: 'true' })
+  const { topic } = given
+  const query = messageQuery.parse({ ...given, control: 'true' })
   const selection = await Selection.open(query, context, ended)
   // Fails at once for a topic that is not there, where the next call would retry.
   await client.topic(topic, { allowAutoTopicCreation: false })
@@ -41,24 +44,25 @@ export const messageReads = {
     return { ...message, key: withType('key'), value: withType('value'), notes: selection.notes }
   }),
 
-  /** The Protobuf messages in the latest schemas of a topic, the default first. */
-  'message-types': call({ topic: name }, async (context, { topic }) => {
+  /** For the key and the value: `null` without a schema, else a sample for each Protobuf message type, the default first. */
+  'topic-schemas': call({ topic: name }, async (context, { topic }) => {
     const registry = registryOf(context)
-    const typesOf = async (part: string) => {
+    await requireReadable(context.client, [`${topic}-value`])
+    const samplesFor = async (part: string) => {
       try {
-        return await new JsonRecords(registry).messageTypes(await registry.latest(`${topic}-${part}`))
+        return await createSamples(await registry.latest(`${topic}-${part}`), registry)
       } catch (error) {
-        if (error instanceof RegistryClientError && error.status === 404) return []
+        if (error instanceof RegistryClientError && error.status === 404) return null
         throw error
       }
     }
-    const [key, value] = await Promise.all([typesOf('key'), typesOf('value')])
+    const [key, value] = await Promise.all([samplesFor('key'), samplesFor('value')])
     return { key, value }
   }),
 }
 
 const content = z.object({
-  format: z.enum(['text', 'json', 'hex', 'schema', 'null']),
+  format: z.enum(['text', 'json', 'hex', 'schema', 'null', ...primitiveTypes]),
   text: z.string(),
   messageType: z.string().optional(),
 })
@@ -75,10 +79,14 @@ async function bytesOf(context: CallContext, topic: string, part: string, given:
   }
   try {
     if (format === 'json') JSON.parse(text)
-    if (format !== 'schema') return Buffer.from(text)
+    if (format === 'json' || format === 'text') return Buffer.from(text)
+    if (format !== 'schema') return encodePrimitive(text, format)
     const registry = registryOf(context)
+    // Errors quote the schema.
+    await requireReadable(context.client, [`${topic}-${part}`])
     return (await new JsonRecords(registry).writer(await registry.latest(`${topic}-${part}`), messageType))(text)
   } catch (error) {
+    if (error instanceof UsageError) throw invalid(error.message)
     if (error instanceof MessageTypeError) throw invalid(`cannot be written as ${messageType}: ${error.message}`)
     if (error instanceof JsonValueError) throw invalid(`does not fit its schema: ${error.message}`)
     throw error instanceof SyntaxError ? invalid(`is not valid JSON: ${error.message}`) : error

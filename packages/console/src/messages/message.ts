@@ -1,11 +1,11 @@
 import { isUtf8 } from 'node:buffer'
-import { bufferOf, controlTypeOf } from '@ottla/records'
+import { bufferOf, controlTypeOf, type PrimitiveType } from '@ottla/records'
 import { isJson, type MaskedRecord } from './masks.ts'
 
 /** A key, a value or a header as the page shows it. */
 export interface Content {
   /** `schema` is JSON that a schema of the registry has decoded. */
-  readonly format: 'schema' | 'json' | 'text' | 'hex'
+  readonly format: 'schema' | 'json' | 'text' | 'hex' | PrimitiveType
   readonly text: string
   readonly bytes: number
   /** `text` is only the beginning. */
@@ -41,8 +41,8 @@ export function messageOf(record: MaskedRecord, limits: typeof ROW): Message {
     partition,
     offset,
     timestampMs,
-    key: contentOf(record.key, record.keyJson, limits.characters),
-    value: contentOf(record.value, record.valueJson, limits.characters),
+    key: partOf(record, 'key', limits.characters),
+    value: partOf(record, 'value', limits.characters),
     headers: headers.slice(0, limits.headers).map(({ key, value }) => ({
       key: key.slice(0, HEADER_CHARACTERS),
       value: contentOf(value, undefined, HEADER_CHARACTERS),
@@ -51,6 +51,14 @@ export function messageOf(record: MaskedRecord, limits: typeof ROW): Message {
     control: controlTypeOf(record),
     isMasked,
   }
+}
+
+function partOf(record: MaskedRecord, part: 'key' | 'value', limit: number): Content | null {
+  const [json, format] = [record[`${part}Json`], record[`${part}Format`]]
+  const content = contentOf(record[part], json, limit)
+  if (content === null || json === undefined || format === undefined) return content
+  const text = format === 'json' ? content.text : content.text.replaceAll('"', '')
+  return { ...content, format, text, schemaId: undefined }
 }
 
 function contentOf(bytes: Uint8Array | null, json: string | undefined, limit: number): Content | null {

@@ -1,5 +1,14 @@
 import type { Client, ConsumedRecord } from '@ottla/client'
-import { bufferOf, type ShownRecord, shownBytes } from '@ottla/records'
+import {
+  type BuiltInDecoder,
+  bufferOf,
+  createBuiltInDecoder,
+  matchPrimitive,
+  primitiveTypes,
+  type ShownRecord,
+  shownBytes,
+  UsageError,
+} from '@ottla/records'
 import { GuardedFilter } from '@ottla/records/guarded-filter'
 import { type RegistryClient, RegistryClientError } from '@ottla/serdes'
 import { JsonRecords } from '@ottla/serdes/schemas'
@@ -8,6 +17,9 @@ import { type MaskedRecord, type Masks, masked } from './masks.ts'
 
 const flag = z.stringbool().default(false)
 const text = z.string().max(10_000).optional()
+
+/** The binary types of keys and values that have no schema. */
+export const partTypes = { keyType: z.enum(primitiveTypes).optional(), valueType: z.enum(primitiveTypes).optional() }
 
 /** Which messages a user wants. The fields are text, as the address of the page has them. */
 export const messageQuery = z.object({
@@ -19,6 +31,7 @@ export const messageQuery = z.object({
   key: text,
   text,
   filter: text,
+  ...partTypes,
   control: flag,
   committed: flag,
 })
@@ -42,13 +55,22 @@ export class Selection {
   readonly #client: Client
   readonly #fields: ReadonlySet<string>
   readonly #text: RegExp | undefined
+  readonly #decodeBuiltIn: BuiltInDecoder
+  readonly #isTypedKey: ((key: Uint8Array | null) => boolean) | undefined
   #json: JsonRecords | undefined
   #filter: GuardedFilter | undefined
   #schemaProblem: string | undefined
 
   /** A filter has a thread, which lives until `close` or until `signal` is aborted. */
   static async open(query: MessageQuery, sources: SelectionSources, signal: AbortSignal): Promise<Selection> {
-    const selection = new Selection(query, sources)
+    const { topic, keyType, valueType } = query
+    if ((keyType ?? valueType) !== undefined && sources.masks.fieldsOf(topic).size > 0) {
+      throw new UsageError(
+        'A topic with masked fields cannot be read as numbers or UUIDs, which could show the hidden bytes',
+      )
+    }
+    const decoder = await createBuiltInDecoder({ keyType, valueType, internalTopics: topic.startsWith('__') })
+    const selection = new Selection(query, sources, decoder)
     if (query.filter) {
       const options = { limits: FILTER_LIMITS, label: 'The filter', clock: sources.client.clock, signal }
       selection.#filter = await GuardedFilter.compile(query.filter, options)
@@ -56,7 +78,9 @@ export class Selection {
     return selection
   }
 
-  private constructor(query: MessageQuery, { client, registry, masks }: SelectionSources) {
+  private constructor(query: MessageQuery, { client, registry, masks }: SelectionSources, decoder: BuiltInDecoder) {
+    this.#decodeBuiltIn = decoder
+    this.#isTypedKey = query.key && query.keyType ? matchPrimitive(query.key, query.keyType) : undefined
     this.#query = query
     this.#client = client
     this.#fields = masks.fieldsOf(query.topic)
@@ -83,11 +107,15 @@ export class Selection {
     const { clock } = this.#client
     const chosen: MaskedRecord[] = []
     let turnMs = clock.monotonicMs()
-    for (const record of records) {
+    for (const raw of records) {
       this.scanned += 1
-      if (record.isControl && !this.#query.control) continue
+      if (raw.isControl && !this.#query.control) continue
+      const record = this.#decodeBuiltIn(raw)
       // Most need no promise.
-      let [keyJson, valueJson] = [this.#decoded(record, 'key'), this.#decoded(record, 'value')]
+      let [keyJson, valueJson] = [
+        record.keyJson ?? this.#decoded(record, 'key'),
+        record.valueJson ?? this.#decoded(record, 'value'),
+      ]
       if (keyJson instanceof Promise) keyJson = await keyJson
       if (valueJson instanceof Promise) valueJson = await valueJson
       const decoded = keyJson === undefined && valueJson === undefined ? record : { ...record, keyJson, valueJson }
@@ -104,7 +132,7 @@ export class Selection {
 
   /** The Protobuf message type of a part of a record that `select` has returned. */
   messageTypeOf(record: ShownRecord, part: 'key' | 'value'): string | undefined {
-    if (record[`${part}Json`] === undefined) return undefined
+    if (record[`${part}Json`] === undefined || record[`${part}Format`] !== undefined) return undefined
     return this.#json?.messageTypeOf(record[part]!, { topic: record.topic, part }, record.headers)
   }
 
@@ -112,7 +140,9 @@ export class Selection {
     const { key } = this.#query
     const textOf = (bytes: Uint8Array | null) => (bytes === null ? '' : bufferOf(bytes).toString())
     const keyText = () => textOf(shownBytes(record.key, record.keyJson))
-    if (key && keyText() !== key && record.keyJson !== JSON.stringify(key)) return false
+    if (this.#isTypedKey !== undefined) {
+      if (!this.#isTypedKey(record.key)) return false
+    } else if (key && keyText() !== key && record.keyJson !== JSON.stringify(key)) return false
     if (this.#text !== undefined) {
       const headers = record.headers.flatMap((header) => [header.key, textOf(header.value)])
       const parts = [record.valueJson ?? textOf(record.value), keyText(), ...headers]

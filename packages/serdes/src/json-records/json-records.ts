@@ -2,7 +2,6 @@ import type { SerdeContext } from '@ottla/client'
 import type { RecordHeader } from '@ottla/protocol/record'
 import type { JsonStyle } from '../avro/codec/to-json.ts'
 import { jsonText, parseJson } from '../json.ts'
-import { messagesOf } from '../protobuf-values/message-index.ts'
 import { loadAvroType } from '../serde/avro-type.ts'
 import { compileJsonSchema } from '../serde/json-check.ts'
 import { Lookups } from '../serde/lookups.ts'
@@ -98,12 +97,6 @@ export class JsonRecords {
     }
     const [key, value] = [branchesOf('key'), branchesOf('value')]
     return key !== undefined && value !== undefined ? [...key, ...value] : (key ?? value)
-  }
-
-  /** The full names of the messages that `writer` accepts for a schema, the default first. Empty unless it is Protobuf. */
-  async messageTypes(schema: SchemaText): Promise<string[]> {
-    if (schema.schemaType !== 'PROTOBUF') return []
-    return messagesOf(await compileProtobuf(schema, this.#registry)).map(({ typeName }) => typeName)
   }
 
   /**

@@ -48,6 +48,7 @@ const expectRows = (...parts: string[]) =>
 /** Opens a dialog by its button, fills fields by their names, and submits it. */
 async function submit(action: string, fields: Record<string, string> = {}): Promise<void> {
   await press(action)
+  if (/^(Write message|Edit and write)$/.test(action)) await dialog().getByLabel('Value format').waitFor()
   for (const [name, value] of Object.entries(fields)) {
     const field = dialog().locator(`[name="${name}"]`)
     if (name === 'file') await field.setInputFiles(value)
@@ -275,14 +276,35 @@ describe.skipIf(!hasBrowser)('the console in a browser', () => {
       for (const [topic, schema] of Object.entries(schemas)) {
         await Promise.all([create(topic), register(topic, schema)])
         await open(`/topic?name=${topic}&filter=value.id === 7`)
-        await done('Write message', { value: '{"id":7}', valueFormat: 'schema' })
+        await done('Write message', { value: '{"id":7}' })
         await expectRows('{"id":7}')
         for await (const { value } of client.read({ topic, partition: 0, from: 0, until: 1 })) expect(value![0]).toBe(0)
       }
+      await open('/topic?name=avro')
+      await press('Write message')
+      await press('Insert a sample value')
+      await dialog().locator('[type=submit]').click()
+      await expectRows('{"id":0}', '{"id":7}')
       await follow('Schemas')
       await follow('avro-value')
       await done('New version', avro([{ name: 'coupon', type: 'string', default: '' }]))
       await expect.poll(() => textOf('ins'), WITHIN).toContain('"coupon"')
+    })
+
+    test('shows a binary key as a number, and keeps it and the line ends through an edit', async () => {
+      await create('letters')
+      const key = Buffer.from('0020000000000001', 'hex')
+      await client.produce('letters', [{ key, value: 'Dear customer,\r\nyour order\r\n' }])
+      await open('/topic?name=letters')
+      await page.getByLabel('Key type').selectOption('long')
+      await expectRows('9007199254740993')
+      await follow('0')
+      await done('Edit and write', { value: 'Dear customer,\nyour refund\n' })
+      const written = []
+      for await (const record of client.read({ topic: 'letters', partition: 0, from: 1, until: 2 })) {
+        written.push([Buffer.from(record.key!), Buffer.from(record.value!).toString()])
+      }
+      expect(written).toEqual([[key, 'Dear customer,\r\nyour refund\r\n']])
     })
 
     test('aborts a hanging transaction, and sees its marker', async () => {

@@ -1,6 +1,7 @@
 import { isTransientFailure } from '@ottla/platform'
 import type { RecordHeader } from '@ottla/protocol/record'
 import type { Rule, RuleSet } from '../../data-contract.ts'
+import { MissingLibraryError } from './optional-libraries.ts'
 import { type FailedRecord, RuleError, type RuleMode, type RulePlace, type RuleRun } from './rule-context.ts'
 import type { RuleWorld } from './rule-world.ts'
 
@@ -41,6 +42,8 @@ export class RuleList {
           if (result === false) throw new RuleError(rule.doc ?? `${rule.expr ?? 'the condition'} does not hold`)
         } else value = result
       } catch (thrown) {
+        // The rule has not run, so its action for a failure does not apply.
+        if (thrown instanceof MissingLibraryError) throw thrown
         error = thrown
       }
       const failed = error !== undefined || value === null || value === undefined

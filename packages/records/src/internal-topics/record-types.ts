@@ -2,8 +2,17 @@ import { type MessageCodec, Reader } from '@ottla/protocol'
 import { type Json, recordToJson } from '@ottla/protocol/record-json'
 import type { GroupMetadataValue } from '@ottla/protocol/records'
 import * as records from '@ottla/protocol/records'
-import { coordinatorDecoder } from './coordinator-decoder.ts'
 import { isUndecodable } from './undecodable.ts'
+
+/** One type of record in a coordinator's topic. */
+export interface CoordinatorRecord {
+  // biome-ignore lint/suspicious/noExplicitAny: what comes out of `read` goes into `recordToJson` of the same codec
+  readonly key: MessageCodec<any>
+  // biome-ignore lint/suspicious/noExplicitAny: as above
+  readonly value: MessageCodec<any>
+  /** Decodes the parts of a value that its schema leaves as bytes or rounds. */
+  readonly refine?: (value: object, json: Json, bytes: Uint8Array) => Json
+}
 
 class ExactReader extends Reader {
   lastInt64: bigint | undefined
@@ -15,7 +24,7 @@ class ExactReader extends Reader {
 }
 
 /** Records of `__consumer_offsets`: offsets and groups of every kind. */
-export const offsetsDecoder = coordinatorDecoder([
+export const offsetsRecords: readonly CoordinatorRecord[] = [
   { key: records.legacyOffsetCommitKey, value: records.legacyOffsetCommitValue },
   { key: records.offsetCommitKey, value: records.offsetCommitValue },
   {
@@ -55,7 +64,16 @@ export const offsetsDecoder = coordinatorDecoder([
   { key: records.streamsGroupTargetAssignmentMemberKey, value: records.streamsGroupTargetAssignmentMemberValue },
   { key: records.streamsGroupCurrentMemberAssignmentKey, value: records.streamsGroupCurrentMemberAssignmentValue },
   { key: records.streamsGroupTopologyKey, value: records.streamsGroupTopologyValue },
-])
+]
+
+export const transactionRecords: readonly CoordinatorRecord[] = [
+  { key: records.transactionLogKey, value: records.transactionLogValue },
+]
+
+export const shareStateRecords: readonly CoordinatorRecord[] = [
+  { key: records.shareSnapshotKey, value: records.shareSnapshotValue },
+  { key: records.shareUpdateKey, value: records.shareUpdateValue },
+]
 
 type JsonObject = { readonly [name: string]: Json }
 

@@ -1,0 +1,14 @@
+import { params } from '../address.ts'
+
+export const primitiveChoices = [
+  ['int', 'Int'],
+  ['long', 'Long'],
+  ['float', 'Float'],
+  ['double', 'Double'],
+  ['uuid', 'UUID'],
+] as const
+
+/** The binary types of keys and values that the address of the page selects. */
+export function chosenTypes(): Record<string, string> {
+  return Object.fromEntries(Object.entries(params('keyType', 'valueType')).filter(([, type]) => type !== ''))
+}

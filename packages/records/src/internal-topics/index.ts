@@ -1,0 +1,3 @@
+export { decodeInternalRecord } from './decode.ts'
+export { type CoordinatorRecord, offsetsRecords, shareStateRecords, transactionRecords } from './record-types.ts'
+export { isUndecodable } from './undecodable.ts'
