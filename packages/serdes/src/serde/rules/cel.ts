@@ -1,21 +1,10 @@
-import {
-  type CelInput,
-  CelScalar,
-  celEnv,
-  celMethod,
-  isCelError,
-  isCelList,
-  isCelMap,
-  isCelUint,
-  parse,
-  plan,
-} from '@bufbuild/cel'
-import { strings } from '@bufbuild/cel/ext'
+import type { CelInput } from '@bufbuild/cel'
 import { createRegistry, type DescFile, type Message, type Registry } from '@bufbuild/protobuf'
 import { reflect } from '@bufbuild/protobuf/reflect'
 import formats from 'ajv-formats'
 import type { Rule } from '../../data-contract.ts'
 import { forFields } from './field-rule.ts'
+import type { Cel } from './optional-libraries.ts'
 import { fieldsOf, RuleError, type RulePlace, type RuleRun } from './rule-context.ts'
 import { withinLimit } from './time-limit.ts'
 
@@ -33,7 +22,7 @@ const formatTests = {
   isUuid: 'uuid',
 } as const
 
-const functions = [
+const functionsOf = ({ strings, celMethod, CelScalar }: Cel) => [
   ...strings,
   ...Object.entries(formatTests).map(([name, format]) =>
     celMethod(name, CelScalar.STRING, [], CelScalar.BOOL, function () {
@@ -49,9 +38,9 @@ const functions = [
 const mayBeLong = /\.\s*(all|exists|exists_one|existsOne|filter|map|format|join|replace|split)\s*\(/
 
 /** `message` is the value. */
-export function celRule(rule: Rule, place: RulePlace): RuleRun {
+export function celRule(cel: Cel, rule: Rule, place: RulePlace): RuleRun {
   const registry = registryOf(place)
-  const evaluate = compile(rule, registry)
+  const evaluate = compile(cel, rule, registry)
   const fields = fieldsOf(place)
   return (value) => {
     const message = fields(value, (one, { type }) => (registry === undefined ? asCel(one, type) : one))
@@ -61,9 +50,9 @@ export function celRule(rule: Rule, place: RulePlace): RuleRun {
 }
 
 /** `value` is the field, and `message` the record that it is in. */
-export function celFieldRule(rule: Rule, place: RulePlace): RuleRun {
+export function celFieldRule(cel: Cel, rule: Rule, place: RulePlace): RuleRun {
   const registry = registryOf(place)
-  const evaluate = compile(rule, registry)
+  const evaluate = compile(cel, rule, registry)
   return forFields(rule, place, (value, { fullName, name, type, tags, message: owner }) => {
     if (type === 'ENUM' || type === 'FIXED') return value
     const message = registry === undefined ? owner : reflected(owner, registry)
@@ -79,16 +68,16 @@ export function celFieldRule(rule: Rule, place: RulePlace): RuleRun {
 }
 
 /** `guard; expression`: where the guard does not hold, the rule leaves values as they are. */
-function compile({ expr = '', kind }: Rule, registry: Registry | undefined): Evaluate {
-  const environment = celEnv({ funcs: functions, ...(registry !== undefined && { registry }) })
+function compile(cel: Cel, { expr = '', kind }: Rule, registry: Registry | undefined): Evaluate {
+  const environment = cel.celEnv({ funcs: functionsOf(cel), ...(registry !== undefined && { registry }) })
   const evaluator = (text: string): Evaluate => {
-    const program = plan(environment, parse(text))
+    const program = cel.plan(environment, cel.parse(text))
     const run = (variables: Variables) => program(variables as Record<string, CelInput>)
     const isBounded = !mayBeLong.test(text)
     return (variables) => {
       const result = isBounded ? run(variables) : withinLimit(() => run(variables))
-      if (isCelError(result)) throw new RuleError(`${text.trim()}: ${result.message}`)
-      return fromCel(result)
+      if (cel.isCelError(result)) throw new RuleError(`${text.trim()}: ${result.message}`)
+      return fromCel(cel, result)
     }
   }
   const end = expr.indexOf(';')
@@ -123,11 +112,11 @@ function asCel(value: unknown, type: string): unknown {
   return typeof value === 'number' && (type === 'INT' || type === 'LONG') ? BigInt(value) : value
 }
 
-function fromCel(value: unknown): unknown {
+function fromCel(cel: Cel, value: unknown): unknown {
   if (typeof value === 'bigint') return Number.isSafeInteger(Number(value)) ? Number(value) : value
-  if (isCelUint(value)) return fromCel(value.value)
-  if (isCelList(value)) return [...value].map(fromCel)
-  if (isCelMap(value)) return Object.fromEntries([...value].map(([key, one]) => [String(key), fromCel(one)]))
+  if (cel.isCelUint(value)) return fromCel(cel, value.value)
+  if (cel.isCelList(value)) return [...value].map((one) => fromCel(cel, one))
+  if (cel.isCelMap(value)) return Object.fromEntries([...value].map(([key, one]) => [String(key), fromCel(cel, one)]))
   // What Protobuf-ES reflects on.
   if (typeof value === 'object' && value !== null && 'message' in value && 'desc' in value) return value.message
   return value

@@ -1,7 +1,9 @@
 import { createCipheriv, createDecipheriv } from 'node:crypto'
-import { aessiv } from '@noble/ciphers/aes.js'
 import type { Random } from '@ottla/platform'
 import type { Algorithm } from '../../keys/key.ts'
+import { loadAesSiv } from './optional-libraries.ts'
+
+type AesSiv = Awaited<ReturnType<typeof loadAesSiv>>
 
 const VECTOR_BYTES = 12
 const TAG_BYTES = 16
@@ -15,13 +17,18 @@ const NOTHING = new Uint8Array(0)
 export class DataCipher {
   readonly #name: 'aes-128-gcm' | 'aes-256-gcm'
   readonly #key: Uint8Array
-  readonly #isSynthetic: boolean
+  /** Only for AES256_SIV, which Node does not have. */
+  readonly #siv: AesSiv | undefined
 
   /** `material` is the Protobuf message in which Tink keeps a key: its version, which is 0, and then the key itself. */
-  constructor(algorithm: Algorithm, material: Uint8Array) {
+  static async create(algorithm: Algorithm, material: Uint8Array): Promise<DataCipher> {
+    return new DataCipher(algorithm, material, algorithm === 'AES256_SIV' ? await loadAesSiv() : undefined)
+  }
+
+  private constructor(algorithm: Algorithm, material: Uint8Array, siv: AesSiv | undefined) {
     const start = material[0] === 0x08 ? 2 : 0
     const size = material[start + 1] ?? 0
-    this.#isSynthetic = algorithm === 'AES256_SIV'
+    this.#siv = siv
     this.#name = algorithm === 'AES128_GCM' ? 'aes-128-gcm' : 'aes-256-gcm'
     this.#key = Uint8Array.from(material.subarray(start + 2, start + 2 + size))
     const wanted = { AES128_GCM: 16, AES256_GCM: 32, AES256_SIV: 64 }[algorithm]
@@ -31,14 +38,14 @@ export class DataCipher {
   }
 
   encrypt(data: Uint8Array, random: Random): Buffer {
-    if (this.#isSynthetic) return Buffer.from(aessiv(this.#key, NOTHING).encrypt(Uint8Array.from(data)))
+    if (this.#siv) return Buffer.from(this.#siv(this.#key, NOTHING).encrypt(Uint8Array.from(data)))
     const vector = random.bytes(VECTOR_BYTES)
     const cipher = createCipheriv(this.#name, this.#key, vector)
     return Buffer.concat([vector, cipher.update(data), cipher.final(), cipher.getAuthTag()])
   }
 
   decrypt(encrypted: Uint8Array): Buffer {
-    if (this.#isSynthetic) return Buffer.from(aessiv(this.#key, NOTHING).decrypt(Uint8Array.from(encrypted)))
+    if (this.#siv) return Buffer.from(this.#siv(this.#key, NOTHING).decrypt(Uint8Array.from(encrypted)))
     const end = encrypted.length - TAG_BYTES
     if (end < VECTOR_BYTES) throw new TypeError(`${encrypted.length} bytes are too few to have been encrypted`)
     const decipher = createDecipheriv(this.#name, this.#key, encrypted.subarray(0, VECTOR_BYTES))

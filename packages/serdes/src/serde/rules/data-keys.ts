@@ -132,7 +132,7 @@ export class DataKeys {
       keyMaterial === undefined
         ? await this.#use(kek, (service, key) => service.decrypt(key, encrypted))
         : Buffer.from(keyMaterial, 'base64')
-    return { version, cipher: new DataCipher(this.#options.algorithm, material) }
+    return { version, cipher: await DataCipher.create(this.#options.algorithm, material) }
   }
 
   /** Other keys of the service may stand in where the first cannot be used, such as copies in other regions. */

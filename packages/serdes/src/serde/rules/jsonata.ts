@@ -1,4 +1,4 @@
-import jsonata from 'jsonata'
+import type jsonata from 'jsonata'
 import type { Rule } from '../../data-contract.ts'
 import { RuleError, type RuleRun } from './rule-context.ts'
 import { RULE_MS_MAX, withinLimit } from './time-limit.ts'
@@ -7,11 +7,11 @@ const DEPTH_MAX = 500
 const ITEMS_MAX = 1_000_000
 
 /** The value is the input, and the result the new value. */
-export function jsonataRule({ expr = '$' }: Rule): RuleRun {
+export function jsonataRule(compile: typeof jsonata, { expr = '$' }: Rule): RuleRun {
   const options = { timeout: RULE_MS_MAX, stack: DEPTH_MAX, sequence: ITEMS_MAX, RegexEngine: BoundedRegex }
   let expression: jsonata.Expression
   try {
-    expression = jsonata(expr, options as unknown as jsonata.JsonataOptions)
+    expression = compile(expr, options as unknown as jsonata.JsonataOptions)
   } catch (error) {
     throw failure(error)
   }

@@ -24,9 +24,15 @@ it('bundles without the optional libraries, and names the one that a rule needs'
   const outfile = join(folder, 'program.mjs')
   await build({
     stdin: { contents: PROGRAM, resolveDir: import.meta.dirname },
-    banner: { js: "import { createRequire as makeRequire } from 'node:module'; const require = makeRequire(import.meta.url)" },
+    banner: {
+      js: "import { createRequire as makeRequire } from 'node:module'; const require = makeRequire(import.meta.url)",
+    },
     external: peers,
-    bundle: true, platform: 'node', format: 'esm', conditions: ['source'], outfile,
+    bundle: true,
+    platform: 'node',
+    format: 'esm',
+    conditions: ['source'],
+    outfile,
   })
   const { stdout, stderr } = spawnSync(process.execPath, [outfile], { encoding: 'utf8' })
   expect([stderr, ...stdout.trim().split('\n')]).toEqual([

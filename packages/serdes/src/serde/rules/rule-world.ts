@@ -2,16 +2,17 @@ import type { Rule } from '../../data-contract.ts'
 import { once } from '../lookups.ts'
 import type { RegistryClient } from '../registry-client.ts'
 import type { DeadLetter } from './dead-letter.ts'
+import { loadCel, loadJsonata } from './optional-libraries.ts'
 import { parameterOf, RuleError, type RuleFactory, type RulePlace, type RuleRun } from './rule-context.ts'
 import type { RuleNeeds, RuleOptions } from './rule-options.ts'
 
 /** Each language is loaded when a rule asks for it. */
 const factories: Readonly<Record<string, (world: RuleWorld) => Promise<RuleFactory>>> = {
-  CEL: async () => (await import('./cel.ts')).celRule,
-  CEL_FIELD: async () => (await import('./cel.ts')).celFieldRule,
+  CEL: async () => (await import('./cel.ts')).celRule.bind(undefined, await loadCel()),
+  CEL_FIELD: async () => (await import('./cel.ts')).celFieldRule.bind(undefined, await loadCel()),
   ENCRYPT: async (world) => (await import('./encryption.ts')).encryptFields(world),
   ENCRYPT_PAYLOAD: async (world) => (await import('./encryption.ts')).encryptPayload(world),
-  JSONATA: async () => (await import('./jsonata.ts')).jsonataRule,
+  JSONATA: async () => (await import('./jsonata.ts')).jsonataRule.bind(undefined, await loadJsonata()),
 }
 
 export class RuleWorld implements RuleNeeds {
