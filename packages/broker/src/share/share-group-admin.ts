@@ -26,13 +26,18 @@ export class ShareGroupAdmin {
   }
 
   /** Runs in the background. What fails here is asked for again by a later heartbeat. */
-  initialize(groupId: string, { stateEpoch, partitions }: Initialization): void {
+  initialize(groupId: string, { stateEpoch, partitions, added }: Initialization): void {
     const { states, logger } = this.#context
     const patience = this.#patience()
     const ids = idsOf(groupId, partitions)
     const run = async () => {
-      const outcomes = await forEach(ids, (id) => states.initialize(id, stateEpoch, -1, patience))
-      const done = byTopic(ids.filter((_id, index) => outcomes[index] === undefined))
+      const startOffsetOf = ({ topicId, partition }: PartitionId) => (added?.get(topicId)?.has(partition) ? 0 : -1)
+      const outcomes = await forEach(ids, (id) => states.initialize(id, stateEpoch, startOffsetOf(id), patience))
+      // A new topic is done as a whole. Otherwise the retry would take its remaining partitions for added ones.
+      const failed = byTopic(ids.filter((_id, index) => outcomes[index] !== undefined))
+      const isDone = (id: PartitionId, index: number) =>
+        outcomes[index] === undefined && (added?.has(id.topicId) === true || !failed.has(id.topicId))
+      const done = byTopic(ids.filter(isDone))
       await this.#run(groupId, (shard) => shard.share.states.initialized(groupId, done))
       const failure = outcomes.find((outcome) => outcome !== undefined)
       if (failure !== undefined) throw failure

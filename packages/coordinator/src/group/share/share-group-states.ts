@@ -22,6 +22,11 @@ export interface ShareGroupStatesOptions {
 export interface Initialization {
   readonly stateEpoch: number
   readonly partitions: TopicPartitions
+  /**
+   * Those of `partitions` that were added to a topic that the group already reads. They start at offset 0, because
+   * `share.auto.offset.reset` would skip what was written before the group noticed them (KAFKA-20742).
+   */
+  readonly added?: TopicPartitions
 }
 
 /** What the share coordinator has done for an administrator. */
@@ -68,7 +73,9 @@ export class ShareGroupStates {
     const partitions = isRetryDue ? missing : without(missing, initializing)
     if (partitions.size === 0 || group.stateChangeCount > 0) return undefined
     records.push(this.#initializingRecord(group, partitions))
-    return { stateEpoch, partitions }
+    const isAdded = (topicId: Uuid, partition: number) =>
+      initialized.has(topicId) || initializing.get(topicId)?.has(partition) === false
+    return { stateEpoch, partitions, added: filtered(partitions, isAdded) }
   }
 
   /** The broker is about to ask the share coordinator. */
