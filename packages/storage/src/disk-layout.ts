@@ -10,6 +10,8 @@ export const LOG_START_OFFSET_CHECKPOINT = 'log-start-offset-checkpoint'
 export const HIGH_WATERMARK_CHECKPOINT = 'replication-offset-checkpoint'
 export const LEADER_EPOCH_CHECKPOINT = 'leader-epoch-checkpoint'
 export const PARTITION_METADATA = 'partition.metadata'
+/** With this suffix earlier releases remove it, so it cannot go stale while they work in the folder. Apache Kafka ignores it. */
+export const UNSYNCED_ROLLS_MARK = 'unsynced-rolls.tmp'
 
 /** Of a file whose log is done with it, until its time has come. */
 export const REMOVED_SUFFIX = '.deleted'

@@ -75,7 +75,8 @@ export class LogFlusher {
     // Recovery may have found a truncated segment, and cannot know whether the truncation was synced.
     const isSynced = !(includesActive && segments.lastCreated.isDirty)
     const isDone = target <= state.recoveryPoint && isIndexed && isSynced && !state.areNamesDirty && !epochs.isDirty
-    if ((isDone || state.isBlank) && !isLast) return
+    const isMarkObsolete = state.unsyncedRolls.isSet && (isLast || state.config.isCompacted)
+    if (((isDone && !isMarkObsolete) || state.isBlank) && !isLast) return
     const startedMs = state.environment.clock.monotonicMs()
     try {
       await state.syncFolder()
@@ -84,6 +85,8 @@ export class LogFlusher {
       await this.#writeEpochs()
       if (isLast) await this.#complete()
       await this.#syncNames()
+      // A roll that began during this run may rely on the mark.
+      if (isMarkObsolete && segments.active.baseOffset === baseOffset) await state.unsyncedRolls.clear()
     } catch (error) {
       // Who came before this run began may be answered by the next one, which then has to do what this one has not.
       this.#includesActive ||= includesActive

@@ -678,6 +678,44 @@ test.each(Array.from({ length: 20 }, (_, index) => index))(
   },
 )
 
+test.each(Array.from({ length: 20 }, (_, index) => index))(
+  'a loss of power leaves no hole in a log that is compacted only from the next start on (seed %i)',
+  async (seed) => {
+    const world = new World(seed)
+    const node = world.node('a')
+    const environment = () => testEnvironment(node.platform, { recentBytesMax: 0 })
+    await world.run(async () => {
+      const log = await openTestLog(environment(), { config: small })
+      for (const path of ['/', '/logs', folder]) await node.platform.disk.syncDirectory(path)
+      await Promise.all(Array.from({ length: 40 }, () => log.append(testBatch(4, { valueBytes: 100 }), fromClient)))
+    })
+    node.crash()
+    node.restart()
+    await world.run(async () => {
+      const log = await openTestLog(environment(), { ...unclean, config: { ...small, isCompacted: true } })
+      const offsets = [...batches((await readAll(log)).bytes)].map(({ baseOffset }) => baseOffset)
+      expect(offsets).toEqual(Array.from({ length: log.logEndOffset / 4 }, (_, index) => 4 * index))
+    })
+  },
+)
+
+test('a log that was switched to compact keeps the gaps that it copies from its leader', async () => {
+  const world = new World(1)
+  const node = world.node('a')
+  const config = { ...small, isCompacted: true }
+  await world.run(async () => {
+    const log = await open(node)
+    for (let count = 0; count < 10; count += 1) await log.append(testBatch(4, { valueBytes: 100 }), fromClient)
+    log.setConfig({ ...log.config, isCompacted: true })
+    await log.appendAsFollower(testBatch(19, { baseOffset: 100, valueBytes: 90 }))
+  })
+  node.restart()
+  await world.run(async () => {
+    const log = await openTestLog(testEnvironment(node.platform), { ...unclean, config })
+    expect(log.logEndOffset).toBe(119)
+  })
+})
+
 test.each([true, false])('a log syncs ahead of its next roll only if it is compacted: %s', async (isCompacted) => {
   const world = new World(1)
   await world.run(async () => {

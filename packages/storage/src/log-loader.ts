@@ -9,6 +9,7 @@ import {
   LEADER_EPOCH_CHECKPOINT,
   parseSegmentFileName,
   segmentFileName,
+  UNSYNCED_ROLLS_MARK,
 } from './disk-layout.ts'
 import type { LogEnvironment } from './environment.ts'
 import { epochsInBatches, startInEpochs } from './epoch-load.ts'
@@ -55,6 +56,8 @@ export interface LoadedLog {
   readonly indexedOffset: number
   /** Offset of the newest producer snapshot; -1 without one. */
   readonly snapshotOffset: number
+  /** See `UnsyncedRollsMark`. */
+  readonly hasUnsyncedRolls: boolean
   /** What must be done before the first write; `undefined` where the folder is synced. */
   readonly syncFolder: (() => Promise<void>) | undefined
 }
@@ -93,6 +96,7 @@ class LogLoader {
   /** Names of what a stop has left half done. They go when it is clear that the log can be opened. */
   #leftovers: string[] = []
   #areNamesDirty = false
+  #hasUnsyncedRolls = false
   /** Segments without the file of their offset index, until their indexes are rebuilt. */
   readonly #unindexed = new Set<Segment>()
 
@@ -151,6 +155,7 @@ class LogLoader {
       recoveryPoint: Math.min(this.#options.recoveryPoint, logEndOffset),
       indexedOffset: this.#segments.find((segment) => !segment.areIndexesWritten)?.baseOffset ?? logEndOffset,
       snapshotOffset,
+      hasUnsyncedRolls: this.#hasUnsyncedRolls,
       syncFolder,
     }
   }
@@ -176,7 +181,8 @@ class LogLoader {
     for (const { name } of names) {
       const file = parseSegmentFileName(name)
       const isOrphan = file !== undefined && file.kind !== 'snapshot' && !bases.has(file.baseOffset)
-      if (isOrphan || isLeftoverFile(name)) this.#leftovers.push(name)
+      if (name === UNSYNCED_ROLLS_MARK && !this.#options.wasCleanShutdown) this.#hasUnsyncedRolls = true
+      else if (isOrphan || isLeftoverFile(name)) this.#leftovers.push(name)
     }
     const sorted = [...bases].sort((left, right) => left - right)
     this.#snapshots.sort((left, right) => left - right)
@@ -258,7 +264,7 @@ class LogLoader {
   async #recover(): Promise<number> {
     const { recoveryPoint, wasCleanShutdown, path } = this.#options
     const { clock } = this.#environment
-    const { isCompacted } = this.#options.config
+    const isGapAHole = this.#hasUnsyncedRolls || !this.#options.config.isCompacted
     const startedMs = clock.monotonicMs()
     const activeIndex = this.#segments.length - 1
     const holding = this.#segments.findLastIndex((segment) => segment.baseOffset <= recoveryPoint)
@@ -274,7 +280,7 @@ class LogLoader {
       }
       // The end of an unsynced segment may be lost while a later one has reached the disk. Compaction leaves such gaps
       // too, above a recovery point that may be old. So a compacted log syncs each segment before it creates the next.
-      if (index > first && segment.baseOffset > endOffset && segment.baseOffset > recoveryPoint && !isCompacted) {
+      if (index > first && segment.baseOffset > endOffset && segment.baseOffset > recoveryPoint && isGapAHole) {
         const sizeBytes = this.#segments[index - 1]!.sizeBytes
         await this.#cut(index - 1, { sizeBytes, endOffset, damage: `offset ${endOffset} is missing` })
         break

@@ -8,6 +8,7 @@ import { writeProducerSnapshot } from './producer-snapshot.ts'
 import type { ProducerState } from './producer-state.ts'
 import { RecentBatches } from './recent-batches.ts'
 import { SegmentList } from './segment-list.ts'
+import { UnsyncedRollsMark } from './unsynced-rolls.ts'
 
 /**
  * What the parts of one log (writer, flusher, reader) share. It belongs to that log alone.
@@ -24,6 +25,7 @@ export class LogState {
   readonly producers: ProducerState
   readonly epochs: LeaderEpochs
   readonly recent: RecentBatches
+  readonly unsyncedRolls: UnsyncedRollsMark
   /**
    * On it the work on its files takes turns: what writes the indexes of finished segments, removes segments, puts cleaned
    * ones in place, truncates the log or moves it. A flush takes a turn too. The roll of a compacted log waits for a
@@ -66,6 +68,7 @@ export class LogState {
     this.producers = log.producers
     this.epochs = log.epochs
     this.recent = new RecentBatches(environment.recentBytes)
+    this.unsyncedRolls = new UnsyncedRollsMark(environment, options.path, log.hasUnsyncedRolls)
     this.logStartOffset = log.logStartOffset
     this.highWatermark = log.logStartOffset
     this.recoveryPoint = log.recoveryPoint

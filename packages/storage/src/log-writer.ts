@@ -447,14 +447,25 @@ export class LogWriter {
     const before = state.segments.before(segment)
     // While it has no successor: zeros in the middle of a log would be a hole.
     await before?.trim()
-    // Gaps between segments are normal in a compacted log, so recovery cannot detect a lost end. None may be lost, then.
-    if (state.config.isCompacted) await this.#actions.flush()
+    await this.#guardAgainstHole()
     await segment.create(preallocatedBytes(state.config))
     state.areNamesDirty = true
     before?.left()
     this.#queue.shift()
     this.#actions.onSegmentLeft()
     pending.resolve?.()
+  }
+
+  /** Either the records before a new segment are synced, or recovery is told to look for a hole. */
+  async #guardAgainstHole(): Promise<void> {
+    const { config, fileWork, unsyncedRolls, recoveryPoint, logEndOffset } = this.#state
+    if (config.isCompacted) {
+      // Gaps between segments are normal in a compacted log, so recovery cannot detect a lost end. None may be lost, then.
+      await this.#actions.flush()
+      if (unsyncedRolls.isSet) await fileWork.runExclusive(() => unsyncedRolls.clear())
+    } else if (!unsyncedRolls.isSet && recoveryPoint < logEndOffset) {
+      await fileWork.runExclusive(() => unsyncedRolls.set())
+    }
   }
 
   /** A write has failed: whatever is not in the file never happened. */

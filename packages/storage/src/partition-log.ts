@@ -206,6 +206,8 @@ export class PartitionLog {
   /** Holds for what is appended from now on. */
   setConfig(config: LogConfig): void {
     this.#state.config = config
+    // Removes the mark, before the cleaner leaves gaps.
+    if (config.isCompacted && this.#state.unsyncedRolls.isSet) this.#flushInBackground()
   }
 
   /**

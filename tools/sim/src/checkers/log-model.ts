@@ -71,8 +71,6 @@ export class LogModel {
   config: LogConfig
   /** Records may be missing from here on, as compaction has it. */
   wasCompacted = false
-  /** Its segments were not always synced one before the next. */
-  wasUncompacted = false
   /** Offsets may be missing: the log copies another one that was compacted. */
   hasGaps = false
   /** By offset. */
@@ -141,7 +139,7 @@ export class LogModel {
       this.wasCompacted = true
       this.compactionLagMs = Math.min(this.compactionLagMs, config.minCompactionLagMs)
       this.deleteRetentionMs = Math.min(this.deleteRetentionMs, config.deleteRetentionMs)
-    } else this.wasUncompacted = true
+    }
     if (config.isDeleted) {
       this.retains = true
       this.retentionMs = Math.min(this.retentionMs, config.retentionMs)
@@ -274,20 +272,6 @@ export class LogModel {
     if (kept >= 0) this.batches.length = kept
     this.end = Math.min(this.end, endOffset)
     this.durableEnd = Math.min(this.durableEnd, endOffset)
-  }
-
-  /** Of what is not durable only these are left. */
-  dropMissing(found: ReadonlySet<KnownBatch>): void {
-    // Appends without an answer may be gone as well, and a snapshot of producers behind the hole tell of them.
-    for (const { producerId } of this.pending) this.forgetful.add(producerId)
-    this.batches = this.batches.filter((batch) => {
-      if (batch.baseOffset < this.durableEnd || found.has(batch)) return true
-      this.forgetful.add(batch.producerId)
-      this.hasForgotten = true
-      this.#doubtKeys([batch])
-      this.#doubtEnded([batch])
-      return false
-    })
   }
 
   /** Everything was removed, and the log begins here. */

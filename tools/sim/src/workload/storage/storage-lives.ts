@@ -178,10 +178,7 @@ export class StorageLives {
     const lostFrom = this.#rotted.get(model) ?? Number.POSITIVE_INFINITY
     // Known ones that are gone stand in the way of what is there now.
     model.demandEnd(logEndOffset, { mayLose: this.#hasCrashed, lostFrom })
-    const content = await readLog(model, log, { random: this.#random, isQuiet: true })
-    // A hole in segments that were rolled before the log became a compacted one looks like any other gap.
-    const mayHaveHole = this.#hasCrashed && model.wasCompacted && model.wasUncompacted
-    if (mayHaveHole && content !== undefined) model.dropMissing(new Set(content.known))
+    await readLog(model, log, { random: this.#random, isQuiet: true })
     model.endRecovery(logEndOffset, this.#hasCrashed)
     model.logStart = log.logStartOffset
     if (logStartOffset === logEndOffset) model.forgetAll()
