@@ -52,6 +52,8 @@ export interface LogConfig {
   readonly isPreallocated: boolean
   /** `file.delete.delay.ms` */
   readonly fileDeleteDelayMs: number
+  /** `remote.storage.enable`: Apache Kafka may have moved the records below the first segment to remote storage. */
+  readonly isTiered?: boolean
 }
 
 /** Kafka's own defaults. */

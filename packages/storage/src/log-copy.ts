@@ -132,6 +132,11 @@ export class LogCopy {
     }
   }
 
+  /** To be called when all is copied, before the copy gets the name of the log. */
+  keepRemotePart(): void {
+    if (this.#log.retainedStartOffset < this.#log.logStartOffset) this.#future!.copyEpochsOf(this.#log)
+  }
+
   /** Brings everything to the disk and lets go of the files. */
   async close(): Promise<void> {
     await this.#future?.close()

@@ -50,6 +50,8 @@ export interface LoadedLog {
   readonly producers: ProducerState
   readonly epochs: LeaderEpochs
   readonly logStartOffset: number
+  /** See `LogState`. */
+  readonly remoteStartOffset: number | undefined
   readonly logEndOffset: number
   readonly recoveryPoint: number
   /** See `LogState`. */
@@ -136,7 +138,8 @@ class LogLoader {
     if (this.#areEpochsLost) await this.#remakeEpochs()
     const logStartOffset = Math.max(checkpointedStart, this.#segments[0]!.baseOffset)
     this.#epochs.truncateFromEnd(logEndOffset)
-    this.#epochs.truncateFromStart(logStartOffset)
+    const remoteStartOffset = this.#findRemoteStart(checkpointedStart, logStartOffset)
+    this.#epochs.truncateFromStart(remoteStartOffset ?? logStartOffset)
     const snapshotOffset = await this.#removeStraySnapshots(logEndOffset)
     // A kill may have come between the making of a file and the sync of its name. If the first segment's name were lost
     // and that of a later one not, the log would seem to begin there.
@@ -151,6 +154,7 @@ class LogLoader {
       producers: this.#producers,
       epochs: this.#epochs,
       logStartOffset,
+      remoteStartOffset,
       logEndOffset,
       recoveryPoint: Math.min(this.#options.recoveryPoint, logEndOffset),
       indexedOffset: this.#segments.find((segment) => !segment.areIndexesWritten)?.baseOffset ?? logEndOffset,
@@ -244,6 +248,15 @@ class LogLoader {
     if (found > 0)
       this.#logger.warn({ path, logStartOffset: found }, 'log start offset is missing; taken from the leader epochs')
     return found
+  }
+
+  /** Kafka keeps the checkpoint and the leader epochs of a tiered log at the start of its remote part. Either may be behind. */
+  #findRemoteStart(checkpointedStart: number, logStartOffset: number): number | undefined {
+    const { config, path } = this.#options
+    const remoteStartOffset = Math.max(checkpointedStart, this.#epochs.entries[0]?.startOffset ?? logStartOffset)
+    if (config.isTiered !== true || remoteStartOffset >= logStartOffset) return undefined
+    this.#logger.warn({ path, remoteStartOffset, logStartOffset }, 'records in remote storage are kept but not served')
+    return remoteStartOffset
   }
 
   /** The offset after the last batch, with everything behind it truncated and the producers up to there loaded. */

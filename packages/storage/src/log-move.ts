@@ -144,6 +144,7 @@ export class LogMove {
     const { topic, partition } = this.log
     await this.#copy.copyAll(this.#abort.signal)
     const { logEndOffset } = this.#copy
+    this.#copy.keepRemotePart()
     await this.#copy.close()
     await this.#actions.carryCompaction()
     const path = this.target.pathOf(partitionFolderName(topic, partition))
@@ -178,7 +179,7 @@ export class LogMove {
   }
 
   #open(path: string, endOffset: number): Promise<PartitionLog> {
-    const { topic, topicId, partition, config, logStartOffset, highWatermark } = this.log
+    const { topic, topicId, partition, config, retainedStartOffset, highWatermark } = this.log
     return PartitionLog.open(this.#environment, {
       topic,
       topicId,
@@ -188,7 +189,7 @@ export class LogMove {
       config,
       wasCleanShutdown: true,
       recoveryPoint: endOffset,
-      logStartOffset: Math.min(logStartOffset, endOffset),
+      logStartOffset: Math.min(retainedStartOffset, endOffset),
       highWatermark: Math.min(highWatermark, endOffset),
     })
   }

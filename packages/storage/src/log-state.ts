@@ -34,6 +34,12 @@ export class LogState {
   readonly fileWork = new Lane()
   config: LogConfig
   logStartOffset: number
+  /**
+   * Where the part of a tiered log begins that is only in Kafka's remote storage, below `logStartOffset`; `undefined` if there is
+   * none. It cannot be read here. Kafka deletes remote segments that its leader epochs or its log start do not cover, so both
+   * reach back to this offset on disk.
+   */
+  remoteStartOffset: number | undefined
   highWatermark: number
   /** Below it everything survives a crash of the machine. */
   recoveryPoint: number
@@ -70,6 +76,7 @@ export class LogState {
     this.recent = new RecentBatches(environment.recentBytes)
     this.unsyncedRolls = new UnsyncedRollsMark(environment, options.path, log.hasUnsyncedRolls)
     this.logStartOffset = log.logStartOffset
+    this.remoteStartOffset = log.remoteStartOffset
     this.highWatermark = log.logStartOffset
     this.recoveryPoint = log.recoveryPoint
     this.indexedOffset = log.indexedOffset
@@ -120,9 +127,16 @@ export class LogState {
     return recoveryPoint <= indexedOffset ? recoveryPoint : recoveryPoint - 1
   }
 
+  /** The first offset that has not been deleted, in remote storage or here. */
+  get retainedStartOffset(): number {
+    return this.remoteStartOffset ?? this.logStartOffset
+  }
+
   /** The log start as it is to be written down; `undefined` where the first segment says it. */
   get lastingLogStart(): number | undefined {
     if (this.#keptStart !== undefined) return this.#keptStart
+    // For a tiered log Kafka does not look at the first segment.
+    if (this.config.isTiered === true) return this.retainedStartOffset
     return this.logStartOffset > this.segments.first.baseOffset ? this.logStartOffset : undefined
   }
 
@@ -137,8 +151,9 @@ export class LogState {
 
   /** Readers find nothing below any more. The caller has it written down. */
   moveStart(offset: number): void {
-    if (offset <= this.logStartOffset) return
-    this.logStartOffset = offset
+    if (offset <= this.retainedStartOffset) return
+    this.remoteStartOffset = offset < this.logStartOffset ? offset : undefined
+    this.logStartOffset = Math.max(this.logStartOffset, offset)
     this.epochs.truncateFromStart(offset)
   }
 

@@ -122,6 +122,11 @@ export class PartitionLog {
     return this.#state.logStartOffset
   }
 
+  /** The log start for other replicas: below `logStartOffset` if Kafka has moved records to remote storage. */
+  get retainedStartOffset(): number {
+    return this.#state.retainedStartOffset
+  }
+
   /** One past the last offset that a write call has returned for. */
   get logEndOffset(): number {
     return this.#state.logEndOffset
@@ -307,7 +312,7 @@ export class PartitionLog {
   incrementLogStartOffset(offset: number): boolean {
     const state = this.#state
     if (offset > state.highWatermark) return false
-    if (offset <= state.logStartOffset) return true
+    if (offset <= state.retainedStartOffset) return true
     state.moveStart(offset)
     void this.#environment.onLogStartMoved(state.directory)
     return true
@@ -345,6 +350,11 @@ export class PartitionLog {
   /** Removes everything and restarts at `offset`: the leader has nothing older. */
   truncateFullyAndStartAt(offset: number): Promise<void> {
     return this.#cut(offset, (state) => restartAt(state, offset))
+  }
+
+  /** For the complete copy of a tiered log: the epochs of the remote part cannot be rebuilt from the batches. */
+  copyEpochsOf(original: PartitionLog): void {
+    this.#state.epochs.takeOver(original.#state.epochs)
   }
 
   /** Begins a new segment, unless nothing stands in the last one. Rejects with a `StorageError`. */
@@ -514,7 +524,7 @@ export class PartitionLog {
         // without records, and readers may have lost more of its beginning meanwhile.
         other.#state.producers.takeOver(old.producers)
         other.#state.epochs.takeOver(old.epochs)
-        other.#state.moveStart(old.logStartOffset)
+        other.#state.moveStart(old.retainedStartOffset)
         this.#state = other.#state
         this.#writer = other.#writer
         this.#flusher = other.#flusher

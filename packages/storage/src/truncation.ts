@@ -71,13 +71,16 @@ export async function restartAt(state: LogState, offset: number): Promise<void> 
   await replacement.openForAppend()
   state.indexedOffset = offset
   // Where a crash comes between, the next start finds a log that ends before its start, and finishes this.
-  state.moveStart(offset)
+  // A tiered log that is cut inside its remote part keeps what lies before the cut.
+  const keepsRemotePart = offset > state.retainedStartOffset && offset <= state.logStartOffset
+  if (!keepsRemotePart) state.moveStart(offset)
   state.keepStart(state.logStartOffset)
   await environment.onLogStartMoved(state.directory)
   state.highWatermark = offset
   segments.reset(replacement)
   setEnd(state, offset)
-  epochs.truncateFromEnd(0)
+  epochs.truncateFromEnd(keepsRemotePart ? offset : 0)
+  if (!keepsRemotePart) state.remoteStartOffset = undefined
   for (const segment of old.reverse()) await removeSegment(state, segment)
   await removeSnapshotsAbove(state, -1)
   await replacement.create(preallocatedBytes(state.config))

@@ -28,6 +28,16 @@ function outcomeOf(outcome: ConfigOutcome): unknown {
 }
 
 describe('applyIncremental', () => {
+  it('switches tiering off only with remote.log.delete.on.disable', () => {
+    const tiered = { 'remote.storage.enable': 'true' }
+    const off: Operation = ['delete', 'remote.storage.enable']
+    expect(alter('topic', tiered, off)).toMatch(/^INVALID_CONFIG: .*remote.log.delete.on.disable=true/)
+    expect(alter('topic', tiered, off, ['set', 'remote.log.delete.on.disable', 'true'])).toEqual({
+      'remote.storage.enable': null,
+      'remote.log.delete.on.disable': 'true',
+    })
+  })
+
   it('gives the changes alone', () => {
     expect(
       alter(

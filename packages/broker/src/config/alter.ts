@@ -13,7 +13,7 @@ import { nearestOf } from './known-names.ts'
 import { parseConnectionOverrides } from './listeners.ts'
 import { openListeners, openListenersProblem } from './open-listeners.ts'
 import { hasReference } from './references.ts'
-import { groupRuleProblem, topicRuleProblem } from './resource-rules.ts'
+import { groupRuleProblem, tieringChangeProblem, topicRuleProblem } from './resource-rules.ts'
 import { cordonProblems } from './rules.ts'
 
 /** Whose settings change: one topic, one broker, all brokers ('' as the name), a group, a subscription. */
@@ -145,13 +145,13 @@ function checked(target: ConfigTarget, after: SettingTexts, touched: readonly st
 }
 
 function resourceProblem(
-  { scope, broker }: ConfigTarget,
+  { scope, broker, current }: ConfigTarget,
   after: SettingTexts,
   touched: readonly string[],
 ): ConfigError | undefined {
   switch (scope) {
     case 'topic':
-      return topicConfigProblem(broker, after)
+      return topicConfigProblem(broker, after) ?? ruleProblem(tieringChangeProblem(broker, current, after))
     case 'group':
       return tableProblem(groupDefinition.settings, 'group', after) ?? ruleProblem(groupRuleProblem(broker, after))
     case 'client-metrics':

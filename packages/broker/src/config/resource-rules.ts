@@ -15,6 +15,18 @@ export function topicRuleProblem(broker: BrokerConfig, own: SettingTexts): strin
   return undefined
 }
 
+/** As in Kafka, tiering is switched off only together with the consent to lose the remote records. */
+export function tieringChangeProblem(
+  broker: BrokerConfig,
+  before: SettingTexts,
+  after: SettingTexts,
+): string | undefined {
+  if (!resolveTopicConfig(broker, before).config.remoteStorageEnable) return undefined
+  const { remoteStorageEnable, remoteLogDeleteOnDisable } = resolveTopicConfig(broker, after).config
+  if (remoteStorageEnable || remoteLogDeleteOnDisable) return undefined
+  return 'without remote.storage.enable the records in remote storage are lost; set remote.log.delete.on.disable=true to accept that'
+}
+
 /** What is broken between the settings of a group and the limits that the broker sets, if anything. */
 export function groupRuleProblem(broker: BrokerConfig, own: SettingTexts): string | undefined {
   const [first] = groupValuesOutOfLimits(broker, own)

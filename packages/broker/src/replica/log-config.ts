@@ -41,6 +41,7 @@ export function logConfigOf(topic: TopicConfig): LogConfig {
     flushMs: topic.flushMs,
     fileDeleteDelayMs: topic.fileDeleteDelayMs,
     isPreallocated: topic.preallocate,
+    isTiered: topic.remoteStorageEnable,
   })
 }
 

@@ -78,7 +78,7 @@ export class PartitionReads {
       const early = typeof partition === 'string' ? failedFetch(partition) : beforeRead(partition, asked, reader)
       if (early === undefined && this.#isHeldBack(partition as Partition, reader)) {
         const { logEndOffset: endOffset } = (partition as Partition).log
-        round.results[index] = { ...withoutRecordsOf(partition as Partition), endOffset }
+        round.results[index] = { ...withoutRecordsOf(partition as Partition, reader), endOffset }
         continue
       }
       if (early !== undefined || typeof partition === 'string') {
@@ -149,7 +149,10 @@ export class PartitionReads {
       this.#options.counters?.bytesOut.add(read.sizeBytes)
       if (partition.isThrottledFor(reader.brokerId)) this.#options.leaderQuota?.record(read.sizeBytes)
     }
-    round.results[index] = new FetchedRecords(read, partition.leaderEpoch, readLimitOf(reader))
+    // A follower deletes what lies below the start that it is told, and with it the leader epochs of a tiered log's remote part.
+    const startOffset =
+      reader.kind === 'follower' ? Math.min(read.logStartOffset, partition.log.retainedStartOffset) : undefined
+    round.results[index] = new FetchedRecords(read, partition.leaderEpoch, readLimitOf(reader), startOffset)
   }
 }
 
@@ -164,10 +167,10 @@ export class FetchedRecords implements FetchResult {
   readonly abortedTransactions: FetchResult['abortedTransactions']
   readonly #read: ReadResult
 
-  constructor(read: ReadResult, leaderEpoch: number, upTo: ReadLimit) {
+  constructor(read: ReadResult, leaderEpoch: number, upTo: ReadLimit, logStartOffset = read.logStartOffset) {
     this.highWatermark = read.highWatermark
     this.lastStableOffset = read.lastStableOffset
-    this.logStartOffset = read.logStartOffset
+    this.logStartOffset = logStartOffset
     this.endOffset = endOffsetFor(read, upTo)
     this.leaderEpoch = leaderEpoch
     this.abortedTransactions = upTo === 'last-stable' ? read.abortedTransactions : null
@@ -222,21 +225,22 @@ function beforeRead(partition: Partition, asked: AskedPartition, reader: Reader)
   }
   if (!Number.isSafeInteger(asked.fetchOffset)) return failedFetch('OFFSET_OUT_OF_RANGE')
   const preferredReadReplica = rack === undefined ? undefined : partition.nearestReplica(rack, asked.fetchOffset)
-  if (preferredReadReplica !== undefined) return { ...withoutRecordsOf(partition), preferredReadReplica }
-  return asked.lastFetchedEpoch === -1 ? undefined : divergenceOf(partition, asked)
+  if (preferredReadReplica !== undefined) return { ...withoutRecordsOf(partition, reader), preferredReadReplica }
+  return asked.lastFetchedEpoch === -1 ? undefined : divergenceOf(partition, asked, reader)
 }
 
 /** Where the reader has records that the log does not have (KIP-595). */
-function divergenceOf(partition: Partition, asked: AskedPartition): FetchResult | undefined {
+function divergenceOf(partition: Partition, asked: AskedPartition, reader: Reader): FetchResult | undefined {
   const { log } = partition
   const end = log.endOffsetForEpoch(asked.lastFetchedEpoch)
   if (end === undefined) return failedFetch('OFFSET_OUT_OF_RANGE')
   if (end.epoch >= asked.lastFetchedEpoch && end.endOffset >= asked.fetchOffset) return undefined
-  return { ...withoutRecordsOf(partition), divergingEpoch: end }
+  return { ...withoutRecordsOf(partition, reader), divergingEpoch: end }
 }
 
-function withoutRecordsOf({ log, leaderEpoch }: Partition): FetchResult {
-  const { highWatermark, lastStableOffset, logStartOffset } = log
+function withoutRecordsOf({ log, leaderEpoch }: Partition, reader: Reader): FetchResult {
+  const { highWatermark, lastStableOffset } = log
+  const logStartOffset = reader.kind === 'follower' ? log.retainedStartOffset : log.logStartOffset
   return {
     errorName: 'NONE',
     highWatermark,
