@@ -79,11 +79,7 @@ export async function runBroker(args: readonly string[], options: StartOptions =
     const node = NodeLink.open()
     const monitoring = await startMonitoring(config, platform, metrics)
     if (node === undefined) await monitoring?.listen()
-    const onFatal = (error: Error) => {
-      logger.error({ error }, 'the broker cannot go on')
-      process.stderr.write(`ottla: ${error.message}\n`)
-      process.exit(exitCode.failed)
-    }
+    const onFatal = (error: Error) => exitOnFatal(logger, error)
     const stop = new AbortController()
     const registryBeside = () => companions.find('schema-registry')
     const place = registryPlaceOf(config)
@@ -150,12 +146,22 @@ async function startMonitoring(
   return new BrokerMonitoring(config, platform, metrics)
 }
 
+function exitOnFatal(logger: Logger, error: Error): never {
+  logger.error({ error }, 'the broker cannot go on')
+  process.stderr.write(`ottla: ${error.message}\n`)
+  process.exit(exitCode.failed)
+}
+
+const NO_KERNEL_LOCK = 'the data folder is locked by a lease, which keeps out Ottla but not Apache Kafka'
+
 /** A disk that has failed takes no lock. The broker does without it, unless the metadata log is on it or it is the only one. */
 function lockFolders({ metadataLogDir, logDirs }: BrokerConfig, logger: Logger): FolderLock[] {
   const locks: FolderLock[] = []
   for (const folder of new Set([metadataLogDir, ...logDirs])) {
     try {
-      locks.push(FolderLock.take(folder))
+      const lock = FolderLock.take(folder, { onLost: (error) => exitOnFatal(logger, error) })
+      locks.push(lock)
+      if (lock.fallbackReason !== undefined) logger.warn({ folder, reason: lock.fallbackReason }, NO_KERNEL_LOCK)
     } catch (error) {
       if (!(error instanceof FolderUnusableError) || folder === metadataLogDir) {
         for (const lock of locks) lock.release()

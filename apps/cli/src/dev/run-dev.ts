@@ -49,6 +49,8 @@ export async function down({ delete: isDeleting = false, ...options }: DownOptio
   const folder = new DevFolder(options.folder)
   const cluster = folder.readCluster()
   const pid = FolderLock.holder(folder.path)
+  // A signal to process 0 would go to the whole process group.
+  if (pid === 0) throw new InputError(`${folder.path} is in use by a process of another container: stop it there`)
   if (pid !== undefined && cluster !== undefined) {
     process.kill(pid, 'SIGTERM')
     if (!(await holds(() => FolderLock.holder(folder.path) === undefined, STOP_MS))) {

@@ -1,10 +1,11 @@
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { closeSync, existsSync, mkdtempSync, openSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { FolderInUseError, FolderLock, FolderUnusableError } from './folder-lock.ts'
+import { kernelLocks } from './kernel-lock.ts'
 
 describe('FolderLock', () => {
   let folder: string
@@ -73,5 +74,95 @@ describe('FolderLock', () => {
   it.runIf(existsSync('/proc/self/stat'))('knows a later process with the same id from the one that held it', () => {
     writeFileSync(join(folder, '.lock'), `${process.ppid} 1\n`)
     FolderLock.take(folder).release()
+  })
+
+  it('excludes a second user in this process under any name of the folder, or shares the lock until the last release', () => {
+    const first = FolderLock.take(folder)
+    symlinkSync(folder, join(folder, 'link'))
+    expect(() => FolderLock.take(join(folder, 'link'), { excludesSelf: true })).toThrow(FolderInUseError)
+    const second = FolderLock.take(folder)
+    first.release()
+    first.release()
+    expect(existsSync(join(folder, '.lock'))).toBe(true)
+    second.release()
+    expect(existsSync(join(folder, '.lock'))).toBe(false)
+  })
+
+  describe.runIf(kernelLocks() !== undefined)('with kernel locks', () => {
+    /** Locks through an open file of its own, as another process does. */
+    function lockAsOther() {
+      const descriptor = openSync(join(folder, '.lock'), 'a')
+      return { outcome: kernelLocks()!.tryLock(descriptor), close: () => closeSync(descriptor) }
+    }
+
+    it('takes over from a thread of this process that ended without a release', () => {
+      const path = join(folder, '.lock')
+      const lock = FolderLock.take(folder)
+      const content = readFileSync(path)
+      lock.release()
+      writeFileSync(path, content)
+      const next = FolderLock.take(folder, { excludesSelf: true })
+      expect(next.fallbackReason).toBeUndefined()
+      next.release()
+    })
+
+    it('holds the lock although this process opens and closes the file', () => {
+      const lock = FolderLock.take(folder)
+      expect([lock.fallbackReason, FolderLock.holder(folder)]).toEqual([undefined, undefined])
+      const other = lockAsOther()
+      other.close()
+      lock.release()
+      expect(other.outcome).toBe('busy')
+    })
+
+    it.each([undefined, null])('stays out while a process that it cannot see holds the lock (kernel: %s)', (kernel) => {
+      writeFileSync(join(folder, '.lock'), '999999999 1\n')
+      const other = lockAsOther()
+      const take = () => FolderLock.take(folder, kernel === null ? { kernel } : {})
+      expect(take).toThrow('is in use by a process of another container')
+      other.close()
+      take().release()
+    })
+  })
+
+  describe('without kernel locks', () => {
+    const FOREIGN_LEASE = '1 77 another-container\n'
+
+    it('reports why it falls back to a lease', () => {
+      const lock = FolderLock.take(folder, { kernel: { tryLock: () => ({ unsupported: 'ENOLCK' }), unlock() {} } })
+      expect(lock.fallbackReason).toBe('the file system rejects locks (ENOLCK)')
+      expect(readFileSync(join(folder, '.lock'), 'utf8')).toMatch(new RegExp(`^${process.pid} \\d+ \\S+\n$`))
+      lock.release()
+    })
+
+    it.each([{}, { kernel: null }])(
+      'stays out while another container renews its lease, and no longer (%j)',
+      async (options) => {
+        const path = join(folder, '.lock')
+        writeFileSync(path, FOREIGN_LEASE)
+        const renew = `setInterval(() => fs.utimesSync(process.argv[1], new Date(), new Date()), 20); console.log()`
+        const other = spawn(process.execPath, ['-e', renew, path], { stdio: ['ignore', 'pipe', 'ignore'] })
+        try {
+          await once(other.stdout, 'data')
+          expect(() => FolderLock.take(folder, { ...options, leaseMs: 60_000 })).toThrow(FolderInUseError)
+        } finally {
+          other.kill('SIGKILL')
+        }
+        await once(other, 'close')
+        FolderLock.take(folder, { ...options, leaseMs: 1 }).release()
+        expect(existsSync(path)).toBe(false)
+      },
+    )
+
+    it('reports a lease that another process has taken, and leaves its file alone', async () => {
+      let lock: FolderLock | undefined
+      const lost = new Promise<Error>((onLost) => {
+        lock = FolderLock.take(folder, { kernel: null, leaseMs: 10, onLost })
+      })
+      writeFileSync(join(folder, '.lock'), FOREIGN_LEASE)
+      expect((await lost).message).toContain('another process has taken it')
+      lock?.release()
+      expect(readFileSync(join(folder, '.lock'), 'utf8')).toBe(FOREIGN_LEASE)
+    })
   })
 })

@@ -1,61 +1,123 @@
-import { linkSync, lstatSync, mkdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
+import { randomUUID } from 'node:crypto'
+import {
+  closeSync,
+  constants,
+  existsSync,
+  fstatSync,
+  ftruncateSync,
+  linkSync,
+  mkdirSync,
+  openSync,
+  realpathSync,
+  rmSync,
+  statSync,
+  utimesSync,
+  writeFileSync,
+  writeSync,
+} from 'node:fs'
 import { dirname, join } from 'node:path'
-import { threadId } from 'node:worker_threads'
+import { findListedHolder, type KernelLocks, kernelLocks, UNKNOWN_HOLDER } from './kernel-lock.ts'
+import {
+  awaitOwner,
+  findOwner,
+  formatOwner,
+  isLease,
+  isSameLockFile,
+  LEASE_MS,
+  type LockFile,
+  readLockFile,
+} from './lock-owner.ts'
+
+export interface FolderLockOptions {
+  /** A lock of this process counts too. Otherwise the two callers share it until both have released it. */
+  readonly excludesSelf?: boolean
+  /** Without a kernel lock: the lease could not be renewed, or another process took the folder while this one was paused. */
+  readonly onLost?: (error: Error) => void
+  /** For tests: `null` does without kernel locks. */
+  readonly kernel?: KernelLocks | null
+  /** For tests: how long a lease lasts. */
+  readonly leaseMs?: number
+}
+
+interface Held {
+  readonly fallbackReason: string | undefined
+  release(): void
+}
+
+interface SharedLock {
+  readonly path: string
+  readonly held: Held
+  users: number
+}
+
+type Rules = Required<Pick<FolderLockOptions, 'excludesSelf' | 'leaseMs'>> & { readonly folder: string }
+
+/** The locks of this thread, by real path. */
+const heldLocks = new Map<string, SharedLock>()
 
 /**
- * Keeps two processes out of one data folder: a file `.lock` that names the process that holds it.
+ * Keeps two processes out of one data folder, by a kernel lock on its file `.lock`, as Apache Kafka does. The lock holds across
+ * containers and ends with its process.
  *
- *   PID STARTED      decimal; STARTED tells a process from a later one with the same id, and is 0 where
- *                    the system does not say when a process began
- *
- * Node has no file locks that end with the process, so a lock whose process is gone counts as none. An Apache
- * Kafka that runs on the folder holds a lock of the kernel on the same file, which Linux lists in /proc/locks.
+ * If kernel locks are not available, the file itself is the lock: it names its owner, who renews it as a lease (`lock-owner.ts`).
+ * Kafka does not see that, so callers report `fallbackReason`.
  */
 export class FolderLock {
-  readonly #path: string
+  /** Why this is not a kernel lock; `undefined` if it is one. */
+  readonly fallbackReason: string | undefined
+  #shared: SharedLock | undefined
 
   /**
-   * Makes the folder where there is none. Throws `FolderInUseError` while another process works in it, and
-   * `FolderUnusableError` where nothing can be written. With `excludesSelf`, a lock of this process counts too.
+   * Creates the folder if there is none. Throws `FolderInUseError` while another process works in it, and `FolderUnusableError` if
+   * nothing can be written. Blocks for up to ten seconds if it finds the lease of a process in another container.
    */
-  static take(folder: string, { excludesSelf = false } = {}): FolderLock {
-    const path = join(folder, LOCK_FILE)
-    const mine = join(folder, `${LOCK_FILE}.${process.pid}.${threadId}`)
+  static take(folder: string, options: FolderLockOptions = {}): FolderLock {
+    const { excludesSelf = false, leaseMs = LEASE_MS } = options
     try {
       makeFolder(folder)
-      writeFileSync(mine, `${process.pid} ${startOf(process.pid)}\n`)
+      const path = join(realpathSync(folder), LOCK_FILE)
+      // A folder that was deleted has taken its lock along.
+      const known = existsSync(path) ? heldLocks.get(path) : undefined
+      if (known !== undefined && excludesSelf) throw new FolderInUseError(folder, process.pid)
+      const entry = known ?? { path, held: acquire(path, { folder, excludesSelf, leaseMs }, options), users: 0 }
+      entry.users += 1
+      heldLocks.set(path, entry)
+      return new FolderLock(entry)
     } catch (error) {
-      throw new FolderUnusableError(folder, error as Error)
+      throw error instanceof FolderInUseError ? error : new FolderUnusableError(folder, error as Error)
     }
-    try {
-      // A link is made only where no file is: of two that start at once, one finds the other's.
-      while (!isLinked(mine, path)) {
-        const holder = holderOf(path, excludesSelf) ?? removeStaleLock(path, mine, excludesSelf)
-        if (holder !== undefined) throw new FolderInUseError(folder, holder)
-      }
-    } finally {
-      rmSync(mine, { force: true })
-    }
-    return new FolderLock(path)
   }
 
-  /** The process that works in a folder; `undefined` where none does. */
+  /** The other process that works in a folder: 0 if it has no id here, as in another container; `undefined` if there is none. */
   static holder(folder: string): number | undefined {
-    return holderOf(join(folder, LOCK_FILE))
+    const path = join(folder, LOCK_FILE)
+    const file = readLockFile(path)
+    const holder = file && (findOwner(file, true) ?? findListedHolder(path))
+    return holder === process.pid ? undefined : holder
   }
 
-  private constructor(path: string) {
-    this.#path = path
+  private constructor(shared: SharedLock) {
+    this.#shared = shared
+    this.fallbackReason = shared.held.fallbackReason
   }
 
+  /** Idempotent. */
   release(): void {
-    rmSync(this.#path, { force: true })
+    const entry = this.#shared
+    if (entry === undefined) return
+    this.#shared = undefined
+    entry.users -= 1
+    if (entry.users > 0) return
+    if (heldLocks.get(entry.path) === entry) heldLocks.delete(entry.path)
+    entry.held.release()
   }
 }
 
 export class FolderInUseError extends Error {
   constructor(folder: string, pid: number) {
-    super(`${folder} is in use by ${pid === UNKNOWN ? 'a process of another container' : `process ${pid}`}`)
+    super(
+      `${folder} is in use by ${pid === UNKNOWN_HOLDER ? 'a process of another container or machine' : `process ${pid}`}`,
+    )
     this.name = 'FolderInUseError'
   }
 }
@@ -69,43 +131,139 @@ export class FolderUnusableError extends Error {
 }
 
 const LOCK_FILE = '.lock'
-const DEAD = -1
-const UNKNOWN = 0
+const RENEWALS_PER_LEASE = 10
+const ATTEMPTS_MAX = 1_000
 
-/**
- * Makes a folder and those above it. Node's own way of doing so never ends where a folder is there in which
- * nothing can be made, and says that a file is there already where it is in the way.
- */
-function makeFolder(path: string): void {
-  const status = statSync(path, { throwIfNoEntry: false })
-  if (status?.isDirectory()) return
-  if (status !== undefined) throw new Error('it is not a folder')
-  makeFolder(dirname(path))
-  mkdirSync(path)
+function acquire(path: string, rules: Rules, { kernel = kernelLocks(), onLost }: FolderLockOptions): Held {
+  const missing =
+    process.platform === 'linux' ? 'the package koffi is not available' : 'kernel locks are used on Linux only'
+  const taken = kernel ? takeKernelLock(path, kernel, rules) : missing
+  return typeof taken === 'string' ? takeLease(path, rules, taken, onLost) : taken
 }
 
-/**
- * Removes the lock of a dead process, or returns the process that got there first. Without the guard, two processes
- * could both find the lock stale, and the second would remove the new lock of the first.
- */
-function removeStaleLock(path: string, mine: string, excludesSelf: boolean): number | undefined {
-  const guard = `${path}.takeover`
-  if (!isLinked(mine, guard)) return removeUnlessHeld(guard, excludesSelf)
+/** Returns the reason if the file system has no locks. */
+function takeKernelLock(path: string, kernel: KernelLocks, rules: Rules): Held | string {
+  for (let attempt = 0; attempt < ATTEMPTS_MAX; attempt += 1) {
+    // Reading /proc/locks can take milliseconds, and is needless for a new file.
+    const isNew = !existsSync(path)
+    const descriptor = openLockFile(path, rules)
+    let isKept = false
+    try {
+      const outcome = kernel.tryLock(descriptor)
+      if (typeof outcome === 'object') return `the file system rejects locks (${outcome.unsupported})`
+      const file = readLockFile(path)
+      // The last owner removed the file between the two calls.
+      if (file?.inode !== fstatSync(descriptor, { bigint: true }).ino) continue
+      // A worker thread that was terminated has lost its kernel lock, though its process lives.
+      const ownerRules = { ...rules, excludesSelf: rules.excludesSelf && isLease(file) }
+      // An earlier release and a process without kernel locks show in the content alone.
+      const holder =
+        outcome === 'busy'
+          ? (findOwner(file, true) ?? findListedHolder(path) ?? UNKNOWN_HOLDER)
+          : (awaitOwner(path, file, ownerRules) ??
+            (isNew ? undefined : findListedHolder(path, { isOwnLockHeld: true })))
+      if (holder !== undefined) throw new FolderInUseError(rules.folder, holder)
+      if (readLockFile(path)?.inode !== file.inode) continue
+      writeOwner(descriptor)
+      isKept = true
+      return { fallbackReason: undefined, release: () => releaseKernelLock(path, descriptor, kernel) }
+    } finally {
+      if (!isKept) closeSync(descriptor)
+    }
+  }
+  return 'the file system has no stable inode numbers'
+}
+
+function releaseKernelLock(path: string, descriptor: number, kernel: KernelLocks): void {
   try {
-    return removeUnlessHeld(path, excludesSelf)
+    if (readLockFile(path)?.inode === fstatSync(descriptor, { bigint: true }).ino) rmSync(path, { force: true })
+  } finally {
+    kernel.unlock(descriptor)
+    closeSync(descriptor)
+  }
+}
+
+function openLockFile(path: string, rules: Rules): number {
+  const flags = constants.O_RDWR | constants.O_CREAT
+  try {
+    return openSync(path, flags)
+  } catch (error) {
+    // A process of another user has left it.
+    const file = (error as NodeJS.ErrnoException).code === 'EACCES' ? readLockFile(path) : undefined
+    if (file === undefined) throw error
+    removeUnlessHeld(path, file, rules)
+    return openSync(path, flags)
+  }
+}
+
+function writeOwner(descriptor: number): void {
+  try {
+    ftruncateSync(descriptor, writeSync(descriptor, formatOwner({ isLease: false }), 0))
+  } catch (error) {
+    // The lock holds without the name, and a full disk is no reason to work in the folder unlocked.
+    if (!['ENOSPC', 'EDQUOT'].includes((error as NodeJS.ErrnoException).code ?? '')) throw error
+  }
+}
+
+function takeLease(path: string, rules: Rules, fallbackReason: string, onLost: FolderLockOptions['onLost']): Held {
+  const content = formatOwner({ isLease: true })
+  const mine = `${path}.${randomUUID()}`
+  try {
+    writeFileSync(mine, content)
+    // A link is made only if no file is there: of two that start at once, one finds the other's.
+    while (!tryLink(mine, path)) takeOver(path, mine, rules)
+  } finally {
+    rmSync(mine, { force: true })
+  }
+  const isMine = () => readLockFile(path)?.content === content
+  const timer = setInterval(() => {
+    try {
+      if (!isMine()) throw new Error('another process has taken it, or its lock file was removed')
+      utimesSync(path, new Date(), new Date())
+    } catch (cause) {
+      clearInterval(timer)
+      const error = new Error(`the lock of ${rules.folder} is lost: ${(cause as Error).message}`, { cause })
+      if (onLost === undefined) process.emitWarning(error)
+      else onLost(error)
+    }
+  }, rules.leaseMs / RENEWALS_PER_LEASE).unref()
+  const release = () => {
+    clearInterval(timer)
+    if (isMine()) rmSync(path, { force: true })
+  }
+  return { fallbackReason, release }
+}
+
+/** Without the guard, two processes could both find the lock stale, and the second would remove the new lock of the first. */
+function takeOver(path: string, mine: string, rules: Rules): void {
+  const stale = readLockFile(path)
+  if (stale === undefined) return
+  throwIfHeld(path, stale, rules)
+  const guard = `${path}.takeover`
+  if (!tryLink(mine, guard)) {
+    const other = readLockFile(guard)
+    if (other !== undefined) removeUnlessHeld(guard, other, rules)
+    return
+  }
+  try {
+    if (isSameLockFile(stale, readLockFile(path))) rmSync(path, { force: true })
   } finally {
     rmSync(guard, { force: true })
   }
 }
 
-function removeUnlessHeld(path: string, excludesSelf: boolean): number | undefined {
-  if (lstatSync(path, { throwIfNoEntry: false }) === undefined) return undefined
-  const holder = holderOf(path, excludesSelf)
-  if (holder === undefined) rmSync(path, { force: true })
-  return holder
+function removeUnlessHeld(path: string, file: LockFile, rules: Rules): void {
+  throwIfHeld(path, file, rules)
+  if (isSameLockFile(file, readLockFile(path))) rmSync(path, { force: true })
 }
 
-function isLinked(from: string, to: string): boolean {
+/** Kafka leaves the content of an earlier Ottla in the file that it locks, so the kernel is asked whatever the content says. */
+function throwIfHeld(path: string, file: LockFile, rules: Rules): void {
+  const holder = awaitOwner(path, file, rules) ?? findListedHolder(path)
+  if (holder !== undefined) throw new FolderInUseError(rules.folder, holder)
+}
+
+function tryLink(from: string, to: string): boolean {
   try {
     linkSync(from, to)
     return true
@@ -116,64 +274,18 @@ function isLinked(from: string, to: string): boolean {
 }
 
 /**
- * The process that holds the lock; `undefined` where there is none any more. Kafka leaves the text of an earlier Ottla in
- * the file that it locks, so the kernel is asked whatever the text says.
+ * Makes a folder and those above it. Node's own way of doing so never ends where a folder is there in which
+ * nothing can be made, and says that a file is there already where it is in the way.
  */
-function holderOf(path: string, excludesSelf = false): number | undefined {
-  return namedHolder(readIfThere(path) ?? '', excludesSelf) ?? kernelHolderOf(path)
-}
-
-function namedHolder(text: string, excludesSelf: boolean): number | undefined {
-  const [pid, started] = text.trim().split(' ').map(Number)
-  if (pid === undefined || !Number.isSafeInteger(pid) || pid <= 0) return undefined
-  if ((pid === process.pid && !excludesSelf) || !isAlive(pid)) return undefined
-  const startedNow = startOf(pid)
-  if (startedNow === DEAD) return undefined
-  return started === 0 || startedNow === 0 || startedNow === started ? pid : undefined
-}
-
-function isAlive(pid: number): boolean {
+function makeFolder(path: string): void {
+  const status = statSync(path, { throwIfNoEntry: false })
+  if (status?.isDirectory()) return
+  if (status !== undefined) throw new Error('it is not a folder')
+  makeFolder(dirname(path))
   try {
-    process.kill(pid, 0)
-    return true
+    mkdirSync(path)
   } catch (error) {
-    // The process runs, but belongs to another user.
-    return (error as NodeJS.ErrnoException).code === 'EPERM'
-  }
-}
-
-/** When a process began, in ticks since the machine did; 0 where the system does not tell, -1 for one that has ended. */
-function startOf(pid: number): number {
-  const status = readIfThere(`/proc/${pid}/stat`)
-  if (status === undefined) return 0
-  // The second field is the name in parentheses, which may hold anything; the start is the 22nd field.
-  const fields = status.slice(status.lastIndexOf(')') + 2).split(' ')
-  // A killed process keeps its id until its parent has asked for its end, which in a container may be never.
-  if (fields[0] === 'Z' || fields[0] === 'X') return DEAD
-  return Number(fields[19] ?? 0)
-}
-
-/**
- * Lines of /proc/locks: `1: POSIX  ADVISORY  WRITE 1234 fd:01:5678 0 EOF`, with device and inode in the sixth field. The
- * device is not compared: that of some file systems is another one here than `stat` says. A process of another container
- * has no id that this one could know, and stands there as 0 or -1.
- */
-function kernelHolderOf(path: string): number | undefined {
-  const locks = readIfThere('/proc/locks')
-  const inode = statSync(path, { throwIfNoEntry: false })?.ino
-  if (locks === undefined || inode === undefined) return undefined
-  for (const line of locks.split('\n')) {
-    const [, , , , pid, file] = line.trim().split(/\s+/)
-    if (file?.endsWith(`:${inode}`) && Number(pid) !== process.pid) return Math.max(Number(pid), UNKNOWN)
-  }
-  return undefined
-}
-
-function readIfThere(path: string): string | undefined {
-  try {
-    return readFileSync(path, 'utf8')
-  } catch (error) {
-    if (['ENOENT', 'EACCES', 'ENOTDIR', 'ESRCH'].includes((error as NodeJS.ErrnoException).code ?? '')) return undefined
-    throw error
+    // Another process was faster.
+    if ((error as NodeJS.ErrnoException).code !== 'EEXIST') throw error
   }
 }

@@ -3,6 +3,8 @@ import { optionalPackage } from './optional-package.ts'
 /** The C library, as the package `koffi` gives it. */
 export interface Libc {
   func(declaration: string): (...values: unknown[]) => number | bigint
+  /** Of the last call. */
+  errno(): number
 }
 
 /** Offsets and addresses are declared with 64 bits. */
@@ -22,7 +24,9 @@ export function fromLibc<T>(bind: (libc: Libc) => T): () => T | undefined {
 
 function load<T>(bind: (libc: Libc) => T): T | undefined {
   try {
-    return bind((optionalPackage('koffi') as { load(path: null): Libc }).load(null))
+    const koffi = optionalPackage('koffi') as { load(path: null): Pick<Libc, 'func'>; errno(): number }
+    const library = koffi.load(null)
+    return bind({ func: (declaration) => library.func(declaration), errno: () => koffi.errno() })
   } catch {
     // It is an optional dependency, and may have no build that runs here. Callers then do what Node can.
     return undefined

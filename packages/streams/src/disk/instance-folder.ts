@@ -1,4 +1,4 @@
-import type { Disk } from '@ottla/platform'
+import type { Disk, Logger } from '@ottla/platform'
 import { StreamsError } from '../errors.ts'
 
 export const DEFAULT_FOLDER = 'ottla-streams'
@@ -16,7 +16,11 @@ const claimedPaths = new WeakMap<Disk, Set<string>>()
 let machineDisk: Disk | undefined
 
 /** Locks the first free folder of an application, so that several instances can share one `stateDir`. */
-export async function lockFolder(applicationId: string, stateDir: string | undefined): Promise<InstanceFolder> {
+export async function lockFolder(
+  applicationId: string,
+  stateDir: string | undefined,
+  logger?: Pick<Logger, 'warn'>,
+): Promise<InstanceFolder> {
   const { NodeDisk, privateTemporaryFolder } = await import('@ottla/platform/node')
   const { FolderInUseError, FolderLock } = await import('@ottla/platform/folder-lock')
   machineDisk ??= new NodeDisk()
@@ -24,6 +28,9 @@ export async function lockFolder(applicationId: string, stateDir: string | undef
     try {
       const path = pathOf(stateDir ?? privateTemporaryFolder(DEFAULT_FOLDER), applicationId, slot)
       const lock = FolderLock.take(path, { excludesSelf: true })
+      const { fallbackReason: reason } = lock
+      if (reason !== undefined)
+        logger?.warn({ path, reason }, 'the state directory is locked by a lease, not by the kernel')
       return { disk: machineDisk, path, release: () => lock.release() }
     } catch (cause) {
       if (cause instanceof FolderInUseError) continue

@@ -51,7 +51,9 @@ export class StateDirectory {
     const { applicationId, stateDir, disk } = options
     if (stateDir === '') throw new StreamsError('config', 'state.dir: the path is empty')
     const folder =
-      disk === undefined ? await lockFolder(applicationId, stateDir) : claimFolder(disk, applicationId, stateDir)
+      disk === undefined
+        ? await lockFolder(applicationId, stateDir, options.logger)
+        : claimFolder(disk, applicationId, stateDir)
     try {
       await makeDurableFolder(folder.disk, folder.path)
       return new StateDirectory(options, folder, await loadProcessId(folder, options.random))

@@ -53,6 +53,9 @@ export class Nodes {
     const { brokers: brokerCount = 1, port = 0, host = LOOPBACK, advertisedHost = host } = options
     this.#settings = { ...(await security.settings()), ...options.settings }
     if (this.#folder !== undefined) this.#lock = FolderLock.take(this.#folder, { excludesSelf: true })
+    const reason = this.#lock?.fallbackReason
+    if (reason !== undefined)
+      this.#parts.logBook.logger().warn({ reason }, 'the directory is locked by a lease, not by the kernel')
     const isAlone = brokerCount === 1
     const folderOf = (id: number) => join(this.#folder ?? '/data', isAlone ? '' : `node-${id}`)
     const controllerId = isAlone ? 1 : CONTROLLER_ID

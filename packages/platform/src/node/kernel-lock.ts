@@ -1,0 +1,98 @@
+import { closeSync, fstatSync, openSync, readFileSync, statSync } from 'node:fs'
+import { getSystemErrorName } from 'node:util'
+import { fromLibc, type Libc } from './libc.ts'
+
+/**
+ * `fcntl` locks on a whole file. They conflict with the lock that Java's `FileChannel.tryLock` takes for Apache Kafka.
+ *
+ * These belong to the open file (`F_OFD_SETLK`). Those of `F_SETLK` belong to the process: they would not exclude a second
+ * broker in it, and would end whenever any part of it closes the file.
+ */
+export interface KernelLocks {
+  /** `unsupported` is the name of the error with which the kernel or the file system rejects locks. */
+  tryLock(descriptor: number): 'locked' | 'busy' | { readonly unsupported: string }
+  unlock(descriptor: number): void
+}
+
+/** A holder without a process id that is valid here, as in another container. */
+export const UNKNOWN_HOLDER = 0
+
+const F_OFD_SETLK = 37
+const F_WRLCK = 1
+const F_UNLCK = 2
+/** `struct flock` on 64-bit Linux: the type, then zeros for "the whole file". */
+const FLOCK_BYTES = 32
+
+/** Returns `undefined` off Linux and without `koffi`. */
+export const kernelLocks = fromLibc(bind)
+
+function bind(libc: Libc): KernelLocks {
+  const fcntl = libc.func('int fcntl(int, int, uint8_t *)')
+  const set = (descriptor: number, type: number) => {
+    const flock = Buffer.alloc(FLOCK_BYTES)
+    flock.writeInt16LE(type)
+    return fcntl(descriptor, F_OFD_SETLK, flock) === 0
+  }
+  return {
+    tryLock(descriptor) {
+      if (set(descriptor, F_WRLCK)) return 'locked'
+      const name = getSystemErrorName(-libc.errno())
+      return name === 'EAGAIN' || name === 'EACCES' ? 'busy' : { unsupported: name }
+    },
+    // Closing is not enough: a child process that is being spawned shares the open file until its exec.
+    unlock: (descriptor) => void set(descriptor, F_UNLCK),
+  }
+}
+
+/**
+ * The holder of a lock on this file according to /proc/locks, which needs no native call. Linux leaves out the locks that
+ * processes in other containers have taken with `F_SETLK`. With `isOwnLockHeld`, the caller has the `fcntl` lock.
+ *
+ * A line is `1: POSIX  ADVISORY  WRITE 1234 fd:01:5678 0 EOF`, with device and inode in the sixth field.
+ */
+export function findListedHolder(path: string, { isOwnLockHeld = false } = {}): number | undefined {
+  const file = identifyFile(path)
+  if (file === undefined) return undefined
+  for (const line of (readIfThere('/proc/locks') ?? '').split('\n')) {
+    const [, kind, , , pid, listed] = line.trim().split(/\s+/)
+    if (isOwnLockHeld && kind !== 'FLOCK') continue
+    const isMatch =
+      file.device === undefined ? listed?.endsWith(`:${file.inode}`) : listed === `${file.device}:${file.inode}`
+    if (isMatch) return Math.max(Number(pid), UNKNOWN_HOLDER)
+  }
+  return undefined
+}
+
+/**
+ * The device comes from the mount table, because `stat` reports another one on btrfs and overlayfs. The inode alone is not
+ * enough: the lock files on two new volumes usually have the same.
+ */
+function identifyFile(path: string): { readonly device: string | undefined; readonly inode: bigint } | undefined {
+  const descriptor = unlessAbsent(() => openSync(path, 'r'))
+  if (descriptor === undefined) {
+    const status = unlessAbsent(() => statSync(path, { bigint: true }))
+    return status && { device: undefined, inode: status.ino }
+  }
+  try {
+    const mountId = /^mnt_id:\s*(\d+)/m.exec(readIfThere(`/proc/self/fdinfo/${descriptor}`) ?? '')?.[1]
+    const mount = new RegExp(`^${mountId} \\d+ (\\d+):(\\d+) `, 'm').exec(readIfThere('/proc/self/mountinfo') ?? '')
+    const numbers = mount?.slice(1).map((number) => Number(number).toString(16).padStart(2, '0'))
+    return { device: numbers?.join(':'), inode: fstatSync(descriptor, { bigint: true }).ino }
+  } finally {
+    closeSync(descriptor)
+  }
+}
+
+export function readIfThere(path: string): string | undefined {
+  return unlessAbsent(() => readFileSync(path, 'utf8'))
+}
+
+/** Returns `undefined` if the file does not exist, or is hidden from this user. */
+export function unlessAbsent<Result>(access: () => Result): Result | undefined {
+  try {
+    return access()
+  } catch (error) {
+    if (['ENOENT', 'EACCES', 'ENOTDIR', 'ESRCH'].includes((error as NodeJS.ErrnoException).code ?? '')) return undefined
+    throw error
+  }
+}

@@ -1,0 +1,119 @@
+import { closeSync, fstatSync, lstatSync, openSync, readFileSync, readlinkSync } from 'node:fs'
+import { hostname } from 'node:os'
+import { readIfThere, UNKNOWN_HOLDER, unlessAbsent } from './kernel-lock.ts'
+
+/**
+ * The content of a lock file names its owner:
+ *
+ *   PID STARTED          with a kernel lock, and in earlier releases, which go by this line alone
+ *   PID STARTED SCOPE    without a kernel lock; the owner renews the time of the file as a lease
+ *
+ * STARTED tells a process from a later one with the same id, and is 0 if the system does not report it. SCOPE names the machine
+ * and the container in which PID is valid.
+ */
+export interface LockFile {
+  readonly content: string
+  readonly inode: bigint
+  readonly modifiedMs: number
+}
+
+/** A lease that is not renewed for this long is over. */
+export const LEASE_MS = 10_000
+const LEASE_POLL_MS = 50
+const DEAD = -1
+
+export function formatOwner(owner: { readonly isLease: boolean }): string {
+  return `${process.pid} ${readStartTime(process.pid)}${owner.isLease ? ` ${readScope()}` : ''}\n`
+}
+
+/** Opens the file, because NFS may serve `stat` from its cache. */
+export function readLockFile(path: string): LockFile | undefined {
+  const descriptor = unlessAbsent(() => openSync(path, 'r'))
+  if (descriptor === undefined) {
+    // A file that this user cannot read names no owner.
+    const status = unlessAbsent(() => lstatSync(path, { bigint: true }))
+    return status && { content: readIfThere(path) ?? '', inode: status.ino, modifiedMs: Number(status.mtimeMs) }
+  }
+  try {
+    const { ino, mtimeMs } = fstatSync(descriptor, { bigint: true })
+    return { content: readFileSync(descriptor, 'utf8'), inode: ino, modifiedMs: Number(mtimeMs) }
+  } finally {
+    closeSync(descriptor)
+  }
+}
+
+export function isLease({ content }: LockFile): boolean {
+  return content.trim().split(' ').length > 2
+}
+
+export function isSameLockFile(left: LockFile, right: LockFile | undefined): boolean {
+  return left.inode === right?.inode && left.content === right.content && left.modifiedMs === right.modifiedMs
+}
+
+/** The owner if it is alive, without waiting. A lease that cannot be checked by its process id counts while it is recent. */
+export function findOwner(file: LockFile, excludesSelf: boolean): number | undefined {
+  const { pid, needsLease } = checkOwner(file.content, excludesSelf)
+  return needsLease && Date.now() - file.modifiedMs >= LEASE_MS ? undefined : pid
+}
+
+/**
+ * The owner if it is alive. If its process id cannot tell, this blocks until the lease is renewed or `leaseMs` have passed, and so
+ * does not depend on the clock of another machine.
+ */
+export function awaitOwner(
+  path: string,
+  file: LockFile,
+  { excludesSelf, leaseMs }: { readonly excludesSelf: boolean; readonly leaseMs: number },
+): number | undefined {
+  const { pid, needsLease } = checkOwner(file.content, excludesSelf)
+  if (!needsLease) return pid
+  const cell = new Int32Array(new SharedArrayBuffer(4))
+  for (const deadlineMs = performance.now() + leaseMs; performance.now() < deadlineMs; ) {
+    Atomics.wait(cell, 0, 0, LEASE_POLL_MS)
+    const now = readLockFile(path)
+    if (now === undefined) return undefined
+    if (!isSameLockFile(file, now)) return pid
+  }
+  return undefined
+}
+
+function checkOwner(content: string, excludesSelf: boolean): { pid: number | undefined; needsLease: boolean } {
+  const [pidField, startedField, scope] = content.trim().split(' ')
+  const [pid, started] = [Number(pidField), Number(startedField)]
+  const none = { pid: undefined, needsLease: false }
+  if (!Number.isSafeInteger(pid) || pid <= 0) return none
+  if (scope !== undefined && scope !== readScope()) return { pid: UNKNOWN_HOLDER, needsLease: true }
+  if ((pid === process.pid && !excludesSelf) || !isAlive(pid)) return none
+  const startedNow = readStartTime(pid)
+  if (startedNow === DEAD) return none
+  // Without start times, the id may belong to a later process.
+  if (started === 0 || startedNow === 0) return { pid, needsLease: scope !== undefined && pid !== process.pid }
+  return startedNow === started ? { pid, needsLease: false } : none
+}
+
+function readScope(): string {
+  const bootId = readIfThere('/proc/sys/kernel/random/boot_id')?.trim()
+  const namespace = unlessAbsent(() => readlinkSync('/proc/self/ns/pid'))
+  return bootId === undefined || namespace === undefined ? encodeURIComponent(hostname()) : `${bootId}/${namespace}`
+}
+
+function isAlive(pid: number): boolean {
+  try {
+    process.kill(pid, 0)
+    return true
+  } catch (error) {
+    // The process runs, but belongs to another user.
+    return (error as NodeJS.ErrnoException).code === 'EPERM'
+  }
+}
+
+/** In ticks since boot; 0 if the system does not report it, -1 for a process that has ended. */
+function readStartTime(pid: number): number {
+  const status = readIfThere(`/proc/${pid}/stat`)
+  if (status === undefined) return 0
+  // The second field is the name in parentheses, which may hold anything; the start is the 22nd field.
+  const fields = status.slice(status.lastIndexOf(')') + 2).split(' ')
+  // A killed process keeps its id until its parent has waited for it, which in a container may be never.
+  if (fields[0] === 'Z' || fields[0] === 'X') return DEAD
+  return Number(fields[19] ?? 0)
+}
