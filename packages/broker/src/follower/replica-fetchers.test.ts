@@ -73,6 +73,24 @@ it('hands a partition on from a leader whose disk is full, as long as enough rep
   })
 })
 
+it('hands a new partition on from a leader that has no room for its log', async () => {
+  const world = new World('no room for a log')
+  const settings = { 'min.insync.replicas': '2' }
+  const cluster = await SimulatedCluster.prepare(world, { controllerIds: [9], brokerIds: [1, 2, 3], settings })
+  await world.run(async () => {
+    await cluster.start()
+    const makeRoom = cluster.node(1).node.disk.faults.add({ kind: 'full', operations: ['write'], path: /t-0/ })
+    const connection = await cluster.connect(2)
+    const assignments = [{ partitionIndex: 0, brokerIds: [1, 2, 3] }]
+    const topic = { name: 't', numPartitions: -1, replicationFactor: -1, assignments }
+    const { topicId } = (await connection.send(createTopicsApi, { topics: [topic], timeoutMs: 20_000 })).topics[0]!
+    await cluster.until('another broker leads', async () => (await partitionOf(connection))?.leaderId === 2)
+    expect(await produce(connection, topicId, 0)).toEqual({ errorName: 'NONE', baseOffset: 0 })
+    makeRoom()
+    await cluster.until('all are in sync', async () => (await partitionOf(connection))!.isrNodes.length === 3)
+  })
+})
+
 async function partitionOf(connection: Connection) {
   const { topics } = await connection.send(metadataApi, { topics: [{ name: 't' }], allowAutoTopicCreation: false })
   return topics[0]!.partitions[0]

@@ -5,7 +5,7 @@ import { canBeInSync, RESIGNATION_TAG } from '../controller/alter-partition.ts'
 import { type Controller, NODE_CONTEXT } from '../controller/controller.ts'
 import type { MetadataImage } from '../metadata/image.ts'
 import type { IsrProposal } from './leader-state.ts'
-import type { InSyncReplicas, Partition } from './partition.ts'
+import type { InSyncReplicas, IsrProposer, Partition } from './partition.ts'
 import type { ReplicationCounters } from './replication-metrics.ts'
 
 export interface IsrChangesOptions {
@@ -33,7 +33,7 @@ export class IsrChanges implements InSyncReplicas {
   readonly lagMaxMs: number
   readonly #options: IsrChangesOptions
   readonly #troubleLogger: Logger
-  readonly #waiting = new Map<Partition, IsrProposal>()
+  readonly #waiting = new Map<IsrProposer, IsrProposal>()
   #isAsking = false
   #timer: Timer | undefined
   #isStopped = false
@@ -77,7 +77,7 @@ export class IsrChanges implements InSyncReplicas {
     return this.#options.image().brokers.get(brokerId)?.rack ?? null
   }
 
-  propose(partition: Partition, proposal: IsrProposal): void {
+  propose(partition: IsrProposer, proposal: IsrProposal): void {
     this.#waiting.set(partition, proposal)
     if (this.#isAsking) return
     this.#isAsking = true
@@ -99,7 +99,7 @@ export class IsrChanges implements InSyncReplicas {
   }
 
   /** False where some of it has to be asked again. */
-  async #ask(asked: ReadonlyMap<Partition, IsrProposal>): Promise<boolean> {
+  async #ask(asked: ReadonlyMap<IsrProposer, IsrProposal>): Promise<boolean> {
     const { controller, clock, brokerId, brokerEpoch } = this.#options
     let answers: ReadonlyMap<string, Answer>
     try {
@@ -137,7 +137,7 @@ export class IsrChanges implements InSyncReplicas {
     return isDone
   }
 
-  #settle(partition: Partition, proposal: IsrProposal, answer: Answer | undefined): boolean {
+  #settle(partition: IsrProposer, proposal: IsrProposal, answer: Answer | undefined): boolean {
     const { errorName, partitionEpoch } = answer ?? { errorName: 'UNKNOWN_SERVER_ERROR', partitionEpoch: -1 }
     const { isrShrinks, isrExpands, isrUpdatesFailed } = this.#options.counters
     const counter = proposal.isShrink ? isrShrinks : isrExpands
@@ -160,7 +160,7 @@ export class IsrChanges implements InSyncReplicas {
   }
 }
 
-function topicsOf(asked: ReadonlyMap<Partition, IsrProposal>, leaderId: number): AlterPartitionRequest['topics'] {
+function topicsOf(asked: ReadonlyMap<IsrProposer, IsrProposal>, leaderId: number): AlterPartitionRequest['topics'] {
   const topics = new Map<Uuid, AlterPartitionRequest['topics'][number]>()
   for (const [{ topic, topicId, partition: partitionIndex }, { leaderEpoch, partitionEpoch, isr }] of asked) {
     const known = topics.get(topicId) ?? { topicName: topic, topicId, partitions: [] }
@@ -179,7 +179,7 @@ function topicsOf(asked: ReadonlyMap<Partition, IsrProposal>, leaderId: number):
 }
 
 /** As in `orders-3: 1 2`. */
-function toldOf({ topic, partition }: Partition, { isr }: IsrProposal): string {
+function toldOf({ topic, partition }: IsrProposer, { isr }: IsrProposal): string {
   return `${topic}-${partition}: ${isr.map(({ brokerId }) => brokerId).join(' ')}`
 }
 

@@ -32,8 +32,11 @@ export interface InSyncReplicas extends BrokerStandings {
   /** `replica.lag.time.max.ms` */
   readonly lagMaxMs: number
   /** Asks the controller. Newer metadata shows that it has agreed; `refused` is called where it has not. */
-  propose(partition: Partition, proposal: IsrProposal): void
+  propose(partition: IsrProposer, proposal: IsrProposal): void
 }
+
+/** A leader, as far as its proposals need it. */
+export type IsrProposer = Pick<Partition, 'topic' | 'topicId' | 'partition' | 'isOpen' | 'refused'>
 
 /**
  * One partition that this broker has a replica of: its log, its role as published metadata says, and who waits for what.
@@ -249,7 +252,11 @@ export class Partition {
   /** To be called now and then, and when brokers come or go: nothing else tells of a follower that has fallen silent. */
   checkFollowers(): void {
     const leading = this.#leading
-    if (leading === undefined || !leading.hasFollowers || this.log.failure !== undefined) return
+    if (leading === undefined || !leading.hasFollowers) return
+    if (this.log.failure !== undefined) {
+      this.#resign()
+      return
+    }
     this.#advanceHighWatermark(leading)
     this.#settleDeletions(leading)
     this.#propose(leading.proposeWithoutLaggards(this.log.logEndOffset))
@@ -349,7 +356,7 @@ export class Partition {
 
   /** A leader that has no room for a write lets another in-sync replica lead. A failed disk is reported with its whole folder. */
   #resign(): void {
-    if (this.log.failure !== undefined || this.restMs > 0) return
+    if (this.log.failure?.isPassing === false || this.restMs > 0) return
     const proposal = this.#leading?.proposeToResign(this.#settings.minInsyncReplicas)
     if (proposal === undefined) return
     this.#restsUntilMs = this.#clock.monotonicMs() + REST_MS

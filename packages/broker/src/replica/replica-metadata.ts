@@ -30,6 +30,8 @@ export class ReplicaMetadata {
   #image: MetadataImage | undefined
   /** Replicas that were made before this start and whose logs have not been found. */
   readonly #known = new Set<string>()
+  /** For replicas without a log: the partition epoch in which this broker last asked to resign. */
+  readonly #resignedEpochs = new Map<string, number>()
   #isStopped = false
 
   constructor(options: ReplicaMetadataOptions) {
@@ -132,6 +134,7 @@ export class ReplicaMetadata {
         isKnown: this.#known.has(keyOf(topic.id, number)),
       })
       replicas.removeOffline(topic.id, number)
+      this.#resignedEpochs.delete(keyOf(topic.id, number))
       const partition = new Partition({ log, brokerId, clock, image, settings: config, inSync })
       replicas.add(partition)
       followers.follow(partition)
@@ -140,9 +143,30 @@ export class ReplicaMetadata {
       // The others are served on; requests for this one are answered as if its disk were gone, which it is.
       replicas.addOffline(topic.id, number)
       if (this.#isStopped) return
+      this.#resignWithoutLog(topic, number, image, config)
       if (error.isPassing) logs.later(RETRY_MS, () => this.#tryAgain(topic.id, number))
       logger.error({ topic: topic.name, partition: number, error }, 'log cannot be opened')
     }
+  }
+
+  /** A leader whose log cannot be created lets another in-sync replica lead, if enough of them remain for acks=all. */
+  #resignWithoutLog(
+    { name: topic, id: topicId }: { readonly name: string; readonly id: Uuid },
+    partition: number,
+    { leader, leaderEpoch, partitionEpoch, isr }: PartitionImage,
+    { minInsyncReplicas }: TopicConfig,
+  ): void {
+    const { brokerId, inSync } = this.#options
+    const others = isr.filter((id) => id !== brokerId)
+    if (leader !== brokerId || others.length < minInsyncReplicas) return
+    const key = keyOf(topicId, partition)
+    if (this.#resignedEpochs.get(key) === partitionEpoch) return
+    this.#resignedEpochs.set(key, partitionEpoch)
+    const isOpen = () => this.#image?.topicsById.get(topicId)?.partitions[partition]?.partitionEpoch === partitionEpoch
+    const members = others.map((id) => ({ brokerId: id, brokerEpoch: inSync.epochOf(id) }))
+    // Kafka's controllers reject a resignation, and it is not repeated within a partition epoch.
+    const proposer = { topic, topicId, partition, isOpen, refused() {} }
+    inSync.propose(proposer, { leaderEpoch, partitionEpoch, isr: members, isShrink: true })
   }
 
   /** Room on the disk and file descriptors come back: what wanted for them is made in the end, if it is still wanted. */
@@ -160,6 +184,7 @@ export class ReplicaMetadata {
     if (partition !== undefined) await followers.leave(partition)
     replicas.remove(topicId, number)
     this.#known.delete(keyOf(topicId, number))
+    this.#resignedEpochs.delete(keyOf(topicId, number))
     try {
       await logs.deleteLog(topicId, number)
     } catch (error) {
