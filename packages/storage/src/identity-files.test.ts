@@ -1,6 +1,13 @@
+import { World } from '@ottla/platform/simulated'
 import { expect, test } from 'vitest'
+import { CLEAN_SHUTDOWN_MARK } from './disk-layout.ts'
 import { StorageError } from './errors.ts'
-import { formatMetaProperties, parseMetaProperties } from './identity-files.ts'
+import {
+  formatMetaProperties,
+  parseMetaProperties,
+  takeCleanShutdownMark,
+  writeCleanShutdownMark,
+} from './identity-files.ts'
 
 // Written by Apache Kafka 3.9.1.
 const kafkas = `#
@@ -42,4 +49,21 @@ test.each([
   expect(() => parseMetaProperties(text, '/d/meta.properties')).toThrow(
     new StorageError('corrupt', `/d/meta.properties: ${detail}`),
   )
+})
+
+test('a clean shutdown marker that a killed start removed does not come back after a power loss', async () => {
+  for (let seed = 0; seed < 10; seed += 1) {
+    const world = new World(seed)
+    const node = world.node('node')
+    await world.run(async () => {
+      await node.platform.disk.makeDirectory('/data')
+      await writeCleanShutdownMark(node.platform.disk, '/data', 7)
+      node.disk.volume.settle()
+      // The first start is killed after it removed the file, and before it synced the directory.
+      await node.platform.disk.remove(`/data/${CLEAN_SHUTDOWN_MARK}`)
+      expect(await takeCleanShutdownMark(node.restart().disk, '/data')).toBeUndefined()
+      node.crash()
+      expect(await takeCleanShutdownMark(node.restart().disk, '/data')).toBeUndefined()
+    })
+  }
 })

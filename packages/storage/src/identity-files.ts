@@ -110,9 +110,11 @@ export async function takeCleanShutdownMark(
 ): Promise<{ brokerEpoch: number } | undefined> {
   const path = joinPath(directory, CLEAN_SHUTDOWN_MARK)
   const text = await readTextFile(disk, path)
-  if (text === undefined) return undefined
-  await disk.remove(path)
+  if (text !== undefined) await disk.remove(path)
+  // Also without a mark: the previous start may have removed it and been killed before this sync. A power loss would
+  // then bring the mark back, and logs with torn writes would not be recovered.
   await disk.syncDirectory(directory)
+  if (text === undefined) return undefined
   // Brokers from before broker epochs leave an empty file.
   if (text.trim() === '') return { brokerEpoch: -1 }
   const match = /"brokerEpoch"\s*:\s*(-?\d+)\s*[,}]/.exec(text)
