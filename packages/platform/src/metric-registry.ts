@@ -62,6 +62,12 @@ export class MetricRegistry implements Metrics {
     return this.families().flatMap((family) => family.samples)
   }
 
+  /** The samples of one metric, without reading any other. */
+  samplesOf(name: string): MetricSample[] {
+    const series = this.#families.get(name)?.series.values() ?? []
+    return [...series].flatMap(({ labels, numbers }) => numbers.samples(name, labels))
+  }
+
   /** Every metric that has a series, by name, with its samples now. */
   families(): MetricFamily[] {
     return [...this.eachFamily()]

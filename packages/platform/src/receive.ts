@@ -12,7 +12,8 @@ export function receive(handlers: SocketHandlers, chunk: Uint8Array): void {
   let position = 0
   while (position < chunk.length) {
     const memory = handlers.receiveInto()
-    const part = chunk.subarray(position, position + memory.length)
+    const isWhole = position === 0 && chunk.length <= memory.length
+    const part = isWhole ? chunk : chunk.subarray(position, position + memory.length)
     memory.set(part)
     position += part.length
     handlers.onData(memory.subarray(0, part.length))

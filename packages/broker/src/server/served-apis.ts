@@ -16,6 +16,18 @@ export interface HandlerEntry<Context> {
 // biome-ignore lint/suspicious/noExplicitAny: see above
 export type AnyHandler = Handler<any, any>
 
+const modules = new WeakMap<object, Promise<unknown>>()
+
+/**
+ * Imports the module of a handler once per process. Even a repeated `import()` takes a number of ticks that depends on the module
+ * loader, so a simulated broker would order its work differently under a test runner and in a bundle.
+ */
+export function loadHandler<Context>(entry: HandlerEntry<Context>): ReturnType<HandlerEntry<Context>['load']> {
+  const loading = modules.get(entry) ?? entry.load()
+  modules.set(entry, loading)
+  return loading as ReturnType<HandlerEntry<Context>['load']>
+}
+
 /** An API that this broker serves, and the versions of it that it takes. */
 export class ServedApi {
   readonly info: ApiInfo
@@ -34,7 +46,7 @@ export class ServedApi {
   }
 
   load(): Promise<AnyHandler> {
-    this.#loading ??= this.#entry.load().then(({ handler }) => {
+    this.#loading ??= loadHandler(this.#entry).then(({ handler }) => {
       assert(
         handler.api.key === this.info.key,
         `the handler listed for ${this.info.name} is that of ${handler.api.name}`,

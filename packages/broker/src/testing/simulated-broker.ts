@@ -12,6 +12,7 @@ import { handlers, quorumHandlers } from '../handlers/index.ts'
 import { loadLagModules, loadShareLag } from '../lag/lag-watch.ts'
 import type { BrokerOptions } from '../node/broker-options.ts'
 import { loadSettingTimes } from '../node/broker-role.ts'
+import { loadHandler } from '../server/served-apis.ts'
 import { testConfig } from './test-settings.ts'
 
 export interface SimulatedBrokerOptions {
@@ -69,7 +70,7 @@ export class SimulatedBroker {
       loadLagModules(),
       loadShareLag(),
       loadSettingTimes(),
-      ...[...handlers, ...quorumHandlers].map(({ load }) => load()),
+      ...[...handlers, ...quorumHandlers].map(loadHandler),
     ])
     return new SimulatedBroker(world, options)
   }

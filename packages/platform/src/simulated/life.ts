@@ -13,6 +13,7 @@ const SHORTEST_MS = 0.001
 export class Life {
   readonly node: string
   readonly #scheduler: Scheduler
+  readonly #labels = new Map<string, string>()
   #isOver = false
   /** What happens to a process that stands still, in order, until it goes on. */
   #held: ((delayMs: number) => void)[] | undefined
@@ -48,26 +49,9 @@ export class Life {
 
   /** Runs `run` in this process after `delayMs`, or a moment later where that is none. */
   schedule(delayMs: number, label: string, run: () => void): ScheduledEvent {
-    const name = `${this.node} ${label}`
-    let isCancelled = false
-    let event: ScheduledEvent
-    const plan = (afterMs: number) => {
-      event = this.#scheduler.schedule(afterMs, name, () => {
-        if (this.#isOver) return
-        if (this.#held === undefined) run()
-        else
-          this.#held.push((againMs) => {
-            if (!isCancelled) plan(againMs)
-          })
-      })
-    }
-    plan(Math.max(SHORTEST_MS, delayMs))
-    return {
-      cancel() {
-        isCancelled = true
-        event.cancel()
-      },
-    }
+    const task = new Task(run)
+    this.#plan(task, Math.max(SHORTEST_MS, delayMs), this.#qualify(label))
+    return task
   }
 
   /** Resolves with what `perform` gives after `delayMs`. */
@@ -82,5 +66,42 @@ export class Life {
         }
       })
     })
+  }
+
+  #plan(task: Task, delayMs: number, label: string): void {
+    task.event = this.#scheduler.schedule(delayMs, label, () => {
+      if (this.#isOver) return
+      const { run } = task
+      if (this.#held === undefined) run?.()
+      else
+        this.#held.push((againMs) => {
+          if (task.run !== undefined) this.#plan(task, againMs, label)
+        })
+    })
+  }
+
+  /** Returns the same string every time, so that the scheduler does not flatten and hash a new one for each event. */
+  #qualify(label: string): string {
+    let qualified = this.#labels.get(label)
+    if (qualified === undefined) {
+      qualified = `${this.node} ${label}`
+      this.#labels.set(label, qualified)
+    }
+    return qualified
+  }
+}
+
+/** A callback of a process. It is scheduled again if it comes due while the process is paused. */
+class Task implements ScheduledEvent {
+  run: (() => void) | undefined
+  event: ScheduledEvent | undefined
+
+  constructor(run: () => void) {
+    this.run = run
+  }
+
+  cancel(): void {
+    this.run = undefined
+    this.event?.cancel()
   }
 }

@@ -17,6 +17,7 @@ export class MemoryLog {
   readonly #scheduler: Scheduler
   readonly #level: LogLevel
   readonly #linesMax: number
+  readonly #errors: LogLine[] = []
   #lines: LogLine[] = []
 
   constructor(scheduler: Scheduler, options: { level?: LogLevel; linesMax?: number } = {}) {
@@ -28,6 +29,11 @@ export class MemoryLog {
   /** Oldest first. */
   lines(): readonly LogLine[] {
     return this.#lines.slice(-this.#linesMax)
+  }
+
+  /** The first `linesMax` errors, oldest first. Other lines do not displace them, so the log level does not change the result. */
+  errors(): readonly LogLine[] {
+    return this.#errors
   }
 
   /** The last lines as text, for the message of a failed test. */
@@ -47,7 +53,9 @@ export class MemoryLog {
   }
 
   add(line: Omit<LogLine, 'timeMs'>): void {
-    this.#lines.push({ timeMs: this.#scheduler.nowMs, ...line })
+    const timed = { timeMs: this.#scheduler.nowMs, ...line }
+    this.#lines.push(timed)
+    if (line.level === 'error' && this.#errors.length < this.#linesMax) this.#errors.push(timed)
     if (this.#lines.length > this.#linesMax * 2) this.#lines = this.#lines.slice(-this.#linesMax)
   }
 }

@@ -40,7 +40,7 @@ export class SimulatedNode {
   readonly #parts: NodeParts
   readonly #random: SeededRandom
   readonly #options: NodeOptions
-  #process: { life: Life; platform: Platform } | undefined
+  #process: { life: Life; platform: Platform; metrics: MetricRegistry } | undefined
   #startCount = 0
 
   constructor(name: string, parts: NodeParts, options: NodeOptions = {}) {
@@ -62,6 +62,11 @@ export class SimulatedNode {
   get platform(): Platform {
     assert(this.#process !== undefined, `${this.name} does not run; restart it first`)
     return this.#process.platform
+  }
+
+  /** The value of a metric without labels; `undefined` if the process does not run or has not registered it. */
+  metric(name: string): number | undefined {
+    return this.#process?.metrics.samplesOf(name)[0]?.value
   }
 
   get isRunning(): boolean {
@@ -106,6 +111,7 @@ export class SimulatedNode {
     this.#startCount += 1
     const random = this.#random.fork(`process ${this.#startCount}`)
     const life = new Life(this.name, scheduler)
+    const metrics = new MetricRegistry()
     const platform: Platform = Object.freeze({
       clock: new SimulatedClock(life, this.time),
       random,
@@ -113,9 +119,9 @@ export class SimulatedNode {
       network: network.networkOf(life),
       workers: new SimulatedWorkers(life, random.fork('workers'), this.#options.workers ?? {}),
       logger: log.loggerOf(life),
-      metrics: new MetricRegistry(),
+      metrics,
     })
-    this.#process = { life, platform }
+    this.#process = { life, platform, metrics }
     return platform
   }
 }

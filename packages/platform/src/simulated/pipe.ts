@@ -1,3 +1,4 @@
+import { allocate } from './allocate.ts'
 import type { Link } from './link.ts'
 import type { SeededRandom } from './random.ts'
 import type { Scheduler } from './scheduler.ts'
@@ -190,7 +191,7 @@ export class Pipe {
   }
 
   #sendData(bytesMax: number): void {
-    const bytes = new Uint8Array(Math.min(bytesMax, this.#pendingBytes))
+    const bytes = allocate(Math.min(bytesMax, this.#pendingBytes))
     let filled = 0
     for (const write of this.#writes) {
       filled += copyInto(bytes, filled, write)
@@ -238,6 +239,7 @@ export class Pipe {
 
   /** Bytes that have arrived meanwhile come in the same piece, up to what a read takes. */
   #joined(first: Uint8Array): Uint8Array {
+    if (this.#onTheWay.length === 0) return first
     const parts = [first]
     let sizeBytes = first.length
     for (;;) {
@@ -298,7 +300,8 @@ function copyInto(target: Uint8Array, position: number, write: QueuedWrite): num
   let filled = position
   while (filled < target.length && write.chunkIndex < write.chunks.length) {
     const chunk = write.chunks[write.chunkIndex]!
-    const part = chunk.subarray(write.chunkPosition, write.chunkPosition + target.length - filled)
+    const end = write.chunkPosition + target.length - filled
+    const part = write.chunkPosition === 0 && end >= chunk.length ? chunk : chunk.subarray(write.chunkPosition, end)
     target.set(part, filled)
     filled += part.length
     write.chunkPosition += part.length

@@ -4,13 +4,26 @@ export interface ScheduledEvent {
   cancel(): void
 }
 
-interface Entry {
-  timeMs: number
+class Entry implements ScheduledEvent {
+  // `declare` leaves out the field initializers, which would run for every event.
+  declare readonly timeMs: number
   /** Orders events of the same moment: drawn from the seed, so that every order comes up in some world. */
-  tie: number
-  sequence: number
-  label: string
-  run: (() => void) | undefined
+  declare readonly tie: number
+  declare readonly sequence: number
+  declare readonly label: string
+  declare run: (() => void) | undefined
+
+  constructor(timeMs: number, tie: number, sequence: number, label: string, run: () => void) {
+    this.timeMs = timeMs
+    this.tie = tie
+    this.sequence = sequence
+    this.label = label
+    this.run = run
+  }
+
+  cancel(): void {
+    this.run = undefined
+  }
 }
 
 const RECENT_EVENTS = 64
@@ -25,7 +38,7 @@ export class Scheduler {
   readonly #random: SeededRandom
   readonly #heap: Entry[] = []
   readonly #labelHashes = new Map<string, number>()
-  readonly #recent: { timeMs: number; label: string }[] = []
+  readonly #recent: Entry[] = []
   readonly #timeBits = new Float64Array(1)
   readonly #timeWords = new Uint32Array(this.#timeBits.buffer)
   #nowMs = 0
@@ -57,20 +70,11 @@ export class Scheduler {
   }
 
   schedule(delayMs: number, label: string, run: () => void): ScheduledEvent {
-    const entry: Entry = {
-      timeMs: this.#nowMs + Math.max(0, delayMs),
-      tie: this.#random.integer(2 ** 32),
-      sequence: this.#sequence,
-      label,
-      run,
-    }
+    const timeMs = this.#nowMs + Math.max(0, delayMs)
+    const entry = new Entry(timeMs, this.#random.integer(2 ** 32), this.#sequence, label, run)
     this.#sequence += 1
     if (entry.timeMs < Number.POSITIVE_INFINITY) this.#push(entry)
-    return {
-      cancel() {
-        entry.run = undefined
-      },
-    }
+    return entry
   }
 
   /** Runs the next event; false where there is none. Never reaches beyond `untilMs`. */
@@ -103,10 +107,14 @@ export class Scheduler {
   /** The last events, oldest first, for a person who looks at a failure. */
   recentEvents(): readonly { timeMs: number; label: string }[] {
     const start = this.#eventCount % RECENT_EVENTS
-    return [...this.#recent.slice(start), ...this.#recent.slice(0, start)]
+    return [...this.#recent.slice(start), ...this.#recent.slice(0, start)].map(({ timeMs, label }) => ({
+      timeMs,
+      label,
+    }))
   }
 
-  #record({ timeMs, label }: Entry): void {
+  #record(entry: Entry): void {
+    const { timeMs, label } = entry
     let labelHash = this.#labelHashes.get(label)
     if (labelHash === undefined) {
       labelHash = hashOf(label, 0)
@@ -116,7 +124,7 @@ export class Scheduler {
     this.note(labelHash)
     this.note(this.#timeWords[0]!)
     this.note(this.#timeWords[1]!)
-    this.#recent[(this.#eventCount - 1) % RECENT_EVENTS] = { timeMs, label }
+    this.#recent[(this.#eventCount - 1) % RECENT_EVENTS] = entry
   }
 
   #push(entry: Entry): void {

@@ -1,3 +1,5 @@
+import { allocate } from './allocate.ts'
+
 const PAGE_BYTES = 4096
 
 /**
@@ -37,7 +39,7 @@ export class SparseBytes {
     while (done < bytes.length) {
       const inPage = (position + done) % PAGE_BYTES
       const count = Math.min(PAGE_BYTES - inPage, bytes.length - done)
-      this.#pageAt(position + done).set(bytes.subarray(done, done + count), inPage)
+      this.#pageAt(position + done).set(count === bytes.length ? bytes : bytes.subarray(done, done + count), inPage)
       done += count
     }
     if (bytes.length > 0) this.#sizeBytes = Math.max(this.#sizeBytes, position + bytes.length)
@@ -71,7 +73,7 @@ export class SparseBytes {
     const index = Math.floor(position / PAGE_BYTES)
     let page = this.#pages.get(index)
     if (page === undefined) {
-      page = new Uint8Array(PAGE_BYTES)
+      page = allocate(PAGE_BYTES)
       this.#pages.set(index, page)
     }
     return page

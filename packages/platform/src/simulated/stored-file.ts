@@ -1,3 +1,4 @@
+import { allocate } from './allocate.ts'
 import type { SeededRandom } from './random.ts'
 import { SparseBytes } from './sparse-bytes.ts'
 
@@ -51,7 +52,9 @@ export class StoredFile {
   write(bytes: Uint8Array, position: number): void {
     if (bytes.length === 0) return
     this.#sequence += 1
-    this.#apply({ sequence: this.#sequence, kind: 'write', position, bytes: bytes.slice() })
+    const copy = allocate(bytes.length)
+    copy.set(bytes)
+    this.#apply({ sequence: this.#sequence, kind: 'write', position, bytes: copy })
   }
 
   truncate(sizeBytes: number): void {

@@ -11,6 +11,11 @@ export interface WorldOptions {
   /** The wall clock at the beginning. */
   startMs?: number
   logLevel?: LogLevel
+  /**
+   * Events per turn of the real event loop, 1 by default. More is faster and does not change the run, if the program waits for
+   * nothing real, such as an `import()`.
+   */
+  eventsPerTurn?: number
 }
 
 export interface RunLimits {
@@ -47,6 +52,7 @@ export class World {
   readonly #nodes = new Map<string, SimulatedNode>()
   readonly #startMs: number
   readonly #nodeRandom: SeededRandom
+  readonly #eventsPerTurn: number
   #isDriven = false
 
   constructor(seed: number | string, options: WorldOptions = {}) {
@@ -58,6 +64,7 @@ export class World {
     this.log = new MemoryLog(this.#scheduler, options.logLevel === undefined ? {} : { level: options.logLevel })
     this.#startMs = options.startMs ?? START_MS
     this.#nodeRandom = root.fork('nodes')
+    this.#eventsPerTurn = options.eventsPerTurn ?? 1
   }
 
   /** Virtual milliseconds since the world began. */
@@ -145,26 +152,33 @@ export class World {
 
   /**
    * Calls `step` again and again, each time after everything that the event before has set going in
-   * promises has come to rest: a turn of the real event loop lies between them.
+   * promises has come to rest. Node runs all microtasks, and reports unhandled rejections, between two immediates.
    */
   #drive(step: () => boolean): Promise<void> {
     assert(!this.#isDriven, 'the world is driven from one place at a time')
     this.#isDriven = true
     return new Promise((resolve, reject) => {
-      const turn = () => {
+      let queuedCount = 0
+      let isDone = false
+      const queueTurn = () => {
+        for (; queuedCount < this.#eventsPerTurn; queuedCount += 1) setImmediate(next)
+      }
+      const next = () => {
+        if (isDone) return
+        queuedCount -= 1
         try {
           if (!step()) {
-            setImmediate(turn)
+            if (queuedCount === 0) queueTurn()
             return
           }
-          this.#isDriven = false
           resolve()
         } catch (error) {
-          this.#isDriven = false
           reject(this.#explained(error))
         }
+        isDone = true
+        this.#isDriven = false
       }
-      setImmediate(turn)
+      queueTurn()
     })
   }
 

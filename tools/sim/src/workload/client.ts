@@ -1,10 +1,11 @@
 import { SimulatedBroker } from '@ottla/broker/testing'
 import { Client } from '@ottla/client'
-import { World } from '@ottla/platform/simulated'
+import type { World } from '@ottla/platform/simulated'
 import type { RunOptions, RunReport, Workload } from '../workload.ts'
 import { type ClientPlan, drawClientPlan } from './client/client-plan.ts'
 import { Writer } from './client/writer.ts'
 import { WrittenRecords } from './client/written-records.ts'
+import { createWorld } from './create-world.ts'
 
 /**
  * Producers of `@ottla/client` as programs use them, plain and with transactions, while the broker is killed and stopped and
@@ -19,7 +20,7 @@ export const clientWorkload: Workload = {
 const TOPIC = 'orders'
 
 async function runClient(seed: number, options: RunOptions = {}): Promise<RunReport> {
-  const world = new World(`client ${seed}`, { logLevel: options.logLevel ?? 'info' })
+  const world = createWorld(`client ${seed}`, options.logLevel ?? 'info')
   const plan = drawClientPlan(world.random.fork('plan'))
   options.onPlan?.(plan)
   const broker = await SimulatedBroker.prepare(world, {

@@ -1,10 +1,10 @@
 import { SimulatedCluster } from '@ottla/broker/testing'
-import { World } from '@ottla/platform/simulated'
 import { FIRST_DIRECTORY, SECOND_DIRECTORY } from '../checkers/log-directories.ts'
 import type { RunOptions, RunReport, Workload } from '../workload.ts'
 import { drawClusterPlan, rackOf } from './cluster/cluster-plan.ts'
 import { ClusterStage } from './cluster/cluster-stage.ts'
 import { ClusterStory } from './cluster/cluster-story.ts'
+import { createWorld } from './create-world.ts'
 
 /**
  * Several brokers and controllers with a replicated topic, and clients that write with acks=all and read. Nodes are killed, stopped
@@ -23,7 +23,7 @@ export async function runCluster(
   options: RunOptions | undefined,
   drawPlan: typeof drawClusterPlan,
 ): Promise<RunReport> {
-  const world = new World(worldSeed, { logLevel: options?.logLevel ?? 'warn' })
+  const world = createWorld(worldSeed, options?.logLevel ?? 'warn')
   const plan = drawPlan(world.random.fork('plan'))
   options?.onPlan?.(plan)
   const { controllerIds, brokerIds, settings, clocks } = plan

@@ -1,10 +1,11 @@
 import { SimulatedBroker } from '@ottla/broker/testing'
 import { Client } from '@ottla/client'
-import { World } from '@ottla/platform/simulated'
+import type { World } from '@ottla/platform/simulated'
 import type { RunOptions, RunReport, Workload } from '../workload.ts'
 import { type ConsumersPlan, drawConsumersPlan } from './consumers/consumers-plan.ts'
 import { GroupReader } from './consumers/group-reader.ts'
 import { ReadingBook } from './consumers/reading-book.ts'
+import { createWorld } from './create-world.ts'
 
 /**
  * Consumers of `@ottla/client` that share a group, come and go and are killed, while the broker is killed and stopped. Each partition
@@ -19,7 +20,7 @@ export const consumersWorkload: Workload = {
 const TOPIC = 'orders'
 
 async function runConsumers(seed: number, options: RunOptions = {}): Promise<RunReport> {
-  const world = new World(`consumers ${seed}`, { logLevel: options.logLevel ?? 'info' })
+  const world = createWorld(`consumers ${seed}`, options.logLevel ?? 'info')
   const plan = drawConsumersPlan(world.random.fork('plan'))
   options.onPlan?.(plan)
   const broker = await SimulatedBroker.prepare(world, {

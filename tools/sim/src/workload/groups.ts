@@ -1,4 +1,4 @@
-import { World } from '@ottla/platform/simulated'
+import type { World } from '@ottla/platform/simulated'
 import { checkCoordinatorLog } from '../checkers/broker-log.ts'
 import { GroupAnswers } from '../checkers/group-answers.ts'
 import { GroupLog } from '../checkers/group-log.ts'
@@ -6,6 +6,7 @@ import { Ownership } from '../checkers/ownership.ts'
 import type { RunOptions, RunReport, Workload } from '../workload.ts'
 import { FaultyLog, LOG_AT_EASE } from './coordinator/faulty-log.ts'
 import { WIRE_AT_EASE, Wire } from './coordinator/wire.ts'
+import { createWorld } from './create-world.ts'
 import { CoordinatorProcess } from './groups/coordinator-process.ts'
 import { Epilogue } from './groups/epilogue.ts'
 import type { GroupStage } from './groups/group-stage.ts'
@@ -28,7 +29,7 @@ export const groupsWorkload: Workload = {
 }
 
 async function runGroups(seed: number, options: RunOptions = {}): Promise<RunReport> {
-  const world = new World(`groups ${seed}`, { logLevel: options.logLevel ?? 'warn' })
+  const world = createWorld(`groups ${seed}`, options.logLevel ?? 'warn')
   const plan = drawGroupsPlan(world.random.fork('plan'))
   options.onPlan?.(plan)
   let fail: (error: unknown) => void = () => undefined

@@ -1,6 +1,6 @@
-import { World } from '@ottla/platform/simulated'
 import { loadSyncCodecs } from '@ottla/protocol/compression'
 import type { RunOptions, RunReport, Workload } from '../workload.ts'
+import { createWorld } from './create-world.ts'
 import { MetadataLives } from './metadata/metadata-lives.ts'
 import { drawMetadataPlan } from './metadata/plan.ts'
 
@@ -17,7 +17,7 @@ export const metadataWorkload: Workload = {
 
 async function runMetadata(seed: number, options: RunOptions = {}): Promise<RunReport> {
   await loadSyncCodecs()
-  const world = new World(`metadata ${seed}`, { logLevel: options.logLevel ?? 'warn' })
+  const world = createWorld(`metadata ${seed}`, options.logLevel ?? 'warn')
   const plan = drawMetadataPlan(world.random.fork('plan'))
   options.onPlan?.(plan)
   const lives = new MetadataLives(world, plan)

@@ -1,9 +1,9 @@
 import { SimulatedBroker } from '@ottla/broker/testing'
-import { World } from '@ottla/platform/simulated'
 import { checkLog } from '../checkers/broker-log.ts'
 import { SentBatches } from '../checkers/sent-batch.ts'
 import { TopicChecker } from '../checkers/topic-checker.ts'
 import type { RunOptions, RunReport, Workload } from '../workload.ts'
+import { createWorld } from './create-world.ts'
 import { setConditions } from './disturbance.ts'
 import { Executioner } from './executioner.ts'
 import { Inspector } from './inspector.ts'
@@ -25,7 +25,7 @@ export const produceWorkload: Workload = {
 }
 
 async function runProduce(seed: number, options: RunOptions = {}): Promise<RunReport> {
-  const world = new World(`produce ${seed}`, { logLevel: options.logLevel ?? 'info' })
+  const world = createWorld(`produce ${seed}`, options.logLevel ?? 'info')
   const plan = drawPlan(world.random.fork('plan'))
   options.onPlan?.(plan)
   const broker = await SimulatedBroker.prepare(world, { settings: plan.settings })

@@ -1,5 +1,5 @@
-import { World } from '@ottla/platform/simulated'
 import type { RunOptions, RunReport, Workload } from '../workload.ts'
+import { createWorld } from './create-world.ts'
 import { drawQuorumPlan } from './quorum/quorum-plan.ts'
 import { QuorumStage } from './quorum/quorum-stage.ts'
 import { QuorumStory } from './quorum/quorum-story.ts'
@@ -16,7 +16,7 @@ export const quorumWorkload: Workload = {
 }
 
 async function runQuorum(seed: number, options: RunOptions = {}): Promise<RunReport> {
-  const world = new World(`quorum ${seed}`, { logLevel: options.logLevel ?? 'warn' })
+  const world = createWorld(`quorum ${seed}`, options.logLevel ?? 'warn')
   const plan = drawQuorumPlan(world.random.fork('plan'))
   options.onPlan?.(plan)
   const story = new QuorumStory(new QuorumStage(world, plan))

@@ -1,7 +1,7 @@
-import { World } from '@ottla/platform/simulated'
 import { loadSyncCodecs } from '@ottla/protocol/compression'
 import { compactionTasks } from '@ottla/storage'
 import type { RunOptions, RunReport, Workload } from '../workload.ts'
+import { createWorld } from './create-world.ts'
 import { Operations } from './storage/operations.ts'
 import { drawStoragePlan } from './storage/plan.ts'
 import type { Stage } from './storage/stage.ts'
@@ -30,7 +30,7 @@ async function runStorage(seed: number, options: RunOptions & { readonly isCompa
   await loadSyncCodecs()
   const { isCompacting } = options
   const name = isCompacting ? compactionWorkload.name : storageWorkload.name
-  const world = new World(`${name} ${seed}`, { logLevel: options.logLevel ?? 'warn' })
+  const world = createWorld(`${name} ${seed}`, options.logLevel ?? 'warn')
   const plan = drawStoragePlan(world.random.fork('plan'), isCompacting)
   options.onPlan?.(plan)
   let fail: (error: unknown) => void = () => undefined

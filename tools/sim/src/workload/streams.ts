@@ -1,10 +1,11 @@
 import { SimulatedBroker } from '@ottla/broker/testing'
 import { Client } from '@ottla/client'
-import { World } from '@ottla/platform/simulated'
+import type { World } from '@ottla/platform/simulated'
 import { QueryError } from '@ottla/streams'
 import { checkResults } from '../checkers/streams-results.ts'
 import { demand } from '../checkers/violation.ts'
 import type { RunOptions, RunReport, Workload } from '../workload.ts'
+import { createWorld } from './create-world.ts'
 import { injectAll } from './streams/streams-faults.ts'
 import { drawInput, writeInput } from './streams/streams-input.ts'
 import { StreamsInspector } from './streams/streams-inspector.ts'
@@ -26,7 +27,7 @@ export const streamsWorkload: Workload = {
 const SETTLING_MS_MAX = 120_000
 
 async function runStreams(seed: number, options: RunOptions = {}): Promise<RunReport> {
-  const world = new World(`streams ${seed}`, { logLevel: options.logLevel ?? 'info' })
+  const world = createWorld(`streams ${seed}`, options.logLevel ?? 'info')
   const plan = drawStreamsPlan(world.random.fork('plan'))
   options.onPlan?.(plan)
   const broker = await SimulatedBroker.prepare(world, {

@@ -5,6 +5,7 @@ import { checkLog } from '../checkers/broker-log.ts'
 import { TransactionLedger } from '../checkers/transaction-ledger.ts'
 import { demand, Violation } from '../checkers/violation.ts'
 import type { RunOptions, RunReport, Workload } from '../workload.ts'
+import { createWorld } from './create-world.ts'
 import { askedFromAfar } from './transactions/asked-from-afar.ts'
 import { Caller } from './transactions/caller.ts'
 import { readAll, readOffset, unrest } from './transactions/committed-reader.ts'
@@ -36,7 +37,7 @@ export const transactionsWorkload: Workload = {
 }
 
 async function runTransactions(seed: number, options: RunOptions = {}): Promise<RunReport> {
-  const world = new World(`transactions ${seed}`, { logLevel: options.logLevel ?? 'warn' })
+  const world = createWorld(`transactions ${seed}`, options.logLevel ?? 'warn')
   const plan = drawTransactionsPlan(world.random.fork('plan'))
   options.onPlan?.(plan)
   const features = new Map([['transaction.version', plan.transactionVersion]])

@@ -7,13 +7,17 @@ import { batches, RecordBatchBuilder } from '@ottla/protocol/record'
 import { demand } from '../../checkers/violation.ts'
 import { type ClusterStage, TOPIC } from './cluster-stage.ts'
 
-/** A machine with a client on it, which asks some broker for the leader each time. */
+const REFRESH_PROBABILITY = 0.1
+
+/** A machine with a client on it, which keeps using a leader until a request fails or its metadata expires. */
 export class ClusterClient {
   readonly #stage: ClusterStage
   readonly #name: string
   readonly #random: SeededRandom
   readonly #platform: Platform
   readonly #connections = new Map<number, Connection>()
+  /** By partition, from the last Metadata response. */
+  #leaderIds: readonly number[] = []
   #writtenCount = 0
 
   constructor(stage: ClusterStage, name: string) {
@@ -52,7 +56,7 @@ export class ClusterClient {
       const topicData = [{ topicId: this.#stage.topicId, partitionData: [{ index, records }] }]
       const { responses } = await leader.send(produceApi, { acks: -1, timeoutMs: 2_000, topicData })
       const { errorCode, baseOffset } = responses[0]!.partitionResponses[0]!
-      if (errorCode !== 0) return false
+      if (errorCode !== 0) return undefined
       this.#stage.history.acknowledged(index, baseOffset, value)
       return true
     })
@@ -70,7 +74,8 @@ export class ClusterClient {
       const { responses } = await leader.send(fetchApi, { maxWaitMs: 100, minBytes: 1, topics })
       const { errorCode, records } = responses[0]!.partitions[0]!
       demand(errorNameOf(errorCode) !== 'OFFSET_OUT_OF_RANGE', () => `${index}@${offset} was read, and is gone`)
-      if (errorCode !== 0 || records === null) return offset
+      if (errorCode !== 0) return undefined
+      if (records === null) return offset
       let end = offset
       for (const batch of batches(records)) {
         for (const record of batch.records()) {
@@ -119,10 +124,15 @@ export class ClusterClient {
     return this.on(this.#random.pick(this.#stage.plan.brokerIds), act)
   }
 
-  /** Nothing happens where there is no leader, or it cannot be reached. */
+  /** Returns `undefined` if there is no leader, it cannot be reached, or `act` returns that for an error. */
   async #atLeader<Result>(index: number, act: (leader: Connection) => Promise<Result>): Promise<Result | undefined> {
-    const leaderId = (await this.partitions())[index]?.leaderId ?? -1
-    return leaderId === -1 ? undefined : this.on(leaderId, act)
+    if (this.#leaderIds.length === 0 || this.#random.chance(REFRESH_PROBABILITY)) {
+      this.#leaderIds = (await this.partitions()).map(({ leaderId }) => leaderId)
+    }
+    const leaderId = this.#leaderIds[index] ?? -1
+    const result = leaderId === -1 ? undefined : await this.on(leaderId, act)
+    if (result === undefined) this.#leaderIds = []
+    return result
   }
 
   /** `undefined` where the broker does not answer. */

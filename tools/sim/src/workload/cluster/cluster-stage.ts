@@ -7,6 +7,9 @@ import type { ClusterPlan } from './cluster-plan.ts'
 
 export const TOPIC = 't'
 
+const POLL_MS_MIN = 50
+const POLL_MS_MAX = 800
+
 /** What all parts of a run share. */
 export class ClusterStage {
   readonly world: World
@@ -49,9 +52,12 @@ export class ClusterStage {
 
   /** -1 where the node does not run, or has nothing to say yet. */
   #read(id: number, metric: string): number {
-    const { node } = this.cluster.node(id)
-    if (!node.isRunning) return -1
-    return node.platform.metrics.snapshot().find(({ name }) => name === metric)?.value ?? -1
+    return this.cluster.node(id).node.metric(metric) ?? -1
+  }
+
+  /** Waits between two polls, longer after each attempt: polling would otherwise be most of a long wait's events. */
+  backOff(attempt: number): Promise<void> {
+    return this.world.sleep(Math.min(POLL_MS_MAX, POLL_MS_MIN * 2 ** attempt))
   }
 
   /** Fails the run where something does not come to its end; `what` then says what was waited for. */

@@ -16,8 +16,6 @@ const FEW = 1
 const SHARE_GROUP_STATE = '__share_group_state'
 /** When all is mended, everything has to come right within this time. */
 const PEACE_MS = 60_000
-/** How often is looked whether it has. */
-const LOOK_MS = 50
 /** Sessions of members that were killed and transactions that were left open end first. */
 const WORK_MS = 120_000
 
@@ -123,8 +121,8 @@ export class ClusterStory {
   /** Errors are for an operator to act on, and none of these faults but a full or failed disk calls for one. */
   #checkLogs(): void {
     const names = [...this.#stage.cluster.nodes.values()].map(({ node }) => node.name)
-    for (const { timeMs, node, level, message, fields } of this.#stage.world.log.lines()) {
-      if (level !== 'error' || !names.includes(node) || this.#faults.hadDiskFault(node)) continue
+    for (const { timeMs, node, message, fields } of this.#stage.world.log.errors()) {
+      if (!names.includes(node) || this.#faults.hadDiskFault(node)) continue
       demand(false, () => `${node} has logged an error at ${timeMs.toFixed()} ms: ${message} ${JSON.stringify(fields)}`)
     }
   }
@@ -213,10 +211,10 @@ export class ClusterStory {
   async #until(what: string, holds: () => Promise<boolean>): Promise<void> {
     const { world } = this.#stage
     const endMs = world.nowMs + PEACE_MS
-    while (!(await holds())) {
+    for (let attempt = 0; !(await holds()); attempt += 1) {
       if (this.#violation !== undefined) throw this.#violation
       demand(world.nowMs < endMs, () => `it did not come to be within ${PEACE_MS} ms that ${what}`)
-      await world.sleep(LOOK_MS)
+      await this.#stage.backOff(attempt / 2)
     }
     if (this.#violation !== undefined) throw this.#violation
   }

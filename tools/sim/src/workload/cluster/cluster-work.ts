@@ -40,7 +40,9 @@ export async function readCommitted(stage: ClusterStage, client: Client, topic: 
     const endFor = (isolation: 'read-committed' | 'read-uncommitted') =>
       client.admin.offsetAt(topic, partition, 'latest', isolation)
     // A producer hears of a commit before the partitions do.
-    while ((await endFor('read-committed')) < (await endFor('read-uncommitted'))) await stage.world.sleep(50)
+    for (let attempt = 0; (await endFor('read-committed')) < (await endFor('read-uncommitted')); attempt += 1) {
+      await stage.backOff(attempt)
+    }
     found.push(await readFrom(client, { topic, partition, from: 0 }))
   }
   return found

@@ -37,11 +37,16 @@ export class ExactlyOnceWork implements ClusterWork {
   readonly #written = new WrittenRecords()
   /** What a reader of the copies has been given, by partition. */
   readonly #read: FoundRecord[][]
+  readonly #copied: Promise<void>
+  #onCopied!: () => void
   #isCopied = false
 
   constructor(stage: ClusterStage) {
     this.#stage = stage
     this.#random = stage.world.random.fork('exactly once')
+    this.#copied = new Promise((resolve) => {
+      this.#onCopied = resolve
+    })
     this.#read = Array.from({ length: stage.plan.partitionCount }, () => [])
   }
 
@@ -59,12 +64,13 @@ export class ExactlyOnceWork implements ClusterWork {
     const input = await readCommitted(this.#stage, inspector, INPUT)
     this.#written.check(input)
     let output = await readCommitted(this.#stage, inspector, OUTPUT)
-    while (countOf(output) < countOf(input)) {
+    for (let attempt = 0; countOf(output) < countOf(input); attempt += 1) {
       this.#stage.doing = `${countOf(output)} of ${countOf(input)} records are copied`
-      await Promise.race([helpers, this.#stage.world.sleep(100)])
+      await Promise.race([helpers, this.#stage.backOff(attempt)])
       output = await readCommitted(this.#stage, inspector, OUTPUT)
     }
     this.#isCopied = true
+    this.#onCopied()
     await helpers
     // Nothing comes behind what is complete.
     output = await readCommitted(this.#stage, inspector, OUTPUT)
@@ -109,20 +115,16 @@ export class ExactlyOnceWork implements ClusterWork {
     while (!this.#isCopied) {
       const client = clientOn(this.#stage, name)
       const isKilled = !this.#stage.isOver && random.chance(0.5)
-      const endMs = isKilled ? this.#stage.world.nowMs + random.integer(8_000) : Number.POSITIVE_INFINITY
+      const lifeMs = random.integer(8_000)
       const work = this.#copy(client, name, random)
       // A life ends with the first failure. What it is still at when it is killed never does.
       const end = work.catch((error: unknown) => {
         if (!(error instanceof WantedAbort) && !isOfCluster(error)) throw error
       })
-      await Promise.race([end, this.#untilOver(endMs)])
+      await Promise.race([end, this.#copied, ...(isKilled ? [this.#stage.world.sleep(lifeMs)] : [])])
       if (isKilled) this.#stage.world.node(name).kill()
       else await client.close()
     }
-  }
-
-  async #untilOver(endMs: number): Promise<void> {
-    while (!this.#isCopied && this.#stage.world.nowMs < endMs) await this.#stage.world.sleep(100)
   }
 
   /** Until something fails: then the next life goes on from the offsets that are committed. */
@@ -151,12 +153,15 @@ export class ExactlyOnceWork implements ClusterWork {
   }
 
   async #readCopies(client: Client): Promise<void> {
-    while (!this.#isCopied) {
-      await this.#stage.world.sleep(200)
+    // While nothing arrives, the reader asks less often.
+    for (let emptyCount = 0; !this.#isCopied; emptyCount += 1) {
+      await this.#stage.backOff(2 + emptyCount)
       for (const [partition, read] of this.#read.entries()) {
         try {
           const from = (read.at(-1)?.offset ?? -1) + 1
-          read.push(...(await readFrom(client, { topic: OUTPUT, partition, from })))
+          const records = await readFrom(client, { topic: OUTPUT, partition, from })
+          read.push(...records)
+          if (records.length > 0) emptyCount = -1
         } catch (error) {
           // The cluster could not be reached for long.
           if (recoveryOf(error) !== 'retriable') throw error
