@@ -6,6 +6,7 @@ export class ReplicatedHistory {
     readonly values: Map<number, string>
     readonly leaders: Map<number, number>
     newestEpoch: number
+    end: number
   }[]
   #acknowledgedCount = 0
 
@@ -14,6 +15,7 @@ export class ReplicatedHistory {
       values: new Map(),
       leaders: new Map(),
       newestEpoch: -1,
+      end: 0,
     }))
   }
 
@@ -28,9 +30,7 @@ export class ReplicatedHistory {
 
   /** One past the last offset that is known to be taken. */
   endOf(index: number): number {
-    let end = 0
-    for (const offset of this.#partitions[index]!.values.keys()) end = Math.max(end, offset + 1)
-    return end
+    return this.#partitions[index]!.end
   }
 
   acknowledged(index: number, offset: number, value: string): void {
@@ -53,7 +53,9 @@ export class ReplicatedHistory {
   }
 
   #note(index: number, offset: number, value: string, how: string): void {
-    const { values } = this.#partitions[index]!
+    const partition = this.#partitions[index]!
+    const { values } = partition
+    partition.end = Math.max(partition.end, offset + 1)
     const before = values.get(offset) ?? value
     values.set(offset, before)
     demand(before === value, () => `${index}@${offset} was ${before}, and is ${how} as ${value}`)

@@ -1,27 +1,33 @@
 import { SimulatedCluster } from '@ottla/broker/testing'
+import type { SeededRandom } from '@ottla/platform/simulated'
 import { FIRST_DIRECTORY, SECOND_DIRECTORY } from '../checkers/log-directories.ts'
 import type { RunOptions, RunReport, Workload } from '../workload.ts'
-import { drawClusterPlan, rackOf } from './cluster/cluster-plan.ts'
+import { type ClusterPlan, drawClusterPlan, rackOf } from './cluster/cluster-plan.ts'
 import { ClusterStage } from './cluster/cluster-stage.ts'
 import { ClusterStory } from './cluster/cluster-story.ts'
 import { createWorld } from './create-world.ts'
 
+/** 3.9-IV0: no eligible leader replicas, no consumer group protocol, and transaction version 0. */
+const METADATA_VERSION_3_9 = 21
+
 /**
  * Several brokers and controllers with a replicated topic, and clients that write with acks=all and read. Nodes are killed, stopped
  * and cut off, and lose what they have not synced. No acknowledged record is lost, all readers see the same, an epoch has one
- * leader; and when the faults are over, all replicas get in sync, take new records, and are equal byte for byte.
+ * leader; and when the faults are over, all replicas get in sync, take new records, and are equal byte for byte. A healthy cluster
+ * fails no operation, and one that lacks a node serves its clients again within a bounded time.
  */
 export const clusterWorkload: Workload = {
   name: 'cluster',
   description: 'brokers that copy from each other and their controllers, while they crash and are cut off',
-  run: (seed, options) => runCluster(`cluster ${seed}`, seed, options, drawClusterPlan),
+  run: (seed, options) =>
+    runCluster(`cluster ${seed}`, seed, options, (random) => drawClusterPlan(random, ['3.9', 'newest', 'newest'])),
 }
 
 export async function runCluster(
   worldSeed: string,
   seed: number,
   options: RunOptions | undefined,
-  drawPlan: typeof drawClusterPlan,
+  drawPlan: (random: SeededRandom) => ClusterPlan,
 ): Promise<RunReport> {
   const world = createWorld(worldSeed, options?.logLevel ?? 'warn')
   const plan = drawPlan(world.random.fork('plan'))
@@ -32,7 +38,8 @@ export async function runCluster(
     'broker.rack': rackOf(id),
     ...(plan.hasTwoDirectories && brokerIds.includes(id) && { 'log.dirs': `${FIRST_DIRECTORY},${SECOND_DIRECTORY}` }),
   })
-  const cluster = await SimulatedCluster.prepare(world, { controllerIds, brokerIds, settings, settingsOf })
+  const features = new Map(plan.release === '3.9' ? [['metadata.version', METADATA_VERSION_3_9]] : [])
+  const cluster = await SimulatedCluster.prepare(world, { controllerIds, brokerIds, settings, settingsOf, features })
   const stage = new ClusterStage(world, plan, cluster)
   try {
     await world.run(() => new ClusterStory(stage).play(), { limitMs: 1_800_000 })

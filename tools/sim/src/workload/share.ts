@@ -13,7 +13,7 @@ export const shareWorkload: Workload = {
   description: 'workers of a share group, while they, their leaders and their coordinators die',
   run: (seed, options) =>
     runCluster(`share ${seed}`, seed, options, (random) => {
-      const plan = drawClusterPlan(random)
+      const plan = drawClusterPlan(random, ['newest'])
       const settings = {
         ...plan.settings,
         'group.share.min.record.lock.duration.ms': String(LOCK_MS),

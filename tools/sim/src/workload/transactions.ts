@@ -1,5 +1,5 @@
 import { SimulatedBroker } from '@ottla/broker/testing'
-import { ssdLatency, World } from '@ottla/platform/simulated'
+import { ssdLatency } from '@ottla/platform/simulated'
 import { createTopicsApi, findCoordinatorApi, metadataApi } from '@ottla/protocol/messages'
 import { checkLog } from '../checkers/broker-log.ts'
 import { TransactionLedger } from '../checkers/transaction-ledger.ts'

@@ -19,6 +19,8 @@ export class ClusterClient {
   /** By partition, from the last Metadata response. */
   #leaderIds: readonly number[] = []
   #writtenCount = 0
+  /** Why the last write was not acknowledged. */
+  lastFailure = ''
 
   constructor(stage: ClusterStage, name: string) {
     this.#stage = stage
@@ -52,10 +54,12 @@ export class ClusterClient {
     const builder = new RecordBatchBuilder()
     builder.append(1_000, null, Buffer.from(value.padEnd(1 + this.#random.integer(300), '.')))
     const records = builder.buildSync()
+    this.lastFailure = 'no leader responded'
     const isWritten = await this.#atLeader(index, async (leader) => {
       const topicData = [{ topicId: this.#stage.topicId, partitionData: [{ index, records }] }]
       const { responses } = await leader.send(produceApi, { acks: -1, timeoutMs: 2_000, topicData })
       const { errorCode, baseOffset } = responses[0]!.partitionResponses[0]!
+      this.lastFailure = errorNameOf(errorCode)
       if (errorCode !== 0) return undefined
       this.#stage.history.acknowledged(index, baseOffset, value)
       return true

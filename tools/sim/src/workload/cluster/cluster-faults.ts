@@ -11,6 +11,7 @@ import { ClusterClient } from './cluster-client.ts'
 import type { ClusterFault, ClusterLoss, ClusterTurn } from './cluster-plan.ts'
 import { type ClusterStage, TOPIC } from './cluster-stage.ts'
 import { loseDisks, rotUnsynced } from './disk-losses.ts'
+import { Outage } from './outage.ts'
 
 /** That operators change while the cluster works. */
 const SETTINGS = [
@@ -42,10 +43,30 @@ export class ClusterFaults {
     this.#operator = new ClusterClient(stage, 'operator')
   }
 
-  async play({ loss, faults }: ClusterTurn): Promise<void> {
-    // To a controller a process that was killed may have lost as much as a machine without power. Two copies at a time are more
-    // than `min.insync.replicas` of 2 makes up for, so a loss of data comes first of all, and alone.
-    for (const fault of loss === undefined ? faults : [loss, ...faults]) {
+  /**
+   * Causes the data loss or the outage of a turn. To a controller, a killed process may have lost as much as a machine without power.
+   * `min.insync.replicas` of 2 does not make up for two lost copies, so a data loss comes first, and alone.
+   */
+  async begin({ loss, outage }: ClusterTurn): Promise<void> {
+    const { world, plan, machines } = this.#stage
+    if (outage === 'continued' || (outage ?? loss) === undefined) return
+    await world.sleep(this.#random.integer(2_000))
+    const id = outage === 'controller without power' ? this.#drawController() : await this.#drawBroker()
+    if (outage !== undefined) this.#beginOutage(outage === 'loss' ? loss! : outage, id)
+    if (loss === undefined) return
+    if (loss === 'failed directory') {
+      this.#failDirectory(id)
+      return
+    }
+    this.#stage.noteFault(`${loss} ${id}`)
+    this.#end(id, loss)
+    // Without eligible leader replicas, Kafka elects the last in-sync replica even if it has lost records. So no other fault may
+    // shrink the ISR to this broker before the controller knows of its restart.
+    if (plan.release === '3.9' && outage === undefined) await machines.start(id, 0)
+  }
+
+  async play({ faults }: ClusterTurn): Promise<void> {
+    for (const fault of faults) {
       await this.#stage.world.sleep(this.#random.integer(2_000))
       await this.#cause(fault)
     }
@@ -56,25 +77,48 @@ export class ClusterFaults {
     return this.#withDiskFault.has(node)
   }
 
-  /** Ends all faults; resolves when all nodes run. */
+  /** Ends all faults except the outage of the stage. Resolves when all other nodes run. */
   async end(): Promise<void> {
-    this.#stage.world.network.heal()
+    const { outage } = this.#stage
+    const staysDown = (id: number) => outage?.isOutOfService(id) ?? false
+    this.#heal()
     for (const undo of this.#undoDelays.splice(0)) undo()
     for (const [id, { node, lastWords }] of this.#stage.cluster.nodes) {
+      if (staysDown(id)) continue
       node.resume()
       node.disk.volume.setCapacity(Number.POSITIVE_INFINITY)
       demand(lastWords === undefined || this.#full.has(id), () => `node ${id} has ended by itself: ${lastWords}`)
+      this.#full.delete(id)
     }
-    this.#full.clear()
     // A broker that restarts waits for controllers, which may be down as well.
-    await this.#stage.machines.startAll()
+    await this.#stage.machines.startAll(staysDown)
     await Promise.all(this.#underWay)
     this.#underWay = []
+    if (outage !== undefined) return
     await this.#repair?.()
     this.#repair = undefined
   }
 
-  async #cause(fault: ClusterFault | ClusterLoss): Promise<void> {
+  #beginOutage(kind: Outage['kind'], id: number): void {
+    const { world, cluster, machines } = this.#stage
+    const { node } = cluster.node(id)
+    this.#stage.noteFault(`outage of ${id} begins: ${kind}`)
+    this.#stage.outage = new Outage(kind, id, node)
+    this.#stage.outage.apply(world)
+    if (kind === 'killed') machines.kill(id)
+    if (kind === 'controller without power') machines.crash(id)
+    if (kind !== 'full disk') return
+    this.#full.add(id)
+    this.#withDiskFault.add(node.name)
+  }
+
+  #heal(): void {
+    const { world, outage } = this.#stage
+    world.network.heal()
+    outage?.apply(world)
+  }
+
+  async #cause(fault: ClusterFault): Promise<void> {
     const { world, plan } = this.#stage
     const { network } = world
     const id = await this.#drawBroker()
@@ -83,25 +127,19 @@ export class ClusterFaults {
     const other = this.#random.pick(peers.length > 0 ? peers : [id])
     switch (fault) {
       case 'kill':
-      case 'power':
-      case 'new disk':
-      case 'rot':
-        this.#tell(`${fault} ${id}`)
+        this.#stage.noteFault(`${fault} ${id}`)
         this.#end(id, fault)
-        return
-      case 'failed directory':
-        this.#failDirectory(id)
         return
       case 'move': {
         const path = this.#random.pick([FIRST_DIRECTORY, SECOND_DIRECTORY])
-        this.#tell(`move the logs of ${id} to ${path}`)
-        const partitions = Array.from({ length: plan.partitionCount }, (_, index) => index)
+        this.#stage.noteFault(`move the logs of ${id} to ${path}`)
+        const partitions = [...this.#stage.partitionIndexes]
         const dirs = [{ path, topics: [{ name: TOPIC, partitions }] }]
         this.#underWay.push(this.#operator.on(id, (connection) => connection.send(alterReplicaLogDirsApi, { dirs })))
         return
       }
       case 'full disk': {
-        this.#tell(`disk of ${id} is full`)
+        this.#stage.noteFault(`disk of ${id} is full`)
         this.#full.add(id)
         this.#withDiskFault.add(name)
         const { volume } = this.#stage.cluster.node(id).node.disk
@@ -111,13 +149,13 @@ export class ClusterFaults {
       }
       case 'clock': {
         const byMs = this.#random.integer(120_000) - 60_000
-        this.#tell(`clock of ${other} is set by ${byMs} ms`)
+        this.#stage.noteFault(`clock of ${other} is set by ${byMs} ms`)
         this.#stage.cluster.node(other).node.time.jump(byMs)
         return
       }
       case 'settings': {
         const [name, value] = this.#random.pick(SETTINGS)
-        this.#tell(`set ${name} to ${value}`)
+        this.#stage.noteFault(`set ${name} to ${value}`)
         const configs = [{ name, configOperation: 0, value }]
         // Of all brokers.
         const resources = [{ resourceType: 4, resourceName: '', configs }]
@@ -127,39 +165,41 @@ export class ClusterFaults {
       case 'controller': {
         const controllerId = this.#random.pick(plan.controllerIds)
         const how = this.#random.pick(['kill', 'power'] as const)
-        this.#tell(`${how} controller ${controllerId}`)
+        this.#stage.noteFault(`${how} controller ${controllerId}`)
         this.#end(controllerId, how)
         return
       }
       case 'pause': {
         const durationMs = this.#random.integer(10_000)
-        this.#tell(`pause ${id} for ${durationMs} ms`)
+        this.#stage.noteFault(`pause ${id} for ${durationMs} ms`)
         const { node } = this.#stage.cluster.node(id)
         node.pause()
-        world.after(durationMs, 'resume', () => node.resume())
+        world.after(durationMs, 'resume', () => {
+          if (!this.#stage.outage?.isOutOfService(id)) node.resume()
+        })
         return
       }
       case 'isolate':
-        this.#tell(`isolate ${id}`)
+        this.#stage.noteFault(`isolate ${id}`)
         network.isolate(name)
         return
       case 'one-way': {
         const [from, to] = this.#random.shuffled([id, other]) as [number, number]
-        this.#tell(`cut from ${from} to ${to}`)
+        this.#stage.noteFault(`cut from ${from} to ${to}`)
         network.cut(this.#nameOf(from), this.#nameOf(to))
         return
       }
       case 'reset':
-        this.#tell(`reset connections of ${id}`)
+        this.#stage.noteFault(`reset connections of ${id}`)
         network.resetConnections(name)
         return
       case 'heal':
-        this.#tell('heal')
-        network.heal()
+        this.#stage.noteFault('heal')
+        this.#heal()
         return
       case 'delay': {
         const slowestMs = 1 + this.#random.integer(500)
-        this.#tell(`delay from ${id} to ${other} up to ${slowestMs} ms`)
+        this.#stage.noteFault(`delay from ${id} to ${other} up to ${slowestMs} ms`)
         const lossProbability = this.#random.pick([0, 0, 0.05])
         const quality = { latencyMs: [slowestMs / 2, slowestMs], lossProbability } as const
         const link = { from: name, to: this.#nameOf(other) }
@@ -169,14 +209,14 @@ export class ClusterFaults {
         return
       }
       case 'roll':
-        this.#tell('rolling restart')
+        this.#stage.noteFault('rolling restart')
         this.#underWay.push(this.#roll())
         return
       case 'reassign':
         this.#underWay.push(this.#reassign())
         return
       case 'elect': {
-        this.#tell('elect preferred leaders')
+        this.#stage.noteFault('elect preferred leaders')
         const request = { electionType: 0, topicPartitions: null, timeoutMs: 3_000 }
         this.#underWay.push(this.#operator.onAny((connection) => connection.send(electLeadersApi, request)))
         return
@@ -187,15 +227,23 @@ export class ClusterFaults {
   /** The leader has more to lose. */
   async #drawBroker(): Promise<number> {
     const [first] = await this.#operator.partitions()
-    const isLeader = first !== undefined && first.leaderId > 0 && this.#random.chance(0.5)
-    return isLeader ? first.leaderId : this.#random.pick(this.#stage.plan.brokerIds)
+    const ids = this.#stage.servingBrokerIds
+    const isLeader = first !== undefined && ids.includes(first.leaderId) && this.#random.chance(0.5)
+    return isLeader ? first.leaderId : this.#random.pick(ids)
+  }
+
+  /** The active controller is the one that brokers depend on. */
+  #drawController(): number {
+    const { plan, cluster } = this.#stage
+    const isActive = (id: number) => cluster.node(id).node.metric('kafka_controller_active_controllers') === 1
+    return (this.#random.chance(0.7) && plan.controllerIds.find(isActive)) || this.#random.pick(plan.controllerIds)
   }
 
   #failDirectory(id: number): void {
     const { cluster, machines } = this.#stage
     const { name, disk } = cluster.node(id).node
     const isReplaced = this.#random.chance(0.5)
-    this.#tell(`${SECOND_DIRECTORY} of ${id} fails, to be ${isReplaced ? 'replaced' : 'repaired'}`)
+    this.#stage.noteFault(`${SECOND_DIRECTORY} of ${id} fails, to be ${isReplaced ? 'replaced' : 'repaired'}`)
     this.#withDiskFault.add(name)
     const heal = disk.faults.add({ path: new RegExp(`^${SECOND_DIRECTORY}`), kind: 'io' })
     this.#repair = () =>
@@ -219,19 +267,19 @@ export class ClusterFaults {
     if (how === 'new disk' && this.#stage.plan.hasTwoDirectories) machines.unformatted.add(id)
     if (how === 'rot') rotUnsynced(disk, this.#random)
     // Most are back while other things happen.
-    if (isBackSoon) void machines.start(id, delayMs)
+    if (isBackSoon && !this.#stage.outage?.isOutOfService(id)) void machines.start(id, delayMs)
   }
 
   async #roll(): Promise<void> {
-    const { machines, plan } = this.#stage
-    for (const id of plan.brokerIds) if (machines.isUp(id)) await machines.restart(id)
+    const { machines, servingBrokerIds } = this.#stage
+    for (const id of servingBrokerIds) if (machines.isUp(id)) await machines.restart(id)
   }
 
   async #reassign(): Promise<void> {
     const { plan } = this.#stage
-    const partitionIndex = this.#random.integer(plan.partitionCount)
+    const partitionIndex = this.#random.pick(this.#stage.partitionIndexes)
     const replicas = this.#random.shuffled(plan.brokerIds).slice(0, plan.replicationFactor)
-    this.#tell(`reassign partition ${partitionIndex} to ${replicas}`)
+    this.#stage.noteFault(`reassign partition ${partitionIndex} to ${replicas}`)
     const topics = [{ name: TOPIC, partitions: [{ partitionIndex, replicas }] }]
     await this.#operator.onAny((connection) =>
       connection.send(alterPartitionReassignmentsApi, { topics, timeoutMs: 3_000 }),
@@ -240,9 +288,5 @@ export class ClusterFaults {
 
   #nameOf(id: number): string {
     return this.#stage.cluster.node(id).node.name
-  }
-
-  #tell(what: string): void {
-    this.#stage.faults.push(`${this.#stage.world.nowMs.toFixed()} ms: ${what}`)
   }
 }

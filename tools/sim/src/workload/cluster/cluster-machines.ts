@@ -68,9 +68,10 @@ export class ClusterMachines {
     return starting
   }
 
-  /** Until all run. */
-  async startAll(): Promise<void> {
-    await Promise.all(this.#idsDown().map((id) => this.start(id, 0)))
+  /** Resolves when all nodes run, except those that are to stay down. */
+  async startAll(staysDown: (id: number) => boolean = () => false): Promise<void> {
+    const ids = this.#idsDown().filter((id) => !staysDown(id))
+    await Promise.all(ids.map((id) => this.start(id, 0)))
   }
 
   #idsDown(): number[] {

@@ -24,7 +24,15 @@ export type ClusterFault =
  */
 export type ClusterLoss = 'power' | 'new disk' | 'rot' | 'failed directory'
 
+/**
+ * A fault of one node that is not repaired: the cluster has to serve its clients without that node. With `loss`, the data loss of
+ * the turn is that fault.
+ */
+export type OutageKind = 'loss' | 'killed' | 'frozen' | 'isolated' | 'full disk' | 'controller without power'
+
 export interface ClusterTurn {
+  /** Begins before the other faults and outlasts them. `continued` keeps the outage of the previous turn. */
+  readonly outage?: OutageKind | 'continued'
   /** Comes first, to one broker. Then no other process is killed before all is mended. */
   readonly loss: ClusterLoss | undefined
   readonly faults: readonly ClusterFault[]
@@ -36,7 +44,14 @@ export type ClusterWorkName = 'exactly once' | 'group' | 'topics' | 'compaction'
 export interface ClusterPlan {
   readonly brokerIds: readonly number[]
   readonly controllerIds: readonly number[]
+  /** The feature levels that the cluster is formatted with. */
+  readonly release: '3.9' | 'newest'
+  /** Partitions that clients write all the time. */
   readonly partitionCount: number
+  /** Further partitions, which get records only before and after all faults. No failed write reveals a fault there. */
+  readonly idlePartitionCount: number
+  /** When the run checks that nothing fails on a healthy cluster. */
+  readonly healthCheck: 'before faults' | 'after faults' | undefined
   readonly replicationFactor: number
   /** Of each broker. */
   readonly hasTwoDirectories: boolean
@@ -77,14 +92,50 @@ export function rackOf(id: number): string {
   return `rack-${id % RACKS}`
 }
 
-export function drawClusterPlan(random: SeededRandom): ClusterPlan {
+/** With a shorter `replica.lag.time.max.ms`, a slow link alone may remove a follower from the ISR. */
+const HEALTHY_LAG_MS_MIN = 3_000
+
+export function drawClusterPlan(random: SeededRandom, releases: readonly ClusterPlan['release'][]): ClusterPlan {
   const layout = random.fork('layout')
   let plan = drawPlainPlan(random)
   if (layout.chance(0.3)) plan = withCombinedNodes(plan)
   if (layout.chance(0.3)) plan = withTwoDirectories(plan, layout)
   // Most logs have a single segment otherwise.
   if (layout.chance(0.3)) plan = { ...plan, settings: { ...plan.settings, 'log.roll.ms': '500' } }
-  return plan
+  plan = { ...plan, release: random.fork('release').pick(releases) }
+  return withHealthCheck(withOutages(plan, random.fork('outages')), random.fork('health'))
+}
+
+function withOutages(plan: ClusterPlan, random: SeededRandom): ClusterPlan {
+  const isCombined = plan.brokerIds.includes(plan.controllerIds[0]!)
+  const hasSpareController = plan.controllerIds.length >= 3
+  const hasSpareBroker = plan.replicationFactor > 1 && (hasSpareController || !isCombined)
+  const kinds: OutageKind[] = [
+    ...(hasSpareBroker ? (['killed', 'frozen', 'isolated', 'full disk', 'full disk'] as const) : []),
+    ...(hasSpareController && !isCombined ? (['controller without power'] as const) : []),
+  ]
+  const drawOutage = ({ loss }: ClusterTurn, previous: ClusterTurn | undefined): ClusterTurn['outage'] => {
+    // Without eligible leader replicas, other faults could leave the failed replica as the last one in sync.
+    if (loss === 'failed directory') return plan.release === '3.9' || random.chance(0.5) ? 'loss' : undefined
+    if (loss !== undefined) return hasSpareBroker && random.chance(0.2) ? 'loss' : undefined
+    // A process that is killed during a data loss may count as a second loss.
+    const mayContinue = previous?.outage !== undefined && previous.outage !== 'loss'
+    if (mayContinue && random.chance(0.5)) return 'continued'
+    return kinds.length > 0 && random.chance(0.3) ? random.pick(kinds) : undefined
+  }
+  const turns: ClusterTurn[] = []
+  for (const turn of plan.turns) {
+    const outage = drawOutage(turn, turns.at(-1))
+    turns.push(outage === undefined ? turn : { ...turn, outage })
+  }
+  const hasIdle = turns.some(({ outage }) => outage !== undefined) || random.chance(0.2)
+  return { ...plan, turns, idlePartitionCount: hasIdle ? 2 : 0 }
+}
+
+function withHealthCheck(plan: ClusterPlan, random: SeededRandom): ClusterPlan {
+  if (Number(plan.settings['replica.lag.time.max.ms']) < HEALTHY_LAG_MS_MIN || random.chance(0.5)) return plan
+  const isAfter = plan.work === 'exactly once' && random.chance(0.3)
+  return { ...plan, healthCheck: isAfter ? 'after faults' : 'before faults' }
 }
 
 /** The first brokers are the controllers. The end of one is the end of a broker then, and its disk holds votes that must not be lost. */
@@ -118,7 +169,10 @@ function drawPlainPlan(random: SeededRandom): ClusterPlan {
   return {
     brokerIds,
     controllerIds,
+    release: 'newest',
     partitionCount: 2,
+    idlePartitionCount: 0,
+    healthCheck: undefined,
     replicationFactor,
     hasTwoDirectories: false,
     work: random.pick([undefined, 'exactly once', 'exactly once', 'group', 'topics', 'compaction'] as const),

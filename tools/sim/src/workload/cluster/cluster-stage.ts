@@ -4,6 +4,7 @@ import { ReplicatedHistory } from '../../checkers/replicated-history.ts'
 import { demand } from '../../checkers/violation.ts'
 import { ClusterMachines } from './cluster-machines.ts'
 import type { ClusterPlan } from './cluster-plan.ts'
+import type { Outage } from './outage.ts'
 
 export const TOPIC = 't'
 
@@ -21,6 +22,12 @@ export class ClusterStage {
   readonly faults: string[] = []
   /** By folder of a partition: the highest offset below which a client has asked to delete its records. */
   readonly deletedBelow = new Map<string, number>()
+  /** Of `TOPIC`, the idle ones included. */
+  readonly partitionIndexes: readonly number[]
+  /** The fault that persists at the moment. */
+  outage: Outage | undefined
+  /** The first error of a client or checker that runs in the background. */
+  violation: unknown
   topicId = ''
   /** What the programs are at, for a run that does not come to its end. */
   doing = ''
@@ -31,7 +38,8 @@ export class ClusterStage {
     this.plan = plan
     this.cluster = cluster
     this.machines = new ClusterMachines(world, cluster)
-    this.history = new ReplicatedHistory(plan.partitionCount)
+    this.partitionIndexes = Array.from({ length: plan.partitionCount + plan.idlePartitionCount }, (_, index) => index)
+    this.history = new ReplicatedHistory(this.partitionIndexes.length)
   }
 
   /** Whether all brokers have all metadata that any controller has. */
@@ -42,7 +50,9 @@ export class ClusterStage {
 
   /** Of the longest metadata log; `undefined` while a controller does not tell where its own ends. */
   get metadataEnd(): number | undefined {
-    const ends = this.plan.controllerIds.map((id) => this.#read(id, 'kafka_server_raft_log_end_offset'))
+    // Whatever is committed is also on one of the other controllers.
+    const ids = this.plan.controllerIds.filter((id) => !this.outage?.isOutOfService(id))
+    const ends = ids.map((id) => this.#read(id, 'kafka_server_raft_log_end_offset'))
     return Math.min(...ends) > 0 ? Math.max(...ends) : undefined
   }
 
@@ -58,6 +68,28 @@ export class ClusterStage {
   /** Waits between two polls, longer after each attempt: polling would otherwise be most of a long wait's events. */
   backOff(attempt: number): Promise<void> {
     return this.world.sleep(Math.min(POLL_MS_MAX, POLL_MS_MIN * 2 ** attempt))
+  }
+
+  /** The brokers that no outage keeps from serving clients. */
+  get servingBrokerIds(): number[] {
+    return this.plan.brokerIds.filter((id) => !this.outage?.isOutOfService(id))
+  }
+
+  /** Adds to the list of faults that a failed run prints. */
+  noteFault(what: string): void {
+    this.faults.push(`${this.world.nowMs.toFixed()} ms: ${what}`)
+  }
+
+  /** Polls until `findProblem` returns nothing. Fails the run with the last problem after `limitMs`. */
+  async until(limitMs: number, findProblem: () => Promise<string | undefined>): Promise<void> {
+    const endMs = this.world.nowMs + limitMs
+    for (let attempt = 0; ; attempt += 1) {
+      const problem = await findProblem()
+      if (this.violation !== undefined) throw this.violation
+      if (problem === undefined) return
+      demand(this.world.nowMs < endMs, () => `after ${limitMs} ms, ${problem}`)
+      await this.backOff(attempt / 2)
+    }
   }
 
   /** Fails the run where something does not come to its end; `what` then says what was waited for. */

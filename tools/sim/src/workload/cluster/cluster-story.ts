@@ -7,7 +7,14 @@ import { ClusterFaults } from './cluster-faults.ts'
 import { type ClusterStage, TOPIC } from './cluster-stage.ts'
 import type { ClusterWork } from './cluster-work.ts'
 import { COMPACTED_TOPIC, workOf } from './cluster-works.ts'
+import {
+  checkHealthyCluster,
+  checkHealthyTransactions,
+  checksTransactions,
+  TRANSACTIONS_TOPIC,
+} from './health-check.ts'
 import { watchInSyncReplicas } from './isr-watch.ts'
+import { OutageCheck } from './outage-check.ts'
 
 /** Clients of the plain records, and how many where other programs are at work too. */
 const PRODUCERS = 3
@@ -16,6 +23,8 @@ const FEW = 1
 const SHARE_GROUP_STATE = '__share_group_state'
 /** When all is mended, everything has to come right within this time. */
 const PEACE_MS = 60_000
+/** From the beginning of an outage until clients are served again. A broker session lasts 3 s. */
+const FAILOVER_MS = 20_000
 /** Sessions of members that were killed and transactions that were left open end first. */
 const WORK_MS = 120_000
 
@@ -26,7 +35,6 @@ export class ClusterStory {
   readonly #stage: ClusterStage
   readonly #faults: ClusterFaults
   readonly #inspector: ClusterClient
-  #violation: unknown
 
   constructor(stage: ClusterStage) {
     this.#stage = stage
@@ -40,11 +48,21 @@ export class ClusterStory {
     await this.#stage.within(PEACE_MS, () => 'the cluster starts', cluster.start())
     const work = workOf(this.#stage)
     // The records of clients bear the time 0, and all are to be there in the end.
-    this.#stage.topicId = await this.#createTopic({ name: TOPIC, configs: { 'retention.ms': '-1' } })
+    this.#stage.topicId = await this.#createTopic(
+      { name: TOPIC, configs: { 'retention.ms': '-1' } },
+      this.#stage.partitionIndexes.length,
+    )
     for (const topic of work?.topics ?? []) await this.#createTopic(topic)
+    if (checksTransactions(this.#stage)) await this.#createTopic({ name: TRANSACTIONS_TOPIC })
+    for (const index of this.#stage.partitionIndexes.slice(plan.partitionCount)) await this.#write(index)
     for (const { from, to, slowestMs } of plan.slowLinks) {
       const link = { from: cluster.node(from).node.name, to: cluster.node(to).node.name }
       world.network.setQuality({ latencyMs: [slowestMs / 2, slowestMs] }, link)
+    }
+    if (plan.healthCheck === 'before faults') {
+      await this.#makePeace()
+      await this.#checkProgress()
+      await this.#stage.within(PEACE_MS, () => 'a healthy cluster serves a client', checkHealthyCluster(this.#stage))
     }
     const clients = [
       ...Array.from({ length: work === undefined ? PRODUCERS : FEW }, (_, at) =>
@@ -57,12 +75,12 @@ export class ClusterStory {
       watchInSyncReplicas(this.#stage),
     ].map((client) =>
       client.catch((error: unknown) => {
-        this.#violation ??= error
+        this.#stage.violation ??= error
       }),
     )
-    for (const turn of plan.turns) {
-      await this.#faults.play(turn)
-      await this.#makePeace()
+    await this.#playTurns()
+    if (plan.healthCheck === 'after faults') {
+      await this.#stage.within(PEACE_MS, () => 'transactions commit', checkHealthyTransactions(this.#stage))
     }
     this.#stage.isOver = true
     await this.#stage.within(WORK_MS, () => `clients come to their end; ${this.#stage.doing}`, this.#all(clients))
@@ -76,6 +94,36 @@ export class ClusterStory {
     await this.#stage.within(PEACE_MS, () => 'all brokers stop', cluster.stop(plan.brokerIds))
     this.#checkCopies(topics, ranges)
     this.#checkLogs()
+  }
+
+  async #playTurns(): Promise<void> {
+    const stage = this.#stage
+    const { turns, replicationFactor } = stage.plan
+    let check: OutageCheck | undefined
+    for (const [index, turn] of turns.entries()) {
+      const beginsOutage = turn.outage !== undefined && turn.outage !== 'continued'
+      if (beginsOutage) {
+        check = new OutageCheck(stage)
+        await check.connect(PEACE_MS)
+      }
+      await stage.within(PEACE_MS, () => `${stage.machines.down} starts`, this.#faults.begin(turn))
+      const { outage } = stage
+      if (beginsOutage) await check!.run(outage!, FAILOVER_MS)
+      await this.#faults.play(turn)
+      if (outage !== undefined) {
+        await this.#endFaults()
+        // With two replicas, the only one that may lead after further faults can be the broken one.
+        if (replicationFactor > 2) await check!.run(outage, PEACE_MS)
+        if (turns[index + 1]?.outage === 'continued') continue
+        stage.noteFault(`outage of ${outage.nodeId} ends`)
+        stage.outage = undefined
+      }
+      await this.#makePeace()
+    }
+  }
+
+  #endFaults(): Promise<void> {
+    return this.#stage.within(PEACE_MS, () => `all nodes run, but for ${this.#stage.machines.down}`, this.#faults.end())
   }
 
   /** What all brokers say of topics and partitions, which is the same when nothing changes any more. */
@@ -133,8 +181,8 @@ export class ClusterStory {
     const done = Promise.all(clients).then(() => {
       isDone = true
     })
-    while (!isDone && this.#violation === undefined) await Promise.race([done, this.#stage.world.sleep(100)])
-    if (this.#violation !== undefined) throw this.#violation
+    while (!isDone && this.#stage.violation === undefined) await Promise.race([done, this.#stage.world.sleep(100)])
+    if (this.#stage.violation !== undefined) throw this.#stage.violation
   }
 
   #checkCopies(topics: Topics, ranges: ReadonlyMap<string, KeptRange>): void {
@@ -159,9 +207,12 @@ export class ClusterStory {
   }
 
   /** Gives its id. */
-  async #createTopic({ name, configs = {} }: ClusterWork['topics'][number]): Promise<string> {
+  async #createTopic(
+    { name, configs = {} }: ClusterWork['topics'][number],
+    numPartitions = this.#stage.plan.partitionCount,
+  ): Promise<string> {
     const connection = await this.#stage.cluster.connect(1)
-    const { partitionCount: numPartitions, replicationFactor } = this.#stage.plan
+    const { replicationFactor } = this.#stage.plan
     const given = Object.entries(configs).map(([key, value]) => ({ name: key, value }))
     const topic = { name, numPartitions, replicationFactor, configs: given }
     const { topics } = await connection.send(createTopicsApi, { topics: [topic], timeoutMs: 20_000 })
@@ -172,9 +223,8 @@ export class ClusterStory {
   }
 
   async #makePeace(): Promise<void> {
-    const { machines, plan } = this.#stage
-    const { replicationFactor } = plan
-    await this.#stage.within(PEACE_MS, () => `all nodes run, but for ${machines.down}`, this.#faults.end())
+    const { replicationFactor } = this.#stage.plan
+    await this.#endFaults()
     // A broker that was cut off would tell of replicas that were in sync then.
     await this.#until('all brokers know the newest metadata', async () => this.#stage.isMetadataKnown)
     await this.#until('all replicas are in sync', async () => {
@@ -190,15 +240,17 @@ export class ClusterStory {
   }
 
   async #checkProgress(): Promise<void> {
-    for (let index = 0; index < this.#stage.plan.partitionCount; index += 1) {
-      await this.#until(`partition ${index} takes a record`, () => this.#inspector.write(index))
-    }
+    for (const index of this.#stage.partitionIndexes) await this.#write(index)
+  }
+
+  #write(index: number): Promise<void> {
+    return this.#until(`partition ${index} takes a record`, () => this.#inspector.write(index))
   }
 
   /** Everything that was ever acknowledged or read has to be there, at its place. */
   async #readAll(): Promise<void> {
-    const { history, plan } = this.#stage
-    for (let index = 0; index < plan.partitionCount; index += 1) {
+    const { history, partitionIndexes } = this.#stage
+    for (const index of partitionIndexes) {
       const end = history.endOf(index)
       let offset = 0
       await this.#until(`partition ${index} can be read up to ${end}`, async () => {
@@ -208,14 +260,7 @@ export class ClusterStory {
     }
   }
 
-  async #until(what: string, holds: () => Promise<boolean>): Promise<void> {
-    const { world } = this.#stage
-    const endMs = world.nowMs + PEACE_MS
-    for (let attempt = 0; !(await holds()); attempt += 1) {
-      if (this.#violation !== undefined) throw this.#violation
-      demand(world.nowMs < endMs, () => `it did not come to be within ${PEACE_MS} ms that ${what}`)
-      await this.#stage.backOff(attempt / 2)
-    }
-    if (this.#violation !== undefined) throw this.#violation
+  #until(what: string, holds: () => Promise<boolean>): Promise<void> {
+    return this.#stage.until(PEACE_MS, async () => ((await holds()) ? undefined : `it is still not true that ${what}`))
   }
 }

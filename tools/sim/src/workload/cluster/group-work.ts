@@ -28,7 +28,8 @@ export class GroupWork implements ClusterWork {
     const { readers: plans } = drawConsumersPlan(world.random.fork('group'))
     const bootstrapServers = plan.brokerIds.map((id) => `${cluster.node(id).node.name}:${cluster.node(id).port}`).join()
     const readers = plans.map((own, index) => {
-      const settings = { ...own.settings, maxPollIntervalMs: JOIN_MS, clientRack: rackOf(index) }
+      const protocol = plan.release === '3.9' && ({ groupProtocol: 'classic' } as const)
+      const settings = { ...own.settings, ...protocol, maxPollIntervalMs: JOIN_MS, clientRack: rackOf(index) }
       const options = { world, book: this.#book, bootstrapServers, topic: TOPIC, plan: { ...own, settings } }
       return new GroupReader({ ...options, name: `member-${index}`, isEnding: () => this.#isDone })
     })

@@ -14,7 +14,7 @@ export async function watchInSyncReplicas(stage: ClusterStage): Promise<void> {
     const brokerId = random.pick(plan.brokerIds)
     const metadataEnd = stage.metadataEnd
     if (metadataEnd === undefined || !stage.knowsMetadata(brokerId, metadataEnd)) continue
-    const ends = Array.from({ length: plan.partitionCount }, (_, index) => history.endOf(index))
+    const ends = stage.partitionIndexes.map((index) => history.endOf(index))
     const topic = (await client.topicsOn(brokerId)).find(({ name }) => name === TOPIC)
     if (topic === undefined || stage.metadataEnd !== metadataEnd) continue
     for (const { partitionIndex, isrNodes } of topic.partitions) {

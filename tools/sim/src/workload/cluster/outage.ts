@@ -1,0 +1,37 @@
+import type { SimulatedNode, World } from '@ottla/platform/simulated'
+import { FIRST_DIRECTORY, SECOND_DIRECTORY } from '../../checkers/log-directories.ts'
+import type { ClusterLoss, OutageKind } from './cluster-plan.ts'
+
+/** A fault of one node that persists while other faults come and go. */
+export class Outage {
+  readonly nodeId: number
+  readonly kind: Exclude<OutageKind, 'loss'> | ClusterLoss
+  readonly #node: SimulatedNode
+
+  constructor(kind: Outage['kind'], nodeId: number, node: SimulatedNode) {
+    this.kind = kind
+    this.nodeId = nodeId
+    this.#node = node
+  }
+
+  /** A broker with one failed log directory keeps serving the other one. */
+  isOutOfService(id: number): boolean {
+    return id === this.nodeId && this.kind !== 'failed directory'
+  }
+
+  /** Whether the outage prevents that broker from storing the partition with this folder name. */
+  affectsReplica(id: number, folder: string): boolean {
+    if (id !== this.nodeId) return false
+    if (this.kind !== 'failed directory') return true
+    const isIn = (directory: string) => this.#node.disk.volume.find(`${directory}/${folder}`) !== undefined
+    return isIn(SECOND_DIRECTORY) && !isIn(FIRST_DIRECTORY)
+  }
+
+  /** Applies the faults that leave the process running. Call it again after the network was healed. */
+  apply({ network }: World): void {
+    if (this.kind === 'frozen') this.#node.pause()
+    if (this.kind === 'isolated') network.isolate(this.#node.name)
+    // Another program takes whatever the broker frees.
+    if (this.kind === 'full disk') this.#node.disk.volume.setCapacity(0)
+  }
+}
