@@ -3,8 +3,11 @@ import type { LogLevel } from '@ottla/platform'
 import type { LogLine } from '@ottla/platform/simulated'
 import { Command, InvalidArgumentError, Option } from 'commander'
 import { runSeed, runTwice, seedsBetween, swarm } from './swarm.ts'
+import { sweepCommand } from './sweep/sweep-command.ts'
 import type { RunReport, Workload } from './workload.ts'
 import { workloads } from './workloads.ts'
+
+export { serveSeeds } from './sweep/serve-seeds.ts'
 
 interface SimOptions {
   seed?: number
@@ -20,6 +23,11 @@ const PROGRESS_MS = 10_000
 export async function main(argv: readonly string[]): Promise<number> {
   let exitCode = 0
   const program = new Command('sim').description('Whole brokers in the simulated world, seed after seed')
+  program.addCommand(
+    sweepCommand((code) => {
+      exitCode = code
+    }),
+  )
   for (const workload of workloads) {
     program
       .command(workload.name)

@@ -56,6 +56,28 @@ async function busyWorld(seed: number): Promise<World> {
   return world
 }
 
+it('has the same trace with many events per turn of the event loop', async () => {
+  const traceOf = async (eventsPerTurn: number) => {
+    const world = new World(7, { eventsPerTurn })
+    const { clock, random } = world.node('node').platform
+    const work = async () => {
+      for (let count = 0; count < 50; count += 1) await clock.sleep(random.integer(5))
+    }
+    await world.run(() => Promise.all([work(), work()]))
+    await world.advance(10)
+    return `${world.eventCount} ${world.traceHash}`
+  }
+  expect(await traceOf(16)).toBe(await traceOf(1))
+})
+
+it('keeps an error that later log lines have displaced', () => {
+  const world = new World(7)
+  const { logger } = world.node('node').platform
+  logger.error({}, 'broken')
+  for (let count = 0; count < 5_000; count += 1) logger.info({}, 'fine')
+  expect(world.log.errors().map(({ message }) => message)).toEqual(['broken'])
+})
+
 describe('a world', () => {
   it('is the same for the same seed, event by event', async () => {
     const [first, second, other] = [await busyWorld(7), await busyWorld(7), await busyWorld(8)]

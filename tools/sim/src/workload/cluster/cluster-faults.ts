@@ -22,6 +22,9 @@ const SETTINGS = [
   ['log.cleaner.threads', '2'],
 ] as const
 
+/** In a compacted log, the last valid batch before a flipped bit may end below the recovery point. */
+const ROT_MESSAGE = 'log truncated at its last valid batch before damage'
+
 /** Does to the cluster what the plan says, to nodes that the seed draws. */
 export class ClusterFaults {
   readonly #stage: ClusterStage
@@ -32,6 +35,7 @@ export class ClusterFaults {
   /** Brokers whose disk is full, which may end by themselves. */
   readonly #full = new Set<number>()
   readonly #withDiskFault = new Set<string>()
+  readonly #withRot = new Set<string>()
   /** Restarts the broker whose second directory has failed, with that disk repaired or replaced. */
   #repair: (() => Promise<void>) | undefined
   /** Each gives a delayed link its quality back; the newest first. */
@@ -72,9 +76,9 @@ export class ClusterFaults {
     }
   }
 
-  /** Whether the disk of a node has been full or has failed at any time. */
-  hadDiskFault(node: string): boolean {
-    return this.#withDiskFault.has(node)
+  /** Whether a fault explains this error in the log of a node: a full or failed disk, or a flipped bit. */
+  explainsError(node: string, message: string): boolean {
+    return this.#withDiskFault.has(node) || (this.#withRot.has(node) && message.startsWith(ROT_MESSAGE))
   }
 
   /** Ends all faults except the outage of the stage. Resolves when all other nodes run. */
@@ -265,7 +269,10 @@ export class ClusterFaults {
     const { disk } = this.#stage.cluster.node(id).node
     if (how === 'new disk') loseDisks(disk)
     if (how === 'new disk' && this.#stage.plan.hasTwoDirectories) machines.unformatted.add(id)
-    if (how === 'rot') rotUnsynced(disk, this.#random)
+    if (how === 'rot') {
+      rotUnsynced(disk, this.#random)
+      this.#withRot.add(this.#nameOf(id))
+    }
     // Most are back while other things happen.
     if (isBackSoon && !this.#stage.outage?.isOutOfService(id)) void machines.start(id, delayMs)
   }

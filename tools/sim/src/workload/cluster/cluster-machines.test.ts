@@ -6,7 +6,7 @@ import { ClusterStage } from './cluster-stage.ts'
 
 test('a run that cannot end says which node it waits for, and why that does not start', async () => {
   const world = new World(1)
-  const plan = { ...drawClusterPlan(world.random), brokerIds: [1], controllerIds: [2] }
+  const plan = { ...drawClusterPlan(world.random, ['newest']), brokerIds: [1], controllerIds: [2] }
   const cluster = await SimulatedCluster.prepare(world, plan)
   const stage = new ClusterStage(world, plan, cluster)
   await world.run(async () => {

@@ -170,7 +170,7 @@ export class ClusterStory {
   #checkLogs(): void {
     const names = [...this.#stage.cluster.nodes.values()].map(({ node }) => node.name)
     for (const { timeMs, node, message, fields } of this.#stage.world.log.errors()) {
-      if (!names.includes(node) || this.#faults.hadDiskFault(node)) continue
+      if (!names.includes(node) || this.#faults.explainsError(node, message)) continue
       demand(false, () => `${node} has logged an error at ${timeMs.toFixed()} ms: ${message} ${JSON.stringify(fields)}`)
     }
   }

@@ -10,6 +10,7 @@ type Topics = Awaited<ReturnType<ClusterClient['topicsOn']>>
 
 /** A follower on a failed disk that kept fetching would be back in the ISR within this time. */
 const REJOIN_MS = 2_500
+const WRITE_MS = 4_000
 const TOPIC_RESOURCE = 2
 
 /** Checks that the cluster serves its clients while one node stays broken. */
@@ -102,7 +103,7 @@ export class OutageCheck {
     const value = `application/${this.#writtenCount}`
     this.#writtenCount += 1
     try {
-      const [written] = await this.#application.produce(TOPIC, [{ value, partition }])
+      const [written] = await this.#application.produce(TOPIC, [{ value, partition }], { timeoutMs: WRITE_MS })
       this.#stage.history.acknowledged(partition, written!.offset, value)
       return undefined
     } catch (error) {

@@ -265,7 +265,7 @@ export class MetadataLives {
   }
 
   #demandNoErrors(): void {
-    const errors = this.#world.log.lines().filter(({ level }) => level === 'error')
+    const errors = this.#world.log.errors()
     const fresh = errors.slice(this.#errorsSeen)
     this.#errorsSeen = errors.length
     for (const { message, fields } of fresh) {

@@ -295,7 +295,7 @@ export class StorageLives {
 
   /** An operator must act on an error in the log: without a broken disk there is nothing to act on. */
   #demandNoErrors(run: StorageRun): void {
-    const errors = this.#stage.world.log.lines().filter(({ level }) => level === 'error')
+    const errors = this.#stage.world.log.errors()
     // A loss of power takes pages in any order, and what came after them was never said to be safe.
     const isLost = this.#hasCrashed || this.#rotted.size > 0
     const fresh = errors

@@ -1,0 +1,59 @@
+/** How one seed ended. */
+export interface SeedResult {
+  /** CPU time of the whole worker process, including compilation and garbage collection. */
+  readonly cpuMs: number
+  /** `undefined` if the seed passed. */
+  readonly failure: string | undefined
+}
+
+/** Runs one seed at a time. */
+export interface SeedRunner {
+  run(workload: string, seed: number): Promise<SeedResult>
+  close(): void
+}
+
+/** What a sweep has done for one workload. When the sweep ends, it has run `count` consecutive seeds from its first seed. */
+export interface WorkloadProgress {
+  readonly workload: string
+  count: number
+  cpuMs: number
+  readonly failedSeeds: number[]
+}
+
+export interface SweepOptions {
+  readonly workloads: readonly string[]
+  readonly firstSeed: number
+  /** Per workload. */
+  readonly countMax: number
+  readonly runners: readonly SeedRunner[]
+  /** No further seed starts once this returns true. Running seeds finish, so that the ranges have no gaps. */
+  readonly isStopped: () => boolean
+  readonly onResult: (progress: Readonly<WorkloadProgress>, seed: number, result: SeedResult) => void
+}
+
+/** Runs seeds on all runners, and gives each workload the same share of CPU time. */
+export async function sweep(options: SweepOptions): Promise<WorkloadProgress[]> {
+  const { firstSeed, countMax, isStopped, onResult } = options
+  const queues = options.workloads.map((workload) => {
+    const progress: WorkloadProgress = { workload, count: 0, cpuMs: 0, failedSeeds: [] }
+    return { progress, startedCount: 0 }
+  })
+  const work = async (runner: SeedRunner) => {
+    while (!isStopped()) {
+      const [queue] = queues
+        .filter(({ startedCount }) => startedCount < countMax)
+        .sort((left, right) => left.progress.cpuMs - right.progress.cpuMs || left.startedCount - right.startedCount)
+      if (queue === undefined) return
+      const { progress } = queue
+      const seed = firstSeed + queue.startedCount
+      queue.startedCount += 1
+      const result = await runner.run(progress.workload, seed)
+      progress.count += 1
+      progress.cpuMs += result.cpuMs
+      if (result.failure !== undefined) progress.failedSeeds.push(seed)
+      onResult(progress, seed, result)
+    }
+  }
+  await Promise.all(options.runners.map(work))
+  return queues.map(({ progress }) => progress)
+}

@@ -1,0 +1,15 @@
+import { expect, it, onTestFinished } from 'vitest'
+import { WorkerProcess } from './worker-process.ts'
+
+const WORKER = `process.on('message', ({ seed }) => {
+  if (seed === 2) throw new Error('assertion in seed ' + seed)
+  process.send({ cpuMs: seed })
+})`
+
+it('fails a seed that ends the process, and runs the next one in a new process', async () => {
+  const worker = new WorkerProcess(['--eval', WORKER])
+  onTestFinished(() => worker.close())
+  expect(await worker.run('cluster', 1)).toEqual({ cpuMs: 1 })
+  expect((await worker.run('cluster', 2)).failure).toMatch(/exit code 1[\s\S]*assertion in seed 2/)
+  expect(await worker.run('cluster', 3)).toEqual({ cpuMs: 3 })
+})
