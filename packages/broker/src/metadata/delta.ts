@@ -97,8 +97,11 @@ export class MetadataDelta {
       else this.#configs.set(key, settings)
     }
     this.#openConfigs = new Map()
+    // No spread here: V8 would add each further property on its slow path, for every batch of metadata.
     return {
-      ...position,
+      offset: position.offset,
+      epoch: position.epoch,
+      timestampMs: position.timestampMs,
       features: this.#features.current(),
       brokers: this.#brokers.current(),
       controllers: this.#controllers.current(),

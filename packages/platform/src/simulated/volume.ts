@@ -6,6 +6,7 @@ import { StoredFile } from './stored-file.ts'
 /** What is on the disk of one simulated node: no time, no errors of the drive, only what is stored. */
 export class Volume {
   readonly #root: StoredDirectory
+  readonly #partsByPath = new Map<string, readonly string[]>()
   #sequence = 0
   #capacityBytes = Number.POSITIVE_INFINITY
   readonly #wallMs: () => number
@@ -90,7 +91,7 @@ export class Volume {
 
   find(path: string): Stored | undefined {
     let stored: Stored | undefined = this.#root
-    for (const name of partsOf(path)) {
+    for (const name of this.#partsOf(path)) {
       if (!(stored instanceof StoredDirectory)) return undefined
       stored = stored.get(name)
     }
@@ -160,8 +161,17 @@ export class Volume {
     directory.set(name, stored, this.#sequence)
   }
 
+  #partsOf(path: string): readonly string[] {
+    let parts = this.#partsByPath.get(path)
+    if (parts === undefined) {
+      parts = partsOf(path)
+      this.#partsByPath.set(path, parts)
+    }
+    return parts
+  }
+
   #resolve(path: string, operation: string): Stored {
-    const names = partsOf(path)
+    const names = this.#partsOf(path)
     if (names.length === 0) return this.#root
     const { directory, name } = this.#parentOf(path, operation)
     const stored = directory.get(name)
@@ -170,11 +180,11 @@ export class Volume {
   }
 
   #parentOf(path: string, operation: string): { directory: StoredDirectory; name: string } {
-    const names = partsOf(path)
-    const name = names.pop()
+    const names = this.#partsOf(path)
+    const name = names.at(-1)
     if (name === undefined) throw failure('is-directory', operation, path)
     let directory = this.#root
-    for (const part of names) {
+    for (const part of names.slice(0, -1)) {
       const next = directory.get(part)
       if (next === undefined) throw failure('not-found', operation, path)
       if (next instanceof StoredFile) throw failure('not-directory', operation, path)

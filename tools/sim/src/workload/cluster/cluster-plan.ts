@@ -135,7 +135,9 @@ function withOutages(plan: ClusterPlan, random: SeededRandom): ClusterPlan {
 function withHealthCheck(plan: ClusterPlan, random: SeededRandom): ClusterPlan {
   if (Number(plan.settings['replica.lag.time.max.ms']) < HEALTHY_LAG_MS_MIN || random.chance(0.5)) return plan
   const isAfter = plan.work === 'exactly once' && random.chance(0.3)
-  return { ...plan, healthCheck: isAfter ? 'after faults' : 'before faults' }
+  // Over slow links, only a leader that waits longer than by default sees the previous transaction complete.
+  const settings = { ...plan.settings, 'add.partitions.to.txn.retry.backoff.max.ms': random.pick(['100', '1500', '1500']) }
+  return { ...plan, settings, healthCheck: isAfter ? 'after faults' : 'before faults' }
 }
 
 /** The first brokers are the controllers. The end of one is the end of a broker then, and its disk holds votes that must not be lost. */
@@ -187,6 +189,7 @@ function drawPlainPlan(random: SeededRandom): ClusterPlan {
       'transaction.abort.timed.out.transaction.cleanup.interval.ms': '1000',
       'group.initial.rebalance.delay.ms': '50',
       'log.cleaner.backoff.ms': '500',
+      'log.cleaner.io.buffer.size': '32768',
       'replica.selector.class': 'org.apache.kafka.common.replica.RackAwareReplicaSelector',
       'broker.session.timeout.ms': '3000',
       'broker.heartbeat.interval.ms': '500',

@@ -142,12 +142,14 @@ export class ExactlyOnceWork implements ClusterWork {
     })
     const producer = client.producer({ transactionalId: name, transactionTimeoutMs: 10_000, ...PATIENCE })
     while (!this.#isCopied) {
-      const records = await consumer.poll({ timeoutMs: 200, recordsMax: 1 + random.integer(20) })
+      // After the faults, the backlog is copied in few transactions.
+      const { isOver } = this.#stage
+      const records = await consumer.poll({ timeoutMs: 200, recordsMax: isOver ? 500 : 1 + random.integer(20) })
       if (records.length === 0) continue
       await producer.transaction(async (transaction) => {
         await Promise.all(records.map(({ partition, value }) => transaction.send(OUTPUT, { partition, value })))
         await transaction.sendOffsets(lastOfEach(records), consumer)
-        if (random.chance(0.1)) throw new WantedAbort()
+        if (!isOver && random.chance(0.1)) throw new WantedAbort()
       })
     }
   }
