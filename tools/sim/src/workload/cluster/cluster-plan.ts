@@ -136,7 +136,10 @@ function withHealthCheck(plan: ClusterPlan, random: SeededRandom): ClusterPlan {
   if (Number(plan.settings['replica.lag.time.max.ms']) < HEALTHY_LAG_MS_MIN || random.chance(0.5)) return plan
   const isAfter = plan.work === 'exactly once' && random.chance(0.3)
   // Over slow links, only a leader that waits longer than by default sees the previous transaction complete.
-  const settings = { ...plan.settings, 'add.partitions.to.txn.retry.backoff.max.ms': random.pick(['100', '1500', '1500']) }
+  const settings = {
+    ...plan.settings,
+    'add.partitions.to.txn.retry.backoff.max.ms': random.pick(['100', '1500', '1500']),
+  }
   return { ...plan, settings, healthCheck: isAfter ? 'after faults' : 'before faults' }
 }
 

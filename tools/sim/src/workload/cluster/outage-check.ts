@@ -46,7 +46,9 @@ export class OutageCheck {
     await until(async () => {
       topics = await this.#newestTopics()
       if (topics.length === 0) return 'the brokers do not have the newest metadata'
-      return (await this.#findStaleLeader(outage, topics)) ?? findAffectedReplica(outage, topics) ?? findLeaderless(topics)
+      return (
+        (await this.#findStaleLeader(outage, topics)) ?? findAffectedReplica(outage, topics) ?? findLeaderless(topics)
+      )
     })
     for (const { partitionIndex, replicaNodes } of topics.find(({ name }) => name === TOPIC)!.partitions) {
       const healthy = replicaNodes.filter((id) => !outage.affectsReplica(id, `${TOPIC}-${partitionIndex}`))
