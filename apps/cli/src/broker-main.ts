@@ -38,6 +38,7 @@ import type { BrokerMonitoring } from './monitoring/broker-monitoring.ts'
 import { NodeLink } from './node/node-link.ts'
 import { whenParentEnds } from './parent-watch.ts'
 import { BrokerSchemas } from './schema-registry/broker-schemas.ts'
+import { onStopSignal } from './signal-listener.ts'
 import { version } from './version.ts'
 
 /** Where `kafka-server-start` differs from `ottla broker start`. */
@@ -279,18 +280,16 @@ function stopOnSignals({ starting, companions, stop: ending, monitoring, locks, 
       },
     )
   }
-  const onSignal = (signal: NodeJS.Signals) => {
-    if (!isStopping) {
-      begin({ signal })
-      return
-    }
+  const onStop = (signal: NodeJS.Signals) => {
+    if (!isStopping) begin({ signal })
+  }
+  const onForce = (signal: NodeJS.Signals) => {
     // The node passes on what a service manager sends to all processes as well.
     if (node !== undefined) return
     logger.warn({ signal }, 'second stop signal; exiting at once')
     process.exit(exitCode.failed)
   }
-  process.on('SIGTERM', onSignal)
-  process.on('SIGINT', onSignal)
+  onStopSignal({ onStop, onForce })
   whenParentEnds(() => {
     if (!isStopping) begin({ reason: 'npm has ended' })
   })

@@ -1,4 +1,5 @@
 import { constants } from 'node:os'
+import { onStopSignal } from '../signal-listener.ts'
 import { print } from './flag-tool.ts'
 import type { Flags } from './flags.ts'
 import { fileSettings } from './tool-client.ts'
@@ -22,15 +23,10 @@ export function isTrue(settings: ReadonlyMap<string, string>, name: string): boo
   return settings.get(name)?.trim().toLowerCase() === 'true'
 }
 
-/** Runs `work` until Ctrl-C or SIGTERM. The exit code is then 130 or 143, as that of a JVM. A second signal ends the process. */
+/** Runs `work` until Ctrl-C or SIGTERM. The exit code is then 130 or 143, as that of a JVM. A later second signal ends the process. */
 export async function untilSignal(work: (stop: AbortSignal) => Promise<void>): Promise<void> {
   const stop = new AbortController()
-  const release = () => process.off('SIGINT', onSignal).off('SIGTERM', onSignal)
-  const onSignal = (signal: NodeJS.Signals) => {
-    release()
-    stop.abort(signal)
-  }
-  process.on('SIGINT', onSignal).on('SIGTERM', onSignal)
+  const release = onStopSignal({ onStop: (signal) => stop.abort(signal) })
   try {
     await work(stop.signal)
   } finally {

@@ -12,6 +12,7 @@ import { BrokerArgumentsError, loadBrokerConfig, parseBrokerArguments } from '..
 import { exitCode } from '../exit-code.ts'
 import type { Monitored } from '../metrics-server.ts'
 import { InputError, UsageError } from '../report.ts'
+import { onStopSignal } from '../signal-listener.ts'
 import { launchBroker, type Member } from './broker-process.ts'
 import { BrokerProcesses, MemberStartError } from './broker-processes.ts'
 import { untilInSync } from './in-sync.ts'
@@ -52,14 +53,15 @@ export async function runNode(file: string | undefined, { override = [], brokers
       },
     )
   }
-  for (const signal of ['SIGTERM', 'SIGINT', 'SIGHUP'] as const) {
-    process.on(signal, () => {
-      // The brokers come to their end without it.
-      if (isEnding) process.exit(exitCode.failed)
+  onStopSignal({
+    signals: ['SIGTERM', 'SIGINT', 'SIGHUP'],
+    onStop(signal) {
       logger.info({ signal }, 'stopping')
       end(exitCode.done)
-    })
-  }
+    },
+    // The brokers finish their stop without this process.
+    onForce: () => process.exit(exitCode.failed),
+  })
   restartOnSignal(processes, logger)
   let metricsServer: HttpServer | undefined
   try {

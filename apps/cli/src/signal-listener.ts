@@ -1,0 +1,40 @@
+import type { EventEmitter } from 'node:events'
+
+/** GNU `timeout` signals the process and then its group, and npm passes on a Ctrl-C that the terminal has sent already. */
+export const REPEAT_WINDOW_MS = 500
+
+export interface StopSignalOptions {
+  readonly onStop: (signal: NodeJS.Signals) => void
+  /** For a second signal after the window. Without it, that signal has its default action and ends the process. */
+  readonly onForce?: (signal: NodeJS.Signals) => void
+  readonly signals?: readonly NodeJS.Signals[]
+  readonly source?: Pick<EventEmitter, 'on' | 'off'>
+}
+
+/** Calls `onStop` at the first signal, and ignores immediate repeats. Returns the function that stops listening. */
+export function onStopSignal(options: StopSignalOptions): () => void {
+  const { onStop, onForce, signals = ['SIGINT', 'SIGTERM'], source = process } = options
+  let state: 'running' | 'repeats' | 'stopping' = 'running'
+  let isReleased = false
+  const remove = () => {
+    for (const signal of signals) source.off(signal, listener)
+  }
+  const endWindow = () => {
+    state = 'stopping'
+    if (isReleased || onForce === undefined) remove()
+  }
+  const listener = (signal: NodeJS.Signals) => {
+    if (state === 'stopping') onForce?.(signal)
+    if (state !== 'running') return
+    state = 'repeats'
+    // A busy event loop runs timers before it delivers the signals that came meanwhile.
+    setTimeout(() => setImmediate(endWindow), REPEAT_WINDOW_MS).unref()
+    onStop(signal)
+  }
+  for (const signal of signals) source.on(signal, listener)
+  return () => {
+    isReleased = true
+    // A repeat must not kill a process that has stopped quickly and is flushing its output.
+    if (state !== 'repeats') remove()
+  }
+}
