@@ -18,7 +18,7 @@ export function connectionSecurity(
   }
   try {
     const onUnreadable = (error: unknown) => logger?.warn({ error }, 'certificates have changed and cannot be used')
-    const source = isEncrypted ? new TlsSource(config, disk, onUnreadable) : undefined
+    const source = isEncrypted ? new TlsSource(config, disk, onUnreadable, clock) : undefined
     const login = () => {
       const mechanism = saslMechanism(given.sasl ?? saslOptionsOf(config, clock, disk, logger), {
         clock,

@@ -1,6 +1,6 @@
 import { createPrivateKey, X509Certificate } from 'node:crypto'
 import type { Platform, TlsClientOptions, TlsIdentity, TlsServerOptions } from '@ottla/platform'
-import { SecurityConfigError, TlsSource } from '@ottla/security'
+import { findRenewalProblem, type RenewalProblem, SecurityConfigError, TlsSource } from '@ottla/security'
 import type { BrokerSettings } from '../config/definitions.ts'
 import type { SecurityProtocol } from '../config/listeners.ts'
 import { type ListenerSettings, revealed } from './listener-settings.ts'
@@ -22,7 +22,18 @@ export interface CertificateSetup {
   readonly previous: ListenerCertificates | undefined
 }
 
-/** Reads and validates the stores. Throws a `SecurityConfigError` if the listener could not work with them. */
+/** A certificate that is not valid now was to replace one that is. */
+export class RenewalError extends Error {
+  readonly retryAtMs: number
+
+  constructor({ message, retryAtMs }: RenewalProblem) {
+    super(message)
+    this.name = 'RenewalError'
+    this.retryAtMs = retryAtMs
+  }
+}
+
+/** Reads and validates the stores. Throws a `SecurityConfigError` or a `RenewalError` if the listener could not work with them. */
 export async function loadCertificates(setup: CertificateSetup): Promise<ListenerCertificates> {
   const { settings, platform, previous } = setup
   requireKnownTypes(settings.values)
@@ -32,6 +43,8 @@ export async function loadCertificates(setup: CertificateSetup): Promise<Listene
     const certificate = certificateOf(identity)
     const before = previous?.client.identity
     if (before !== undefined) requireSameNames({ before: certificateOf(before), after: certificate }, settings.values)
+    const problem = findRenewalProblem(before, identity, platform.clock.now())
+    if (problem !== undefined) throw new RenewalError(problem)
     if (Date.parse(certificate.validTo) < platform.clock.now()) {
       platform.logger.warn({ listener: settings.name, validTo: certificate.validTo }, 'the certificate has expired')
     }

@@ -129,6 +129,31 @@ it('serves a renewed certificate to new connections, and keeps the open ones', a
   expect((await before.send(metadataApi, { topics: [] })).brokers).toHaveLength(1)
 })
 
+it('keeps a valid certificate when an expired one is to replace it', async ({ onTestFinished }) => {
+  const settings = {
+    ...listenerSettings({ MAIN: 'SSL' }),
+    'ssl.keystore.location': writeKeyStore('kept.pem', authority),
+  }
+  const own = await startDiskBroker({ settings, logger })
+  onTestFinished(() => own.stop())
+  const { certificate, key } = authority.issue({
+    name: 'broker',
+    hosts: ['127.0.0.1'],
+    notAfter: new Date(Date.now() - 60_000),
+  })
+  const configs = [
+    { name: 'listener.name.main.ssl.keystore.location', value: replaceFile('expired.pem', key + certificate) },
+  ]
+  const { host, port } = own.broker.listeners[0]!
+  const tls = async () => ({ authorities: authority.certificate })
+  const connection = await Connection.open({ ...own.platform, host, port, clientId: 'test', tls })
+  onTestFinished(() => connection.close())
+  const { responses } = await connection.send(incrementalAlterConfigsApi, {
+    resources: [{ resourceType: 4, resourceName: '1', configs }],
+  })
+  expect(responses[0]!.errorMessage).toContain('the new certificate expired on')
+})
+
 it('authenticates a SCRAM user as soon as it is created', async () => {
   const secret = { salt: Buffer.from('salt'), iterations: 4096 }
   const saltedPassword = await saltPassword('SCRAM-SHA-512', 'pässword', secret)

@@ -1,7 +1,8 @@
+import { X509Certificate } from 'node:crypto'
 import type { ConnectionProtection } from '@ottla/client/connection'
 import type { Clock, Platform } from '@ottla/platform'
 import { type SaslMechanism, SecurityConfigError } from '@ottla/security'
-import { certificateMapping, type NameMapping } from '@ottla/security/server'
+import { certificateMapping, type NameMapping, subjectOf } from '@ottla/security/server'
 import type { ConfigLayers } from '../config/broker-config.ts'
 import type { BrokerSettings } from '../config/definitions.ts'
 import type { BrokerConfig } from '../config/index.ts'
@@ -11,7 +12,7 @@ import type { AuthenticatingConnection, Authenticator, ListenerSecurity } from '
 import type { AuthenticationHooks } from './authentication-hooks.ts'
 import { AuthenticationReporter } from './authentication-reporter.ts'
 import { ClientSession, type SessionListener } from './client-session.ts'
-import { type ListenerCertificates, loadCertificates, stampOfStores } from './listener-certificates.ts'
+import { type ListenerCertificates, loadCertificates, RenewalError, stampOfStores } from './listener-certificates.ts'
 import { type JaasSections, ListenerSettings, readJaasFile } from './listener-settings.ts'
 import { nodeLogin, nodeMechanism, type Peers } from './node-login.ts'
 import { PendingConnections } from './pending-connections.ts'
@@ -54,6 +55,8 @@ export class SecuredListener implements ListenerSecurity, SessionListener {
   #wanted: ListenerSettings
   /** Of the settings and files at the last attempt to load them, so that a bad change is reported once. */
   #stamp = ''
+  /** When a certificate that was rejected as not yet valid becomes valid. */
+  #retryAtMs = Number.POSITIVE_INFINITY
   #loaded: Loaded | undefined
 
   /** Rejects with a `SecurityConfigError` that names the listener. */
@@ -94,6 +97,18 @@ export class SecuredListener implements ListenerSecurity, SessionListener {
     return this.#loaded!.userOfSubject
   }
 
+  /** The user that other nodes take this one for, as far as its own settings show that. */
+  get ownUser(): string | undefined {
+    const { settings, certificates, userOfSubject } = this.#loaded!
+    if (hasSasl(this.protocol)) {
+      const options = settings.loginFor(settings.values.saslMechanismControllerProtocol)?.options
+      return options?.get('username') ?? options?.get('principal')
+    }
+    const identity = certificates?.client.identity
+    if (identity === undefined || settings.values.sslClientAuth === 'none') return 'ANONYMOUS'
+    return userOfSubject(subjectOf(new X509Certificate(identity.certificateChain).raw))
+  }
+
   limitReachedBy(host: string): string | undefined {
     const isFull = this.pending.countOf(host) >= this.settings.maxUnauthenticatedConnectionsPerIp
     return isFull ? 'max.unauthenticated.connections.per.ip' : undefined
@@ -116,6 +131,8 @@ export class SecuredListener implements ListenerSecurity, SessionListener {
     try {
       if (await this.#reload()) logger.info({ listener: this.name }, 'reloaded the security settings of a listener')
     } catch (error) {
+      const { cause } = error as Error
+      if (cause instanceof RenewalError) this.#retryAtMs = cause.retryAtMs
       const fields = { listener: this.name, reason: (error as Error).message }
       logger.error(fields, 'cannot reload the security settings of a listener: the previous ones stay')
     }
@@ -127,7 +144,8 @@ export class SecuredListener implements ListenerSecurity, SessionListener {
     const settings = this.#wanted
     const files = hasTls(this.protocol) ? await stampOfStores(settings.values, this.#options.platform) : ''
     const stamp = settings.fingerprint + files
-    if (stamp === this.#stamp) return false
+    if (stamp === this.#stamp && this.clock.now() < this.#retryAtMs) return false
+    this.#retryAtMs = Number.POSITIVE_INFINITY
     this.#stamp = stamp
     this.#loaded = await this.#load(settings)
     return true

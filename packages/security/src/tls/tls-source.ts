@@ -1,5 +1,6 @@
 import type { Disk, TlsClientOptions, TlsIdentity, TlsVersion } from '@ottla/platform'
 import { SecurityConfigError } from '../security-config-error.ts'
+import { findRenewalProblem } from './certificate-renewal.ts'
 import { opensslCipher } from './cipher-suite.ts'
 import { isKeyStore, readKeyStore } from './key-store.ts'
 import { certificatesIn, identityIn } from './pem.ts'
@@ -29,12 +30,22 @@ export class TlsSource {
   readonly #settings: TlsSettings
   readonly #files: Files
   readonly #onUnreadable: (error: unknown) => void
+  readonly #clock: { now(): number } | undefined
   /** What the files looked like when they were read last, and what was in them when that could be used. */
   #stamp: string | undefined
   #options: Promise<TlsClientOptions> | undefined
 
-  /** `onUnreadable` hears of files that have changed into something that is of no use: the old content goes on counting. */
-  constructor(settings: TlsSettings, files: Files, onUnreadable: (error: unknown) => void = () => undefined) {
+  /**
+   * `onUnreadable` is called if changed files cannot be used; the old content then stays in use. With `clock`, that includes a
+   * certificate that is not valid now.
+   */
+  constructor(
+    settings: TlsSettings,
+    files: Files,
+    onUnreadable: (error: unknown) => void = () => undefined,
+    clock?: { now(): number },
+  ) {
+    this.#clock = clock
     const both = (one: keyof TlsSettings, other: keyof TlsSettings) =>
       settings[one] !== undefined && settings[other] !== undefined
     if (both('sslTruststoreCertificates', 'sslTruststoreLocation')) {
@@ -63,7 +74,11 @@ export class TlsSource {
 
   async #reload(before: Promise<TlsClientOptions> | undefined): Promise<TlsClientOptions> {
     try {
-      return await this.#load()
+      const loaded = await this.#load()
+      if (before === undefined || this.#clock === undefined) return loaded
+      const problem = findRenewalProblem((await before).identity, loaded.identity, this.#clock.now())
+      if (problem !== undefined) throw new SecurityConfigError(problem.message)
+      return loaded
     } catch (error) {
       // Half written, perhaps: the next connection looks again.
       this.#stamp = undefined
