@@ -19,7 +19,9 @@ import {
   ruleOperations,
 } from '@ottla/security/acl'
 import { newUuid } from '@ottla/storage/format'
+import { once } from '../instruments/once.ts'
 import { type MetadataRecord, metadataRecord } from '../metadata/record.ts'
+import { aclKey } from './acl-index.ts'
 import { type ControllerState, type Outcome, RECORDS_PER_REQUEST_MAX, requestOutcome } from './operation.ts'
 
 type Entry = readonly [Uuid, AclBinding]
@@ -32,16 +34,15 @@ const MATCHES_MAX = 10 * RECORDS_PER_REQUEST_MAX
 /** Adds each valid rule. A rule that exists already succeeds and adds nothing, so a request can be retried. */
 export function createAcls(state: ControllerState, { creations }: CreateAclsRequest): Outcome<CreateAclsResponse> {
   requireAtMost(RECORDS_PER_REQUEST_MAX, creations.length, 'create', 'ACLs')
-  const names = new Set(creations.map(({ resourceName }) => resourceName))
-  const existing = new Set<string>()
-  for (const acl of state.image.acls.values()) if (names.has(acl.resourceName)) existing.add(keyOf(acl))
+  const seen = new Set<string>()
   const records: MetadataRecord[] = []
   const results = creations.map(bindingOfCreation).map((acl) => {
     const errorMessage = unknownCodeIn(acl) ?? invalidNameIn(acl)
     if (errorMessage !== undefined) return { errorCode: errorCodes.INVALID_REQUEST, errorMessage }
-    const key = keyOf(acl)
-    if (!existing.has(key)) records.push(metadataRecord('accessControlEntry', 0, { id: newUuid(state.random), ...acl }))
-    existing.add(key)
+    const key = aclKey(acl)
+    const isNew = !seen.has(key) && state.aclIndex.idsOf(state.image, acl).length === 0
+    if (isNew) records.push(metadataRecord('accessControlEntry', 0, { id: newUuid(state.random), ...acl }))
+    seen.add(key)
     return { ...SUCCESS, errorMessage: '' }
   })
   return requestOutcome(records, { throttleTimeMs: 0, results })
@@ -55,7 +56,7 @@ export function bindingOfCreation(creation: Creation): AclBinding {
 /** Removes the rules that the filters match. */
 export function deleteAcls(state: ControllerState, { filters }: DeleteAclsRequest): Outcome<DeleteAclsResponse> {
   requireAtMost(RECORDS_PER_REQUEST_MAX, filters.length, 'have', 'filters')
-  const candidatesOf = candidatesAmong([...state.image.acls], filters)
+  const candidatesOf = candidatesAmong(state, filters)
   const deleted = new Set<Uuid>()
   let matchCount = 0
   const filterResults = filters.map((filter) => {
@@ -72,20 +73,26 @@ export function deleteAcls(state: ControllerState, { filters }: DeleteAclsReques
   return requestOutcome(records, { throttleTimeMs: 0, filterResults })
 }
 
-/** Tools delete with one filter for each rule. Such a filter looks only at the rules with its resource name. */
-function candidatesAmong(entries: readonly Entry[], filters: readonly AclBindingFilter[]) {
-  const byName = new Map(filters.map(({ resourceNameFilter }) => [resourceNameFilter, [] as Entry[]]))
-  for (const entry of entries) byName.get(entry[1].resourceName)?.push(entry)
-  return ({ resourceNameFilter: name, patternTypeFilter }: AclBindingFilter): readonly Entry[] =>
-    name === null || patternTypeFilter === MATCH ? entries : byName.get(name)!
+/** Tools delete with one filter for each rule, which the index finds. Other filters with a name look only at rules with that name. */
+function candidatesAmong({ image, aclIndex }: ControllerState, filters: readonly AclBindingFilter[]) {
+  const entries = once(() => [...image.acls])
+  const byName = once(() => {
+    const named = new Map(filters.map(({ resourceNameFilter }) => [resourceNameFilter, [] as Entry[]]))
+    for (const entry of entries()) named.get(entry[1].resourceName)?.push(entry)
+    return named
+  })
+  return (filter: AclBindingFilter): readonly Entry[] => {
+    const { resourceNameFilter: resourceName, principalFilter: principal, hostFilter: host } = filter
+    const { resourceTypeFilter: resourceType, patternTypeFilter: patternType, operation, permissionType } = filter
+    if (resourceName === null || patternType === MATCH) return entries()
+    const codes = { resourceType, patternType, operation, permissionType }
+    if (principal === null || host === null || Object.values(codes).includes(ANY)) return byName().get(resourceName)!
+    return aclIndex.idsOf(image, { ...codes, resourceName, principal, host }).map((id) => [id, image.acls.get(id)!])
+  }
 }
 
 function requireAtMost(limit: number, count: number, verb: string, things: string): void {
   if (count > limit) throw new KafkaError('POLICY_VIOLATION', `one request may ${verb} at most ${limit} ${things}`)
-}
-
-function keyOf({ resourceType, resourceName, patternType, principal, host, operation, permissionType }: AclBinding) {
-  return JSON.stringify([resourceType, resourceName, patternType, principal, host, operation, permissionType])
 }
 
 const codedFields = [

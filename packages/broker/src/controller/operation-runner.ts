@@ -5,6 +5,7 @@ import { MetadataError } from '../metadata/errors.ts'
 import type { MetadataLoader } from '../metadata/metadata-loader.ts'
 import type { MetadataQuorum } from '../metadata/metadata-quorum.ts'
 import { METADATA_BATCH_BYTES_MAX } from '../metadata/record-batch.ts'
+import { AclIndex } from './acl-index.ts'
 import { type ControllerMeter, controllerMeter, countElections } from './controller-metrics.ts'
 import { EffectiveConfig } from './effective-config.ts'
 import type { ControllerState, Operation } from './operation.ts'
@@ -44,6 +45,7 @@ export interface RunOptions {
  * Each group begins with the committed image, so there is nothing to undo where an append is not committed.
  */
 export class OperationRunner {
+  readonly #aclIndex = new AclIndex()
   readonly #options: OperationRunnerOptions
   readonly #config: EffectiveConfig
   readonly #meter: ControllerMeter
@@ -196,6 +198,7 @@ export class OperationRunner {
       image,
       nextOffset: image.offset + 1,
       random: this.#options.random,
+      aclIndex: this.#aclIndex,
       config: this.#config.in(image),
       configIn: (other) => this.#config.in(other),
     }

@@ -3,6 +3,7 @@ import { KafkaError } from '@ottla/protocol'
 import type { BrokerConfig } from '../config/index.ts'
 import type { MetadataImage } from '../metadata/image.ts'
 import type { MetadataRecord } from '../metadata/record.ts'
+import type { AclIndex } from './acl-index.ts'
 
 /**
  * What an operation of the controller may look at. An operation is a function of it and of its request;
@@ -14,6 +15,8 @@ export interface ControllerState {
   /** What the first record of this operation gets. */
   readonly nextOffset: number
   readonly random: Random
+  /** A cache that outlives the operation. */
+  readonly aclIndex: AclIndex
   /** The settings of this node under that image. */
   readonly config: BrokerConfig
   /** The same under another image: what an operation is about to make. */

@@ -5,6 +5,7 @@ import { MetadataDelta } from '../metadata/delta.ts'
 import { ELR_VERSION, METADATA_VERSION, MetadataVersion, recordVersions } from '../metadata/features.ts'
 import { EMPTY_IMAGE, type MetadataImage } from '../metadata/image.ts'
 import { type MetadataRecord, metadataRecord } from '../metadata/record.ts'
+import { AclIndex } from './acl-index.ts'
 import { EffectiveConfig } from './effective-config.ts'
 import type { ControllerState, Outcome } from './operation.ts'
 
@@ -12,6 +13,7 @@ import type { ControllerState, Outcome } from './operation.ts'
 export class TestState implements ControllerState {
   image: MetadataImage
   readonly random = new SeededRandom('operations')
+  readonly aclIndex = new AclIndex()
   readonly #config: EffectiveConfig
 
   constructor(records: readonly MetadataRecord[], config: BrokerConfig = testConfig()) {
