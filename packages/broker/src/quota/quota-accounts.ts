@@ -25,6 +25,11 @@ export const quotaMetrics = defineMetrics({
     'Average throttle time of the throttled requests in the quota windows.',
     'kafka.server:type=Produce,name=throttle-time',
   ),
+  unreported: gauge(
+    'kafka_server_quota_unreported_clients',
+    ['quota'],
+    'Users and client ids without series of their own. Each kind of quota reports 1,000: throttled ones first, then the busiest.',
+  ),
   throttled: gauge(
     'kafka_server_quota_throttled_clients',
     ['quota'],
@@ -72,12 +77,16 @@ export interface QuotaAccountsOptions {
 }
 
 export const ACCOUNT_LIMITS = { sizeMax: 50_000, idleMsMax: 3_600_000 }
+/** Clients choose their ids, and a default quota has an account for each. */
+export const REPORTED_ACCOUNTS_MAX = 1_000
+const RANKING_MS = 1_000
 
 /** The accounts of one kind of quota. */
 export class QuotaAccounts {
   readonly #kind: QuotaKind
   readonly #options: QuotaAccountsOptions
   readonly #accounts = new RecentMap<QuotaAccount>(ACCOUNT_LIMITS)
+  #ranking: { readonly atMs: number; readonly accounts: readonly QuotaAccount[] } | undefined
 
   constructor(kind: QuotaKind, options: QuotaAccountsOptions) {
     this.#kind = kind
@@ -87,6 +96,9 @@ export class QuotaAccounts {
     this.#observe(quotaMetrics.throttleTimeMs, ({ throttleMsTotal }) => throttleMsTotal)
     this.#observe(quotaMetrics.averageThrottleTimeMs, (account, nowMs) => account.averageThrottleMs(nowMs))
     options.metrics?.observe(quotaMetrics.throttled, () => this.#throttledCount(), { quota: kind })
+    const countUnreported = () =>
+      Math.max(0, this.#accounts.values(options.clock.monotonicMs()).length - REPORTED_ACCOUNTS_MAX)
+    options.metrics?.observe(quotaMetrics.unreported, countUnreported, { quota: kind })
   }
 
   of(quota: Quota, nowMs: number): QuotaAccount {
@@ -102,10 +114,29 @@ export class QuotaAccounts {
     return this.#accounts.values(nowMs).filter(({ throttledUntilMs }) => throttledUntilMs > nowMs).length
   }
 
+  /** The ranking is kept for a moment, so that all metrics of one scrape report the same accounts. */
+  #reported(nowMs: number): readonly QuotaAccount[] {
+    const all = this.#accounts.values(nowMs)
+    if (all.length <= REPORTED_ACCOUNTS_MAX) return all
+    if (this.#ranking === undefined || nowMs - this.#ranking.atMs >= RANKING_MS) {
+      const accounts = all
+        .map((account) => ({
+          account,
+          throttleMs: account.averageThrottleMs(nowMs),
+          rate: account.used.perSecond(nowMs),
+        }))
+        .sort((left, right) => right.throttleMs - left.throttleMs || right.rate - left.rate)
+        .slice(0, REPORTED_ACCOUNTS_MAX)
+        .map(({ account }) => account)
+      this.#ranking = { atMs: nowMs, accounts }
+    }
+    return this.#ranking.accounts
+  }
+
   #observe(definition: MetricDefinition, read: (account: QuotaAccount, nowMs: number) => number): void {
     const readAll = () => {
       const nowMs = this.#options.clock.monotonicMs()
-      return this.#accounts.values(nowMs).map((account) => ({
+      return this.#reported(nowMs).map((account) => ({
         labels: { quota: this.#kind, user: account.quota.user, client_id: account.quota.clientId },
         value: read(account, nowMs),
       }))
