@@ -8,6 +8,7 @@ import { BrokerRole } from './node/broker-role.ts'
 import { ControllerRole } from './node/controller-role.ts'
 import { abortStartWithoutStorage, probeForRoom } from './node/metadata-storage-guards.ts'
 import { NodeAuthorization } from './node/node-authorization.ts'
+import { NodeDenials } from './node/node-denials.ts'
 import { type OpenFolders, openFolders } from './node/node-folders.ts'
 import type { OpenListener } from './node/node-listeners.ts'
 import { NodeMonitor } from './node/node-monitor.ts'
@@ -129,11 +130,13 @@ export class Broker {
         stop: () => this.#folders.logs.shutdown({ brokerEpoch: this.#broker?.brokerEpoch ?? -1 }),
       },
     ])
-    const authorization = new NodeAuthorization(this.#options, audit)
+    const denials = new NodeDenials(platform, () => security.controllerPrincipal)
+    const authorization = new NodeAuthorization(this.#options, audit, denials)
     this.#authorization = authorization
     const parts: NodeParts = {
       options: this.#options,
       authorization,
+      denials,
       audit,
       security,
       logs: this.#folders.logs,
@@ -153,7 +156,9 @@ export class Broker {
     if (config.processRoles.includes('broker')) {
       const broker = new BrokerRole(parts, cluster)
       this.#broker = broker
-      await this.#lifecycle.start(broker.lifecycle)
+      await this.#lifecycle.start(broker.lifecycle).catch((error: unknown) => {
+        throw denials.explain(error)
+      })
       servers.push(broker.server)
       observeFetchSessions(platform.metrics, broker.fetchSessions)
       observeReplicas(platform.metrics, broker.replicas, broker.followers)

@@ -4,6 +4,7 @@ import { expect, it } from 'vitest'
 import type { MetadataImage } from './metadata/index.ts'
 import { observeFetchSessions, observeNode, observeQuorum, observeReplicas } from './observe.ts'
 import { RequestMemory } from './server/request-memory.ts'
+import { ResponseMemory } from './server/response-memory.ts'
 
 interface TestPartition {
   leader: number
@@ -33,8 +34,8 @@ it('reads the gauges of a broker from what it knows now', () => {
   observeNode(registry, {
     nodeId: 1,
     servers: [
-      { connectionCount: 3, memory },
-      { connectionCount: 1, memory: new RequestMemory(500) },
+      { connectionCount: 3, memory, responses: new ResponseMemory() },
+      { connectionCount: 1, memory: new RequestMemory(500), responses: new ResponseMemory() },
     ],
     metadata,
     logs: { directories: [{ failure: undefined }, { failure: new StorageError('io', 'broken') }] },
@@ -48,6 +49,7 @@ it('reads the gauges of a broker from what it knows now', () => {
   expect(Object.fromEntries(registry.snapshot().map(({ name, value }) => [name, value]))).toEqual({
     kafka_network_connections: 4,
     kafka_network_request_memory_used_bytes: 400,
+    kafka_network_response_memory_used_bytes: 0,
     kafka_network_request_memory_available_bytes: 1100,
     kafka_server_fetch_sessions: 2,
     kafka_server_fetch_session_partitions: 30,

@@ -10,7 +10,7 @@ import type { SocketServer } from './server/socket-server.ts'
 export interface ObservedNode {
   readonly nodeId: number
   /** One for the listeners of each role. */
-  readonly servers: readonly Pick<SocketServer, 'connectionCount' | 'memory'>[]
+  readonly servers: readonly Pick<SocketServer, 'connectionCount' | 'memory' | 'responses'>[]
   readonly metadata: Pick<MetadataPublisher, 'image'>
   readonly logs: { readonly directories: readonly Pick<LogDirectory, 'failure'>[] }
 }
@@ -26,6 +26,10 @@ export function observeNode(metrics: Metrics, { nodeId, servers, metadata, logs 
   metrics.observe(
     socketMetrics.requestMemoryUsedBytes,
     sumOf(({ memory }) => memory.usedBytes),
+  )
+  metrics.observe(
+    socketMetrics.responseMemoryUsedBytes,
+    sumOf(({ responses }) => responses.usedBytes),
   )
   metrics.observe(
     socketMetrics.requestMemoryAvailableBytes,

@@ -4,7 +4,8 @@ import { requestHeader, responseHeader } from './generated/records/header.ts'
 import type { MessageInput } from './message.ts'
 import { Reader } from './reader.ts'
 import { writeInt32 } from './record/fixed-int.ts'
-import { Writer } from './writer.ts'
+import { shortenString } from './string-limit.ts'
+import { rejectOverlongString, Writer } from './writer.ts'
 
 /**
  * Requests and responses as they go over a connection:
@@ -42,6 +43,8 @@ export function encodeRequest<Request, Response>(
 ): Uint8Array[] {
   const { correlationId, clientId } = options
   const writer = new Writer()
+  // A broker would close the connection without a reason.
+  writer.onOverlongString = rejectOverlongString
   writer.int32(0)
   const header = { requestApiKey: api.key, requestApiVersion: version, correlationId, clientId }
   requestHeader.write(writer, header, api.requestHeaderVersion(version))
@@ -49,13 +52,17 @@ export function encodeRequest<Request, Response>(
   return sized(writer)
 }
 
+/** Shortens overlong strings, which end the network thread of Java clients. Throws `MessageTooLargeError` beyond `bytesMax`. */
 export function encodeResponse<Request, Response>(
   api: ApiSpec<Request, Response>,
   version: number,
   correlationId: number,
   response: MessageInput<Response>,
+  bytesMax = Number.POSITIVE_INFINITY,
 ): Uint8Array[] {
   const writer = new Writer()
+  writer.bufferBytesMax = bytesMax
+  writer.onOverlongString = shortenString
   writer.int32(0)
   responseHeader.write(writer, { correlationId }, api.responseHeaderVersion(version))
   api.response.write(writer, response, version)

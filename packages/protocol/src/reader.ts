@@ -21,6 +21,10 @@ export class Reader {
    * hundred or two, so for bytes of strangers their number has to be bounded as well as that of the bytes.
    */
   elementsLeft = Number.POSITIVE_INFINITY
+  /** Longer strings are a `DecodeError`. Stored records have no limit, because earlier releases wrote longer ones. */
+  stringBytesMax = Number.POSITIVE_INFINITY
+  /** The size of the longest string read so far. */
+  longestStringBytes = 0
   #text: Buffer | undefined
 
   constructor(bytes: Uint8Array, position = 0, end = bytes.byteLength) {
@@ -240,6 +244,12 @@ export class Reader {
   }
 
   #string(size: number): string {
+    if (size > this.longestStringBytes) {
+      if (size > this.stringBytesMax) {
+        throw this.#error('absurd-length', `a string of ${size} bytes exceeds the limit of ${this.stringBytesMax}`)
+      }
+      this.longestStringBytes = size
+    }
     const start = this.#take(size)
     if (size === 0) return ''
     const text = this.#buffer().toString('utf8', start, start + size)

@@ -1,6 +1,7 @@
 import { type BytesInput, sizeOfBytes } from './bytes-input.ts'
 import { highOf, lowOf, writeInt16, writeInt32 } from './record/fixed-int.ts'
 import { sizeOfUnsignedVarint, writeUnsignedVarint } from './record/varint.ts'
+import { STRING_BYTES_MAX } from './string-limit.ts'
 import type { UnknownTag } from './unknown-tag.ts'
 import { UUID_BYTES, type Uuid, writeUuid } from './uuid.ts'
 
@@ -9,7 +10,14 @@ const BY_REFERENCE_BYTES = 4096
 
 /** The longest text whose length prefix is one byte: compact lengths are one more than the length. */
 const ONE_BYTE_PREFIX_MAX = 126
-const INT16_MAX = 0x7fff
+
+/** A message has outgrown `Writer.bufferBytesMax`. */
+export class MessageTooLargeError extends RangeError {
+  constructor(bytesMax: number) {
+    super(`the message is larger than ${bytesMax} bytes`)
+    this.name = 'MessageTooLargeError'
+  }
+}
 
 /**
  * Writes a message into a buffer that grows, and carries long byte fields by reference.
@@ -22,6 +30,10 @@ const INT16_MAX = 0x7fff
  * A writer is for one message. docs/decisions/0002-growing-writer.md says why nothing is measured first.
  */
 export class Writer {
+  /** The buffer does not grow beyond this size. Byte fields that are carried by reference do not count. */
+  bufferBytesMax = Number.POSITIVE_INFINITY
+  /** Returns what to write for a string above Kafka's limit, or throws. Without it, a compact string may have any length. */
+  onOverlongString: ((value: string) => string) | undefined
   #buffer: Buffer
   /** Where the open segment begins. */
   #start = 0
@@ -109,7 +121,10 @@ export class Writer {
       }
     }
     const size = Buffer.byteLength(value)
-    if (size > INT16_MAX) throw new RangeError(`a string of ${size} bytes, where at most ${INT16_MAX} fit`)
+    if (size > STRING_BYTES_MAX) {
+      this.string((this.onOverlongString ?? rejectOverlongString)(value))
+      return
+    }
     this.int16(size)
     this.#utf8(value, size)
   }
@@ -131,6 +146,10 @@ export class Writer {
       }
     }
     const size = Buffer.byteLength(value)
+    if (size > STRING_BYTES_MAX && this.onOverlongString !== undefined) {
+      this.compactString(this.onOverlongString(value))
+      return
+    }
     this.unsignedVarint(size + 1)
     this.#utf8(value, size)
   }
@@ -252,7 +271,11 @@ export class Writer {
 
   #grow(size: number): void {
     const used = this.#position - this.#start
-    const buffer = Buffer.allocUnsafe(Math.max(2 * (used + size), 2 * this.#buffer.length))
+    const { bufferBytesMax } = this
+    if (this.#buffer.length >= bufferBytesMax || used + size > bufferBytesMax) {
+      throw new MessageTooLargeError(bufferBytesMax)
+    }
+    const buffer = Buffer.allocUnsafe(Math.min(bufferBytesMax, Math.max(2 * (used + size), 2 * this.#buffer.length)))
     buffer.set(this.#buffer.subarray(this.#start, this.#position))
     this.#buffer = buffer
     this.#start = 0
@@ -294,4 +317,11 @@ export class Writer {
     const at = this.#advance(size)
     this.#buffer.write(value, at, size, 'utf8')
   }
+}
+
+export function rejectOverlongString(value: string): never {
+  const start = JSON.stringify(value.slice(0, 40))
+  throw new RangeError(
+    `a string of ${Buffer.byteLength(value)} bytes, where at most ${STRING_BYTES_MAX} fit: ${start}...`,
+  )
 }

@@ -40,5 +40,8 @@ describe('${name}', () => {
 })
 `,
   )
-  return () => console.log(`Now list it in ${folder}/index.ts: { key: ${key}, load: () => import('./${file}.ts') }`)
+  return () =>
+    console.log(
+      `Now list it in ${folder}/index.ts: { key: ${key}, effect: 'read', load: () => import('./${file}.ts') }. If it changes anything, see ListedHandler for its effect.`,
+    )
 }

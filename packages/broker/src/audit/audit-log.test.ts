@@ -12,6 +12,8 @@ import { STANDARD_AUTHORIZER } from '../config/settings/authorization.ts'
 import { batchOf } from '../handlers/served-broker.ts'
 import { listenerSettings, plainSettings, SimulatedCluster, startDiskBroker } from '../testing/index.ts'
 import { auditMetrics } from './audit-metrics.ts'
+import { adminApis, adminTests, mixedApis } from './audited-apis.ts'
+import { changesByApi } from './audited-changes.ts'
 
 const PATIENCE = { timeout: 25_000, interval: 50 }
 const topicOf = (name: string) => ({ topics: [{ name, numPartitions: 1, replicationFactor: 1 }], timeoutMs: 20_000 })
@@ -174,3 +176,51 @@ async function readTopic(connection: Connection, topic: string): Promise<Record<
   const text = Buffer.from(joinBytes([records ?? []].flat() as Uint8Array[])).toString()
   return (text.match(/\{"time".*?\}/g) ?? []).map((line) => JSON.parse(line))
 }
+
+it('describes the changes of exactly the APIs that the handler table marks as administrative', () => {
+  const sorted = (keys: Iterable<number>) => [...keys].sort((left, right) => left - right)
+  expect(sorted(changesByApi.keys())).toEqual(sorted([...adminApis, ...mixedApis]))
+  expect(sorted(adminTests.keys())).toEqual(sorted(mixedApis))
+})
+
+it('records settings at creation, automatic topics and offset resets, and is no dead letter topic', async () => {
+  const { disk, admin, text } = await startAudited({ 'audit.log.topic': 'audit', 'auto.create.topics.enable': 'true' })
+  const configs = [{ name: 'retention.ms', value: '1000' }]
+  const created = await admin.send(messages.createTopicsApi, { topics: [{ ...topicOf('orders').topics[0], configs }] })
+  const metadata = () => admin.send(messages.metadataApi, { topics: [{ name: 'auto' }], allowAutoTopicCreation: true })
+  await vi.waitFor(async () => expect((await metadata()).topics[0]!.errorCode).toBe(0), PATIENCE)
+  await admin.send(messages.findCoordinatorApi, { coordinatorKeys: ['g'] })
+  const resetShares = { groupId: 'pickers', topics: [{ topicName: 'orders', partitions: [{ startOffset: 0 }] }] }
+  await vi.waitFor(async () => {
+    const { responses } = await admin.send(messages.alterShareGroupOffsetsApi, resetShares)
+    expect(responses[0]?.partitions[0]?.errorCode).toBe(0)
+  }, PATIENCE)
+  await admin.send(messages.deleteShareGroupOffsetsApi, resetShares)
+  const topics = [{ topicId: created.topics[0]!.topicId, partitions: [{ committedOffset: 5 }] }]
+  for (const _ of [1, 2]) await admin.send(messages.offsetCommitApi, { groupId: 'pickers2', topics })
+  await admin.send(messages.leaveGroupApi, { groupId: 'g', members: [{ groupInstanceId: 'i' }] })
+  await admin.send(messages.writeTxnMarkersApi, {
+    markers: [{ producerId: 9, topics: [{ name: 'orders', partitionIndexes: [0] }] }],
+  })
+  const deadLetters = [{ name: 'errors.deadletterqueue.topic.name', value: 'audit' }]
+  await admin.send(messages.incrementalAlterConfigsApi, {
+    resources: [{ resourceType: 32, resourceName: 'g', configs: deadLetters }],
+  })
+  await disk.stop()
+  const events = eventsIn(text())
+  const lines = events.map(({ api, resourceName, detail }) => `${api} ${resourceName} ${detail}`)
+  expect(lines).toEqual(
+    expect.arrayContaining([
+      'CreateTopics orders set retention.ms=1000',
+      'Metadata auto 1 partitions, replication factor 1',
+      'AlterShareGroupOffsets pickers orders partition 0 to offset 0',
+      'DeleteShareGroupOffsets pickers orders',
+      'WriteTxnMarkers orders partition 0: abort the transaction of producer 9',
+      expect.stringMatching(/^LeaveGroup g /),
+    ]),
+  )
+  expect(lines.filter((line) => line.startsWith('OffsetCommit'))).toEqual([
+    'OffsetCommit pickers2 orders partition 0 to offset 5',
+  ])
+  expect(events.findLast(({ api }) => api === 'IncrementalAlterConfigs')).toMatchObject({ error: 'INVALID_CONFIG' })
+})

@@ -1,5 +1,6 @@
 import type { Part, Platform } from '@ottla/platform'
 import { apisByKey, errorNameOf, KafkaError } from '@ottla/protocol'
+import { createTopicsApi, type OffsetCommitRequest, offsetCommitApi } from '@ottla/protocol/messages'
 import { parsePrincipals } from '@ottla/security/acl'
 import type { AuthenticationEvent, AuthenticationHooks } from '../authentication/authentication-hooks.ts'
 import { type AuditRules, parseAuditRules } from '../config/audit-rules.ts'
@@ -12,8 +13,9 @@ import type { AuditEvent } from './audit-event.ts'
 import { AuditFile } from './audit-file.ts'
 import { AuditQueue } from './audit-queue.ts'
 import { type AuditTopicParts, appendToTopic } from './audit-topic.ts'
+import { adminApis, adminTests } from './audited-apis.ts'
 import { auditedAuthorizer, type DecisionLog, type Explain } from './audited-authorizer.ts'
-import { changesByApi } from './audited-changes.ts'
+import { type Change, changesByApi } from './audited-changes.ts'
 
 /** Clients choose most of the texts in an event. */
 const TEXT_LENGTH_MAX = 1_024
@@ -114,19 +116,45 @@ export class AuditLog implements DecisionLog, RequestAudit {
   }
 
   refusalOf(request: Request): KafkaError | undefined {
-    const isRefused = changesByApi.has(request.apiKey) && this.#refuses(request)
+    const isRefused = adminApis.has(request.apiKey) && this.#refuses(request)
     return isRefused ? new KafkaError('POLICY_VIOLATION', FULL) : undefined
   }
 
   onResponse(request: Request, body: unknown, response: unknown): void {
-    const changesOf = changesByApi.get(request.apiKey)
-    if (changesOf === undefined || (body as { validateOnly?: boolean }).validateOnly) return
+    const { apiKey } = request
+    const isChange = adminApis.has(apiKey) || adminTests.get(apiKey)?.(body as never, request)
+    if (!isChange || (body as { validateOnly?: boolean }).validateOnly) return
+    if (apiKey === offsetCommitApi.key && this.#isRepeatedCommit(request, body as OffsetCommitRequest)) return
+    const unspecified = { resourceType: undefined, resourceName: '', errorCode: request.errorCode }
+    this.#addChanges(request, changesByApi.get(apiKey)?.(body as never, response as never) ?? [unspecified])
+  }
+
+  onTopicsCreated(request: Request, body: unknown, response: unknown): void {
+    const changes = changesByApi.get(createTopicsApi.key)!(body as never, response as never)
+    // Clients ask again and again until the topic exists.
+    this.#addChanges(
+      request,
+      changes.filter(({ errorCode }) => errorCode === 0),
+    )
+  }
+
+  /** A consumer without group membership commits like an admin tool, every few seconds. One commit stands for its connection. */
+  #isRepeatedCommit({ connection }: Request, { groupId }: OffsetCommitRequest): boolean {
+    const key = `${connection.id} ${boundedName(groupId)}`
+    const nowMs = this.#platform.clock.monotonicMs()
+    const lastMs = this.#recordedMs.get(key, nowMs)
+    if (lastMs !== undefined && nowMs - lastMs < this.#config.auditLogRepeatIntervalMs) return true
+    this.#recordedMs.set(key, nowMs, nowMs)
+    return false
+  }
+
+  #addChanges(request: Request, changes: readonly Change[]): void {
     const forwarded = request.connection.isForwarding ? true : undefined
-    for (const { errorCode, ...change } of changesOf(body as never, response as never)) {
+    for (const { errorCode, ...change } of changes) {
       const error = errorCode === 0 ? undefined : errorNameOf(errorCode)
       const outcome = error === undefined ? 'succeeded' : error.endsWith('AUTHORIZATION_FAILED') ? 'denied' : 'failed'
       const event = { event: 'change', outcome, ...originOf(request), forwarded, ...change, error } as const
-      if (this.#isRecorded(event)) this.#add(event, error === undefined)
+      if (this.#isRecorded(event)) this.#add(event, error === undefined && adminApis.has(request.apiKey))
     }
   }
 

@@ -32,9 +32,21 @@ interface AlteredSettings {
 
 const SETTING_OPERATIONS = ['set', 'delete', 'append', 'subtract']
 
-/** The APIs with which an administrator changes a cluster, by key. */
+/** How the changes of an API are described, by key. The handler table decides which APIs are audited. */
 export const changesByApi: ReadonlyMap<number, ChangesOf> = new Map([
-  of(messages.createTopicsApi, (_, { topics }) => topics.map(({ name, errorCode }) => on('TOPIC', name, errorCode))),
+  of(messages.createTopicsApi, ({ topics }, response) => {
+    const asked = new Map(topics.map((topic) => [topic.name, topic]))
+    return response.topics.flatMap(({ name, errorCode, numPartitions, replicationFactor }) => {
+      const size =
+        numPartitions > 0 ? `${numPartitions} partitions, replication factor ${replicationFactor}` : undefined
+      const configs = asked.get(name)?.configs ?? []
+      const resource = { resourceType: ConfigResourceType.TOPIC, resourceName: name, configs }
+      return [
+        on('TOPIC', name, errorCode, size),
+        ...(configs.length === 0 ? [] : ofSettings([resource], [{ errorCode }])),
+      ]
+    })
+  }),
   of(messages.deleteTopicsApi, (_, { responses }) =>
     responses.map(({ name, topicId, errorCode }) => on('TOPIC', name ?? String(topicId), errorCode)),
   ),
@@ -45,16 +57,15 @@ export const changesByApi: ReadonlyMap<number, ChangesOf> = new Map([
   of(messages.deleteRecordsApi, (_, { topics }) =>
     ofPartitions(topics, ({ lowWatermark = -1 }) => (lowWatermark < 0 ? '' : ` before offset ${lowWatermark}`)),
   ),
-  of(messages.alterPartitionReassignmentsApi, (_, { errorCode, responses }) =>
-    errorCode ? [onCluster(errorCode)] : ofPartitions(responses),
-  ),
+  of(messages.alterPartitionReassignmentsApi, ({ topics }, { errorCode, responses }) => {
+    const targets = byPartition(topics, ({ replicas }) => (replicas === null ? ' cancelled' : ` to ${replicas.join()}`))
+    return errorCode ? [onCluster(errorCode)] : ofPartitions(responses, targets)
+  }),
   of(messages.deleteGroupsApi, (_, { results }) =>
     results.map(({ groupId, errorCode }) => on('GROUP', groupId, errorCode)),
   ),
   of(messages.offsetDeleteApi, ({ groupId }, { errorCode, topics }) =>
-    errorCode
-      ? [on('GROUP', groupId, errorCode)]
-      : ofPartitions(topics).map((each) => on('GROUP', groupId, each.errorCode, `${each.resourceName} ${each.detail}`)),
+    errorCode ? [on('GROUP', groupId, errorCode)] : inGroup(groupId, ofPartitions(topics)),
   ),
   of(messages.alterConfigsApi, ({ resources }, { responses }) => ofSettings(resources, responses)),
   of(messages.incrementalAlterConfigsApi, ({ resources }, { responses }) => ofSettings(resources, responses)),
@@ -99,9 +110,48 @@ export const changesByApi: ReadonlyMap<number, ChangesOf> = new Map([
           partitionResult.map((each) => on('TOPIC', topic, each.errorCode, `partition ${each.partitionId}`)),
         ),
   ),
-  of(messages.alterReplicaLogDirsApi, (_, { results }) =>
-    ofPartitions(results.map(({ topicName, partitions }) => ({ name: topicName, partitions }))),
+  of(messages.alterReplicaLogDirsApi, ({ dirs }, { results }) => {
+    const moves = dirs.flatMap(({ path, topics }) =>
+      topics.map(({ name, partitions }) => ({
+        name,
+        partitions: partitions.map((partitionIndex) => ({ partitionIndex, path })),
+      })),
+    )
+    return ofPartitions(
+      named(results),
+      byPartition(moves, ({ path }) => ` to ${path}`),
+    )
+  }),
+  of(messages.alterShareGroupOffsetsApi, ({ groupId, topics }, { errorCode, responses }) => {
+    const offsets = byPartition(named(topics), ({ startOffset }) => ` to offset ${startOffset}`)
+    return errorCode ? [on('GROUP', groupId, errorCode)] : inGroup(groupId, ofPartitions(named(responses), offsets))
+  }),
+  of(messages.deleteShareGroupOffsetsApi, ({ groupId }, { errorCode, responses }) =>
+    errorCode
+      ? [on('GROUP', groupId, errorCode)]
+      : responses.map(({ topicName, errorCode }) => on('GROUP', groupId, errorCode, topicName)),
   ),
+  of(messages.offsetCommitApi, ({ groupId, topics }, response) => {
+    // From version 10 on topics are sent by id, and the response has the names too.
+    const names = new Map(response.topics.map(({ topicId, name }) => [topicId, name]))
+    const withName = <Topic extends { name: string; topicId: string }>(topic: Topic) => ({
+      ...topic,
+      name: topic.name || names.get(topic.topicId) || topic.topicId,
+    })
+    const offsets = byPartition(topics.map(withName), ({ committedOffset }) => ` to offset ${committedOffset}`)
+    return inGroup(groupId, ofPartitions(response.topics.map(withName), offsets))
+  }),
+  of(messages.leaveGroupApi, ({ groupId }, { errorCode, members }) =>
+    errorCode
+      ? [on('GROUP', groupId, errorCode)]
+      : members.map((each) => on('GROUP', groupId, each.errorCode, `member ${each.groupInstanceId ?? each.memberId}`)),
+  ),
+  of(messages.writeTxnMarkersApi, (request, { markers }) => {
+    const verbs = new Map(request.markers.map((each) => [each.producerId, each.transactionResult ? 'commit' : 'abort']))
+    return markers.flatMap(({ producerId, topics }) =>
+      ofPartitions(topics, () => `: ${verbs.get(producerId)} the transaction of producer ${producerId}`),
+    )
+  }),
   of(messages.unregisterBrokerApi, ({ brokerId }, { errorCode }) => [onCluster(errorCode, `broker ${brokerId}`)]),
   of(messages.addRaftVoterApi, ({ voterId }, { errorCode }) => [onCluster(errorCode, `controller ${voterId}`)]),
   of(messages.removeRaftVoterApi, ({ voterId }, { errorCode }) => [onCluster(errorCode, `controller ${voterId}`)]),
@@ -129,10 +179,32 @@ function onAcl(acl: AclBinding, errorCode: number | undefined): Change {
 
 function ofPartitions<Partition extends { partitionIndex: number; errorCode: number }>(
   topics: readonly { name: string; partitions: readonly Partition[] }[],
-  more: (partition: Partition) => string = () => '',
+  more: (partition: Partition, topic: string) => string = () => '',
 ): Change[] {
   return topics.flatMap(({ name, partitions }) =>
-    partitions.map((each) => on('TOPIC', name, each.errorCode, `partition ${each.partitionIndex}${more(each)}`)),
+    partitions.map((each) => on('TOPIC', name, each.errorCode, `partition ${each.partitionIndex}${more(each, name)}`)),
+  )
+}
+
+/** Returns a lookup of what the request asked for each partition. */
+function byPartition<Partition extends { partitionIndex: number }>(
+  topics: readonly { name: string; partitions: readonly Partition[] }[],
+  describe: (partition: Partition) => string,
+): (partition: { partitionIndex: number }, topic: string) => string {
+  const asked = new Map<string, string>()
+  for (const { name, partitions } of topics) {
+    for (const each of partitions) asked.set(`${each.partitionIndex} ${name}`, describe(each))
+  }
+  return ({ partitionIndex }, topic) => asked.get(`${partitionIndex} ${topic}`) ?? ''
+}
+
+function named<Partition>(topics: readonly { topicName: string; partitions: readonly Partition[] }[]) {
+  return topics.map(({ topicName, partitions }) => ({ name: topicName, partitions }))
+}
+
+function inGroup(groupId: string, changes: readonly Change[]): Change[] {
+  return changes.map(({ errorCode, resourceName, detail }) =>
+    on('GROUP', groupId, errorCode, `${resourceName} ${detail}`),
   )
 }
 

@@ -51,6 +51,13 @@ export class NodeSecurity {
     return this.#listeners.get(this.#config.controllerListenerNames[0]!)?.outbound ?? {}
   }
 
+  /** The principal of this node at the controllers; `undefined` if only they can tell, as with OAUTHBEARER. */
+  get controllerPrincipal(): string | undefined {
+    const listener = this.#listeners.get(this.#config.controllerListenerNames[0]!)
+    const user = listener === undefined ? 'ANONYMOUS' : listener.ownUser
+    return user && `User:${user}`
+  }
+
   /** Rejects with a `SecurityConfigError` if a listener cannot be secured as configured. */
   async start(): Promise<void> {
     const config = this.#config

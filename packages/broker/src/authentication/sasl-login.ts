@@ -7,6 +7,7 @@ import {
   KafkaError,
   type MessageInput,
   Reader,
+  STRING_BYTES_MAX,
 } from '@ottla/protocol'
 import { apiVersionsApi, saslAuthenticateApi, saslHandshakeApi } from '@ottla/protocol/messages'
 import { invalidCredentials, type SaslAcceptor, type SaslIdentity } from '@ottla/security/server'
@@ -194,6 +195,7 @@ export function apiKeyOf(frame: Uint8Array): number {
 function decode<Body, Response>(api: ApiSpec<Body, Response>, request: Request, frame: Uint8Array): Body {
   const reader = new Reader(frame)
   reader.elementsLeft = ELEMENTS_MAX
+  reader.stringBytesMax = STRING_BYTES_MAX
   request.apiKey = reader.int16()
   request.apiVersion = reader.int16()
   request.correlationId = reader.int32()

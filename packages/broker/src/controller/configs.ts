@@ -1,4 +1,4 @@
-import { errorCodes, KafkaError } from '@ottla/protocol'
+import { errorCodes, isOverlongString, KafkaError, STRING_BYTES_MAX } from '@ottla/protocol'
 import type {
   AlterConfigsRequest,
   AlterConfigsResponse,
@@ -70,6 +70,7 @@ function alterEach<Altered extends Resource>(
       const outcome = apply({ scope, broker: config, current }, resource)
       if ('errorName' in outcome) throw new KafkaError(outcome.errorName, outcome.errorMessage)
       refuseElectionChange(image, scope, outcome.changes)
+      rejectOverlongValues(current, outcome.changes)
       for (const [name, value] of outcome.changes) {
         records.push(metadataRecord('config', 0, { resourceType, resourceName, name, value }))
       }
@@ -81,6 +82,14 @@ function alterEach<Altered extends Resource>(
   })
   const all = [...records, ...minInsyncReplicasRecords(state, records)]
   return requestOutcome(all, { throttleTimeMs: 0, responses }, request)
+}
+
+/** A list can outgrow the limit on strings by appends that are each within it. */
+function rejectOverlongValues(current: ReadonlyMap<string, string>, changes: ConfigChanges): void {
+  for (const [name, value] of changes) {
+    if (value === null || value === current.get(name) || !isOverlongString(value)) continue
+    throw new KafkaError('INVALID_CONFIG', `the value of ${name} would be longer than ${STRING_BYTES_MAX} bytes`)
+  }
 }
 
 /** Whose settings a resource names; throws where there is no such thing. */

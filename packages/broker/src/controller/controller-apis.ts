@@ -49,6 +49,7 @@ import { assignReplicasToDirs } from './directories.ts'
 import { electLeaders } from './elections.ts'
 import { updateFeatures } from './features.ts'
 import type { ControllerState, Outcome } from './operation.ts'
+import { withStoredNames } from './overlong-strings.ts'
 import { createPartitions } from './partitions.ts'
 import { allocateProducerIds } from './producer-ids.ts'
 import { alterPartitionReassignments, listPartitionReassignments } from './reassignments.ts'
@@ -91,15 +92,15 @@ export const controllerApis = {
     ...row(deleteTopicsApi, withQuota(deleteTopics, { strictFrom: 5 }), notAgain),
     afterRepeat: deletedBefore,
   },
-  alterConfigs: row(alterConfigsApi, alterConfigs),
-  incrementalAlterConfigs: row(incrementalAlterConfigsApi, incrementalAlterConfigs),
+  alterConfigs: row(alterConfigsApi, byStoredNames(alterConfigs)),
+  incrementalAlterConfigs: row(incrementalAlterConfigsApi, byStoredNames(incrementalAlterConfigs)),
   createAcls: row(createAclsApi, createAcls),
-  deleteAcls: row(deleteAclsApi, deleteAcls),
+  deleteAcls: row(deleteAclsApi, byStoredNames(deleteAcls)),
   electLeaders: row(electLeadersApi, electLeaders, notAgain),
   alterPartitionReassignments: row(alterPartitionReassignmentsApi, alterPartitionReassignments, notAgain),
   listPartitionReassignments: row(listPartitionReassignmentsApi, listPartitionReassignments),
-  alterClientQuotas: row(alterClientQuotasApi, alterClientQuotas),
-  alterUserScramCredentials: row(alterUserScramCredentialsApi, alterUserScramCredentials, notAgain),
+  alterClientQuotas: row(alterClientQuotasApi, byStoredNames(alterClientQuotas)),
+  alterUserScramCredentials: row(alterUserScramCredentialsApi, byStoredNames(alterUserScramCredentials), notAgain),
   createDelegationToken: row(createDelegationTokenApi, createDelegationToken, notAgain),
   renewDelegationToken: row(renewDelegationTokenApi, renewDelegationToken),
   expireDelegationToken: row(expireDelegationTokenApi, expireDelegationToken, notAgain),
@@ -132,6 +133,12 @@ function row<Request, Response>(
   whenUnknown?: (reason: KafkaError) => KafkaError,
 ): ControllerApi<Request, Response> {
   return { api, operation, whenUnknown }
+}
+
+function byStoredNames<Request, Response>(
+  operation: ControllerApi<Request, Response>['operation'],
+): ControllerApi<Request, Response>['operation'] {
+  return (state, request, facts) => operation(state, withStoredNames(request, state.image), facts)
 }
 
 /** `strictFrom` is the first version of the API whose clients know THROTTLING_QUOTA_EXCEEDED. */

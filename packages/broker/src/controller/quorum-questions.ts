@@ -1,4 +1,4 @@
-import { errorCodes, errorText, KafkaError, type MessageInput } from '@ottla/protocol'
+import { errorCodes, errorText, KafkaError, type MessageInput, ZERO_UUID } from '@ottla/protocol'
 import {
   addRaftVoterApi,
   type DescribeQuorumRequest,
@@ -51,7 +51,9 @@ export class QuorumQuestions {
     }
     const answer = await this.#quorum.answer(api, request)
     const hasNodes = api.key !== describeQuorumApi.key || context.apiVersion >= VERSION_WITH_NODES
-    return api.response.create(hasNodes ? answer : { ...answer, nodes: [] })
+    return api.response.create(
+      hasNodes ? answer : (withoutNodes(answer as MessageInput<DescribeQuorumResponse>) as MessageInput<Response>),
+    )
   }
 
   /** All changes or none: the others are tried first, since `kraft.version` never goes back. */
@@ -81,6 +83,21 @@ export class QuorumQuestions {
     const result = { feature: KRAFT_VERSION, errorCode: errorCodes.NONE, errorMessage: 'NONE' }
     return hasResults ? { ...done, results: [...done.results, result] } : done
   }
+}
+
+/** Older versions have no fields for addresses and directory ids. */
+function withoutNodes(response: MessageInput<DescribeQuorumResponse>): MessageInput<DescribeQuorumResponse> {
+  const withoutIds = <Replica>(replicas: readonly Replica[] = []) =>
+    replicas.map((replica) => ({ ...replica, replicaDirectoryId: ZERO_UUID }))
+  const topics = (response.topics ?? []).map(({ partitions = [], ...topic }) => ({
+    ...topic,
+    partitions: partitions.map((each) => ({
+      ...each,
+      currentVoters: withoutIds(each.currentVoters),
+      observers: withoutIds(each.observers),
+    })),
+  }))
+  return { ...response, topics, nodes: [] }
 }
 
 /** From here on the response to UpdateFeatures has no results of single features. */

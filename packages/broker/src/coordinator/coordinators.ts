@@ -21,7 +21,7 @@ import { type TransactionAdmission, TransactionCoordinator, transactionConfigOf 
 import { TransactionMarkerSender } from './transaction-marker-sender.ts'
 import { TransactionMarkers } from './transaction-markers.ts'
 
-export interface CoordinatorsOptions {
+export interface CoordinatorsOptions extends Pick<ShareParts, 'quotas' | 'schemaTopics' | 'schemaIds'> {
   readonly brokerId: number
   readonly network: Network
   /** TLS and SASL towards the other nodes. */

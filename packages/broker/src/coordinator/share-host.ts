@@ -6,8 +6,11 @@ import type { BrokerConfig } from '../config/index.ts'
 import type { MetadataImage } from '../metadata/image.ts'
 import type { ImageChanges } from '../metadata/image-changes.ts'
 import { SHARE_GROUP_STATE } from '../metadata/internal-topic.ts'
+import type { ClientQuotas } from '../quota/client-quotas.ts'
 import type { LocalReplicas } from '../replica/local-replicas.ts'
 import type { Replicas } from '../replica/replicas.ts'
+import type { SchemaIds } from '../schemas/schema-ids.ts'
+import type { SchemaTopics } from '../schemas/topic-schemas.ts'
 import { CoordinatorHost } from './coordinator-host.ts'
 import { runtimeMeter } from './coordinator-metrics.ts'
 import type { InternalTopics } from './internal-topics.ts'
@@ -26,6 +29,10 @@ export interface ShareParts {
   readonly groups: CoordinatorHost<GroupShard>
   readonly topics: InternalTopics
   readonly others: OtherBrokers
+  /** Dead letters are charged and validated like produced records. */
+  readonly quotas: Pick<ClientQuotas, 'chargeProduce'>
+  readonly schemaTopics: SchemaTopics
+  readonly schemaIds: SchemaIds | undefined
 }
 
 /** What serves share consumers, as far as the broker has to tell it of events. */

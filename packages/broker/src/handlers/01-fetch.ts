@@ -4,12 +4,12 @@ import type { AuthorizedTopic, WithAuthorizedIds } from '../access/authorized.ts
 import { RACK_AWARE_SELECTOR } from '../config/settings/replication.ts'
 import type { FetchTarget, SessionPartition, TargetKey } from '../replica/fetch-session.ts'
 import type { FetchContext } from '../replica/fetch-sessions.ts'
-import type { Reader } from '../replica/reader.ts'
+import { DEBUGGING_REPLICA_ID, type Reader } from '../replica/reader.ts'
 import type { FetchFromReplicas, FetchResult } from '../replica/replicas.ts'
 import { fetchedBytesOf } from '../replica/topic-meter.ts'
 import type { RequestContext } from '../server/context.ts'
 import { defineHandler } from '../server/handler.ts'
-import { ANSWER_BYTES_MAX } from './answer-size.ts'
+import { ANSWER_BYTES_MAX, MEMORY_BACKOFF_MS } from './answer-size.ts'
 import { LeaderHints } from './current-leader.ts'
 import { convertForOldConsumer } from './old-consumer.ts'
 
@@ -26,14 +26,25 @@ export const handler = defineHandler<FetchRequest, FetchResponse>({
     const asked = fetch.partitions.map((partition) => askedOf(partition, request, context))
     const readable = asked.filter(({ early }) => early === undefined)
     if (readable.length === 0) return responseOf(fetch, asked, request, context)
+    const memoryBytes = reader.kind === 'follower' ? Number.POSITIVE_INFINITY : context.recordBytesMax
+    if (memoryBytes === 0) {
+      const backoffMs = Math.max(0, Math.min(request.maxWaitMs, MEMORY_BACKOFF_MS))
+      return context.broker.clock.sleep(backoffMs).then(() => withoutRecords(fetch))
+    }
     const { replicas } = context.access.topics
     const quotaBytes =
       reader.kind === 'follower' ? Number.POSITIVE_INFINITY : context.broker.quotas.fetchBytesMax(context)
     return replicas
       .fetch({
         maxWaitMs: context.connection.isClosing || asked.some(isNews) ? 0 : request.maxWaitMs,
-        minBytes: Math.min(request.minBytes, request.maxBytes, quotaBytes),
-        maxBytes: Math.min(request.maxBytes, context.broker.config.fetchMaxBytes, ANSWER_BYTES_MAX, quotaBytes),
+        minBytes: Math.min(request.minBytes, request.maxBytes, quotaBytes, memoryBytes),
+        maxBytes: Math.min(
+          request.maxBytes,
+          context.broker.config.fetchMaxBytes,
+          ANSWER_BYTES_MAX,
+          quotaBytes,
+          memoryBytes,
+        ),
         reader,
         // Records for older versions are converted, so they have to be read.
         takesRanges: context.apiVersion >= 4 && context.takesRanges && context.broker.config.socketSendfileEnable,
@@ -42,10 +53,7 @@ export const handler = defineHandler<FetchRequest, FetchResponse>({
       })
       .then((results) => {
         context.whenSent(() => replicas.giveBack(results))
-        if (Number.isFinite(quotaBytes) && !chargeQuota(results, context)) {
-          // The session has noted nothing, so the next fetch gets the same partitions.
-          return { sessionId: fetch.isFull ? 0 : fetch.sessionIdOf() }
-        }
+        if (Number.isFinite(quotaBytes) && !chargeQuota(results, context)) return withoutRecords(fetch)
         for (const [index, result] of results.entries()) readable[index]!.result = result
         const converted = convertForOldConsumer(readable, context)
         return converted instanceof Promise
@@ -82,6 +90,11 @@ interface AskedFetch {
   result: FetchResult | undefined
 }
 
+/** The session has noted nothing, so the next fetch gets the same partitions. */
+function withoutRecords(fetch: FetchContext): MessageInput<FetchResponse> {
+  return { sessionId: fetch.isFull ? 0 : fetch.sessionIdOf() }
+}
+
 /** Returns whether the consumer may have these records now. */
 function chargeQuota(results: readonly FetchResult[], context: RequestContext): boolean {
   const sizeBytes = results.reduce((sum, result) => sum + fetchedBytesOf(result), 0)
@@ -89,9 +102,6 @@ function chargeQuota(results: readonly FetchResult[], context: RequestContext): 
   context.throttle(throttleMs)
   return isAllowed
 }
-
-/** What `kafka-replica-verification` gives as its replica id. */
-const DEBUGGING_REPLICA_ID = -2
 
 function readerOf(request: FetchRequest, context: RequestContext): Reader {
   const { isolationLevel } = request
@@ -101,11 +111,11 @@ function readerOf(request: FetchRequest, context: RequestContext): Reader {
   const brokerId = replicaIdOf(request, context)
   if (brokerId >= 0) return { kind: 'follower', brokerId, brokerEpoch: request.replicaState.replicaEpoch }
   const isolation = isolationLevel === 1 ? 'read-committed' : 'read-uncommitted'
-  if (brokerId === DEBUGGING_REPLICA_ID) return { kind: 'consumer', isolation, isDebugging: true }
-  const { replicaSelectorClass } = context.broker.config
-  // Only from version 11 on a client says where it stands, and can be sent elsewhere.
-  const isSent = context.apiVersion >= 11 && request.rackId !== '' && replicaSelectorClass === RACK_AWARE_SELECTOR
-  return { kind: 'consumer', isolation, ...(isSent ? { rack: request.rackId } : {}) }
+  if (brokerId === DEBUGGING_REPLICA_ID) return { kind: 'consumer', isolation, mayUseFollower: true }
+  // From version 11 on any replica serves a consumer (KIP-392). The selector only decides whether the leader redirects it.
+  if (context.apiVersion < 11) return { kind: 'consumer', isolation }
+  const isSent = request.rackId !== '' && context.broker.config.replicaSelectorClass === RACK_AWARE_SELECTOR
+  return { kind: 'consumer', isolation, mayUseFollower: true, ...(isSent ? { rack: request.rackId } : {}) }
 }
 
 function beginSession(request: FetchRequest, context: RequestContext): FetchContext | ErrorName {
@@ -209,6 +219,7 @@ function responseOf(
       logStartOffset: result?.logStartOffset ?? -1,
     })
     if (!mustAnswer) continue
+    if (errorName === 'NONE') context.recordBytes += sizeBytes
     if (!isReplica && result !== undefined) context.broker.topicMeter?.sentToConsumer(partition.topic!.name, sizeBytes)
     const { topic, topicId } = session.target
     let group = responses.at(-1)
@@ -249,7 +260,8 @@ function partitionDataOf(
     logStartOffset,
     abortedTransactions,
     records: range === undefined ? result.records : context.blankFor(range),
-    ...(divergingEpoch === undefined ? {} : { divergingEpoch }),
+    // A session may have been opened in a later version than it is continued in.
+    ...(divergingEpoch === undefined || context.apiVersion < 12 ? {} : { divergingEpoch }),
     ...(preferredReadReplica === undefined ? {} : { preferredReadReplica }),
   }
 }

@@ -3,6 +3,7 @@ import { type ListOffsetsRequest, type ListOffsetsResponse, listOffsetsApi } fro
 import type { WithAuthorizedIds } from '../access/authorized.ts'
 import type { TopicImage } from '../metadata/image.ts'
 import { ListOffsetsTimestamp } from '../replica/local-replicas.ts'
+import { DEBUGGING_REPLICA_ID } from '../replica/reader.ts'
 import type { ListOffset, ListOffsetResult } from '../replica/replicas.ts'
 import type { RequestContext } from '../server/context.ts'
 import { defineHandler } from '../server/handler.ts'
@@ -15,6 +16,7 @@ export const handler = defineHandler<ListOffsetsRequest, ListOffsetsResponse>({
 
   async handle(request, context) {
     const isolation = isolationOf(request)
+    const mayUseFollower = request.replicaId === DEBUGGING_REPLICA_ID
     const topics = partitionsByTopic(request).map(({ name, partitions }) => {
       const topic = context.access.topics.named('DESCRIBE', name)
       return {
@@ -25,7 +27,7 @@ export const handler = defineHandler<ListOffsetsRequest, ListOffsetsResponse>({
           if (typeof topic === 'string' || refusal !== undefined) {
             return { partitionIndex, maxNumOffsets, refusal, toReplica: undefined }
           }
-          const wanted = { currentLeaderEpoch, timestampMs: timestamp, isolation }
+          const wanted = { currentLeaderEpoch, timestampMs: timestamp, isolation, mayUseFollower }
           const toReplica = { topicId: topic.id, partition: partitionIndex, ...wanted }
           return { partitionIndex, maxNumOffsets, refusal, toReplica }
         }),
@@ -74,7 +76,7 @@ function refusalOf(
 }
 
 function isolationOf({ replicaId, isolationLevel: level }: ListOffsetsRequest): ListOffset['isolation'] {
-  if (replicaId >= 0) return 'log-end'
+  if (replicaId >= 0 || replicaId === DEBUGGING_REPLICA_ID) return 'log-end'
   if (level === 0) return 'read-uncommitted'
   if (level === 1) return 'read-committed'
   throw new KafkaError('UNKNOWN_SERVER_ERROR', `isolation level ${level}`)

@@ -172,6 +172,7 @@ function autoCreate(names: readonly string[], context: RequestContext): void {
   access.controller
     .createTopics({ ...request, topics: allowed }, asked)
     .then((response) => {
+      context.reportCreatedTopics(request, response)
       for (const { name, errorCode, errorMessage } of response.topics) {
         // Several clients ask for a new topic at the same time: all but the first find it there.
         if (errorCode === errorCodes.NONE || errorCode === errorCodes.TOPIC_ALREADY_EXISTS) continue

@@ -10,6 +10,7 @@ import {
 import type { TopicAccess } from '../access/topics.ts'
 import type { RequestContext } from '../server/context.ts'
 import { defineHandler } from '../server/handler.ts'
+import { ResponseBudget } from '../server/message-limits.ts'
 
 const GROUPS_FROM = 8
 const TOPIC_IDS_FROM = 10
@@ -25,7 +26,9 @@ export const handler = defineHandler<OffsetFetchRequest, OffsetFetchResponse>({
 
   async handle(request, context) {
     const groups = groupsOf(request, context.apiVersion)
-    const answers = await Promise.all(groups.map((group) => fetchGroup(group, request.requireStable, context)))
+    const budget = new ResponseBudget('offsets')
+    const answers = await Promise.all(groups.map((group) => fetchGroup(group, request.requireStable, budget, context)))
+    budget.check()
     return context.apiVersion >= GROUPS_FROM ? { groups: answers } : single(answers[0]!, groups[0]!, context.apiVersion)
   },
 
@@ -45,6 +48,7 @@ function groupsOf(request: OffsetFetchRequest, apiVersion: number): OffsetFetchR
 async function fetchGroup(
   group: OffsetFetchRequestGroup,
   requireStable: boolean,
+  budget: ResponseBudget,
   { access, apiVersion }: RequestContext,
 ): Promise<Group> {
   const { groups, topics, rights } = access
@@ -61,7 +65,14 @@ async function fetchGroup(
       else refused.push(refusedTopic(topic, errorCodes[found]))
     }
     const wanted = { group: { ...group, topics: group.topics === null ? null : known }, requireStable }
-    const answer = await authorized.run((shard) => shard.fetchOffsets(wanted))
+    const answer = await authorized.run<Group>((shard) => {
+      // A group can be named any number of times, each time for all its offsets.
+      if (budget.isExceeded) return { records: [], response: {} }
+      const outcome = shard.fetchOffsets(wanted)
+      // A read has its response at once.
+      for (const { partitions = [] } of (outcome.response as Group).topics ?? []) budget.add(partitions.length)
+      return outcome
+    })
     const told = (answer.topics ?? []).filter(({ name }) => rights.sees('DESCRIBE', 'TOPIC', name ?? ''))
     return { ...answer, topics: [...(hasIds ? told.flatMap((topic) => withId(topic, topics)) : told), ...refused] }
   } catch (error) {

@@ -15,6 +15,7 @@ import { ConfigResourceType } from '../metadata/image.ts'
 import type { SettingTimes } from '../metadata/setting-times.ts'
 import type { NodeContext } from '../server/context.ts'
 import { defineNodeHandler } from '../server/handler.ts'
+import { ResponseBudget } from '../server/message-limits.ts'
 import { describeLoggers, isBrokerId } from './broker-logger.ts'
 
 type Resource = DescribeConfigsRequest['resources'][number]
@@ -28,32 +29,35 @@ export const handler = defineNodeHandler<DescribeConfigsRequest, DescribeConfigs
   api: describeConfigsApi,
 
   handle(request, context) {
-    const describe = (times?: SettingTimes) => ({
-      results: request.resources.map((resource) => result(resource, request, context, times)),
-    })
+    const describe = (times?: SettingTimes) => {
+      const budget = new ResponseBudget('settings')
+      const entries = new Entries(request, context.apiVersion)
+      const results = request.resources.map((resource) => {
+        const described = result(resource, entries, context, times)
+        budget.spend(described.configs.length)
+        return described
+      })
+      return { results }
+    }
     const isTimed = extensionIn(settingTimeQuery, request, TAGS_MAX) !== undefined
     const loading = isTimed ? context.broker.settingTimes?.() : undefined
     return loading?.then(async (times) => describe((await times.catchUp()) ? times : undefined)) ?? describe()
   },
 
-  failed(request, errorCode) {
+  failed({ resources }, errorCode, _context, detail) {
+    const error = { errorCode, errorMessage: detail ?? '' }
     return {
-      results: request.resources.map(({ resourceType, resourceName }) => ({ resourceType, resourceName, errorCode })),
+      results: resources.map(({ resourceType, resourceName }) => ({ resourceType, resourceName, ...error })),
     }
   },
 })
 
-function result(
-  resource: Resource,
-  request: DescribeConfigsRequest,
-  context: NodeContext,
-  times: SettingTimes | undefined,
-): Result {
+function result(resource: Resource, entries: Entries, context: NodeContext, times: SettingTimes | undefined): Result {
   const { resourceType, resourceName } = resource
   const who = { resourceType, resourceName }
   try {
-    const configs = settingsOf(resource, context).map((setting) => {
-      const described = entry(setting, request, context.apiVersion)
+    const configs = settingsOf(resource, entries, context).map((setting) => {
+      const described = entries.of(resourceType, setting)
       const time = times && timeOf(setting, resource, context.broker.brokerId, times)
       return time === undefined ? described : { ...described, unknownTags: asExtension(settingTime, time) }
     })
@@ -66,7 +70,7 @@ function result(
   }
 }
 
-function settingsOf(resource: Resource, context: NodeContext): DescribedSetting[] {
+function settingsOf(resource: Resource, entries: Entries, context: NodeContext): DescribedSetting[] {
   const { access, broker } = context
   // The broker's own settings have the dynamic ones of this image in them.
   const { config } = broker
@@ -74,12 +78,14 @@ function settingsOf(resource: Resource, context: NodeContext): DescribedSetting[
   const { own } = access.settings('DESCRIBE_CONFIGS', resource)
   // An empty list of names asks for all, as null does.
   const names = resource.configurationKeys?.length ? resource.configurationKeys : null
+  const shared = (describe: () => DescribedSetting[]) =>
+    own.size === 0 && names === null ? entries.defaultsOf(resourceType, describe) : describe()
   switch (resourceType) {
     case ConfigResourceType.TOPIC: {
       const problem = topicNameProblem(resourceName)
       if (problem !== undefined) throw new KafkaError('INVALID_TOPIC_EXCEPTION', problem)
       if (typeof access.topics.named('DESCRIBE_CONFIGS', resourceName) !== 'string') {
-        return describeTopicConfig(config, own, names)
+        return shared(() => describeTopicConfig(config, own, names))
       }
       throw new KafkaError('UNKNOWN_TOPIC_OR_PARTITION', `there is no topic ${resourceName}`)
     }
@@ -93,7 +99,7 @@ function settingsOf(resource: Resource, context: NodeContext): DescribedSetting[
       if (resourceName !== '') return describeClientMetricsConfig(own, names)
       throw new KafkaError('INVALID_REQUEST', 'the name of the subscription is empty')
     case ConfigResourceType.GROUP:
-      if (resourceName !== '') return describeGroupConfig(config, own, names)
+      if (resourceName !== '') return shared(() => describeGroupConfig(config, own, names))
       throw new KafkaError('INVALID_REQUEST', 'the name of the group is empty')
     default:
       throw new KafkaError('INVALID_REQUEST', `resources of type ${resourceType} have no settings`)
@@ -115,6 +121,38 @@ function timeOf({ synonyms: [inForce] }: DescribedSetting, resource: Resource, b
       return undefined
   }
 }
+
+/** The entries of one response. Most resources inherit most settings, and share one object for each of them. */
+class Entries {
+  readonly #request: DescribeConfigsRequest
+  readonly #apiVersion: number
+  readonly #defaults = new Map<number, DescribedSetting[]>()
+  readonly #inherited = new Map<number, Map<string, Entry>>()
+
+  constructor(request: DescribeConfigsRequest, apiVersion: number) {
+    this.#request = request
+    this.#apiVersion = apiVersion
+  }
+
+  /** All settings of a resource that has none of its own. */
+  defaultsOf(resourceType: number, describe: () => DescribedSetting[]): DescribedSetting[] {
+    const settings = this.#defaults.get(resourceType) ?? describe()
+    this.#defaults.set(resourceType, settings)
+    return settings
+  }
+
+  of(resourceType: number, setting: DescribedSetting): Entry {
+    const inherits = resourceType === ConfigResourceType.TOPIC || resourceType === ConfigResourceType.GROUP
+    const isOwn = setting.source === configSources.dynamicTopic || setting.source === configSources.group
+    if (!inherits || isOwn) return entry(setting, this.#request, this.#apiVersion)
+    const byName = this.#inherited.get(resourceType) ?? new Map<string, Entry>()
+    const found = byName.get(setting.name) ?? entry(setting, this.#request, this.#apiVersion)
+    this.#inherited.set(resourceType, byName.set(setting.name, found))
+    return found
+  }
+}
+
+type Entry = ReturnType<typeof entry>
 
 function entry(
   setting: DescribedSetting,

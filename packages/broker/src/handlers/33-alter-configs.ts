@@ -1,8 +1,10 @@
 import { type AlterConfigsRequest, type AlterConfigsResponse, alterConfigsApi } from '@ottla/protocol/messages'
 import { applyReplacing } from '../config/alter.ts'
+import type { ConfigTarget } from '../config/index.ts'
 import { defineNodeHandler } from '../server/handler.ts'
 import { alterResources, failedResources, refuseBrokenListeners, refuseOtherBroker } from './altered-resources.ts'
 import { controllerContext } from './controller-context.ts'
+import { authorizeDeadLetters } from './dead-letter-settings.ts'
 
 /** AlterConfigs: replaces all settings of a resource. */
 export const handler = defineNodeHandler<AlterConfigsRequest, AlterConfigsResponse>({
@@ -13,9 +15,12 @@ export const handler = defineNodeHandler<AlterConfigsRequest, AlterConfigsRespon
     const responses = await alterResources(
       request.resources,
       access,
-      (resource, own) =>
-        refuseOtherBroker(resource, context) ??
-        refuseBrokenListeners(resource, context, { own, apply: (target) => applyReplacing(target, resource.configs) }),
+      (resource, own) => {
+        const change = { own, apply: (target: ConfigTarget) => applyReplacing(target, resource.configs) }
+        refuseOtherBroker(resource, context)
+        authorizeDeadLetters(resource, context, change)
+        return refuseBrokenListeners(resource, context, change)
+      },
       async (resources) =>
         (await access.controller.alterConfigs({ ...request, resources }, controllerContext(context))).responses,
     )

@@ -21,10 +21,8 @@ export const handler = defineHandler<AlterReplicaLogDirsRequest, AlterReplicaLog
       if (topic?.partitions[partition]) moves.push({ topic: name, topicId: topic.id, partition, path })
     }
     const results = await replicas.alterLogDirs(moves)
-    return answerTo(wanted, ({ name, partition }) => {
-      const index = moves.findIndex((move) => move.topic === name && move.partition === partition)
-      return results[index] ?? 'UNKNOWN_TOPIC_OR_PARTITION'
-    })
+    const byKey = new Map(moves.map(({ topic, partition }, index) => [`${topic} ${partition}`, results[index]]))
+    return answerTo(wanted, ({ name, partition }) => byKey.get(`${name} ${partition}`) ?? 'UNKNOWN_TOPIC_OR_PARTITION')
   },
 
   failed(request, errorCode) {

@@ -4,12 +4,14 @@ import {
   incrementalAlterConfigsApi,
 } from '@ottla/protocol/messages'
 import { applyIncremental, type ConfigOperation } from '../config/alter.ts'
+import type { ConfigTarget } from '../config/index.ts'
 import { ConfigResourceType } from '../metadata/image.ts'
 import type { NodeContext } from '../server/context.ts'
 import { defineNodeHandler } from '../server/handler.ts'
 import { alterResources, failedResources, refuseBrokenListeners, refuseOtherBroker } from './altered-resources.ts'
 import { alterLoggers } from './broker-logger.ts'
 import { controllerContext } from './controller-context.ts'
+import { authorizeDeadLetters } from './dead-letter-settings.ts'
 
 type Resource = IncrementalAlterConfigsRequest['resources'][number]
 
@@ -22,12 +24,11 @@ export const handler = defineNodeHandler<IncrementalAlterConfigsRequest, Increme
     const responses = await alterResources(
       request.resources,
       access,
-      (resource, own) =>
-        alterHere(resource, request.validateOnly, context) ??
-        refuseBrokenListeners(resource, context, {
-          own,
-          apply: (target) => applyIncremental(target, operationsOf(resource)),
-        }),
+      (resource, own) => {
+        const change = { own, apply: (target: ConfigTarget) => applyIncremental(target, operationsOf(resource)) }
+        authorizeDeadLetters(resource, context, change)
+        return alterHere(resource, request.validateOnly, context) ?? refuseBrokenListeners(resource, context, change)
+      },
       async (resources) =>
         (await access.controller.incrementalAlterConfigs({ ...request, resources }, controllerContext(context)))
           .responses,

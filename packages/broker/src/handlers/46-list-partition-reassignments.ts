@@ -4,7 +4,7 @@ import {
   listPartitionReassignmentsApi,
 } from '@ottla/protocol/messages'
 import { defineNodeHandler } from '../server/handler.ts'
-import { controllerContext } from './controller-context.ts'
+import { lenientControllerContext } from './controller-context.ts'
 
 /** ListPartitionReassignments: the controller's to tell. */
 export const handler = defineNodeHandler<ListPartitionReassignmentsRequest, ListPartitionReassignmentsResponse>({
@@ -13,7 +13,7 @@ export const handler = defineNodeHandler<ListPartitionReassignmentsRequest, List
   handle(request, context) {
     return context.access
       .cluster('DESCRIBE')
-      .controller.listPartitionReassignments(request, controllerContext(context, request.timeoutMs))
+      .controller.listPartitionReassignments(request, lenientControllerContext(context, request.timeoutMs))
   },
 
   failed: (_request, errorCode, _context, errorMessage) => ({ errorCode, errorMessage }),

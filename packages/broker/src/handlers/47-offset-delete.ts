@@ -21,6 +21,7 @@ export const handler = defineHandler<OffsetDeleteRequest, OffsetDeleteResponse>(
       refused.push({ name: topic.name, partitions })
     }
     const answer = await group.run((shard) => shard.deleteOffsets({ ...request, topics: known }))
+    if (answer.errorCode) return answer
     return { ...answer, topics: [...(answer.topics ?? []), ...refused] }
   },
 

@@ -1,7 +1,7 @@
 import { errorNameOf, errorText } from '@ottla/protocol'
 import { type UpdateFeaturesRequest, type UpdateFeaturesResponse, updateFeaturesApi } from '@ottla/protocol/messages'
 import { defineNodeHandler } from '../server/handler.ts'
-import { controllerContext } from './controller-context.ts'
+import { lenientControllerContext } from './controller-context.ts'
 
 /** UpdateFeatures: the finalised levels of features, by way of the controller. */
 export const handler = defineNodeHandler<UpdateFeaturesRequest, UpdateFeaturesResponse>({
@@ -10,7 +10,7 @@ export const handler = defineNodeHandler<UpdateFeaturesRequest, UpdateFeaturesRe
   handle(request, context) {
     return context.access
       .cluster('ALTER')
-      .controller.updateFeatures(request, controllerContext(context, request.timeoutMs))
+      .controller.updateFeatures(request, lenientControllerContext(context, request.timeoutMs))
   },
 
   failed: (_request, errorCode, _context, detail) => ({

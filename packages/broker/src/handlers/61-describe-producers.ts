@@ -8,37 +8,42 @@ import type { WithAuthorizedIds } from '../access/authorized.ts'
 import { topicNameProblem } from '../controller/topic-name.ts'
 import type { PartitionId } from '../replica/replicas.ts'
 import { defineHandler } from '../server/handler.ts'
+import { ResponseBudget } from '../server/message-limits.ts'
 
-/** DescribeProducers: who writes to a partition, and whose transaction has been open there since where (KIP-664). */
+/** DescribeProducers: on any replica, who writes to a partition, and whose transaction has been open there since where (KIP-664). */
 export const handler = defineHandler<DescribeProducersRequest, DescribeProducersResponse>({
   api: describeProducersApi,
 
   async handle(request, { access }) {
-    const known: WithAuthorizedIds<PartitionId>[] = []
+    // A partition that is named many times is read once.
+    const known = new Map<string, WithAuthorizedIds<PartitionId>>()
     const asked = request.topics.map(({ name, partitionIndexes }) => {
       const topic = access.topics.named('READ', name)
       if (typeof topic === 'string') return { name, partitionIndexes, fault: faultOf(name, topic) }
-      for (const partition of partitionIndexes) known.push({ topicId: topic.id, partition })
+      for (const partition of partitionIndexes) known.set(`${partition} ${name}`, { topicId: topic.id, partition })
       return { name, partitionIndexes, fault: undefined }
     })
-    const results = (await access.topics.replicas.describeProducers(known))[Symbol.iterator]()
+    const described = await access.topics.replicas.describeProducers([...known.values()], true)
+    const results = new Map([...known.keys()].map((key, index) => [key, described[index]!]))
+    const budget = new ResponseBudget('producers')
     return {
       topics: asked.map(({ name, partitionIndexes, fault }) => ({
         name,
         partitions: partitionIndexes.map((partitionIndex) => {
           if (fault !== undefined) return { partitionIndex, ...fault }
-          const { errorName, producers } = results.next().value!
+          const { errorName, producers } = results.get(`${partitionIndex} ${name}`)!
+          budget.spend(producers.length)
           return { partitionIndex, errorCode: errorCodes[errorName], errorMessage: null, activeProducers: producers }
         }),
       })),
     }
   },
 
-  failed(request, errorCode) {
+  failed(request, errorCode, _context, errorMessage) {
     return {
       topics: request.topics.map(({ name, partitionIndexes }) => ({
         name,
-        partitions: partitionIndexes.map((partitionIndex) => ({ partitionIndex, errorCode })),
+        partitions: partitionIndexes.map((partitionIndex) => ({ partitionIndex, errorCode, errorMessage })),
       })),
     }
   },

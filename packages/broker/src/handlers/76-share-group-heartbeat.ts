@@ -1,3 +1,4 @@
+import { KafkaError } from '@ottla/protocol'
 import {
   type ShareGroupHeartbeatRequest,
   type ShareGroupHeartbeatResponse,
@@ -6,6 +7,7 @@ import {
 import { ShareAccess } from '../access/share-groups.ts'
 import { defineHandler } from '../server/handler.ts'
 import { groupContext } from './group-context.ts'
+import { MEMBER_ID_LENGTH_MAX } from './share-exchange.ts'
 import { orRefusal, requireShareGroups } from './share-group-gate.ts'
 
 /** ShareGroupHeartbeat: a member of a share group joins, stays or leaves, and hears of its partitions (KIP-932). */
@@ -18,6 +20,9 @@ export const handler = defineHandler<ShareGroupHeartbeatRequest, ShareGroupHeart
       const { groupId } = request
       requireShareGroups(broker)
       const group = access.groups.withId('READ', groupId)
+      if (request.memberId.length > MEMBER_ID_LENGTH_MAX) {
+        throw new KafkaError('INVALID_REQUEST', `MemberId is longer than ${MEMBER_ID_LENGTH_MAX} characters.`)
+      }
       for (const name of new Set(request.subscribedTopicNames)) access.rights.require('DESCRIBE', 'TOPIC', name)
       const { response, initialization } = await group.run(({ share }) =>
         share.heartbeat(request, groupContext(context)),

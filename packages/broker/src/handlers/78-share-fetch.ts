@@ -12,7 +12,7 @@ import type { RequestContext } from '../server/context.ts'
 import { defineHandler } from '../server/handler.ts'
 import type { SharePartition } from '../share/share-partition.ts'
 import { CLOSE_EPOCH, OPEN_EPOCH, type ShareSession } from '../share/share-sessions.ts'
-import { ANSWER_BYTES_MAX } from './answer-size.ts'
+import { ANSWER_BYTES_MAX, MEMORY_BACKOFF_MS } from './answer-size.ts'
 import { ShareExchange } from './share-exchange.ts'
 import { errorFields, orRefusal } from './share-group-gate.ts'
 
@@ -41,7 +41,8 @@ export const handler = defineHandler<ShareFetchRequest, ShareFetchResponse>({
       }
       const acknowledging = exchange.acknowledge(session)
       if (request.shareSessionEpoch === CLOSE_EPOCH) exchange.queues.closeSession(session)
-      const isFetching = !session.isClosed && request.maxRecords > 0 && !context.connection.isClosing
+      const wantsRecords = request.maxRecords > 0 && request.maxBytes > 0
+      const isFetching = !session.isClosed && wantsRecords && !context.connection.isClosing
       const fetching = isFetching ? fetchRecords(request, session, exchange, context) : undefined
       context.accepted()
       const [acknowledged] = await Promise.all([acknowledging, fetching])
@@ -111,7 +112,10 @@ async function fetchRecords(
   if (partitions.length === 0) return
   // The first response of a session names all its partitions, later ones only those with news.
   if (request.shareSessionEpoch === OPEN_EPOCH) for (const { id } of partitions) exchange.answer(id, {})
-  const bytesMax = Math.min(broker.config.fetchMaxBytes, ANSWER_BYTES_MAX, broker.quotas.fetchBytesMax(context))
+  const memoryBytes = context.recordBytesMax
+  if (memoryBytes === 0) return broker.clock.sleep(Math.max(0, Math.min(request.maxWaitMs, MEMORY_BACKOFF_MS)))
+  const quotaBytes = broker.quotas.fetchBytesMax(context)
+  const bytesMax = Math.min(broker.config.fetchMaxBytes, ANSWER_BYTES_MAX, quotaBytes, memoryBytes)
   const outcomes = await exchange.queues.fetch(session, partitions, {
     maxRecords: request.maxRecords,
     isStrict: request.shareAcquireMode === RECORD_LIMIT,
@@ -130,6 +134,7 @@ async function fetchRecords(
     broker.topicMeter?.sentToConsumer(partition.topic, outcome.sizeBytes)
     exchange.answer(id, { records: outcome.records, acquiredRecords: acquiredOf(outcome.runs, request.batchSize) })
   }
+  context.recordBytes += sizeBytes
   const lent = [...outcomes.values()].flatMap((outcome) => (outcome instanceof KafkaError ? [] : outcome.results))
   context.whenSent(() => access.topics.replicas.giveBack(lent))
   // The records are locked already, so they go out even beyond the quota.

@@ -8,6 +8,7 @@ import type { Access } from '../access/access.ts'
 import type { AuthorizedTopic } from '../access/authorized.ts'
 import { ShareAccess } from '../access/share-groups.ts'
 import { defineHandler } from '../server/handler.ts'
+import { ResponseBudget } from '../server/message-limits.ts'
 import { outcomeOf, type ShareGroupAdmin } from '../share/share-group-admin.ts'
 import { errorFields, requireShareGroups } from './share-group-gate.ts'
 
@@ -20,9 +21,11 @@ export const handler = defineHandler<DescribeShareGroupOffsetsRequest, DescribeS
   async handle(request, { access, broker }) {
     requireShareGroups(broker)
     const groups = []
+    const budget = new ResponseBudget('offsets')
     for (const asked of request.groups) {
       const { groupId } = asked
       const topics = await outcomeOf(topicsOf(asked, access))
+      if (!(topics instanceof KafkaError)) for (const { partitions } of topics) budget.spend(partitions.length)
       groups.push(topics instanceof KafkaError ? { groupId, errorCode: topics.code } : { groupId, topics })
     }
     return { groups }
@@ -35,7 +38,7 @@ async function topicsOf({ groupId, topics }: AskedGroup, access: Access) {
   const { admin } = access.part(ShareAccess).forGroup('DESCRIBE', groupId)
   if (topics === null) {
     const known = await admin.partitionsOf(groupId)
-    const seen = access.topics.all('DESCRIBE').filter(({ id }) => known.has(id))
+    const seen = known.size === 0 ? [] : access.topics.all('DESCRIBE').filter(({ id }) => known.has(id))
     const sorted = ({ id }: AuthorizedTopic) => [...known.get(id)!].sort((one, other) => one - other)
     return Promise.all(seen.map((topic) => describe(admin, groupId, topic, sorted(topic))))
   }

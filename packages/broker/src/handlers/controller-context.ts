@@ -13,3 +13,8 @@ export function controllerContext(context: NodeContext, timeoutMs?: number): Con
     ...(timeoutMs === undefined ? {} : { deadlineMs: broker.clock.monotonicMs() + timeoutMs }),
   }
 }
+
+/** For APIs whose timeout Kafka ignores: one that has already run out does not fail the request. */
+export function lenientControllerContext(context: NodeContext, timeoutMs: number): ControllerContext {
+  return controllerContext(context, timeoutMs > 0 ? timeoutMs : undefined)
+}

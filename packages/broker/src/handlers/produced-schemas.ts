@@ -1,10 +1,5 @@
-import { DECOMPRESSED_BYTES_MAX, type MaybePromise } from '@ottla/protocol/compression'
-import { BatchView, CorruptBatchError, type RecordCursor, type RecordIterator } from '@ottla/protocol/record'
-import { withinLimit } from '@ottla/storage'
-import { failedProduce } from '../replica/failed-produce.ts'
 import type { ProduceResult } from '../replica/replicas.ts'
-import type { SchemaIds, SchemaPlace } from '../schemas/schema-ids.ts'
-import type { TopicSchemas } from '../schemas/topic-schemas.ts'
+import { checkBatchSchemas } from '../replica/schema-check.ts'
 import type { RequestContext } from '../server/context.ts'
 import type { AskedPartition } from './asked-partition.ts'
 
@@ -20,7 +15,7 @@ export function checkSchemas(asked: readonly AskedPartition[], context: RequestC
   for (const partition of asked) {
     const schemas = partition.result === undefined ? topics.get(partition.topic!.name) : undefined
     if (schemas === undefined) continue
-    const result = resultOf(partition.records!, schemas, context.broker.schemaIds)
+    const result = checkBatchSchemas(partition.records!, schemas, context.broker.schemaIds)
     if (result instanceof Promise) waiting.push(result.then((late) => refuse(partition, late)))
     else refuse(partition, result)
   }
@@ -31,144 +26,4 @@ function refuse(partition: AskedPartition, result: ProduceResult | undefined): v
   partition.result = result
   if (result?.errorName === 'REQUEST_TIMED_OUT' && result.errorMessage !== null)
     partition.refusalText = result.errorMessage
-}
-
-function resultOf(
-  records: Uint8Array,
-  schemas: TopicSchemas,
-  ids: SchemaIds | undefined,
-): MaybePromise<ProduceResult | undefined> {
-  if (ids === undefined) return refused(0, 'this broker has no schema registry to ask: confluent.schema.registry.url')
-  const batch = new BatchView(records)
-  if (batch.magic < 2) return refused(0, 'a topic whose records carry schemas takes no old message formats')
-  const failed = (error: unknown): ProduceResult | undefined => {
-    // The log says what is wrong with a damaged batch.
-    if (!batch.isCrcValid()) return undefined
-    if (error instanceof CorruptBatchError || (error as Error).name === 'DecompressionError') {
-      return refused(0, `the records cannot be read: ${(error as Error).message}`)
-    }
-    throw error
-  }
-  try {
-    const result = withinLimit(DECOMPRESSED_BYTES_MAX, (limitBytes) => {
-      const decoded = batch.decodedRecords(limitBytes)
-      const check = (all: RecordIterator) => new RecordCheck(schemas, ids).run(all as RecordCursor)
-      return decoded instanceof Promise ? decoded.then(check) : check(decoded)
-    })
-    return result instanceof Promise ? result.catch(failed) : result
-  } catch (error) {
-    return failed(error)
-  }
-}
-
-/** No topic has so many types of records; asking for more would let one batch keep a registry busy. */
-const UNKNOWN_IDS_MAX = 1000
-
-/** Looks at the beginning of each key and value, and never into the data. */
-class RecordCheck {
-  readonly #schemas: TopicSchemas
-  readonly #ids: SchemaIds
-  /** What is wrong first, by the place of the record in the batch. */
-  readonly #errors = new Map<number, string>()
-  /** Answers that have not come, each with the records that need them. */
-  readonly #unknown = new Map<
-    string,
-    { readonly answer: Promise<boolean>; readonly message: string; records: number[] }
-  >()
-  readonly #lastKnown: { key: number | string; value: number | string } = { key: -1, value: -1 }
-
-  constructor(schemas: TopicSchemas, ids: SchemaIds) {
-    this.#schemas = schemas
-    this.#ids = ids
-  }
-
-  run(records: RecordCursor): MaybePromise<ProduceResult | undefined> {
-    const { key, value } = this.#schemas
-    for (let index = 0; records.moveNext(); index++) {
-      if (key !== undefined) this.#look(records, key, index)
-      if (value !== undefined) this.#look(records, value, index)
-    }
-    return this.#unknown.size === 0 ? this.#result() : this.#settle()
-  }
-
-  #look(records: RecordCursor, place: SchemaPlace, index: number): void {
-    const { part } = place
-    // A record without a value deletes its key.
-    if ((part === 'key' ? records.keySize : records.valueSize) < 0) return
-    const id = schemaIdIn(records, part)
-    if (id === this.#lastKnown[part]) return
-    if (id === undefined) {
-      this.#refuse(index, `the ${part} does not begin with the id of a schema`)
-      return
-    }
-    const known = `${part} ${id}`
-    const asked = this.#unknown.get(known)
-    if (asked !== undefined) {
-      asked.records.push(index)
-      return
-    }
-    if (this.#unknown.size >= UNKNOWN_IDS_MAX) {
-      this.#refuse(index, `the records have more than ${UNKNOWN_IDS_MAX} schemas that are not known yet`)
-      return
-    }
-    const message = `schema ${id} of the ${part} does not belong to a subject of ${place.topic}`
-    const answer = this.#ids.belongs(id, place)
-    if (answer === true) this.#lastKnown[part] = id
-    else if (answer === false) this.#refuse(index, message)
-    else this.#unknown.set(known, { answer, message, records: [index] })
-  }
-
-  async #settle(): Promise<ProduceResult | undefined> {
-    const asked = [...this.#unknown.values()]
-    const answers = await Promise.allSettled(asked.map(({ answer }) => answer))
-    for (const [position, answer] of answers.entries()) {
-      const { message, records } = asked[position]!
-      if (answer.status === 'rejected') {
-        // The producer tries again: nothing is wrong with its records.
-        return failedProduce('REQUEST_TIMED_OUT', `the schema registry does not answer: ${answer.reason?.message}`)
-      }
-      if (!answer.value) for (const index of records) this.#refuse(index, message)
-    }
-    return this.#result()
-  }
-
-  #refuse(batchIndex: number, message: string): void {
-    if (!this.#errors.has(batchIndex)) this.#errors.set(batchIndex, message)
-  }
-
-  #result(): ProduceResult | undefined {
-    if (this.#errors.size === 0) return undefined
-    const recordErrors = [...this.#errors].map(([batchIndex, message]) => ({ batchIndex, message }))
-    recordErrors.sort((one, other) => one.batchIndex - other.batchIndex)
-    const { length: count } = recordErrors
-    const errorMessage = `${count} ${count === 1 ? 'record has' : 'records have'} no schema of the topic`
-    return { ...failedProduce('INVALID_RECORD', errorMessage), recordErrors }
-  }
-}
-
-function refused(batchIndex: number, message: string): ProduceResult {
-  return { ...failedProduce('INVALID_RECORD', 'the records were refused'), recordErrors: [{ batchIndex, message }] }
-}
-
-const headerNames = { key: '__key_schema_id', value: '__value_schema_id' } as const
-
-/**
- * The schema that a key or value names, as Confluent's serializers do it:
- *
- *   prefix := magic: int8 = 0   id: int32        before the data
- *   header := magic: int8 = 1   guid: 16 bytes   in a header instead
- */
-function schemaIdIn(records: RecordCursor, part: 'key' | 'value'): number | string | undefined {
-  if (records.headerCount > 0) {
-    const header = records.headers.findLast(({ key }) => key === headerNames[part])?.value
-    if (header != null && header.length >= 17 && header[0] === 1) {
-      const hex = Buffer.from(header.subarray(1, 17)).toString('hex')
-      return hex.replace(/^(.{8})(.{4})(.{4})(.{4})/, '$1-$2-$3-$4-')
-    }
-  }
-  const [at, size] =
-    part === 'key' ? [records.keyPosition, records.keySize] : [records.valuePosition, records.valueSize]
-  const { bytes } = records
-  if (size < 5 || bytes[at] !== 0) return undefined
-  return ((bytes[at + 1]! << 24) | (bytes[at + 2]! << 16) | (bytes[at + 3]! << 8) | bytes[at + 4]!) >>> 0
 }

@@ -27,7 +27,7 @@ export interface Acknowledged extends PartitionId {
 }
 
 /** As in Kafka: the length of a UUID with its dashes. */
-const MEMBER_ID_LENGTH_MAX = 36
+export const MEMBER_ID_LENGTH_MAX = 36
 
 /** One request in a share session: its member, its acknowledgements, and the partitions of its response. */
 export class ShareExchange<Answer extends object> {
@@ -67,6 +67,7 @@ export class ShareExchange<Answer extends object> {
   /** All acknowledgements have taken effect when this returns; it resolves when they are stored. */
   acknowledge(session: ShareSession): Promise<Acknowledged[]> {
     const { topics, isRenewAck } = this.#request
+    session.caller = { principal: this.#context.principal, clientId: this.#context.clientId }
     const acknowledgeOne = async (id: PartitionId, batches: readonly AcknowledgementBatch[]) => {
       try {
         const acknowledgements = acknowledgementsOf(batches, isRenewAck)

@@ -75,8 +75,9 @@ async function create(
     // The version of the member's request is that of another API.
     const asked = { ...controllerContext(context, CREATE_TIMEOUT_MS), apiVersion: createTopicsApi.latestStable }
     const request = { topics, timeoutMs: CREATE_TIMEOUT_MS, validateOnly: false }
-    for (const { name, errorCode, errorMessage } of (await context.access.controller.createTopics(request, asked))
-      .topics) {
+    const response = await context.access.controller.createTopics(request, asked)
+    context.reportCreatedTopics(request, response)
+    for (const { name, errorCode, errorMessage } of response.topics) {
       const isThere = errorCode === errorCodes.NONE || errorCode === errorCodes.TOPIC_ALREADY_EXISTS
       settle(name, isThere ? undefined : (errorMessage ?? errorNameOf(errorCode)))
     }

@@ -8,3 +8,8 @@ export function isInternalTopic(name: string): boolean {
 }
 
 const internalTopics: ReadonlySet<string> = new Set([CONSUMER_OFFSETS, TRANSACTION_STATE, SHARE_GROUP_STATE])
+
+/** Internal topics, the metadata log and the audit topic: no record that a user has chosen may get into them. */
+export function isReservedTopic(name: string, config: { readonly auditLogTopic?: string | undefined }): boolean {
+  return isInternalTopic(name) || name === '__cluster_metadata' || name === config.auditLogTopic
+}

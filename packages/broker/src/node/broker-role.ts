@@ -33,6 +33,7 @@ import { replicationCounters } from '../replica/replication-metrics.ts'
 import { ReplicationQuota } from '../replica/replication-quota.ts'
 import { SchemaTopics } from '../schemas/topic-schemas.ts'
 import { RequestMemory } from '../server/request-memory.ts'
+import { ResponseMemory } from '../server/response-memory.ts'
 import { ServedApis } from '../server/served-apis.ts'
 import { listenersOf } from '../server/served-listeners.ts'
 import { warnOfSettings } from '../setting-warnings.ts'
@@ -47,12 +48,14 @@ export class BrokerRole {
   readonly #parts: NodeParts
   readonly #logs: LogManager
   readonly #cluster: Cluster
-  readonly #memory: RequestMemory
+  readonly #responses: ResponseMemory
   readonly #fetchSessions: FetchSessions
   readonly #replicas: LocalReplicas
   readonly #fetchers: ReplicaFetchers
   readonly #isrChanges: IsrChanges
+  readonly #schemaTopics = new SchemaTopics()
   #config: BrokerConfig
+  #monitored!: ReturnType<NodeParts['monitor']['brokerServices']>
   #coordinators!: Coordinators
   #lag!: LagWatch
   #listeners: NodeListeners | undefined
@@ -68,7 +71,7 @@ export class BrokerRole {
     this.#logs = logs
     this.#cluster = cluster
     this.#config = options.config
-    this.#memory = new RequestMemory(options.config.queuedMaxRequestBytes)
+    this.#responses = ResponseMemory.beside(options.config.queuedMaxRequestBytes)
     const leaderQuota = new ReplicationQuota(
       () => clock.monotonicMs(),
       () => this.#config.leaderReplicationThrottledRate,
@@ -77,7 +80,7 @@ export class BrokerRole {
     this.#replicas = new LocalReplicas({
       clock,
       logs,
-      memory: this.#memory,
+      memory: this.#responses,
       pool,
       leaderQuota,
       counters,
@@ -302,6 +305,7 @@ export class BrokerRole {
   }
 
   async #listen(): Promise<void> {
+    this.#monitored = this.#parts.monitor.brokerServices(this.#cluster.metadata)
     this.#coordinators = this.#makeCoordinators()
     this.#lag = new LagWatch({
       platform: this.#parts.options.platform,
@@ -321,7 +325,8 @@ export class BrokerRole {
     const listeners = new NodeListeners({
       parts: this.#parts,
       config: () => this.#config,
-      memory: this.#memory,
+      memory: new RequestMemory(this.#config.queuedMaxRequestBytes),
+      responses: this.#responses,
       services: this.#services(apis),
       apis,
       endWaits: (connectionId) => {
@@ -406,6 +411,9 @@ export class BrokerRole {
       controller,
       metadata,
       codecs,
+      quotas: this.#monitored.quotas,
+      schemaTopics: this.#schemaTopics,
+      schemaIds: this.#parts.options.schemaIds,
       brokerId: this.#config.nodeId,
       replicas: this.#replicas,
       config: () => this.#config,
@@ -444,11 +452,11 @@ export class BrokerRole {
       admission: admission?.(transactions) ?? routes,
       coordinatorTopics: topics,
       fetchSessions: this.#fetchSessions,
-      ...this.#parts.monitor.brokerServices(metadata),
+      ...this.#monitored,
       schemaIds,
       validateListeners: (dynamicBroker) =>
         this.#dynamicListeners.validate({ ...this.#config.layers, dynamicBroker }, metadata.image),
-      schemaTopics: new SchemaTopics(),
+      schemaTopics: this.#schemaTopics,
       producerIds: new ProducerIds({ controller, brokerId, brokerEpoch: () => this.brokerEpoch }),
       apis,
     }

@@ -118,7 +118,13 @@ export class ControllerRole implements Cluster {
       endpoints: endpoints.map(({ name, host, port }) => ({ name, host, port })),
       files,
       storage: this.#parts.monitor.metadataStorage,
-      transport: new QuorumConnections({ platform, protection: this.#parts.security.toControllers, nodeId, timeoutMs }),
+      transport: new QuorumConnections({
+        platform,
+        protection: this.#parts.security.toControllers,
+        nodeId,
+        timeoutMs,
+        onResponse: this.#parts.denials.onQuorumResponse,
+      }),
     })
     this.#quorum = quorum
     observeQuorum(platform.metrics, quorum)

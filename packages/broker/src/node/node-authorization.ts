@@ -7,6 +7,7 @@ import type { AuthorizableRequest, Authorizer } from '../security/authorizer.ts'
 import { customAuthorizer } from '../security/custom-authorizer.ts'
 import { StandardAuthorizer } from '../security/standard-authorizer.ts'
 import type { BrokerOptions } from './broker-options.ts'
+import type { NodeDenials } from './node-denials.ts'
 
 /** The authorizer that the roles of a node share, kept current with the ACLs of the metadata log. */
 export class NodeAuthorization {
@@ -15,14 +16,14 @@ export class NodeAuthorization {
   readonly #standard: StandardAuthorizer | undefined
   #acls = EMPTY_IMAGE.acls
 
-  constructor({ config, authorizer }: BrokerOptions, audit: AuditLog | undefined) {
+  constructor({ config, authorizer }: BrokerOptions, audit: AuditLog | undefined, denials: NodeDenials) {
     if (config.authorizerClassName !== '') {
       const superUsers = parsePrincipals(config.superUsers ?? '')
       this.#standard = new StandardAuthorizer({ superUsers, allowsIfNoAcl: config.allowEveryoneIfNoAclFound })
     }
     const deciding = authorizer === undefined ? this.#standard : customAuthorizer(authorizer, this.#standard)
     const explain: Explain = (...question) => this.#standard?.reasonFor(...question)
-    this.authorizer = deciding && (audit?.watch(deciding, explain) ?? deciding)
+    this.authorizer = deciding && denials.watch(audit?.watch(deciding, explain) ?? deciding)
   }
 
   /** Applies the ACLs of each published image. They count as loaded once an image passes `isCaughtUp`. */

@@ -6,6 +6,7 @@ import type { EndpointImage } from '../metadata/index.ts'
 import { AddressLimits } from '../server/address-limits.ts'
 import { RequestAccounting } from '../server/request-accounting.ts'
 import type { RequestMemory } from '../server/request-memory.ts'
+import type { ResponseMemory } from '../server/response-memory.ts'
 import { Router } from '../server/router.ts'
 import type { ServedApis } from '../server/served-apis.ts'
 import { SocketServer, type SocketServerSettings } from '../server/socket-server.ts'
@@ -23,6 +24,7 @@ export interface NodeListenersOptions {
   readonly parts: NodeParts
   readonly config: () => BrokerConfig
   readonly memory: RequestMemory
+  readonly responses?: ResponseMemory
   /** Of a controller alone where `apis` has nothing that needs a broker. */
   readonly services: NodeServices | BrokerServices
   readonly apis: ServedApis
@@ -38,7 +40,7 @@ export class NodeListeners {
   readonly #security: NodeParts['security']
   #open: readonly OpenListener[] = []
 
-  constructor({ parts, config, memory, services, apis, endWaits, onClosed }: NodeListenersOptions) {
+  constructor({ parts, config, memory, responses, services, apis, endWaits, onClosed }: NodeListenersOptions) {
     const platform = loggingAs('kafka.network', parts.options.platform)
     const broker = 'quotas' in services ? services : undefined
     const meter = parts.monitor.requests
@@ -56,6 +58,7 @@ export class NodeListeners {
       settings: socketSettingsOf(config, this.#addressLimits),
       creationRates: creationRatesOf(config, broker?.metadata),
       memory,
+      responses,
       // The handlers of a controller see no more of it than `NodeServices`.
       broker: services as BrokerServices,
       router: new Router(apis, services.logger, accounting, parts.options.intercept),

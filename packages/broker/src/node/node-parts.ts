@@ -4,12 +4,14 @@ import type { AuditLog } from '../audit/audit-log.ts'
 import type { NodeSecurity } from '../authentication/node-security.ts'
 import type { BrokerOptions } from './broker-options.ts'
 import type { NodeAuthorization } from './node-authorization.ts'
+import type { NodeDenials } from './node-denials.ts'
 import type { NodeMonitor } from './node-monitor.ts'
 
 /** What the roles of a node share. */
 export interface NodeParts {
   readonly options: BrokerOptions
   readonly authorization: NodeAuthorization
+  readonly denials: NodeDenials
   readonly audit: AuditLog | undefined
   readonly logs: LogManager
   readonly security: NodeSecurity

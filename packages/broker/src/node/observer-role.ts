@@ -52,6 +52,7 @@ export class ObserverRole implements Cluster {
       protection: this.#parts.security.toControllers,
       nodeId,
       timeoutMs,
+      onResponse: this.#parts.denials.onQuorumResponse,
     })
     const { clusterId } = logs
     const quorum = await QuorumMember.open({

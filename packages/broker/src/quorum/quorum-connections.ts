@@ -1,6 +1,6 @@
 import { ConnectionError, ConnectionPool, type ConnectionProtection } from '@ottla/client/connection'
 import type { Platform } from '@ottla/platform'
-import { type ApiSpec, type MessageInput, UnsupportedVersionError } from '@ottla/protocol'
+import { type ApiSpec, errorCodes, type MessageInput, UnsupportedVersionError } from '@ottla/protocol'
 import { fetchApi } from '@ottla/protocol/messages'
 import type { Peer, QuorumTransport } from '@ottla/raft'
 
@@ -11,6 +11,8 @@ export interface QuorumConnectionsOptions {
   readonly nodeId: number
   /** `controller.quorum.request.timeout.ms`, also for the way there. */
   readonly timeoutMs: number
+  /** `isDenied`: the controller at this address does not take this node for one of the cluster. */
+  readonly onResponse?: (address: string, isDenied: boolean) => void
 }
 
 /**
@@ -19,8 +21,10 @@ export interface QuorumConnectionsOptions {
  */
 export class QuorumConnections implements QuorumTransport {
   readonly #pool: ConnectionPool
+  readonly #onResponse: QuorumConnectionsOptions['onResponse']
 
-  constructor({ platform, protection, nodeId, timeoutMs }: QuorumConnectionsOptions) {
+  constructor({ platform, protection, nodeId, timeoutMs, onResponse }: QuorumConnectionsOptions) {
+    this.#onResponse = onResponse
     const { network, clock, logger } = platform
     this.#pool = new ConnectionPool({
       ...protection,
@@ -41,7 +45,10 @@ export class QuorumConnections implements QuorumTransport {
   ): Promise<Response> {
     const connection = await this.#pool.get(host, port, api.key === fetchApi.key ? 'fetch' : 'control')
     try {
-      return await connection.send(api, request, { timeoutMs })
+      const response = await connection.send(api, request, { timeoutMs })
+      const { errorCode } = response as { readonly errorCode?: number }
+      this.#onResponse?.(`${host}:${port}`, errorCode === errorCodes.CLUSTER_AUTHORIZATION_FAILED)
+      return response
     } catch (error) {
       const isTooOld = error instanceof ConnectionError && error.kind === 'unsupported-version'
       throw isTooOld ? new UnsupportedVersionError(api.name, api.latestStable) : error

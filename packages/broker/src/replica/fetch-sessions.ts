@@ -79,7 +79,14 @@ export class FetchSessions {
     if (session === undefined) return 'FETCH_SESSION_ID_NOT_FOUND'
     if (session.epoch !== sessionEpoch) return 'INVALID_FETCH_SESSION_EPOCH'
     if (session.usesTopicIds !== usesTopicIds) return 'FETCH_SESSION_TOPIC_ID_ERROR'
+    const countBefore = session.partitions.size
     session.update(claim.targets, claim.forgotten)
+    if (session.partitions.size > countBefore && this.partitionCount > PARTITIONS_MAX) {
+      // The client goes on with full fetches.
+      this.#sessions.delete(sessionId)
+      this.evictionCount += 1
+      return 'FETCH_SESSION_ID_NOT_FOUND'
+    }
     if (session.partitions.size === 0) {
       this.#sessions.delete(sessionId)
       return new FullFetch({ ...claim, targets: [] }, undefined)
@@ -94,6 +101,7 @@ export class FetchSessions {
   /** The id of a new session, or 0 where there is no room for it. */
   #open(claim: FetchSessionClaim, partitions: ReadonlyMap<string, SessionPartition>): number {
     const nowMs = this.#clock.monotonicMs()
+    if (!this.#makeRoomForPartitions(partitions.size, nowMs)) return NO_SESSION
     if (!this.#makeRoom(claim.isFollower, partitions.size, nowMs)) return NO_SESSION
     let id = NO_SESSION
     while (id === NO_SESSION || this.#sessions.has(id)) id = this.#random.integer(2 ** 31)
@@ -107,6 +115,19 @@ export class FetchSessions {
     })
     this.#sessions.set(id, session)
     return id
+  }
+
+  /** Evicts abandoned sessions, and sessions that are far larger than the new one. */
+  #makeRoomForPartitions(count: number, nowMs: number): boolean {
+    let excess = this.partitionCount + count - PARTITIONS_MAX
+    for (const { id, partitions, lastUsedMs } of this.#sessions.values()) {
+      if (excess <= 0) break
+      if (nowMs - lastUsedMs <= EVICTION_MS && partitions.size <= Math.max(2 * count, PARTITIONS_MAX / 10)) continue
+      excess -= partitions.size
+      this.#sessions.delete(id)
+      this.evictionCount += 1
+    }
+    return excess <= 0
   }
 
   /**
@@ -191,4 +212,6 @@ const NO_SESSION = 0
 const FULL_EPOCH = 0
 const FINAL_EPOCH = -1
 const EPOCH_MAX = 0x7fffffff
+/** In all sessions together. A session also keeps partitions that do not exist, and reports them in every response. */
+const PARTITIONS_MAX = 500_000
 const EVICTION_MS = 120_000

@@ -219,11 +219,11 @@ export class LocalReplicas implements Replicas {
     )
   }
 
-  describeProducers(requests: readonly PartitionId[]): Promise<DescribeProducersResult[]> {
+  describeProducers(requests: readonly PartitionId[], mayUseFollower = false): Promise<DescribeProducersResult[]> {
     return Promise.resolve(
       requests.map(({ topicId, partition }) => {
         const found = this.get(topicId, partition)
-        const refusal = found === undefined ? this.#absenceOf(topicId, partition) : found.refusalOf(-1)
+        const refusal = found === undefined ? this.#absenceOf(topicId, partition) : found.refusalOf(-1, mayUseFollower)
         if (found === undefined || refusal !== undefined) return { errorName: refusal ?? 'NONE', producers: [] }
         const producers = found.log.producers().map((entry) => ({
           producerId: entry.producerId,
@@ -327,7 +327,7 @@ export class LocalReplicas implements Replicas {
     const refusal =
       partition === undefined
         ? this.#absenceOf(request.topicId, request.partition)
-        : partition.refusalOf(request.currentLeaderEpoch)
+        : partition.refusalOf(request.currentLeaderEpoch, request.mayUseFollower)
     if (partition === undefined || refusal !== undefined) return noOffset(refusal)
     const { log } = partition
     const endOffset = endOffsetFor(log, LIMITS[request.isolation])

@@ -8,7 +8,7 @@ import type { ReplicationQuota } from './replication-quota.ts'
 
 /** The memory that reads from the disk may take; a grant never makes a fetch wait. */
 export interface ReadMemory {
-  grant(wantedBytes: number): number
+  grant(wantedBytes: number, isFollower: boolean): number
   releaseWhole(bytes: number): void
 }
 
@@ -99,7 +99,7 @@ export class PartitionReads {
         leftBytes -= read.sizeBytes
         continue
       }
-      const grantedBytes = this.#options.memory.grant(options.maxBytes)
+      const grantedBytes = this.#options.memory.grant(options.maxBytes, reader.kind === 'follower')
       round.grantedBytes += grantedBytes
       leftBytes -= options.maxBytes
       const place = { index, partition }
@@ -217,8 +217,8 @@ function withoutRecords(read: ReadResult): ReadResult {
 /** The answer of a partition that needs no look into the log; `undefined` where it needs one. */
 function beforeRead(partition: Partition, asked: AskedPartition, reader: Reader): FetchResult | undefined {
   const rack = reader.kind === 'consumer' ? reader.rack : undefined
-  const isDebugging = reader.kind === 'consumer' && reader.isDebugging === true
-  const refusal = partition.refusalOf(asked.currentLeaderEpoch, rack !== undefined || isDebugging)
+  const mayUseFollower = reader.kind === 'consumer' && reader.mayUseFollower === true
+  const refusal = partition.refusalOf(asked.currentLeaderEpoch, rack !== undefined || mayUseFollower)
   if (refusal !== undefined) return failedFetch(refusal)
   if (reader.kind === 'follower' && !partition.hasFollower(reader.brokerId, reader.brokerEpoch)) {
     return failedFetch('NOT_LEADER_OR_FOLLOWER')

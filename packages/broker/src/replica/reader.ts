@@ -1,5 +1,8 @@
 import type { LogOffsets, ReadLimit } from '@ottla/storage'
 
+/** The replica id of tools that compare replicas, such as `kafka-replica-verification`. */
+export const DEBUGGING_REPLICA_ID = -2
+
 /** Who reads a partition. A consumer sees what is committed; a follower has to see what it is to help to commit. */
 export type Reader =
   | {
@@ -7,8 +10,8 @@ export type Reader =
       readonly isolation: 'read-uncommitted' | 'read-committed'
       /** Where it stands, if it may be served by a replica that is near instead of the leader (KIP-392). */
       readonly rack?: string
-      /** It compares replicas, so a follower serves it as well. */
-      readonly isDebugging?: boolean
+      /** A follower serves it as well as the leader. */
+      readonly mayUseFollower?: boolean
     }
   /** `brokerEpoch` is that of the life of the broker in which it reads; -1 where it does not say. */
   | { readonly kind: 'follower'; readonly brokerId: number; readonly brokerEpoch: number }

@@ -30,7 +30,7 @@ export interface Replicas {
    */
   giveBack(results: readonly FetchResult[]): void
   /** The producers that these partitions remember. */
-  describeProducers(requests: readonly PartitionId[]): Promise<DescribeProducersResult[]>
+  describeProducers(requests: readonly PartitionId[], mayUseFollower?: boolean): Promise<DescribeProducersResult[]>
   /** Begins to move replicas to other folders. */
   alterLogDirs(requests: readonly AlterLogDir[]): Promise<ErrorName[]>
   describeLogDirs(partitions: readonly PartitionId[] | undefined): Promise<LogDirDescription[]>
@@ -120,6 +120,8 @@ export interface ListOffset extends PartitionId {
   readonly timestampMs: number
   /** Up to where there is anything for the caller; a follower sees all. */
   readonly isolation: 'read-uncommitted' | 'read-committed' | 'log-end'
+  /** A follower responds as well as the leader. */
+  readonly mayUseFollower?: boolean
 }
 
 export interface ListOffsetResult {

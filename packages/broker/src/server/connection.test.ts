@@ -4,6 +4,7 @@ import { describe, expect, it } from 'vitest'
 import type { BrokerServices } from '../access/broker-services.ts'
 import type { Request } from './request.ts'
 import { RequestMemory } from './request-memory.ts'
+import { ResponseMemory } from './response-memory.ts'
 import type { Router } from './router.ts'
 import { SocketServer, type SocketServerSettings } from './socket-server.ts'
 
@@ -101,6 +102,7 @@ async function setUp({ memoryBytesMax = 10_000_000, pool = new MemoryPool(0), ..
       ofAddress: () => undefined,
     },
     memory: new RequestMemory(memoryBytesMax),
+    responses: new ResponseMemory(memoryBytesMax),
     broker: {} as BrokerServices,
     endWaits: (id) => endedWaits.push(id),
     router: {
@@ -295,6 +297,43 @@ describe('Connection', () => {
     await world.until(() => other.frames.length === 1)
     await world.until(() => server.connectionCount === 1, { limitMs: 20_000 })
     expect(logged()).toContain('does not read its responses')
+  })
+
+  it('serves others while unsent records exceed the memory, and waits a minute for their readers', async () => {
+    const { world, connect, onRequest, answer, textOf, server, logged } = await setUp({ memoryBytesMax: 1_000_000 })
+    onRequest((request) => {
+      if (textOf(request) === 'fetch') request.recordBytes = 3_000_000
+      answer(request, 'x'.repeat(request.recordBytes))
+    })
+    for (let index = 0; index < 3; index += 1) {
+      const slow = await connect()
+      slow.stopReading()
+      slow.send('fetch', 'fetch')
+    }
+    await world.until(() => server.responses.usedBytes > 9_000_000)
+    const other = await connect()
+    for (let count = 1; count <= 3; count += 1) {
+      other.send('produce')
+      await world.until(() => other.frames.length === count, { limitMs: 1_000 })
+    }
+    await world.advance(50_000)
+    expect(server.connectionCount).toBe(4)
+    await world.advance(15_000)
+    expect([server.connectionCount, server.responses.usedBytes, server.memory.usedBytes]).toEqual([1, 0, 0])
+    expect(logged()).toContain('memory for responses was short')
+  })
+
+  it('closes a connection whose unread responses exhaust the memory', async () => {
+    const { world, connect, onRequest, answer, server, logged } = await setUp({ memoryBytesMax: 2_000_000 })
+    onRequest((request) => answer(request, 'x'.repeat(3_000_000)))
+    for (let index = 0; index < 3; index += 1) {
+      const peer = await connect()
+      peer.stopReading()
+      peer.send('describe')
+    }
+    await world.advance(1_000)
+    expect([server.connectionCount, server.responses.usedBytes]).toEqual([1, 3_000_004])
+    expect(logged()).toContain('memory for responses is exhausted')
   })
 
   it('pauses reading while memory is short, and lets half-received requests through one after the other', async () => {

@@ -7,6 +7,7 @@ import { foreignProtocolOf } from './foreign-protocol.ts'
 import { Outgoing } from './outgoing.ts'
 import { Request, type RequestOwner } from './request.ts'
 import type { MemoryUser, RequestMemory } from './request-memory.ts'
+import type { ResponseHolder, ResponseMemory } from './response-memory.ts'
 
 /** What all connections of a broker have in common. */
 export interface ConnectionSurroundings {
@@ -15,6 +16,7 @@ export interface ConnectionSurroundings {
   readonly logger: Logger
   readonly broker: BrokerServices
   readonly memory: RequestMemory
+  readonly responses: ResponseMemory
   /** Where bytes come in that no request has a place for yet: one for all, because nothing stays in it. */
   readonly scratch: Uint8Array
   readonly pool: MemoryPool
@@ -45,7 +47,7 @@ interface ConnectionOptions {
  * pauses when requests pile up here, when responses are not taken, and when the broker's memory for
  * requests is used up; the peer's window then fills and holds it back.
  */
-export class Connection implements RequestOwner, MemoryUser {
+export class Connection implements RequestOwner, MemoryUser, ResponseHolder {
   readonly id: number
   readonly listenerName: string
   readonly securityProtocol: SecurityProtocol
@@ -65,6 +67,8 @@ export class Connection implements RequestOwner, MemoryUser {
   #isPaused = false
   #isHeld = false
   #isPumping = false
+  #isEvicted = false
+  #peer: { readonly principal: string; readonly key: string } | undefined
   #muted: { readonly untilMs: number; readonly timer: Timer } | undefined
   /** Complete requests that have not started, and how many of the front have been taken. */
   #waiting: Uint8Array[] = []
@@ -73,6 +77,10 @@ export class Connection implements RequestOwner, MemoryUser {
   /** Started requests whose response has not been queued, oldest first. */
   #started: Request[] = []
   #startedBytes = 0
+  /** The memory of each queued response, and the value of `#sentBytes` at which it has left. */
+  readonly #unsent: { readonly endBytes: number; readonly bytes: number; readonly recordBytes: number }[] = []
+  #queuedBytes = 0
+  #sentBytes = 0
   /** The request that keeps the next one from starting. */
   #current: Request | undefined
 
@@ -103,6 +111,21 @@ export class Connection implements RequestOwner, MemoryUser {
 
   get principal(): string {
     return this.#authenticator?.principal ?? ANONYMOUS
+  }
+
+  get peer(): string {
+    const { principal } = this
+    if (this.#peer?.principal !== principal) this.#peer = { principal, key: `${this.remote.host} ${principal}` }
+    return this.#peer.key
+  }
+
+  get recordBytesMax(): number {
+    return this.#around.responses.recordBytesFor(this)
+  }
+
+  /** Bytes of requests that were read, whole or in part, and have not started. */
+  get unstartedBytes(): number {
+    return this.#waitingBytes + this.#assembler.heldBytes
   }
 
   get isTokenAuthenticated(): boolean {
@@ -182,6 +205,11 @@ export class Connection implements RequestOwner, MemoryUser {
     this.#socket.destroy()
   }
 
+  evict(reason: string): void {
+    this.#isEvicted = true
+    this.close(reason)
+  }
+
   /** The broker is ready: what has waited for it starts. */
   onServing(): void {
     this.#pump()
@@ -200,8 +228,9 @@ export class Connection implements RequestOwner, MemoryUser {
 
   onAnswered(request: Request): void {
     this.#startedBytes -= request.sizeBytes
-    const { outcome } = request
-    if (outcome?.kind === 'response') this.#around.memory.takeWhole(outcome.sizeBytes)
+    if (request.heldBytes > 0 && this.#state !== 'closed' && !this.#isEvicted) {
+      this.#around.responses.take(this, request.heldBytes, request.heldRecordBytes)
+    }
     this.#around.memory.releaseWhole(request.sizeBytes)
     this.#around.onRequestEnded(request)
     if (request.unread !== undefined) this.#around.pool.give(request.unread)
@@ -280,7 +309,10 @@ export class Connection implements RequestOwner, MemoryUser {
       this.#around.isServing() &&
       this.#started.length < STARTED_COUNT_MAX &&
       this.#startedBytes < STARTED_BYTES_MAX &&
-      this.#outgoing.unsentBytes < UNSENT_BYTES_MAX
+      this.#outgoing.unsentBytes < UNSENT_BYTES_MAX &&
+      // Responses that wait behind an earlier request are not in `#outgoing` yet.
+      this.#around.responses.heldBy(this) < HELD_BYTES_MAX &&
+      !this.#isEvicted
     )
   }
 
@@ -296,16 +328,18 @@ export class Connection implements RequestOwner, MemoryUser {
   /** Queues the responses of all requests at the front that have one. */
   #sendAnswered(): void {
     let count = 0
-    for (const { outcome } of this.#started) {
+    for (const { outcome, heldBytes: bytes, heldRecordBytes: recordBytes } of this.#started) {
       if (outcome === undefined) break
       count += 1
       if (outcome.kind === 'silence') continue
       if (this.#state === 'closed' || this.#state === 'ending') {
-        if (outcome.kind === 'response') this.#around.memory.releaseWhole(outcome.sizeBytes)
+        this.#around.responses.release(this, bytes, recordBytes)
       } else if (outcome.kind === 'close') {
         this.#report(outcome.reason)
         this.#end()
       } else {
+        this.#queuedBytes += outcome.sizeBytes
+        this.#unsent.push({ endBytes: this.#queuedBytes, bytes, recordBytes })
         this.#outgoing.push(outcome.chunks, outcome.sizeBytes, outcome.onSent)
         if (outcome.isLast) this.#end()
       }
@@ -316,7 +350,11 @@ export class Connection implements RequestOwner, MemoryUser {
 
   #onSent(sizeBytes: number): void {
     this.lastActiveMs = this.#around.clock.monotonicMs()
-    this.#around.memory.releaseWhole(sizeBytes)
+    this.#sentBytes += sizeBytes
+    while (this.#unsent[0] !== undefined && this.#unsent[0].endBytes <= this.#sentBytes) {
+      const { bytes, recordBytes } = this.#unsent.shift()!
+      this.#around.responses.release(this, bytes, recordBytes)
+    }
     this.#pump()
   }
 
@@ -335,7 +373,8 @@ export class Connection implements RequestOwner, MemoryUser {
     }
     this.#dropWaiting()
     const { memory } = this.#around
-    memory.releaseWhole(this.#outgoing.close())
+    this.#outgoing.close()
+    this.#around.responses.leave(this)
     memory.receive(this, -this.#assembler.heldBytes, 0, 0)
     this.#assembler.close()
     memory.leave(this)
@@ -428,3 +467,5 @@ const WAITING_COUNT_MAX = 64
 const WAITING_BYTES_MAX = 1024 * 1024
 /** Unsent bytes above which no further request of the connection starts. */
 const UNSENT_BYTES_MAX = 1024 * 1024
+/** The same for the memory of all its responses, including those that wait for an earlier one. */
+const HELD_BYTES_MAX = 16 * 1024 * 1024

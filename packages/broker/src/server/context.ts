@@ -1,4 +1,5 @@
 import type { Endpoint } from '@ottla/platform'
+import type { CreateTopicsRequest, CreateTopicsResponse } from '@ottla/protocol/messages'
 import type { FileRange } from '@ottla/storage'
 import type { Access, NodeAccess } from '../access/access.ts'
 import type { OpenNodeServices, OpenServices } from '../access/broker-services.ts'
@@ -13,6 +14,12 @@ export interface RequestContext extends NodeContext {
   readonly access: Access
   /** Whether the response goes to a socket as it is, so that parts of it may come straight from files. */
   readonly takesRanges: boolean
+  /** How many bytes of records a consumer may get now; 0 while its unsent responses hold too much memory. */
+  readonly recordBytesMax: number
+  /** A handler adds the bytes of the records that it puts into the response. */
+  recordBytes: number
+  /** Records topics that the handler has created automatically in the audit log. */
+  reportCreatedTopics(request: CreateTopicsRequest, response: CreateTopicsResponse): void
   /** What to put into the response where the bytes of this range belong. */
   blankFor(range: FileRange): Uint8Array
 }

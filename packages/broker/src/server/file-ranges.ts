@@ -12,12 +12,14 @@ let blank = new Uint8Array(0)
  * length stands for each range until the response is encoded.
  */
 export class FileRanges {
+  sizeBytes = 0
   readonly #byBlank = new Map<Uint8Array, FileRange>()
 
   blankFor(range: FileRange): Uint8Array {
     if (blank.length < range.length) blank = new Uint8Array(2 * range.length)
     const bytes = blank.subarray(0, range.length)
     this.#byBlank.set(bytes, range)
+    this.sizeBytes += range.length
     return bytes
   }
 

@@ -57,15 +57,13 @@ export class Outgoing {
     })
   }
 
-  /** Drops what is queued; gives the bytes that will never be reported as sent. */
-  close(): number {
-    const droppedBytes = this.unsentBytes
+  /** Drops what is queued. */
+  close(): void {
     this.#isClosed = true
     this.#parts = []
     this.#leaving = []
     this.#queuedBytes = 0
     this.#writingBytes = 0
-    return droppedBytes
   }
 
   #flush(): void {

@@ -19,6 +19,8 @@ export interface RequestAudit {
   /** Why the request must not run. */
   refusalOf(request: Request): KafkaError | undefined
   onResponse(request: Request, body: unknown, response: unknown): void
+  /** The broker has sent this CreateTopics on behalf of the request. */
+  onTopicsCreated(request: Request, body: unknown, response: unknown): void
 }
 
 const PRODUCE_KEY = 0
@@ -44,6 +46,7 @@ export class RequestAccounting {
   begin(request: Request): void {
     // A client that has not authenticated must not use up the quota of another.
     if (request.refusal !== undefined) return
+    request.audit = this.audit
     request.refusal = this.audit?.refusalOf(request)
     const quotas = this.#quotas
     if (this.#meter.wantsDetails || quotas?.has('Request')) request.details = new RequestDetails(this.#clock)

@@ -1,8 +1,8 @@
 /**
- * The bound on bytes in all requests and unsent responses of a broker (`queued.max.request.bytes`).
+ * The bound on bytes in all requests of a broker (`queued.max.request.bytes`). Responses count in `ResponseMemory`.
  *
  * At the bound reading pauses, and what is complete goes on until there is room again: complete requests
- * end and responses leave without the broker reading more. Only where half-received requests alone
+ * end without the broker reading more. Only where half-received requests alone
  * fill the memory would nothing ever end. Then the oldest of them is let through, one at a time, so the
  * bound can be passed by one request (`socket.request.max.bytes`) and by what one read brings on each
  * connection.
@@ -11,7 +11,7 @@ export class RequestMemory {
   readonly limitBytes: number
   /** Bytes of half-received requests. */
   #partialBytes = 0
-  /** Bytes of complete requests that are not answered and of responses that are not sent. */
+  /** Bytes of complete requests that are not answered. */
   #wholeBytes = 0
   #isShort = false
   /** Who holds half a request, the one that began first in front. */
@@ -63,18 +63,6 @@ export class RequestMemory {
     this.#update()
   }
 
-  /**
-   * Takes memory for an answer that is about to be read from the disk, up to `wantedBytes`: less where there is
-   * little left, but always enough to go on with. No request waits here, or requests that wait for memory could hold
-   * what they wait for. To be given back by `releaseWhole` when the answer counts itself.
-   */
-  grant(wantedBytes: number): number {
-    const share = Math.floor((this.limitBytes - this.usedBytes) / 2)
-    const grantedBytes = Math.min(wantedBytes, Math.max(GRANT_BYTES_MIN, share))
-    this.takeWhole(grantedBytes)
-    return grantedBytes
-  }
-
   /** The connection is gone; what it held was given back before. */
   leave(user: MemoryUser): void {
     this.#paused.delete(user)
@@ -109,8 +97,6 @@ export interface MemoryUser {
   /** Reading may go on. */
   onMemory(): void
 }
-
-const GRANT_BYTES_MIN = 64 * 1024
 
 /** Reading goes on when this part of the bound is in use, not at the first free byte, or it would flutter. */
 const RESUME_RATIO = 0.75

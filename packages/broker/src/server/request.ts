@@ -16,6 +16,8 @@ export interface RequestOwner extends ConnectionContext {
   onAnswered(request: Request): void
   /** Throttles the client: reads nothing and starts no request for this long. Responses still leave. */
   mute(durationMs: number): void
+  /** See `RequestContext`. */
+  readonly recordBytesMax: number
   /** Gives a request to the handler of its API. */
   route(request: Request, frame: Uint8Array): void
 }
@@ -41,8 +43,11 @@ export class Request implements RequestContext {
   unread: Uint8Array | undefined
   /** If set, the router answers with this error and does not run the handler. */
   refusal: KafkaError | undefined
+  audit: { onTopicsCreated(request: Request, body: unknown, response: unknown): void } | undefined
   /** An interceptor may look at the response, or change it. */
   isIntercepted = false
+  /** Of records in the response, file ranges included. */
+  recordBytes = 0
   #ranges: FileRanges | undefined
   #access: Access | undefined
   #outcome: RequestOutcome | undefined
@@ -86,14 +91,33 @@ export class Request implements RequestContext {
     )
   }
 
+  get recordBytesMax(): number {
+    return this.connection.recordBytesMax
+  }
+
   blankFor(range: FileRange): Uint8Array {
     this.#ranges ??= new FileRanges()
     return this.#ranges.blankFor(range)
   }
 
+  /** What the response holds in memory until it is sent. */
+  get heldBytes(): number {
+    return this.#outcome?.kind === 'response' ? this.#outcome.sizeBytes - (this.#ranges?.sizeBytes ?? 0) : 0
+  }
+
+  /** The records among `heldBytes`. */
+  get heldRecordBytes(): number {
+    return Math.min(this.heldBytes, this.recordBytes - (this.#ranges?.sizeBytes ?? 0))
+  }
+
   /** The response that the ranges belonged to will not be sent. */
   forgetRanges(): void {
     this.#ranges = undefined
+    this.recordBytes = 0
+  }
+
+  reportCreatedTopics(request: unknown, response: unknown): void {
+    this.audit?.onTopicsCreated(this, request, response)
   }
 
   accepted(): void {
@@ -188,6 +212,7 @@ function ownerOfForwarded(
     principal: client.principal,
     // The connection is the forwarding broker's, which throttles the client itself.
     mute() {},
+    recordBytesMax: Number.POSITIVE_INFINITY,
     onAccepted() {},
     onAnswered: ({ errorCode, outcome }) => onAnswered({ errorCode, ...answerIn(outcome!) }),
     route: (request, frame) => connection.route(request, frame),

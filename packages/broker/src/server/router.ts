@@ -6,10 +6,12 @@ import {
   encodeResponse,
   errorCodes,
   KafkaError,
-  Reader,
+  MessageTooLargeError,
+  type Reader,
 } from '@ottla/protocol'
 import { CloseConnection, NO_RESPONSE } from './handler.ts'
 import { intercepted, type RequestInterceptor } from './interceptor.ts'
+import { decodeBody, RESPONSE_BYTES_MAX, ResponseTooLargeError, requestReader } from './message-limits.ts'
 import type { Request } from './request.ts'
 import type { RequestAccounting } from './request-accounting.ts'
 import type { AnyHandler, ServedApi, ServedApis } from './served-apis.ts'
@@ -17,11 +19,6 @@ import type { AnyHandler, ServedApi, ServedApis } from './served-apis.ts'
 const API_VERSIONS_KEY = 18
 /** API key, version and correlation id: what every request header of every version begins with. */
 const FIXED_HEADER_BYTES = 8
-/**
- * Elements of arrays in one request, all levels together, tagged fields too. A hundred megabytes of them would be
- * gigabytes of objects; this many are about a hundred megabytes, and ten times what the largest cluster asks for.
- */
-const ELEMENTS_MAX = 500_000
 
 /** From the frame of a request to its handler, and from what the handler gave or threw to a response. */
 export class Router {
@@ -38,8 +35,7 @@ export class Router {
   }
 
   route(request: Request, frame: Uint8Array): void {
-    const reader = new Reader(frame)
-    reader.elementsLeft = ELEMENTS_MAX
+    const reader = requestReader(frame)
     if (frame.length < FIXED_HEADER_BYTES) {
       request.closeConnection(`a request of ${frame.length} bytes is too short for a header`)
       return
@@ -101,7 +97,7 @@ export class Router {
     this.#accounting?.begin(request)
     let body: unknown
     try {
-      body = handler.api.request.read(reader, request.apiVersion)
+      body = decodeBody(handler.api.request, reader, request.apiVersion)
     } catch (error) {
       closeOnDecodeError(request, `${handler.api.name} v${request.apiVersion}`, error, reader.source)
       return
@@ -134,13 +130,14 @@ export class Router {
     }
     const { api } = handler
     const throttled = this.#accounting?.beforeEncoding(request, api, response as object) ?? (response as object)
-    const chunks = encodeResponse(api, request.apiVersion, request.correlationId, throttled)
+    const chunks = encodeResponse(api, request.apiVersion, request.correlationId, throttled, RESPONSE_BYTES_MAX)
     this.#accounting?.afterEncoding(request, api)
     this.#accounting?.audit?.onResponse(request, body, response)
     request.respond(chunks)
   }
 
-  #failed(request: Request, handler: AnyHandler, body: unknown, error: unknown): void {
+  #failed(request: Request, handler: AnyHandler, body: unknown, thrown: unknown): void {
+    const error = this.#withSizeErrorMapped(request, handler, thrown)
     if (error instanceof AssertionError) {
       this.#fatal(request, error)
       return
@@ -172,6 +169,17 @@ export class Router {
       this.#logger.error({ api: handler.api.name, error: failure }, 'response cannot be encoded')
       request.closeConnection(`the response of ${what} cannot be encoded`)
     }
+  }
+
+  /** Several APIs have no field for the message, so it is logged too. */
+  #withSizeErrorMapped(request: Request, { api }: AnyHandler, thrown: unknown): unknown {
+    const error =
+      thrown instanceof MessageTooLargeError ? new ResponseTooLargeError(`${RESPONSE_BYTES_MAX} bytes`) : thrown
+    if (!(error instanceof ResponseTooLargeError)) return error
+    const { clientId, principal, clientHost } = request
+    const fields = { api: api.name, clientId, principal, clientHost, reason: error.message }
+    this.#logger.warn(fields, 'rejected a request whose response is too large')
+    return new KafkaError('POLICY_VIOLATION', error.message)
   }
 
   /** A bug of ours: out of every promise, to the edge of the process. */

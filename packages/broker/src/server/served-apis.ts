@@ -12,6 +12,17 @@ export interface HandlerEntry<Context> {
   readonly load: () => Promise<{ readonly handler: Handler<any, any, Context> }>
 }
 
+/** A line of the broker's own table. The audit log is derived from `effect`. */
+export interface ListedHandler<Context> extends HandlerEntry<Context> {
+  /**
+   * - `read` changes nothing, apart from topics that it creates automatically.
+   * - `traffic` is the routine work of producers, group members and nodes.
+   * - `admin` is an administrative change. Every request is audited.
+   * - `mixed` is traffic that admin tools also send. Their requests are audited.
+   */
+  readonly effect: 'read' | 'traffic' | 'admin' | 'mixed'
+}
+
 // A table of handlers of different messages; the router gives each the request that its own codec read.
 // biome-ignore lint/suspicious/noExplicitAny: see above
 export type AnyHandler = Handler<any, any>

@@ -14,6 +14,7 @@ import { ConnectionGate, type CreationRates } from './connection-gate.ts'
 import { type ConnectionLimitSettings, ConnectionLimits } from './connection-limits.ts'
 import type { Request } from './request.ts'
 import type { RequestMemory } from './request-memory.ts'
+import { ResponseMemory } from './response-memory.ts'
 import type { Router } from './router.ts'
 
 /** The limits on connections are read anew for each: they change while the broker runs. */
@@ -38,8 +39,10 @@ export interface SocketServerOptions {
   /** Without them, connections come in at any rate. */
   readonly creationRates?: CreationRates
   readonly broker: BrokerServices
-  /** `queued.max.request.bytes`: of all requests that are not answered and all responses that are not sent. */
+  /** `queued.max.request.bytes`: of all requests that are not answered. */
   readonly memory: RequestMemory
+  /** By default the server has its own. */
+  readonly responses?: ResponseMemory | undefined
   readonly router: Router
   /** Large requests are received into memory from here. */
   readonly pool: MemoryPool
@@ -54,6 +57,7 @@ export interface SocketServerOptions {
 /** The listeners of a broker and all connections on them. */
 export class SocketServer {
   readonly memory: RequestMemory
+  readonly responses: ResponseMemory
   readonly limits: ConnectionLimits
   readonly #options: SocketServerOptions
   readonly #connections = new Set<Connection>()
@@ -72,6 +76,7 @@ export class SocketServer {
     const { platform, settings, broker, router, pool } = options
     this.#options = options
     this.memory = options.memory
+    this.responses = options.responses ?? new ResponseMemory()
     this.limits = new ConnectionLimits(settings)
     this.#gate = options.creationRates && new ConnectionGate(options.creationRates, platform)
     this.#around = {
@@ -79,6 +84,7 @@ export class SocketServer {
       logger: rateLimited(platform.logger, platform.clock, LOG_INTERVAL_MS),
       broker,
       memory: this.memory,
+      responses: this.responses,
       scratch: new Uint8Array(SCRATCH_BYTES),
       pool,
       requestBytesMax: settings.requestBytesMax,
@@ -212,6 +218,15 @@ export class SocketServer {
       const { unsentBytes, isWorking } = connection
       if (silentMs >= idleMsMax && (!isWorking || unsentBytes > 0)) {
         connection.close(idleReason(connection, idleMsMax))
+      } else if (
+        silentMs >= UNREAD_MS &&
+        this.responses.isShort &&
+        unsentBytes > 0 &&
+        this.responses.heldBy(connection) >= HOLDER_BYTES_MIN
+      ) {
+        connection.close(
+          `${stateOf(connection)}; nothing moved for ${UNREAD_MS} ms while memory for responses was short`,
+        )
       } else if (silentMs >= STALL_MS && holdsMemory(connection)) {
         stalled.push(connection)
       }
@@ -249,8 +264,12 @@ function idleReason(connection: Connection, idleMsMax: number): string | undefin
   return `${stateOf(connection)}; nothing moved for ${idleMsMax} ms`
 }
 
-function holdsMemory({ unsentBytes, isInsideRequest, isReading, isMutedWithRequests }: Connection): boolean {
-  return unsentBytes > 0 || (isInsideRequest && isReading) || isMutedWithRequests
+/** Of the memory for requests. The few small requests that a slow consumer has sent ahead do not count. */
+function holdsMemory(connection: Connection): boolean {
+  const { unsentBytes, unstartedBytes, isInsideRequest, isReading, isMutedWithRequests } = connection
+  return (
+    (unsentBytes > 0 && unstartedBytes >= HOLDER_BYTES_MIN) || (isInsideRequest && isReading) || isMutedWithRequests
+  )
 }
 
 function stateOf(connection: Connection): string {
@@ -265,3 +284,10 @@ const SWEEP_INTERVAL_MS = 1_000
 const LOG_INTERVAL_MS = 1_000
 /** While memory is short, a peer that neither sends nor takes a byte for this long loses its connection. */
 const STALL_MS = 5_000
+/**
+ * The same for a peer that takes no responses. The kernel reports progress only when a third of its send buffer of several
+ * megabytes is free again, so a slow reader looks silent for a long time. Clients give a request up after half of this.
+ */
+const UNREAD_MS = 60_000
+/** Closing a connection that holds less gains nothing. */
+const HOLDER_BYTES_MIN = 16 * 1024

@@ -1,4 +1,5 @@
 import type { ShareGroupConfig } from '../config/share-group-config.ts'
+import type { QuotaCaller } from '../quota/quota-table.ts'
 import { type DeadLetterSource, sendDeadLetters } from './dead-letters.ts'
 import type { DeadRun, Deliveries } from './deliveries.ts'
 import { retrying } from './retrying.ts'
@@ -8,6 +9,8 @@ export interface DeadLetterQueueOptions extends Omit<DeadLetterSource, 'config'>
   readonly context: ShareContext
   readonly deliveries: Deliveries
   readonly config: () => ShareGroupConfig
+  /** The client whose produce quota pays for letters that are added now. */
+  readonly payer: () => QuotaCaller | undefined
   readonly onFailure: (error: unknown) => void
 }
 
@@ -19,6 +22,7 @@ export class DeadLetterQueue {
   readonly #options: DeadLetterQueueOptions
   #last: Promise<void> = Promise.resolve()
   #count = 0
+  #throttledUntilMs = 0
   #isClosed = false
 
   constructor(options: DeadLetterQueueOptions) {
@@ -37,19 +41,20 @@ export class DeadLetterQueue {
 
   add(run: DeadRun): void {
     this.#count += 1
-    this.#last = this.#last.then(() => this.#bury(run)).catch(this.#options.onFailure)
+    const payer = this.#options.payer()
+    this.#last = this.#last.then(() => this.#bury(run, payer)).catch(this.#options.onFailure)
   }
 
   close(): void {
     this.#isClosed = true
   }
 
-  async #bury(run: DeadRun): Promise<void> {
+  async #bury(run: DeadRun, payer: QuotaCaller | undefined): Promise<void> {
     const { context, deliveries, groupId, topic, partition } = this.#options
     for (let first = Math.max(run.first, deliveries.startOffset); first <= run.last && !this.#isClosed; ) {
       const last = await retrying(
         context.parts.clock,
-        () => this.#send({ ...run, first }),
+        () => this.#send({ ...run, first }, payer),
         (error) => {
           if (this.#isClosed) return false
           context.meter.deadLetterFailures.add(1)
@@ -67,12 +72,16 @@ export class DeadLetterQueue {
   }
 
   /** The group may have given up its dead letter topic meanwhile. */
-  async #send(run: DeadRun): Promise<number> {
+  async #send(run: DeadRun, payer: QuotaCaller | undefined): Promise<number> {
+    const { parts, meter } = this.#options.context
+    const throttleMs = this.#throttledUntilMs - parts.clock.monotonicMs()
+    if (throttleMs > 0 && !this.#isClosed) await parts.clock.sleep(throttleMs)
     const config = this.#options.config()
     if (config.deadLetterTopic === '' || this.#isClosed) return run.last
-    const { parts, meter } = this.#options.context
-    const { last, count } = await sendDeadLetters(parts, { ...this.#options, config }, run)
+    const { last, count, sizeBytes } = await sendDeadLetters(parts, { ...this.#options, config }, run)
     meter.deadLetters.add(count)
+    if (payer !== undefined)
+      this.#throttledUntilMs = parts.clock.monotonicMs() + parts.quotas.chargeProduce(payer, sizeBytes)
     return last
   }
 }

@@ -3,8 +3,9 @@ import { BatchView, RecordBatchBuilder, type RecordView, sizeOfHeaders } from '@
 import type { ShareGroupConfig } from '../config/share-group-config.ts'
 import { appendToLeader } from '../coordinator/leader-append.ts'
 import type { ShareParts } from '../coordinator/share-host.ts'
-import { isInternalTopic } from '../metadata/internal-topic.ts'
+import { isReservedTopic } from '../metadata/internal-topic.ts'
 import { topicConfigIn } from '../replica/log-config.ts'
+import { checkBatchSchemas } from '../replica/schema-check.ts'
 import type { DeadRun } from './deliveries.ts'
 import type { LogSpan, PartitionReader } from './partition-reader.ts'
 
@@ -32,34 +33,60 @@ const READ_BYTES = 1024 * 1024
 const OVERHEAD_BYTES = 128
 const encoder = new TextEncoder()
 
+type Letter = ReturnType<typeof sized>
+
 /**
- * Writes the first records of a run to the dead letter topic of the group, as many as one read gives. Resolves with the last
- * offset that is dealt with and the number of letters; rejects with a `KafkaError`. A retry may write a letter twice.
+ * Writes the first records of a run to the dead letter topic of the group, as many as one read returns. Resolves with the last
+ * offset that is dealt with, and the number and size of the letters; rejects with a `KafkaError`. A retry may write a letter twice.
  */
 export async function sendDeadLetters(
   parts: ShareParts,
   source: DeadLetterSource,
   run: DeadRun,
-): Promise<{ readonly last: number; readonly count: number }> {
+): Promise<{ readonly last: number; readonly count: number; readonly sizeBytes: number }> {
   const { topic, bytesMax } = targetOf(parts, source)
   const read = await source.reader.read(run.first, run.last - run.first + 1, READ_BYTES)
   const batches = [new RecordBatchBuilder()]
-  for (const span of read.spans) {
-    if (span.isVoid || span.first > run.last) continue
-    for (const record of await recordsOf(parts, span, run)) {
-      const { key, value, headers, sizeBytes } = letterOf(record, source, run, bytesMax)
-      const batch = batches.at(-1)!
-      if (batch.recordCount > 0 && batch.sizeBytes + sizeBytes > bytesMax) batches.push(new RecordBatchBuilder())
-      batches.at(-1)!.append(parts.clock.now(), key, value, headers)
+  try {
+    for (const span of read.spans) {
+      if (span.isVoid || span.first > run.last) continue
+      const letters = (await recordsOf(parts, span, run)).map((record) => letterOf(record, source, run, bytesMax))
+      for (const { key, value, headers, sizeBytes } of await withValidSchemas(parts, topic.name, letters)) {
+        const batch = batches.at(-1)!
+        if (batch.recordCount > 0 && batch.sizeBytes + sizeBytes > bytesMax) batches.push(new RecordBatchBuilder())
+        batches.at(-1)!.append(parts.clock.now(), key, value, headers)
+      }
     }
+  } finally {
+    source.reader.giveBack(read)
   }
-  source.reader.giveBack(read)
   const partition = source.partition % topic.partitions.length
-  const filled = batches.filter(({ recordCount }) => recordCount > 0)
-  for (const batch of filled) await appendToLeader(parts, topic, partition, batch.buildSync())
+  const sent = { count: 0, sizeBytes: 0 }
+  for (const batch of batches.filter(({ recordCount }) => recordCount > 0)) {
+    sent.count += batch.recordCount
+    sent.sizeBytes += batch.sizeBytes
+    await appendToLeader(parts, topic, partition, batch.buildSync())
+  }
   // Without a span the log has lost the first record, and may have the next.
-  const last = Math.min(run.last, read.spans.at(-1)?.last ?? run.first)
-  return { last, count: filled.reduce((sum, { recordCount }) => sum + recordCount, 0) }
+  return { last: Math.min(run.last, read.spans.at(-1)?.last ?? run.first), ...sent }
+}
+
+/** If the topic validates schemas, a copy that fails is replaced by a letter that only points to its record. */
+async function withValidSchemas(parts: ShareParts, topic: string, letters: Letter[]): Promise<Letter[]> {
+  const schemas = parts.schemaTopics.of(parts.image(), parts.config()).get(topic)
+  const isChecked = ({ key, value }: Letter) => (schemas?.key && key !== null) || (schemas?.value && value !== null)
+  if (schemas === undefined || !letters.some(isChecked)) return letters
+  if (parts.schemaIds === undefined) {
+    const detail = `The dead letter topic ${topic} validates schemas, and confluent.schema.registry.url is not set.`
+    throw new KafkaError('INVALID_CONFIG', detail)
+  }
+  const batch = new RecordBatchBuilder()
+  for (const { key, value, headers } of letters) batch.append(0, key, value, headers)
+  const failure = await checkBatchSchemas(batch.buildSync(), schemas, parts.schemaIds)
+  if (failure === undefined) return letters
+  if (failure.errorName !== 'INVALID_RECORD') throw new KafkaError(failure.errorName, failure.errorMessage ?? undefined)
+  const invalid = new Set(failure.recordErrors.map(({ batchIndex }) => batchIndex))
+  return letters.map((letter, index) => (invalid.has(index) ? withoutCopy(letter, 'fails schema validation') : letter))
 }
 
 /** A batch that cannot be decoded may be the very reason why workers failed. Its letters only point to it. */
@@ -79,15 +106,17 @@ async function recordsOf({ decode, logger }: ShareParts, span: LogSpan, run: Dea
   }
 }
 
-/** The topic has to agree: otherwise the right to change a group's settings would be a right to write to any topic. */
+/** The topic has to opt in, because ACLs are checked only when the group's setting is changed. */
 function targetOf({ image, config }: ShareParts, source: DeadLetterSource) {
   const name = source.config.deadLetterTopic
   const topic = image().topicsByName.get(name)
   const refuse = (problem: string) => new KafkaError('INVALID_CONFIG', `The dead letter topic ${name} ${problem}.`)
   if (topic === undefined) throw refuse('does not exist')
   if (name === source.topic) throw refuse('is read by the group itself')
+  // The setting may have been stored before it was checked.
+  if (isReservedTopic(name, config())) throw refuse('is an internal topic')
   const settings = topicConfigIn(image(), config(), name)
-  if (isInternalTopic(name) || !settings.errorsDeadletterqueueGroupEnable) {
+  if (!settings.errorsDeadletterqueueGroupEnable) {
     throw refuse('does not have errors.deadletterqueue.group.enable=true')
   }
   return { topic, bytesMax: settings.maxMessageBytes }
@@ -109,9 +138,12 @@ function letterOf(record: DeadRecord, source: DeadLetterSource, run: DeadRun, by
   if (!source.config.copiesDeadRecords) return sized({ key: null, value: null, headers: context })
   const own = record.headers.filter(({ key }) => !isContextHeader(key))
   const copy = sized({ key: record.key, value: record.value, headers: [...own, ...context] })
-  if (copy.sizeBytes <= bytesMax) return copy
-  const omitted = { key: OMITTED_HEADER, value: encoder.encode('too large for max.message.bytes') }
-  return sized({ key: null, value: null, headers: [...context, omitted] })
+  return copy.sizeBytes <= bytesMax ? copy : withoutCopy(copy, 'too large for max.message.bytes')
+}
+
+function withoutCopy({ headers }: Letter, reason: string): Letter {
+  const omitted = { key: OMITTED_HEADER, value: encoder.encode(reason) }
+  return sized({ key: null, value: null, headers: [...headers.filter(({ key }) => isContextHeader(key)), omitted] })
 }
 
 function isContextHeader(key: string): boolean {

@@ -99,12 +99,15 @@ export class Queues implements ShareService {
 
   /** See `SharePartition`. Throws a `KafkaError` to refuse. */
   acknowledge(
-    { groupId, memberId }: ShareSession,
+    { groupId, memberId, caller }: ShareSession,
     id: PartitionId,
     acknowledgements: readonly Acknowledgement[],
   ): Promise<KafkaError | undefined> {
     const partition = this.#groups.get(groupId)?.partitions.get(partitionKey(id))
-    if (partition !== undefined) return partition.acknowledge(memberId, acknowledgements)
+    if (partition !== undefined) {
+      partition.lastCaller = caller
+      return partition.acknowledge(memberId, acknowledgements)
+    }
     this.#led(id)
     throw new KafkaError('INVALID_RECORD_STATE', NO_LOCKS)
   }
@@ -114,6 +117,7 @@ export class Queues implements ShareService {
     // Each request begins at another partition, so that a busy one does not starve the rest.
     const turn = session.epoch % Math.max(1, all.length)
     const partitions = [...all.slice(turn), ...all.slice(0, turn)]
+    for (const partition of all) partition.lastCaller = session.caller
     const fetch = new ShareFetch({
       clock: this.#context.parts.clock,
       partitions,

@@ -1,6 +1,7 @@
 import type { SharePartitionId, StoredState } from '@ottla/coordinator'
 import { KafkaError } from '@ottla/protocol'
 import type { ShareGroupConfig } from '../config/share-group-config.ts'
+import type { QuotaCaller } from '../quota/quota-table.ts'
 import type { Partition, PartitionWatcher } from '../replica/partition.ts'
 import type { Acknowledgement } from './acknowledgements.ts'
 import { DeadLetterQueue } from './dead-letter-queue.ts'
@@ -37,6 +38,8 @@ const ACKNOWLEDGE_TIMEOUT_MS = 20_000
  * one fetch at a time, and wakes one waiting fetch at a time. After a failure it is closed, and the next request makes a new one.
  */
 export class SharePartition implements PartitionWatcher {
+  /** The client that has fetched or acknowledged last. Dead letters count against its produce quota. */
+  lastCaller: QuotaCaller | undefined
   readonly id: SharePartitionId
   readonly partition: Partition
   /** Fetches that wait, oldest first. Each removes itself when it is woken. */
@@ -217,6 +220,7 @@ export class SharePartition implements PartitionWatcher {
       reader,
       deliveries,
       config,
+      payer: () => this.lastCaller,
       onFailure,
     })
     const dispenser = new Dispenser({ context, partition, reader, deliveries, config, onDue: () => this.wakeOne() })

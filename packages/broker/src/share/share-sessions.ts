@@ -1,4 +1,5 @@
 import { KafkaError } from '@ottla/protocol'
+import type { QuotaCaller } from '../quota/quota-table.ts'
 import type { PartitionId } from '../replica/replicas.ts'
 
 export const OPEN_EPOCH = 0
@@ -16,6 +17,8 @@ export interface ShareSession {
   /** That the next request has to bear. */
   epoch: number
   isClosed: boolean
+  /** Of the latest request. */
+  caller?: QuotaCaller
 }
 
 export function partitionKey({ topicId, partition }: PartitionId): string {

@@ -29,6 +29,8 @@ export interface SimulatedBrokerOptions {
   readonly authorizer?: BrokerOptions['authorizer']
   /** Takes the metrics that clients push. */
   readonly telemetry?: BrokerOptions['telemetry']
+  /** Stands in for the Schema Registry. */
+  readonly schemaIds?: BrokerOptions['schemaIds']
 }
 
 /**
@@ -57,6 +59,7 @@ export class SimulatedBroker {
   readonly #admission: BrokerOptions['admission']
   readonly #authorizer: BrokerOptions['authorizer']
   readonly #telemetry: BrokerOptions['telemetry']
+  readonly #schemaIds: BrokerOptions['schemaIds']
   #broker: Broker | undefined
   #lastWords: string | undefined
   /** Rejects when the process ends by itself. */
@@ -84,6 +87,7 @@ export class SimulatedBroker {
     this.#admission = options.admission
     this.#authorizer = options.authorizer
     this.#telemetry = options.telemetry
+    this.#schemaIds = options.schemaIds
     this.#config = testConfig({
       host: name,
       port: this.port,
@@ -133,6 +137,7 @@ export class SimulatedBroker {
       ...(this.#admission === undefined ? {} : { admission: this.#admission }),
       ...(this.#authorizer === undefined ? {} : { authorizer: this.#authorizer }),
       telemetry: this.#telemetry,
+      ...(this.#schemaIds && { schemaIds: this.#schemaIds }),
       lagHistoryByDefault: false,
       onFatal: (error) => {
         this.#lastWords = error.message

@@ -101,7 +101,7 @@ export const socketsSettings = {
   'queued.max.request.bytes': setting(
     int64().default('-1'),
     'read-only',
-    'Stop reading from sockets while requests and unsent responses hold this many bytes; -1 takes our own finite bound.',
+    'Stop reading from sockets while requests hold this many bytes; -1 means 128 MiB. Unsent responses have a limit of their own, which is this value or 128 MiB, whichever is larger.',
   ),
   'num.network.threads': setting(
     int32().min(1).default('3'),

@@ -14,11 +14,11 @@ export function checkHeartbeat(
 ): void {
   const { memberEpoch, serverAssignor } = request
   if (apiVersion >= OWN_MEMBER_ID_VERSION || memberEpoch > 0 || memberEpoch === LEAVE_EPOCH) {
-    refuse(request.memberId === '', "MemberId can't be empty.")
+    refuse(request.memberId.trim() === '', "MemberId can't be empty.")
   }
-  refuse(request.groupId === '', "GroupId can't be empty.")
-  refuse(request.instanceId === '', "InstanceId can't be empty.")
-  refuse(request.rackId === '', "RackId can't be empty.")
+  refuse(request.groupId.trim() === '', "GroupId can't be empty.")
+  refuse(request.instanceId?.trim() === '', "InstanceId can't be empty.")
+  refuse(request.rackId?.trim() === '', "RackId can't be empty.")
   if (memberEpoch === JOIN_EPOCH) {
     refuse(request.rebalanceTimeoutMs === -1, 'RebalanceTimeoutMs must be provided in first request.')
     const isEmptyHanded = request.topicPartitions !== null && request.topicPartitions.length === 0

@@ -150,6 +150,7 @@ const cases: Readonly<Record<string, (probe: Probe) => Promise<void>>> = {
     await a.fetch('an exact limit', { maxRecords: 2, batchSize: 2, shareAcquireMode: 1 })
     await a.fetch('an exact limit across batches', { maxRecords: 4, batchSize: 4, shareAcquireMode: 1 })
     await a.fetch('no records wanted', { ...BRIEFLY, maxRecords: 0 })
+    await a.fetch('no bytes', { maxBytes: 0 })
     await a.fetch('one byte', { maxBytes: 1 })
     await a.fetch('the rest in batches', { batchSize: 5 })
   },

@@ -1,0 +1,99 @@
+import { errorNameOf } from '@ottla/protocol'
+import * as messages from '@ottla/protocol/messages'
+import { BatchView, RecordBatchBuilder } from '@ottla/protocol/record'
+import { expect, it } from 'vitest'
+import { RECORD_MS, ServedBroker } from '../handlers/served-broker.ts'
+import { ScriptedAuthorizer } from '../security/scripted-authorizer.ts'
+
+const TOPIC = 'errors.deadletterqueue.topic.name'
+const COPY = 'errors.deadletterqueue.copy.record.enable'
+const REJECT = 3
+
+async function configure(served: ServedBroker, values: Record<string, string>, isIncremental = true) {
+  const configs = Object.entries(values).map(([name, value]) => ({ name, value }))
+  const request = { resources: [{ resourceType: 32, resourceName: 'workers', configs }] }
+  const { responses } = await (isIncremental
+    ? served.send(messages.incrementalAlterConfigsApi, request)
+    : served.send(messages.alterConfigsApi, request))
+  return errorNameOf(responses[0]!.errorCode)
+}
+
+it.each([true, false])(
+  'needs WRITE on the dead letter topic, which must not be internal (incremental: %s)',
+  async (isIncremental) => {
+    const authorizer = new ScriptedAuthorizer()
+    const served = await ServedBroker.start('dead letter permissions', {}, { authorizer })
+    const set = (values: Record<string, string>) => configure(served, values, isIncremental)
+    for (const name of ['__consumer_offsets', ' __transaction_state ', '__cluster_metadata']) {
+      expect(await set({ [TOPIC]: name })).toBe('INVALID_CONFIG')
+    }
+    authorizer.allowed = ['ALTER_CONFIGS GROUP workers', 'WRITE TOPIC own']
+    expect(await set({ [TOPIC]: 'payments' })).toBe('TOPIC_AUTHORIZATION_FAILED')
+    expect(await set({ [TOPIC]: 'own' })).toBe('NONE')
+    authorizer.allowed = ['ALTER_CONFIGS GROUP workers']
+    expect(await set({ [TOPIC]: 'own', [COPY]: 'true' })).toBe('TOPIC_AUTHORIZATION_FAILED')
+    expect(await set({ [TOPIC]: 'own', 'share.auto.offset.reset': 'earliest' })).toBe('NONE')
+    expect(await set({ [TOPIC]: '' })).toBe('NONE')
+  },
+)
+
+/** A worker that has acquired these records. */
+async function startWorker(values: readonly Uint8Array[], deadConfigs: Record<string, string> = {}) {
+  const served = await ServedBroker.start('dead letters', {}, { schemaIds: { belongs: (id) => id === 7 } })
+  const topicId = await served.createTopic('jobs')
+  await served.createTopic('dead', 1, { 'errors.deadletterqueue.group.enable': 'true', ...deadConfigs })
+  await configure(served, { [TOPIC]: 'dead', [COPY]: 'true', 'share.auto.offset.reset': 'earliest' })
+  const batch = new RecordBatchBuilder()
+  for (const value of values) batch.append(RECORD_MS, null, value)
+  await served.produce('jobs', batch.buildSync())
+  const member = { groupId: 'workers', memberId: 'm' }
+  await served.send(messages.findCoordinatorApi, { coordinatorKeys: ['workers'] })
+  for (let count = 0; count < 3; count += 1) {
+    await served.world.advance(2_000)
+    await served.send(messages.shareGroupHeartbeatApi, { ...member, subscribedTopicNames: ['jobs'] })
+  }
+  const limits = { maxWaitMs: 5_000, maxRecords: 100, batchSize: 100 }
+  const fetch = (maxBytes: number) =>
+    served.send(messages.shareFetchApi, { ...member, ...limits, maxBytes, topics: [{ topicId, partitions: [{}] }] })
+  // As in Kafka, a limit of 0 bytes acquires nothing.
+  expect((await fetch(0)).responses).toEqual([])
+  await fetch(1_000_000)
+  let shareSessionEpoch = 0
+  const reject = async (firstOffset: number, lastOffset: number) => {
+    shareSessionEpoch += 1
+    const partitions = [{ acknowledgementBatches: [{ firstOffset, lastOffset, acknowledgeTypes: [REJECT] }] }]
+    const request = { ...member, shareSessionEpoch, topics: [{ topicId, partitions }] }
+    const { responses } = await served.send(messages.shareAcknowledgeApi, request)
+    expect(responses[0]!.partitions[0]!.errorCode).toBe(0)
+  }
+  return { served, reject }
+}
+
+it('leaves out the copy of a record that fails the schema validation of the topic', async () => {
+  const values = [Uint8Array.of(0, 0, 0, 0, 7, 1), Uint8Array.of(0, 0, 0, 0, 8, 1), Uint8Array.of(1)]
+  const { served, reject } = await startWorker(values, { 'confluent.value.schema.validation': 'true' })
+  await reject(0, 2)
+  const { partition } = await served.fetch('dead', 0)
+  const letters = Array.from(
+    await new BatchView(partition!.records!).decodedRecords(1_000_000),
+    ({ value, headers }) => [value?.length, headers.some(({ key }) => key === 'ottla.dlq.record.omitted')],
+  )
+  expect(letters).toEqual([
+    [6, false],
+    [undefined, true],
+    [undefined, true],
+  ])
+})
+
+it("slows dead letters down to the worker's produce quota", async () => {
+  const { served, reject } = await startWorker([new Uint8Array(20_000), new Uint8Array(20_000)])
+  const entries = [
+    { entity: [{ entityType: 'client-id', entityName: null }], ops: [{ key: 'producer_byte_rate', value: 1_000 }] },
+  ]
+  await served.send(messages.alterClientQuotasApi, { entries })
+  await reject(0, 0)
+  const startMs = served.world.nowMs
+  await reject(1, 1)
+  // Simulated time: 20 KB in windows of ten seconds are 10 KB too many.
+  expect(served.world.nowMs - startMs).toBeGreaterThan(9_000)
+})
