@@ -11,6 +11,7 @@ import type { TopicAccess } from '../access/topics.ts'
 import type { RequestContext } from '../server/context.ts'
 import { defineHandler } from '../server/handler.ts'
 import { ResponseBudget } from '../server/message-limits.ts'
+import { mapInChunks } from './in-chunks.ts'
 
 const GROUPS_FROM = 8
 const TOPIC_IDS_FROM = 10
@@ -27,7 +28,7 @@ export const handler = defineHandler<OffsetFetchRequest, OffsetFetchResponse>({
   async handle(request, context) {
     const groups = groupsOf(request, context.apiVersion)
     const budget = new ResponseBudget('offsets')
-    const answers = await Promise.all(groups.map((group) => fetchGroup(group, request.requireStable, budget, context)))
+    const answers = await mapInChunks(groups, (group) => fetchGroup(group, request.requireStable, budget, context))
     budget.check()
     return context.apiVersion >= GROUPS_FROM ? { groups: answers } : single(answers[0]!, groups[0]!, context.apiVersion)
   },

@@ -6,6 +6,7 @@ import { SHARE_GROUP_STATE } from '../metadata/internal-topic.ts'
 import { liveEndpoint } from '../metadata/partition-view.ts'
 import type { RequestContext } from '../server/context.ts'
 import { defineHandler } from '../server/handler.ts'
+import { mapInChunks } from './in-chunks.ts'
 
 const KeyType = { GROUP: 0, TRANSACTION: 1, SHARE: 2 } as const
 const MANY_KEYS_FROM = 4
@@ -21,9 +22,10 @@ export const handler = defineHandler<FindCoordinatorRequest, FindCoordinatorResp
   async handle(request, context) {
     const { keyType } = request
     if (context.apiVersion < MANY_KEYS_FROM) return find(request.key, keyType, context)
-    const coordinators = await Promise.all(
-      request.coordinatorKeys.map(async (key) => ({ key, ...(await find(key, keyType, context)) })),
-    )
+    const coordinators = await mapInChunks(request.coordinatorKeys, async (key) => ({
+      key,
+      ...(await find(key, keyType, context)),
+    }))
     return { coordinators }
   },
 

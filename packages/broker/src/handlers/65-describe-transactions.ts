@@ -6,6 +6,7 @@ import {
 } from '@ottla/protocol/messages'
 import type { RequestContext } from '../server/context.ts'
 import { defineHandler } from '../server/handler.ts'
+import { mapInChunks } from './in-chunks.ts'
 
 /** DescribeTransactions: what the coordinator knows of each transactional id. */
 export const handler = defineHandler<DescribeTransactionsRequest, DescribeTransactionsResponse>({
@@ -14,7 +15,7 @@ export const handler = defineHandler<DescribeTransactionsRequest, DescribeTransa
   async handle({ transactionalIds }, context) {
     // One that is named often would be described as often.
     const asked = [...new Set(transactionalIds)]
-    return { transactionStates: await Promise.all(asked.map((id) => describe(id, context))) }
+    return { transactionStates: await mapInChunks(asked, (id) => describe(id, context)) }
   },
 
   failed: ({ transactionalIds }, errorCode) => ({

@@ -10,6 +10,7 @@ import { ShareAccess } from '../access/share-groups.ts'
 import { defineHandler } from '../server/handler.ts'
 import { ResponseBudget } from '../server/message-limits.ts'
 import { outcomeOf, type ShareGroupAdmin } from '../share/share-group-admin.ts'
+import { mapInChunks } from './in-chunks.ts'
 import { errorFields, requireShareGroups } from './share-group-gate.ts'
 
 type AskedGroup = DescribeShareGroupOffsetsRequest['groups'][number]
@@ -42,7 +43,7 @@ async function topicsOf({ groupId, topics }: AskedGroup, access: Access) {
     const sorted = ({ id }: AuthorizedTopic) => [...known.get(id)!].sort((one, other) => one - other)
     return Promise.all(seen.map((topic) => describe(admin, groupId, topic, sorted(topic))))
   }
-  const described = topics.map(({ topicName, partitions }) => {
+  return mapInChunks(topics, async ({ topicName, partitions }) => {
     const topic = access.topics.named('DESCRIBE', topicName)
     if (typeof topic !== 'string') return describe(admin, groupId, topic, partitions)
     // As for committed offsets, a topic that does not exist is one without an offset.
@@ -52,7 +53,6 @@ async function topicsOf({ groupId, topics }: AskedGroup, access: Access) {
       partitions: partitions.map((partitionIndex) => ({ partitionIndex, startOffset: -1, ...fields })),
     }
   })
-  return Promise.all(described)
 }
 
 async function describe(admin: ShareGroupAdmin, groupId: string, topic: AuthorizedTopic, asked: readonly number[]) {

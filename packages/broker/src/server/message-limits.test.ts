@@ -18,7 +18,7 @@ const times = <Item>(length: number, make: (index: number) => Item) => Array.fro
 function decode<Request>(api: ApiSpec<Request, unknown>, version: number, request: MessageInput<Request>): Request {
   const writer = new Writer()
   api.request.write(writer, request, version)
-  return decodeBody(api.request, requestReader(writer.finish()), version)
+  return decodeBody(api, requestReader(writer.finish()), version)
 }
 
 describe('requests', () => {
@@ -27,6 +27,12 @@ describe('requests', () => {
     expect(heartbeat('g'.repeat(32_767))().groupId).toHaveLength(32_767)
     expect(heartbeat('g'.repeat(32_768))).toThrow('a string of 32768 bytes exceeds the limit of 32767')
     expect(heartbeat('é'.repeat(16_384))).toThrow(DecodeError)
+  })
+
+  it('may have fewer elements if each of them is costly', () => {
+    const names = times(100_001, () => 'a')
+    expect(() => decode(messages.findCoordinatorApi, 4, { coordinatorKeys: names })).toThrow('where 100000 more')
+    expect(decode(messages.metadataApi, 9, { topics: names.map((name) => ({ name })) }).topics).toHaveLength(100_001)
   })
 
   it('may not apply a very long name to very many partitions', () => {

@@ -1,10 +1,28 @@
-import { DecodeError, type MessageCodec, Reader, STRING_BYTES_MAX } from '@ottla/protocol'
+import { type ApiSpec, DecodeError, Reader, STRING_BYTES_MAX } from '@ottla/protocol'
 
 /**
  * Elements of arrays in one request, all levels together, tagged fields too. A hundred megabytes of them would be
  * gigabytes of objects; this many are about a hundred megabytes, and ten times what the largest cluster asks for.
  */
 const REQUEST_ELEMENTS_MAX = 500_000
+/** For all other APIs. They keep promises, errors or records for each element, a few kilobytes in all. */
+const COSTLY_ELEMENTS_MAX = 100_000
+/** APIs that name every partition or topic of a large cluster in normal use, and spend little on each. */
+const LARGE_REQUEST_APIS: ReadonlySet<string> = new Set([
+  'Produce',
+  'Fetch',
+  'ListOffsets',
+  'Metadata',
+  'OffsetCommit',
+  'OffsetFetch',
+  'OffsetForLeaderEpoch',
+  'DescribeConfigs',
+  'DescribeLogDirs',
+  'DescribeProducers',
+  'ConsumerGroupHeartbeat',
+  'AlterPartition',
+  'AssignReplicasToDirs',
+])
 /** Enough for the longest valid topic name on every element. */
 const EXPANDED_BYTES_MAX = 128 * 1024 * 1024
 /** The encoded size of one response, without the records in it. */
@@ -22,9 +40,14 @@ export function requestReader(frame: Uint8Array): Reader {
  * Decodes the body of a request, or throws a `DecodeError`. A name is sent once for all its partitions, but keys, records and
  * error messages repeat it for each. So a long name with many partitions would turn two megabytes into gigabytes.
  */
-export function decodeBody<Body>(codec: MessageCodec<Body>, reader: Reader, version: number): Body {
-  const body = codec.read(reader, version)
-  const estimate = (REQUEST_ELEMENTS_MAX - reader.elementsLeft) * reader.longestStringBytes
+export function decodeBody<Body>(api: ApiSpec<Body, unknown>, reader: Reader, version: number): Body {
+  const elementsMax = Math.min(
+    reader.elementsLeft,
+    LARGE_REQUEST_APIS.has(api.name) ? REQUEST_ELEMENTS_MAX : COSTLY_ELEMENTS_MAX,
+  )
+  reader.elementsLeft = elementsMax
+  const body = api.request.read(reader, version)
+  const estimate = (elementsMax - reader.elementsLeft) * reader.longestStringBytes
   if (estimate > EXPANDED_BYTES_MAX && expandedBytes(body, 0) > EXPANDED_BYTES_MAX) {
     const detail = `its names, repeated for each element that they apply to, exceed ${EXPANDED_BYTES_MAX} bytes`
     throw new DecodeError('absurd-length', reader.position, detail)

@@ -97,7 +97,7 @@ export class Router {
     this.#accounting?.begin(request)
     let body: unknown
     try {
-      body = decodeBody(handler.api.request, reader, request.apiVersion)
+      body = decodeBody(handler.api, reader, request.apiVersion)
     } catch (error) {
       closeOnDecodeError(request, `${handler.api.name} v${request.apiVersion}`, error, reader.source)
       return

@@ -1,0 +1,13 @@
+const CHUNK_LENGTH = 1_000
+
+/** Like `Promise.all` over `items.map(work)`, but only a thousand at a time: each pending operation holds kilobytes. */
+export async function mapInChunks<Item, Result>(
+  items: readonly Item[],
+  work: (item: Item) => Result | Promise<Result>,
+): Promise<Result[]> {
+  const results: Result[] = []
+  for (let start = 0; start < items.length; start += CHUNK_LENGTH) {
+    results.push(...(await Promise.all(items.slice(start, start + CHUNK_LENGTH).map(work))))
+  }
+  return results
+}
