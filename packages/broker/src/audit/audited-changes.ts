@@ -1,3 +1,4 @@
+import { maskUrlPasswords } from '@ottla/platform'
 import type { ApiSpec } from '@ottla/protocol'
 import * as messages from '@ottla/protocol/messages'
 import {
@@ -213,7 +214,7 @@ function ofSettings(resources: readonly AlteredSettings[], responses: readonly {
   return resources.flatMap(({ resourceType, resourceName, configs }, index) => {
     const errorCode = responses[index]?.errorCode
     const details = configs.map(({ name, value, configOperation = 0 }) => {
-      const shown = value === null ? '' : `=${isShown(resourceType, name) ? value : '[redacted]'}`
+      const shown = value === null ? '' : `=${isShown(resourceType, name) ? maskUrlPasswords(value) : '[redacted]'}`
       return `${SETTING_OPERATIONS[configOperation] ?? configOperation} ${name}${shown}`
     })
     const kind = nameOfCode(ConfigResourceType, resourceType) ?? resourceType

@@ -300,7 +300,8 @@ function settingOf(scope: ConfigScope, name: string): Setting | undefined {
 }
 
 function firstDuplicate(names: readonly string[]): string | undefined {
-  return names.find((name, index) => names.indexOf(name) !== index)
+  const seen = new Set<string>()
+  return names.find((name) => seen.has(name) || !seen.add(name))
 }
 
 function ruleProblem(problem: string | undefined): ConfigError | undefined {

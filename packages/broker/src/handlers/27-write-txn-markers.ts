@@ -1,3 +1,4 @@
+import { mapInChunks } from './in-chunks.ts'
 import { errorCodes } from '@ottla/protocol'
 import {
   type WriteTxnMarkersRequest,
@@ -21,11 +22,7 @@ export const handler = defineHandler<WriteTxnMarkersRequest, WriteTxnMarkersResp
 
   async handle({ markers }, { access }) {
     const { transactions } = access.cluster('ALTER', 'CLUSTER_ACTION')
-    const written = await Promise.all(
-      markers.map(
-        async (marker): Promise<[number, Outcomes]> => [marker.producerId, await write(marker, transactions.markers)],
-      ),
-    )
+    const written = await mapInChunks(markers, async (marker): Promise<[number, Outcomes]> => [marker.producerId, await write(marker, transactions.markers)])
     return { markers: answerByProducer(written) }
   },
 

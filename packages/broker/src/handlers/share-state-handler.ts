@@ -10,6 +10,9 @@ interface StateRequest {
 
 type AskedOf<Request extends StateRequest> = Request['topics'][number]['partitions'][number]
 
+/** All operations of a request are in flight together, and each holds kilobytes. */
+const PARTITIONS_MAX = 25_000
+
 /** The handler of an API by which brokers ask the share coordinator. All of them answer for each partition on its own. */
 export function shareStateHandler<Request extends StateRequest, Response>(
   api: ApiSpec<Request, Response>,
@@ -20,6 +23,9 @@ export function shareStateHandler<Request extends StateRequest, Response>(
 
     async handle({ groupId, topics }, context) {
       const { states } = context.access.cluster('CLUSTER_ACTION').shares
+      if (topics.reduce((count, { partitions }) => count + partitions.length, 0) > PARTITIONS_MAX) {
+        throw new KafkaError('POLICY_VIOLATION', `One request may name at most ${PARTITIONS_MAX} share partitions.`)
+      }
       const answer = async (topicId: Uuid, asked: AskedOf<Request>) => {
         const { partition } = asked
         const id = { groupId, topicId, partition }
