@@ -54,7 +54,7 @@ class Verbs:
         self.clients, self.members, self.transactional = {}, {}, {}
 
     def cluster(self):
-        found = self.admin().list_topics(timeout=10)
+        found = self.admin().list_topics(timeout=60)
         return {
             "brokers": [f"{broker.host}:{broker.port}" for broker in found.brokers.values()],
             "topics": {name: len(topic.partitions) for name, topic in found.topics.items() if topic.error is None},
@@ -87,7 +87,7 @@ class Verbs:
                 "acks": acks,
                 "linger.ms": 5,
                 # An idempotent message that fails for good is a fatal error: leave room for a broker's restart.
-                "message.timeout.ms": self.patience_ms or (30_000 if idempotent else 15_000),
+                "message.timeout.ms": self.patience_ms or 90_000,
                 "retry.backoff.ms": 50,
                 "topic.metadata.propagation.max.ms": 3_000,
                 "reconnect.backoff.max.ms": 500,
@@ -118,7 +118,7 @@ class Verbs:
                 )
         except KafkaException as error:
             raise refuse(error.args[0]) from error
-        left = producer.flush(self.patience_ms / 1000 + 10 if self.patience_ms else 40)
+        left = producer.flush(self.patience_ms / 1000 + 10 if self.patience_ms else 100)
         if errors:
             raise refuse(errors[0])
         if left:
@@ -139,13 +139,13 @@ class Verbs:
 
     def offsets(self, topic, partition):
         try:
-            low, high = self.consumer().get_watermark_offsets(TopicPartition(topic, partition), timeout=10)
+            low, high = self.consumer().get_watermark_offsets(TopicPartition(topic, partition), timeout=60)
         except KafkaException as error:
             raise refuse(error.args[0]) from error
         return {"earliest": low, "latest": high}
 
     def offset_for_time(self, topic, partition, timestamp):
-        [found] = self.consumer().offsets_for_times([TopicPartition(topic, partition, timestamp)], timeout=10)
+        [found] = self.consumer().offsets_for_times([TopicPartition(topic, partition, timestamp)], timeout=60)
         return None if found.offset < 0 else found.offset
 
     def join(self, member, group, topics, protocol, assignor, instance_id, reset):
@@ -195,7 +195,7 @@ class Verbs:
         self.members.pop(member).close()
 
     def transact(self, producer, transactional_id, topic, records, offsets_of, end):
-        patience = (self.patience_ms or 20_000) / 1000
+        patience = (self.patience_ms or 60_000) / 1000
         try:
             if producer not in self.transactional:
                 settings = {
@@ -230,7 +230,7 @@ class Verbs:
 
     def await_all(self, futures):
         try:
-            return [future.result(timeout=20) for future in futures.values()]
+            return [future.result(timeout=90) for future in futures.values()]
         except KafkaException as error:
             raise refuse(error.args[0]) from error
 

@@ -25,12 +25,15 @@ def refuse(error):
         return Refused(error.errno, str(error))
     return error
 
+# By default the client gives up if the broker has not sent its API versions within two seconds.
+SLOW_START = {"api_version_auto_timeout_ms": 60_000}
+
 
 class Member:
     """A member of a group with a thread of its own: its poll does not come back while the group waits for others."""
 
     def __init__(self, topics, settings):
-        self.consumer = KafkaConsumer(*topics, **settings)
+        self.consumer = KafkaConsumer(*topics, **settings, **SLOW_START)
         self.jobs = queue.Queue()
         self.records = []
         self.owned = set()
@@ -71,11 +74,11 @@ class Member:
         read = {place: offset for place, offset in self.given.items() if place in self.owned}
         done = concurrent.futures.Future()
         self.jobs.put((lambda: self.consumer.commit(read), done))
-        done.result(timeout=30)
+        done.result(timeout=90)
 
     def leave(self):
         self.is_leaving = True
-        self.thread.join(timeout=30)
+        self.thread.join(timeout=90)
 
 
 class Verbs:
@@ -87,7 +90,7 @@ class Verbs:
         self.cached_consumer = None
         self.members = {}
 
-    def open(self, bootstrap, patience_ms=5_000):
+    def open(self, bootstrap, patience_ms=None):
         self.close()
         self.patience_ms = patience_ms
         self.bootstrap = bootstrap.split(",")
@@ -137,8 +140,8 @@ class Verbs:
         producer = self.producer(codec, request_bytes_max, acks)
         try:
             futures = [self.send(producer, topic, decode_record(record)) for record in records]
-            producer.flush(20)
-            return {"offsets": [future.get(timeout=20).offset for future in futures]}
+            producer.flush(90)
+            return {"offsets": [future.get(timeout=90).offset for future in futures]}
         except KafkaError as error:
             raise refuse(error) from error
 
@@ -213,13 +216,13 @@ class Verbs:
 
     def admin(self):
         if not self.cached_admin:
-            self.cached_admin = KafkaAdminClient(bootstrap_servers=self.bootstrap)
+            self.cached_admin = KafkaAdminClient(bootstrap_servers=self.bootstrap, request_timeout_ms=120_000, **SLOW_START)
         return self.cached_admin
 
     def consumer(self):
         if not self.cached_consumer:
             self.cached_consumer = KafkaConsumer(
-                bootstrap_servers=self.bootstrap, enable_auto_commit=False, auto_offset_reset="none"
+                bootstrap_servers=self.bootstrap, enable_auto_commit=False, auto_offset_reset="none", **SLOW_START
             )
         return self.cached_consumer
 
@@ -232,9 +235,10 @@ class Verbs:
                 compression_type=None if codec == "none" else codec,
                 max_request_size=request_bytes_max,
                 max_in_flight_requests_per_connection=1,
-                retries=self.patience_ms // 100,
+                retries=(self.patience_ms or 5_000) // 100,
                 linger_ms=5,
-                max_block_ms=5_000,
+                max_block_ms=self.patience_ms or 60_000,
+                **SLOW_START,
             )
         return self.producers[choice]
 

@@ -25,6 +25,9 @@ const codecTypes = {
 /** Its assignor does what others call `roundrobin`. Under that name too, it can share a group with them. */
 const underCommonName = (options) => ({ ...PartitionAssigners.roundRobin(options), name: 'roundrobin' })
 
+/** KafkaJS's own five seconds are too few on a busy machine. */
+const ADMIN_TIMEOUT_MS = 90_000
+
 let kafka
 let admin
 let producers = new Map()
@@ -37,6 +40,8 @@ const verbs = {
       brokers: bootstrap.split(','),
       clientId: 'conformance',
       logLevel: logLevel.NOTHING,
+      connectionTimeout: 60_000,
+      requestTimeout: 120_000,
       retry: { initialRetryTime: 50, maxRetryTime: 500, retries: Math.ceil(patienceMs / 500) },
     })
   },
@@ -62,6 +67,7 @@ const verbs = {
   async create_topics({ topics }) {
     const isNew = await (await connectedAdmin()).createTopics({
       waitForLeaders: true,
+      timeout: ADMIN_TIMEOUT_MS,
       topics: topics.map(({ name, partitions, replicas = 1, configs }) => ({
         topic: name,
         numPartitions: partitions,
@@ -74,11 +80,11 @@ const verbs = {
   },
 
   async delete_topics({ names }) {
-    await (await connectedAdmin()).deleteTopics({ topics: names })
+    await (await connectedAdmin()).deleteTopics({ topics: names, timeout: ADMIN_TIMEOUT_MS })
   },
 
   async create_partitions({ topic, count }) {
-    await (await connectedAdmin()).createPartitions({ topicPartitions: [{ topic, count }] })
+    await (await connectedAdmin()).createPartitions({ topicPartitions: [{ topic, count }], timeout: ADMIN_TIMEOUT_MS })
   },
 
   async describe_configs({ topic }) {

@@ -33,7 +33,9 @@ const verbs = {
       bootstrapBrokers: bootstrap.split(','),
       retries: Math.ceil(patienceMs / 100),
       retryDelay: 100,
-      requestTimeout: 15_000,
+      connectTimeout: 60_000,
+      requestTimeout: 60_000,
+      timeout: 50_000,
     }
   },
 

@@ -2,6 +2,7 @@ import { ottla } from '@ottla/rig'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { clientColumns } from './clients.ts'
 import { Conformance } from './conformance.ts'
+import { isRetriedUnderLoad } from './overload.ts'
 import { scenarios as allScenarios } from './scenarios/index.ts'
 
 /**
@@ -10,8 +11,18 @@ import { scenarios as allScenarios } from './scenarios/index.ts'
  */
 const columns = clientColumns.filter(({ isJava }) => !isJava)
 const scenarios = allScenarios.filter(({ needs }) => !needs.includes('console tools'))
-const conformance = new Conformance({ columns, scenarios, broker: ottla(), parallel: 2 })
-const wholeRunMs = 15 * 60_000
+const conformance = new Conformance({
+  columns,
+  scenarios,
+  broker: ottla(),
+  parallel: 2,
+  isRetried({ client, scenario, reason }, attempts) {
+    const isRetried = isRetriedUnderLoad(reason, attempts)
+    if (isRetried) process.stderr.write(`${client}, ${scenario}: timed out under load, runs again: ${reason}\n`)
+    return isRetried
+  },
+})
+const wholeRunMs = 120 * 60_000
 
 let run: Promise<unknown>
 

@@ -28,10 +28,13 @@ export interface ConformanceOptions {
   readonly parallel: number
   /** Clients that stand beside the one that is judged, best first; by default as many as are needed to read everything. */
   readonly witnesses?: readonly string[]
+  /** Whether a failed scenario runs again; asked with the number of attempts so far. */
+  readonly isRetried?: (failed: Omit<Cell, 'ms'>, attempts: number) => boolean
   readonly onCell?: (cell: Cell) => void
 }
 
-const scenarioWithinMs = 180_000
+/** Like the timeouts of the clients, it only ends what hangs, so it has room for a machine that is many times slower. */
+const scenarioWithinMs = 600_000
 
 /** Runs every scenario with every client and tells what came of each, as it comes. */
 export class Conformance {
@@ -79,7 +82,13 @@ export class Conformance {
     }
     for (const scenario of scenarios) {
       const startedAt = performance.now()
-      const verdict = await this.#judge(scenario, company, shared).catch(verdictOf)
+      let verdict: Verdict
+      let attempts = 0
+      const names = { scenario: scenario.name, client: column.name }
+      do {
+        verdict = await this.#judge(scenario, company, shared).catch(verdictOf)
+        attempts += 1
+      } while (verdict.verdict === 'fail' && this.#options.isRetried?.({ ...names, ...verdict }, attempts))
       this.#report(scenario, column, verdict, performance.now() - startedAt)
     }
     await leave(company)

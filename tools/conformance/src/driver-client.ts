@@ -131,7 +131,7 @@ export class DriverClient implements ForeignClient {
     place: Place,
     offset: number,
     count: number,
-    timeoutMs = 15_000,
+    timeoutMs = 90_000,
     isolation: Isolation = 'read_uncommitted',
   ): Promise<IncomingRecord[]> {
     const answer = await this.#ask('fetch', { ...place, offset, count, timeout_ms: timeoutMs, isolation })
@@ -222,7 +222,7 @@ interface Answer {
   error?: { code: number | null; message: string }
 }
 
-const ANSWER_WITHIN_MS = 60_000
+const ANSWER_WITHIN_MS = 180_000
 
 /** The program behind a client, which answers one request after the other. */
 export class Driver {

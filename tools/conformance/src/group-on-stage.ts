@@ -81,14 +81,10 @@ export class GroupOnStage {
 
   /** Until the members have read `count` records between them, and then a little longer, to see that no more come. */
   async readUntil(count: number): Promise<void> {
-    await until(
-      `${count} records were read`,
-      async () => {
-        await this.poll()
-        return this.#places.size >= count
-      },
-      30_000,
-    )
+    await until(`${count} records were read`, async () => {
+      await this.poll()
+      return this.#places.size >= count
+    })
     for (let polls = 0; polls < 3; polls++) await this.poll()
   }
 

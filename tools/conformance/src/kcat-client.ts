@@ -94,7 +94,7 @@ export class KcatClient implements ForeignClient {
         `enable.idempotence=${options.idempotent ?? false}`,
         `acks=${options.acks ?? 'all'}`,
         `message.max.bytes=${options.requestBytesMax ?? 1_048_576}`,
-        'message.timeout.ms=15000',
+        'message.timeout.ms=90000',
         'retry.backoff.ms=50',
         'topic.metadata.propagation.max.ms=3000',
       ].flatMap((setting) => ['-X', setting])
@@ -198,7 +198,7 @@ export class KcatClient implements ForeignClient {
   }
 
   async #run(args: readonly string[], input = ''): Promise<ProgramResult> {
-    const result = await runProgram('kcat', ['-b', this.#bootstrap, ...args], { input, timeoutMs: 45_000 })
+    const result = await runProgram('kcat', ['-b', this.#bootstrap, '-m', '60', ...args], { input, timeoutMs: 180_000 })
     if (result.code !== 0) throw new ClientError(codeIn(result.stderr), `kcat: ${lastLines(result.stderr, 2)}`)
     return result
   }

@@ -100,7 +100,7 @@ export class OwnClient implements ForeignClient {
     return this.#run(async (client) => {
       const connection = await client.leaderOf(topic, partition)
       const topics = [{ name: topic, partitions: [{ partitionIndex: partition, offset }] }]
-      const answer = await connection.send(deleteRecordsApi, { topics, timeoutMs: 10_000 })
+      const answer = await connection.send(deleteRecordsApi, { topics, timeoutMs: 60_000 })
       const error = KafkaError.fromCode(answer.topics[0]!.partitions[0]!.errorCode)
       if (error !== undefined) throw error
     })
@@ -126,7 +126,7 @@ export class OwnClient implements ForeignClient {
     { topic, partition }: Place,
     offset: number,
     count: number,
-    timeoutMs = 15_000,
+    timeoutMs = 90_000,
     isolationLevel: Isolation = 'read_uncommitted',
   ): Promise<IncomingRecord[]> {
     return this.#run(async (client) => {
@@ -240,7 +240,7 @@ export class OwnClient implements ForeignClient {
 }
 
 /** No scenario waits for longer. */
-const patience = { lingerMs: 0, maxBlockMs: 10_000, deliveryTimeoutMs: 40_000 }
+const patience = { lingerMs: 0, maxBlockMs: 60_000, deliveryTimeoutMs: 120_000 }
 
 /** KafkaJS has one assignor, which does what others call `roundrobin` under a name of its own. */
 function assignorsOf({ assignor }: JoinOptions) {

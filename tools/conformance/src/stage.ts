@@ -65,6 +65,7 @@ export class Stage {
     if (this.#target instanceof FailoverCluster) throw new NotHere('is a scenario for one broker')
     if (this.#program === undefined) throw new NotHere('needs a broker that this program started')
     const broker = await BrokerProcess.launch(this.#program, {
+      readyWithinMs: 180_000,
       ...options,
       settings: { ...stageSettings, ...options.settings },
     })
@@ -129,7 +130,7 @@ export class Stage {
   async readAll(place: Place): Promise<IncomingRecord[]> {
     const [reader] = this.readers()
     const { earliest, latest } = await reader!.offsets(place)
-    return latest === earliest ? [] : reader!.fetch(place, earliest, latest - earliest, 30_000)
+    return latest === earliest ? [] : reader!.fetch(place, earliest, latest - earliest)
   }
 
   /** The client and one of another make, as far as they can read what needs these abilities: at least one. */
@@ -153,7 +154,7 @@ export function isAble(client: ForeignClient, needs: readonly Ability[]): boolea
 }
 
 /** Asks again until it is so; what asks goes over the network, so this does not spin. */
-export async function until(what: string, isSo: () => Promise<boolean>, withinMs = 20_000): Promise<void> {
+export async function until(what: string, isSo: () => Promise<boolean>, withinMs = 120_000): Promise<void> {
   const deadline = performance.now() + withinMs
   while (!(await isSo())) {
     assert.ok(performance.now() < deadline, `not within ${withinMs} ms: ${what}`)

@@ -14,7 +14,7 @@ async function assertShows(
   expected: readonly OutgoingRecord[],
 ): Promise<void> {
   for (const reader of stage.readers(['read committed'])) {
-    const found = await reader.fetch(place, 0, expected.length, 15_000, isolation)
+    const found = await reader.fetch(place, 0, expected.length, undefined, isolation)
     assertSameRecords(found, expected, `${reader.name} reads ${place.topic}-${place.partition} ${isolation}`)
   }
 }
@@ -54,7 +54,7 @@ export const transactionsOfOthers: Scenario = {
       await writer.transact('producer', { transactionalId, topic, records, end: index % 2 === 0 ? 'commit' : 'abort' })
     }
     const committed = lists.filter((_, index) => index % 2 === 0).flat()
-    const found = await stage.client.fetch({ topic, partition: 0 }, 0, committed.length, 15_000, 'read_committed')
+    const found = await stage.client.fetch({ topic, partition: 0 }, 0, committed.length, undefined, 'read_committed')
     assertSameRecords(found, committed, `${stage.client.name} reads what ${writer.name} has committed`)
   },
 }

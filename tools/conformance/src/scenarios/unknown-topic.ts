@@ -8,6 +8,8 @@ export const unknownTopic: Scenario = {
   needs: [],
   async run(stage) {
     await stage.useOwnBroker({ settings: { 'auto.create.topics.enable': 'false' } })
+    // Some clients fail only when their patience ends.
+    await stage.open(undefined, 4_000)
     const { client } = stage
     const topic = stage.topicName()
     await assertRefused('UNKNOWN_TOPIC_OR_PARTITION', client.produce(topic, someRecords(client, 1)), {

@@ -1,0 +1,20 @@
+import { availableParallelism, loadavg } from 'node:os'
+
+const ATTEMPTS_MAX = 3
+/** Runnable processes for each core. A run of the test suite alone stays below it. */
+const OVERLOAD = 3
+/** How clients, drivers and scenarios word a timeout. */
+const TIMEOUT = /time[d_ ]*out|not within|not over after|did not \w+ .*within|NoBrokersAvailable/i
+
+/**
+ * Group sessions and retry budgets cannot be made arbitrarily long, because some scenarios wait for their end. So a scenario that
+ * times out on an overloaded machine runs again. A wrong result never does, and a hang fails every attempt.
+ */
+export function isRetriedUnderLoad(
+  reason: string,
+  attempts: number,
+  loadPerCore = loadavg()[0]! / availableParallelism(),
+): boolean {
+  const [ownReason = ''] = reason.split('\nits broker said:')
+  return attempts < ATTEMPTS_MAX && loadPerCore >= OVERLOAD && TIMEOUT.test(ownReason)
+}
