@@ -1,4 +1,3 @@
-import { mapInChunks } from './in-chunks.ts'
 import { errorCodes } from '@ottla/protocol'
 import {
   type WriteTxnMarkersRequest,
@@ -8,6 +7,7 @@ import {
 } from '@ottla/protocol/messages'
 import type { TransactionMarker, TransactionMarkers } from '../coordinator/transaction-markers.ts'
 import { defineHandler } from '../server/handler.ts'
+import { mapInChunks } from './in-chunks.ts'
 
 /** Clients of this transaction version raise the epoch with each transaction. */
 const RAISING_VERSION = 2
@@ -22,7 +22,10 @@ export const handler = defineHandler<WriteTxnMarkersRequest, WriteTxnMarkersResp
 
   async handle({ markers }, { access }) {
     const { transactions } = access.cluster('ALTER', 'CLUSTER_ACTION')
-    const written = await mapInChunks(markers, async (marker): Promise<[number, Outcomes]> => [marker.producerId, await write(marker, transactions.markers)])
+    const written = await mapInChunks(
+      markers,
+      async (marker): Promise<[number, Outcomes]> => [marker.producerId, await write(marker, transactions.markers)],
+    )
     return { markers: answerByProducer(written) }
   },
 
