@@ -25,7 +25,7 @@ export {
 export type { BuilderOptions, TopicsToRead } from './dsl/streams-builder.ts'
 export { StreamsBuilder } from './dsl/streams-builder.ts'
 export type { Suppressed } from './dsl/suppress.ts'
-export type { Joined } from './dsl/table-joins.ts'
+export type { InnerJoined, Joined } from './dsl/table-joins.ts'
 export type { Duration } from './duration.ts'
 export type { StreamsErrorKind } from './errors.ts'
 export { StreamsError } from './errors.ts'

@@ -5,6 +5,7 @@ import type { StoreBuilder } from './state/store-builder.ts'
 
 /** A step of one's own. Each task has one of its own, made by the function that the topology was given. */
 export interface Processor<KIn, VIn, KOut = never, VOut = never> {
+  /** If it returns a promise, the first record waits for it. */
   init?(context: ProcessorContext<KOut, VOut>): void
   /** The task goes on to the next record when the promise is there. */
   process(record: StreamRecord<KIn, VIn>): MaybePromise<void>
@@ -62,8 +63,9 @@ export interface ProcessingContext {
 
 export interface ProcessorContext<K, V> extends ProcessingContext {
   /**
-   * Hands a record to the steps behind, or to the one that is named. The promise is there if one of them works
-   * asynchronously; wait for it to keep the order.
+   * Sends a record to all children, or to the named one. It returns a promise if a later step is asynchronous. Waiting
+   * for it is optional: records keep their order, and the commit waits for them. Call it only while `process` or a
+   * punctuator runs.
    */
   forward(record: StreamRecord<K, V>, child?: string): MaybePromise<void>
 }

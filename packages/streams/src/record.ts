@@ -10,8 +10,9 @@ export class StreamRecord<K, V> {
 
   constructor(key: K, value: V, timestamp: number, headers: RecordHeader[] = []) {
     if (timestamp < 0) throw new RangeError(`a record cannot be of the time ${timestamp}`)
-    this.key = key
-    this.value = value
+    // A missing field of an object is `undefined`. Operators and Kafka only know null.
+    this.key = key === undefined ? (null as K) : key
+    this.value = value === undefined ? (null as V) : value
     this.timestamp = timestamp
     this.headers = headers
   }

@@ -1,14 +1,21 @@
 import { type DiskBroker, startDiskBroker } from '@ottla/broker/testing'
-import { type Client, connect, type Serde, string, topic } from '@ottla/client'
+import { type Client, connect, type Serde, string, type Topic, topic } from '@ottla/client'
 import { SchemaRegistryServer } from '@ottla/schema-registry'
 import { avro, jsonSchema, protobuf, RegistryClient } from '@ottla/serdes'
-import { afterAll, beforeAll, expect, test } from 'vitest'
-import { QueryableStoreTypes, StreamsBuilder } from './index.ts'
+import { afterAll, beforeAll, describe, expect, test } from 'vitest'
+import { JoinWindows, type KStream, QueryableStoreTypes, SessionWindows, StreamsBuilder, TimeWindows } from './index.ts'
+import { prepareSerdes } from './serde-calls.ts'
 import { TopologyTestDriver } from './testing/index.ts'
 
 interface Sum {
   readonly total: number
 }
+
+interface Label {
+  readonly label: string
+}
+
+const labelSchema = { type: 'record', name: 'Label', fields: [{ name: 'label', type: 'string' }] }
 
 let broker: DiskBroker
 let client: Client
@@ -106,7 +113,64 @@ test('foreign-key joins and regrouped tables work with different schemas on each
   expect(output.readKeyValuesToMap().get('all')).toEqual({ total: 8 })
 })
 
-test('a store refuses schema ids in headers, which it would lose', async () => {
-  const { driver } = summing('headers', avro({ registry, schema: sumSchema(), schemaIdIn: 'header' }))
-  await expect(driver.prepare()).rejects.toThrow('a state store cannot use schema ids in headers')
+type Stream = KStream<string, Sum>
+type Sides = { left: Stream; right: KStream<string, Label>; builder: StreamsBuilder; labels: Topic<string, Label> }
+const window = JoinWindows.ofTimeDifferenceWithNoGrace(5)
+const first = (left: Sum | null) => left ?? { total: -1 }
+
+const programs: Record<string, (sides: Sides) => { foreach(act: (sum: Sum | null) => void): void }> = {
+  leftJoin: ({ left, right }) => left.leftJoin(right, first, window),
+  outerJoin: ({ left, right }) => left.outerJoin(right, first, window),
+  repartition: ({ left }) => left.repartition(),
+  suppressedWindows: ({ left }) =>
+    left
+      .groupByKey()
+      .windowedBy(TimeWindows.ofSizeWithNoGrace(5))
+      .reduce(add)
+      .suppress({ until: 'windowCloses' })
+      .toStream(),
+  sessions: ({ left }) =>
+    left.groupByKey().windowedBy(SessionWindows.ofInactivityGapWithNoGrace(5)).reduce(add).toStream(),
+  grace: ({ left, right }) => left.leftJoin(right.toTable({ store: 'versions', history: 50 }), first, { grace: 5 }),
+  foreignKey: ({ left, right }) =>
+    left
+      .toTable()
+      .leftJoinByForeignKey(right.toTable(), () => 'b', first)
+      .toStream(),
+  global: ({ left, builder, labels }) => left.leftJoin(builder.globalTable(labels), () => 'b', first),
+}
+
+describe.each<[string, { schemaIdIn?: 'header' | 'prefix'; autoRegister?: boolean; schema?: undefined }]>([
+  ['registers its schema', {}],
+  ['has schema ids in headers', { schemaIdIn: 'header' }],
+  ['registers nothing', { autoRegister: false }],
+  ['has no schema', { schema: undefined }],
+])('a serde that %s', (variant, options) => {
+  test.each(Object.keys(programs))('works in the stores and topics of %s, also after a restart', async (program) => {
+    const applicationId = `${variant.replaceAll(' ', '-')}-${program}`
+    const typed = <T>(name: string, schema: object, more: typeof options) =>
+      topic(`${variant.replaceAll(' ', '-')}-${name}`, {
+        key: avro<string>({ registry, schema: { type: 'string' }, ...more } as never),
+        value: avro<T>({ registry, schema, ...more } as never),
+      })
+    const topicsFor = (more: typeof options) => ({
+      sums: typed<Sum>('sums', sumSchema(), more),
+      labels: typed<Label>('labels', labelSchema, more),
+      global: typed<Label>('global', labelSchema, more),
+    })
+    const [written, read] = [topicsFor({ schemaIdIn: options.schemaIdIn ?? 'prefix' }), topicsFor(options)]
+    for (const { name, key, value } of Object.values(written)) await prepareSerdes(name, key, value)
+    const builder = new StreamsBuilder()
+    const sides = { builder, left: builder.stream(read.sums), right: builder.stream(read.labels), labels: read.global }
+    const totals: unknown[] = []
+    programs[program]!(sides).foreach((sum) => void totals.push(sum?.total))
+    const driver = new TopologyTestDriver(builder.build(), { applicationId })
+    const producers = topicsFor({ schemaIdIn: options.schemaIdIn ?? 'prefix' })
+    await driver.createInputTopic(producers.labels).pipeInput('b', { label: 'tea' }, 1)
+    await driver.createInputTopic(producers.sums).pipeInput('a', { total: 7 }, 2)
+    await driver.restart()
+    await driver.createInputTopic(producers.sums).pipeInput('a', { total: 1 }, 20)
+    expect(totals).toContain(7)
+    expect(totals.includes(-1)).toBe(program === 'outerJoin')
+  })
 })

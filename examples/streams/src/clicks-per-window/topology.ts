@@ -17,7 +17,7 @@ export const stores = ['open-minutes']
 export function topology(): Topology {
   const builder = new StreamsBuilder()
   builder
-    .stream(clicks, { timestamps: eventTime })
+    .stream(clicks, { timestamps: eventTime, tombstones: 'skip' })
     .groupByKey()
     .windowedBy(TimeWindows.ofSizeAndGrace('1m', '10s'))
     .count({ store: 'open-minutes' })

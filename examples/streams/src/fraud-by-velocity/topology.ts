@@ -59,7 +59,7 @@ export function topology(): Topology {
   })
   const builder = new StreamsBuilder()
   builder
-    .stream(charges, { timestamps: eventTime })
+    .stream(charges, { timestamps: eventTime, tombstones: 'skip' })
     .filter((charge, card) => card !== null && typeof charge.amount === 'number')
     .processValues(() => new VelocityCheck(), { stores: [amounts] })
     .to(fraudAlerts)

@@ -30,9 +30,9 @@ export function topology(): Topology {
   // A payment counts if it was made up to 15 minutes after its order. It may arrive 5 minutes late.
   const window = JoinWindows.ofTimeDifferenceAndGrace('15m', '5m').before(0)
   const outcomes = builder
-    .stream(orders, { timestamps: eventTime })
+    .stream(orders, { timestamps: eventTime, tombstones: 'skip' })
     .leftJoin(
-      builder.stream(payments, { timestamps: eventTime }),
+      builder.stream(payments, { timestamps: eventTime, tombstones: 'skip' }),
       (order, payment) => ({ total: order.total, paid: payment?.amount ?? null }),
       window,
       { store: 'waiting' },

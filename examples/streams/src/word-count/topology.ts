@@ -10,7 +10,7 @@ export const stores = ['counts']
 export function topology(): Topology {
   const builder = new StreamsBuilder()
   builder
-    .stream(lines)
+    .stream(lines, { tombstones: 'skip' })
     .flatMapValues((line: string | null) => line?.toLowerCase().match(/[\p{L}\p{M}\p{N}]+/gu) ?? [], {
       value: string(),
     })

@@ -40,6 +40,8 @@ interface Reader {
 /** What is known of the keys or of the values of one topic. */
 interface Place {
   readonly context: SerdeContext
+  /** A state store keeps no headers, so its values always have the schema id in front. */
+  readonly isStore?: boolean
   /** By the name of their type. */
   readonly writers: Lookups<string, Writer>
   /** By id or GUID, with the path where it is not that of the first message. */
@@ -102,13 +104,11 @@ export class SchemaSerde<T> implements Serde<T> {
    * They stay until the next call, whatever `latestTtlMs` says.
    */
   async prepare(context: SerdeContext): Promise<void> {
-    const place = this.#newPlace(context, undefined)
+    const place = { ...this.#newPlace(context, undefined), isStore: true }
     for (const typeName of (await this.#format.typeNames?.()) ?? ['']) {
       const writer = await place.writers.find(typeName, () => this.#findWriter(place, typeName))
-      if (writer.header !== undefined || writer.rules !== undefined) {
-        const feature = writer.rules === undefined ? 'schema ids in headers' : 'a schema with rules'
-        throw new TypeError(`${writer.subject}: a state store cannot use ${feature}`)
-      }
+      if (writer.rules !== undefined)
+        throw new TypeError(`${writer.subject}: a state store cannot use a schema with rules`)
       await this.#loadReaders(place, writer)
     }
     this.#places[context.part].set(context.topic, place)
@@ -176,7 +176,7 @@ export class SchemaSerde<T> implements Serde<T> {
     return { context, writers: new Lookups(options), readers: new Lookups(options) }
   }
 
-  async #findWriter({ context }: Place, typeName: string): Promise<Writer> {
+  async #findWriter({ context, isStore }: Place, typeName: string): Promise<Writer> {
     const { schemaIdIn } = this.#options
     const given = this.#format.given(typeName)
     const own = writesGiven(this.#options) ? await given?.encoder() : undefined
@@ -188,7 +188,7 @@ export class SchemaSerde<T> implements Serde<T> {
     const { part } = context
     const rules = await this.#writeRules(schema, { ...context, subject }, encoder)
     const common = { subject, id: schema.id, encoder, part, rules }
-    if (choiceFor(schemaIdIn, part) !== 'header') {
+    if (isStore || choiceFor(schemaIdIn, part) !== 'header') {
       return { ...common, prefix: prefixOf(schema.id, encoder.path), header: undefined }
     }
     if (schema.guid === undefined) {

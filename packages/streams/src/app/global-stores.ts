@@ -118,7 +118,8 @@ export class GlobalStores {
     const { topology, directory, settings } = this.#instance
     const state = await directory!.openTask('global')
     // Global processors have no sinks and no changelogs, and each instance would write the same dead letter.
-    const host = { ...instanceHost(this.#instance, state, { send: () => {} }), cacheMaxBytes: 0 }
+    const output = { send: () => {}, isInterrupted: () => this.#isStopping }
+    const host = { ...instanceHost(this.#instance, state, output), cacheMaxBytes: 0 }
     const nodes = subtopologiesOf(topology).flatMap((one) => (one.isGlobal ? one.nodes : []))
     const task = new Task({
       id: GLOBAL_TASK_ID,

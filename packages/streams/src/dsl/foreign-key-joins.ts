@@ -2,7 +2,9 @@ import { bytes, type Serde } from '@ottla/client'
 import { GraphNode } from '../graph/graph-node.ts'
 import { ForeignKeyJoin } from '../operators/foreign-key-join.ts'
 import { TableSource } from '../operators/table-source.ts'
+import { synchronousOrNull } from '../runtime/synchronous.ts'
 import { responseSerde, type SubscriptionResponse, subscriptionSerde } from '../serde/foreign-key-serdes.ts'
+import { responseKeySerde } from '../serde/join-codec.ts'
 import { builderOf } from '../state/key-value-stores.ts'
 import { timestampedForm } from '../state/value-form.ts'
 import type { StreamPartitioner } from '../topology/topology-node.ts'
@@ -53,6 +55,7 @@ export function joinByForeignKey<K, V, F, R, J>(
   const resultStore = storeNameOf(graph, 'KTABLE-FK-JOIN-OUTPUT-', options)
 
   left.operator.sendOldValues(true)
+  right.operator.sendOldValues(true)
   const leftView = left.operator.view()
   const rightView = right.operator.view()
   const joined = new GraphNode(resolve, (topology) => {
@@ -66,8 +69,8 @@ export function joinByForeignKey<K, V, F, R, J>(
     const topics = { registrations, responses }
     const work = new ForeignKeyJoin<K, V, F, R, J>({
       isLeft,
-      foreignKeyOf,
-      join,
+      foreignKeyOf: synchronousOrNull('the foreign-key function of a join', foreignKeyOf),
+      join: synchronousOrNull('the joiner of two tables', join),
       serdes,
       topics,
       leftView,
@@ -102,7 +105,11 @@ export function joinByForeignKey<K, V, F, R, J>(
       value: responseSerde,
       partitioner: (_key, { partition }) => (partition < 0 ? undefined : partition),
     })
-    topology.addSource(responseSource, { topics: responses, key: serdes.key, value: responseSerde })
+    topology.addSource(responseSource, {
+      topics: responses,
+      key: responseKeySerde(serdes.key, registrations, responses),
+      value: responseSerde,
+    })
     topology.addProcessor(resolve, () => work.resolving(), { parents: [responseSource], stores: leftView.stores })
     topology.copartitioned.push([...right.sources, registrationSource], [...left.sources, responseSource])
   })
@@ -115,5 +122,13 @@ export function joinByForeignKey<K, V, F, R, J>(
     topology.addProcessor(result, () => operator.make(), { parents, stores })
   })
   graph.add([joined], node)
-  return { graph, node, ...serdes, sources: left.sources, operator, store: options.store }
+  return {
+    graph,
+    node,
+    ...serdes,
+    sources: left.sources,
+    operator,
+    store: options.store,
+    isVersioned: options.history !== undefined,
+  }
 }

@@ -5,6 +5,7 @@ import type { Graph } from '../graph/graph.ts'
 import { KeyValueTableStore } from '../state/key-value-table-store.ts'
 import type { StoreBuilder } from '../state/store-builder.ts'
 import type { TableStore } from '../state/table-store.ts'
+import type { StoreFormat } from '../state/value-form.ts'
 import { versionedKeyValueStore } from '../state/versioned-store.ts'
 import type { Topology } from '../topology/topology.ts'
 import type { Materialized } from './options.ts'
@@ -46,8 +47,16 @@ export function tableStore<K, V>(
   const { history } = options
   if (history !== undefined) refuseMaxEntries(name, options)
   return history === undefined
-    ? KeyValueTableStore.builder(name, store, topology.storeDefaults.format)
+    ? KeyValueTableStore.builder(name, store, formatOf(topology, store))
     : versionedKeyValueStore(name, Object.assign({ history }, store))
+}
+
+/** As in Kafka, `dsl.store.format` does not apply to stores in memory. */
+export function formatOf(
+  topology: Topology,
+  { isInMemory }: { readonly isInMemory?: boolean | undefined },
+): StoreFormat | undefined {
+  return isInMemory ? undefined : topology.storeDefaults.format
 }
 
 export function refuseMaxEntries(store: string, { maxEntries }: { readonly maxEntries?: number | undefined }): void {

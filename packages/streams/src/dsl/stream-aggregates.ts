@@ -8,6 +8,7 @@ import type { TableOperator } from '../operators/table-operator.ts'
 import { FixedWindowAggregate, type WindowAggregateOptions } from '../operators/window-aggregate.ts'
 import type { Processor } from '../processor.ts'
 import type { Change } from '../record.ts'
+import { synchronous } from '../runtime/synchronous.ts'
 import { sessionWindowedSerde, timeWindowedSerde } from '../serde/windowed-serde.ts'
 import type { StoreOptions } from '../state/key-value-stores.ts'
 import type { StoreBuilder } from '../state/store-builder.ts'
@@ -17,7 +18,7 @@ import type { Topology } from '../topology/topology.ts'
 import type { Windowed } from '../windowed.ts'
 import { type FixedWindows, type SessionWindows, SlidingWindows } from '../windows.ts'
 import { type EmitStrategy, type Materialized, type Named, retentionOf } from './options.ts'
-import { historyOf, refuseMaxEntries, storeNameOf, tableStore } from './stores.ts'
+import { formatOf, historyOf, refuseMaxEntries, storeNameOf, tableStore } from './stores.ts'
 import type { StreamGroup } from './stream-group.ts'
 import { processorNode } from './stream-part.ts'
 import type { TablePart } from './table-part.ts'
@@ -47,7 +48,7 @@ export function withoutWindows<K, V, A>(
 ): AggregateKind<K, V, K, A> {
   return {
     key: serdes.key,
-    operatorOf: (store, add) => new Aggregate(store, begin, add),
+    operatorOf: (store, add) => new Aggregate(store, synchronous('an initializer', begin), add),
     storeOf: (topology, store) => tableStore(topology, store, options, serdes),
   }
 }
@@ -65,7 +66,12 @@ export function withWindows<K, V, A>(
     key: serdes.key && timeWindowedSerde(serdes.key, size),
     graceMs: windows.graceMs,
     operatorOf: (store, add) => {
-      const how: WindowAggregateOptions<K, V, A> = { store, begin, add, isFinalOnly: emit === 'onWindowClose' }
+      const how: WindowAggregateOptions<K, V, A> = {
+        store,
+        begin: synchronous('an initializer', begin),
+        add,
+        isFinalOnly: emit === 'onWindowClose',
+      }
       return windows instanceof SlidingWindows
         ? new SlidingAggregate(windows, how)
         : new FixedWindowAggregate(windows, how)
@@ -75,8 +81,8 @@ export function withWindows<K, V, A>(
       const resolved = storeOptionsOf(topology, store, options, serdes)
       return windowBuilder(
         store,
-        { ...resolved, size, retention },
-        inFormat(topology.storeDefaults.format, timestampedForm(resolved.value)),
+        { ...resolved, size, retention, ...(windows instanceof SlidingWindows && uncachedIfFinal(emit)) },
+        inFormat(formatOf(topology, resolved), timestampedForm(resolved.value)),
       )
     },
   }
@@ -100,11 +106,16 @@ export function withSessions<K, V, A>(
       const resolved = storeOptionsOf(topology, store, options, serdes)
       return sessionBuilder(
         store,
-        { ...resolved, retention },
-        inFormat(topology.storeDefaults.format, plainForm(resolved.value)),
+        { ...resolved, retention, ...uncachedIfFinal(emit) },
+        inFormat(formatOf(topology, resolved), plainForm(resolved.value)),
       )
     },
   }
+}
+
+/** Kafka does not cache sliding windows and sessions that emit on close, which shows in their changelogs. */
+function uncachedIfFinal(emit: EmitStrategy): { readonly isCached?: false } {
+  return emit === 'onWindowClose' ? { isCached: false } : {}
 }
 
 function storeOptionsOf<K, A>(

@@ -5,11 +5,11 @@ import { passingOn } from '../operators/stateless.ts'
 import { joiningSelf, joiningStreams, keepingWindow, type ValueJoiner } from '../operators/stream-join.ts'
 import type { StoreBuilder } from '../state/store-builder.ts'
 import { UnmatchedRecords } from '../state/unmatched-records.ts'
-import { windowStore } from '../state/window-stores.ts'
+import { joinWindowStore } from '../state/window-stores.ts'
 import type { Topology } from '../topology/topology.ts'
 import type { JoinWindows } from '../windows.ts'
 import type { Named } from './options.ts'
-import { partitionedByKey, type StreamPart } from './stream-part.ts'
+import { partitionedForJoin, type StreamPart } from './stream-part.ts'
 
 /** How the records of both streams are kept until their windows close. */
 export interface StreamJoined<K, L, R> extends Named {
@@ -40,14 +40,8 @@ export function joinStreams<K, L, R, J>(
   const [isLeftOuter, isRightOuter] = [kind !== 'inner', kind === 'outer']
   const key = options.key ?? left.key ?? right.key
   const serdes = { left: options.value ?? left.value, right: options.otherValue ?? right.value }
-  const here = partitionedByKey(
-    { ...left, key, value: serdes.left },
-    name === undefined ? left.node.name : `${name}-left`,
-  )
-  const there = partitionedByKey(
-    { ...right, key, value: serdes.right },
-    name === undefined ? right.node.name : `${name}-right`,
-  )
+  const here = partitionedForJoin(left, { key, value: serdes.left }, name && `${name}-left`)
+  const there = partitionedForJoin(right, { key, value: serdes.right }, name && `${name}-right`)
   const suffixes = {
     here: isRightOuter ? '-outer-this-join' : '-this-join',
     there: isLeftOuter ? '-outer-other-join' : '-other-join',
@@ -88,18 +82,17 @@ export function joinStreams<K, L, R, J>(
         ? UnmatchedRecords.builder(wanted, {
             key: keySerde,
             left: valueSerde(true),
-            right: valueSerde(false),
+            right: isRightOuter ? valueSerde(false) : undefined,
             isInMemory,
             isLogged: logging !== false,
           })
-        : windowStore(wanted, {
+        : joinWindowStore(wanted, {
             key: keySerde,
             value: valueSerde(wanted === storeHere),
             isInMemory,
             logging,
             size: windows.sizeMs,
             retention: windows.sizeMs + windows.graceMs,
-            hasDuplicates: true,
           })
     builders.set(wanted, builder)
     return builder

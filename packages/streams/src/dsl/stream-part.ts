@@ -2,7 +2,7 @@ import type { Serde } from '@ottla/client'
 import type { Graph } from '../graph/graph.ts'
 import type { GraphNode, NodeTraits } from '../graph/graph-node.ts'
 import { GraphNode as Node } from '../graph/graph-node.ts'
-import { newRepartition } from '../graph/repartition.ts'
+import { newRepartition, useUpRepartitionNumbers } from '../graph/repartition.ts'
 import type { Processor } from '../processor.ts'
 import type { StoreBuilder } from '../state/store-builder.ts'
 
@@ -46,4 +46,24 @@ export function partitionedByKey<K, V>(part: StreamPart<K, V>, name: string): St
   })
   graph.add([part.node], node)
   return { ...part, node, isRekeyed: false, sources: new Set([node.name]) }
+}
+
+const repartitionsForJoins = new WeakMap<object, Pick<StreamPart<never, never>, 'node' | 'sources'>>()
+
+/** Like `partitionedByKey`. All joins of a stream that have no name share one topic, which is named after its step. */
+export function partitionedForJoin<K, V>(
+  part: StreamPart<K, V>,
+  serdes: Pick<StreamPart<K, V>, 'key' | 'value'>,
+  name: string | undefined,
+): StreamPart<K, V> {
+  const typed = { ...part, ...serdes }
+  if (name !== undefined || !part.isRekeyed) return partitionedByKey(typed, name ?? '')
+  const known = repartitionsForJoins.get(part)
+  if (known !== undefined) {
+    useUpRepartitionNumbers(part.graph)
+    return { ...typed, node: known.node, sources: known.sources, isRekeyed: false }
+  }
+  const keyed = partitionedByKey(typed, part.node.name)
+  repartitionsForJoins.set(part, keyed)
+  return keyed
 }

@@ -25,6 +25,7 @@ import { TableMap } from '../operators/table-map.ts'
 import { TableTransform, type ValueTransformer } from '../operators/table-transform.ts'
 import type { FixedKeyProcessor, Processor, ProcessorOptions } from '../processor.ts'
 import type { Change } from '../record.ts'
+import { synchronous, synchronousOrNull } from '../runtime/synchronous.ts'
 import type { TopicNameExtractor } from '../topology/topology-node.ts'
 import type { Windowed } from '../windowed.ts'
 import { type FixedWindows, type JoinWindows, SessionWindows, SlidingWindows } from '../windows.ts'
@@ -53,7 +54,7 @@ import { processorNode, type StepOptions, type StreamPart } from './stream-part.
 import { streamToTable } from './stream-to-table.ts'
 import { type Suppressed, suppressTable } from './suppress.ts'
 import { aggregateTable } from './table-aggregates.ts'
-import { type Joined, joinTables, joinWithGlobalTable, joinWithTable } from './table-joins.ts'
+import { type InnerJoined, type Joined, joinTables, joinWithGlobalTable, joinWithTable } from './table-joins.ts'
 import type { GlobalTablePart, GroupedTablePart, TablePart } from './table-part.ts'
 
 // Streams become tables and tables streams: their classes are one idea, and stand in one file. What they do stands in others.
@@ -131,7 +132,8 @@ export class KStream<K, V> {
 
   /** Writes each record as a line of text, to the terminal if no other way is given. */
   print(options: PrintOptions<K, V> = {}): void {
-    const { label = this.part.node.name, write = console.log, mapper = defaultLine } = options
+    const { label = this.part.node.name, write = console.log } = options
+    const mapper = synchronous('the mapper of print', options.mapper ?? defaultLine)
     this.#step('KSTREAM-PRINTER-', options, () =>
       operator<K, V, never, never>(
         () =>
@@ -434,17 +436,19 @@ export class KTable<K, V> {
 
   /** A value that does not fit is deleted from the result. */
   filter(predicate: (value: V, key: K) => boolean, options: Materialized<K, V> & Named = {}): KTable<K, V> {
-    const map = (key: K, value: V) => (predicate(value, key) ? value : null)
+    const fits = synchronous('the predicate of a table', predicate)
+    const map = (key: K, value: V) => (fits(value, key) ? value : null)
     return this.#map('KTABLE-FILTER-', { map, isFilter: true }, options, this.part.value)
   }
 
   filterNot(predicate: (value: V, key: K) => boolean, options: Materialized<K, V> & Named = {}): KTable<K, V> {
-    return this.filter((value, key) => !predicate(value, key), options)
+    const fits = synchronous('the predicate of a table', predicate)
+    return this.filter((value, key) => !fits(value, key), options)
   }
 
   /** A null deletes the key from the result. */
   mapValues<R>(mapper: (value: V, key: K) => R | null, options: Materialized<K, R> & Named = {}): KTable<K, R> {
-    const map = (key: K, value: V) => mapper(value, key)
+    const map = synchronousOrNull('the mapper of a table', (key: K, value: V) => mapper(value, key))
     return this.#map('KTABLE-MAPVALUES-', { map, isFilter: false }, options)
   }
 
@@ -482,7 +486,8 @@ export class KTable<K, V> {
     options: Serdes<K2, V2> & Named = {},
   ): KGroupedTable<K2, V2> {
     const { graph, node, operator: source } = this.part
-    const step = processorNode(graph.nameStep('KTABLE-SELECT-', options.name), () => regrouping(mapper))
+    const select = synchronous('the groupBy function of a table', mapper)
+    const step = processorNode(graph.nameStep('KTABLE-SELECT-', options.name), () => regrouping(select))
     graph.add([node], step)
     source.sendOldValues(true)
     return new KGroupedTable({ graph, node: step, key: options.key, value: options.value, name: options.name })
@@ -492,7 +497,7 @@ export class KTable<K, V> {
   join<R, J>(
     other: KTable<K, R>,
     joiner: (left: V, right: R, key: K) => J | null,
-    options: Materialized<K, J> & Named = {},
+    options: Materialized<K, J> & InnerJoined = {},
   ): KTable<K, J> {
     return new KTable(
       joinTables('inner', this.part, other.part, joiner as (left: V | null, right: R | null) => J | null, options),
@@ -560,7 +565,19 @@ export class KTable<K, V> {
       topology.addProcessor(name, () => transform.make(), { parents, stores: [...own, ...(options.stores ?? [])] })
     })
     graph.add([node], step)
-    return new KTable<K, R>({ ...this.part, ...part, node: step, operator: transform, store: options.store })
+    return new KTable<K, R>({
+      ...this.part,
+      ...part,
+      node: step,
+      operator: transform,
+      store: options.store,
+      isVersioned: this.#isVersionedAfter(options),
+    })
+  }
+
+  /** A step without a store of its own reads the versions of the table before it. */
+  #isVersionedAfter({ store, history }: Pick<Materialized<K, never>, 'store' | 'history'>): boolean {
+    return store === undefined ? (this.part.isVersioned ?? this.part.historyMs !== undefined) : history !== undefined
   }
 
   #map<R>(
@@ -572,7 +589,12 @@ export class KTable<K, V> {
     const { graph, node, key } = this.part
     // A store without a name is of no use here, but Kafka's library counts it.
     if (options.store === undefined && isMaterialized(options)) graph.nameStore(prefix)
-    const map = new TableMap<K, V, R>({ before: this.part.operator, store: options.store, ...how })
+    const map = new TableMap<K, V, R>({
+      before: this.part.operator,
+      store: options.store,
+      isAfterVersioned: this.#isVersionedAfter({}),
+      ...how,
+    })
     const name = graph.nameStep(prefix, options.name)
     const part = { key: options.key ?? key, value: options.value ?? value }
     const step = new GraphNode(name, (topology, parents) => {
@@ -580,7 +602,14 @@ export class KTable<K, V> {
       topology.addProcessor(name, () => map.make(), { parents, stores })
     })
     graph.add([node], step)
-    return new KTable<K, R>({ ...this.part, ...part, node: step, operator: map, store: options.store })
+    return new KTable<K, R>({
+      ...this.part,
+      ...part,
+      node: step,
+      operator: map,
+      store: options.store,
+      isVersioned: this.#isVersionedAfter(options),
+    })
   }
 }
 
@@ -870,7 +899,7 @@ export class KGroupedTable<K, V> {
     subtractor: Aggregator<K, V, A>,
     options: Materialized<K, A> & Named = {},
   ): KTable<K, A> {
-    const how = { begin: initializer, add: adder, subtract: subtractor }
+    const how = { begin: synchronous('an initializer', initializer), add: adder, subtract: subtractor }
     return this.#aggregate('KTABLE-AGGREGATE-', how, options)
   }
 

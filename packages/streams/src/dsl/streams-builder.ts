@@ -1,9 +1,10 @@
-import type { Topic } from '@ottla/client'
+import type { Serde, Topic } from '@ottla/client'
 import { StreamsError } from '../errors.ts'
 import { Graph, type Optimization } from '../graph/graph.ts'
 import { GraphNode } from '../graph/graph-node.ts'
 import { TableSource } from '../operators/table-source.ts'
 import type { Processor } from '../processor.ts'
+import { sourceSerde } from '../serde/source-serde.ts'
 import type { StateStore } from '../state/state-store.ts'
 import type { StoreBuilder } from '../state/store-builder.ts'
 import type { DefaultSerdes, StoreDefaults, Topology } from '../topology/topology.ts'
@@ -44,15 +45,31 @@ export class StreamsBuilder {
     this.#options = options
   }
 
-  /** The records of topics. Where a topic has tombstones, say so by the type of its serde: their value is null. */
-  stream<K, V>(topics: TopicsToRead<K, V>, options: Consumed<K, V> = {}): KStream<K, V> {
+  /**
+   * The records of topics. A tombstone is a record whose value is null. `tombstones: 'keep'` adds null to the type of
+   * the values, and `'skip'` drops such records. Without the option they are kept, but the type does not show it.
+   *
+   * @example
+   * builder.stream(orders, { tombstones: 'keep' }).mapValues((order) => order?.total ?? 0)
+   */
+  stream<K, V>(
+    topics: TopicsToRead<K, V>,
+    options: Consumed<K, V> & { readonly tombstones: 'keep' },
+  ): KStream<K, V | null>
+  stream<K, V>(
+    topics: TopicsToRead<K, V>,
+    options: Consumed<K, V> & { readonly tombstones: 'skip' },
+  ): KStream<K, NonNullable<V>>
+  stream<K, V>(topics: TopicsToRead<K, V>, options?: Consumed<K, V>): KStream<K, V>
+  stream<K, V>(topics: TopicsToRead<K, V>, options: Consumed<K, V> & { tombstones?: 'keep' | 'skip' } = {}): unknown {
+    const { tombstones } = options
     const { names, key, value } = toRead(topics, options)
     const name = this.#graph.nameStep('KSTREAM-SOURCE-', options.name)
     const { reset, timestamps } = options as Consumed<unknown, unknown>
     const node = new GraphNode(
       name,
-      (topology) => topology.addSource(name, { topics: names, key, value, reset, timestamps }),
-      { source: { topics: names, reset, timestamps, isTable: false } },
+      (topology) => topology.addSource(name, { topics: names, key, value, reset, timestamps, tombstones }),
+      { source: { topics: names, reset, timestamps, isTable: false, skipsTombstones: tombstones === 'skip' } },
     )
     this.#graph.add([this.#graph.root], node)
     return new KStream({ graph: this.#graph, node, key, value, isRekeyed: false, sources: new Set([name]) })
@@ -168,7 +185,9 @@ function toRead<K, V>(
   if (typeof topics === 'object' && 'serialize' in (topics as object)) throw new TypeError('a serde is not a topic')
   const typed = typeof topics === 'object' && 'key' in topics ? topics : undefined
   const names = typed !== undefined ? [typed.name] : topics instanceof RegExp ? topics : ([topics].flat() as string[])
-  return { names, key: options.key ?? typed?.key, value: options.value ?? typed?.value }
+  const inherited = <T>(serde: Serde<T> | undefined) =>
+    serde === undefined || names instanceof RegExp ? serde : sourceSerde(serde, names[0]!)
+  return { names, key: inherited(options.key ?? typed?.key), value: inherited(options.value ?? typed?.value) }
 }
 
 const GENERATED_NAME = /[A-Z]-\d{10}(-|$)/

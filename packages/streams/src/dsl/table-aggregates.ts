@@ -35,5 +35,13 @@ export function aggregateTable<K, V, A>(
   )
   graph.add([repartition], step)
   const sources = new Set([source])
-  return { graph, node: step, ...serdes, sources, operator: aggregate, store: options.store }
+  return {
+    graph,
+    node: step,
+    ...serdes,
+    sources,
+    operator: aggregate,
+    store: options.store,
+    isVersioned: options.history !== undefined,
+  }
 }

@@ -5,12 +5,13 @@ import type { KeyValueMapper } from '../operators/stateless.ts'
 import type { ValueJoiner } from '../operators/stream-join.ts'
 import { TableJoin, type TableJoinKind } from '../operators/table-join.ts'
 import { lookingUp } from '../operators/table-lookup.ts'
+import { synchronousOrNull } from '../runtime/synchronous.ts'
 import { JoinBuffer } from '../state/join-buffer.ts'
 import type { StoreBuilder } from '../state/store-builder.ts'
 import type { Topology } from '../topology/topology.ts'
 import type { Materialized, Named } from './options.ts'
 import { isMaterialized, storeNameOf, tableStore } from './stores.ts'
-import { partitionedByKey, processorNode, type StreamPart } from './stream-part.ts'
+import { partitionedForJoin, processorNode, type StreamPart } from './stream-part.ts'
 import type { GlobalTablePart, TablePart } from './table-part.ts'
 
 /** How a stream is joined with a table. */
@@ -19,6 +20,15 @@ export interface Joined<K, V> extends Named {
   readonly value?: Serde<V> | undefined
   /** How long records wait for late versions of the table, which has to have a `history`. */
   readonly grace?: Duration | undefined
+}
+
+/** How two tables are joined by key in an inner join. */
+export interface InnerJoined extends Named {
+  /**
+   * Deletes the result also if both rows are deleted between two commits. Kafka Streams then sends no tombstone, because
+   * each deletion finds the other row gone from the cache already. Off by default, to produce Kafka's records.
+   */
+  readonly sendsAllDeletes?: boolean | undefined
 }
 
 export function joinWithTable<K, V, VT, J>(
@@ -31,25 +41,24 @@ export function joinWithTable<K, V, VT, J>(
   const { graph } = stream
   const key = options.key ?? stream.key ?? table.key
   const value = options.value ?? stream.value
-  const keyed = partitionedByKey({ ...stream, key, value }, options.name ?? stream.node.name)
+  const keyed = partitionedForJoin(stream, { key, value }, options.name)
   const name = graph.nameStep(isLeft ? 'KSTREAM-LEFTJOIN-' : 'KSTREAM-JOIN-', options.name)
   const view = table.operator.view()
   const keyOf = (own: K) => own
   const buffer = bufferOf(name, table, options)
   const node = new GraphNode(
     name,
-    (topology) => {
+    (topology, parents) => {
       const make = () => lookingUp({ view, keyOf, join, isLeft, buffer })
       const own = buffer && joinBuffer(topology, buffer.store, { key, value })
-      // The table is a parent in the graph alone: its store has to be there, and its changes do not come here.
       topology.addProcessor(name, make, {
-        parents: [keyed.node.name],
-        stores: own ? [...view.stores, own] : view.stores,
+        parents,
+        stores: own ? [own, ...view.stores] : view.stores,
       })
     },
     { acceptsNullKeys: isLeft },
   )
-  graph.add([keyed.node, table.node], node)
+  graph.add([keyed.node], node)
   graph.copartition(keyed.sources, table.sources)
   const sources = new Set([...keyed.sources, ...table.sources])
   return { graph, node, key, value: undefined, isRekeyed: false, sources }
@@ -90,7 +99,9 @@ export function joinWithGlobalTable<K, V, KT, VT, J>(
 ): StreamPart<K, J> {
   const { graph, key } = stream
   const name = graph.nameStep('KSTREAM-LEFTJOIN-', options.name)
-  const node = processorNode(name, () => lookingUp({ view: table.view, keyOf, join, isLeft }))
+  const node = processorNode(name, () => lookingUp({ view: table.view, keyOf, join, isLeft }), {
+    acceptsNullKeys: isLeft,
+  })
   graph.add([stream.node], node)
   return { ...stream, node, key, value: undefined }
 }
@@ -100,7 +111,7 @@ export function joinTables<K, L, R, J>(
   left: TablePart<K, L>,
   right: TablePart<K, R>,
   join: (left: L | null, right: R | null, key: K) => J | null,
-  options: Materialized<K, J> & Named,
+  options: Materialized<K, J> & InnerJoined,
 ): TablePart<K, J> {
   const { graph } = left
   // Without a name its store still exists: the join says how to keep its values.
@@ -108,7 +119,14 @@ export function joinTables<K, L, R, J>(
   const merge = graph.nameStep('KTABLE-MERGE-', options.name)
   const joinLeft = graph.namePart('KTABLE-JOINTHIS-', options.name, '-join-this')
   const joinRight = graph.namePart('KTABLE-JOINOTHER-', options.name, '-join-other')
-  const operator = new TableJoin<K, L, R, J>({ kind, left: left.operator, right: right.operator, join, store })
+  const operator = new TableJoin<K, L, R, J>({
+    kind,
+    left: left.operator,
+    right: right.operator,
+    join: synchronousOrNull('the joiner of two tables', join),
+    store,
+    sendsAllDeletes: options.sendsAllDeletes === true,
+  })
   const serdes = { key: options.key ?? left.key ?? right.key, value: options.value }
   const node = new GraphNode(merge, (topology) => {
     const { leftView, rightView } = operator
@@ -123,5 +141,5 @@ export function joinTables<K, L, R, J>(
   graph.add([left.node, right.node], node)
   graph.copartition(left.sources, right.sources)
   const sources = new Set([...left.sources, ...right.sources])
-  return { graph, node, ...serdes, sources, operator, store: options.store }
+  return { graph, node, ...serdes, sources, operator, store: options.store, isVersioned: options.history !== undefined }
 }

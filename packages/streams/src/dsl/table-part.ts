@@ -18,6 +18,8 @@ export interface TablePart<K, V> {
   readonly graceMs?: number | undefined
   /** How far back it knows what its values were; undefined if it does not. */
   readonly historyMs?: number | undefined
+  /** Whether its changes come from a versioned store. If undefined, `historyMs` decides. */
+  readonly isVersioned?: boolean | undefined
 }
 
 /** What the builder knows of a table that is grouped by another key. */

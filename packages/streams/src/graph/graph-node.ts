@@ -7,6 +7,7 @@ export interface SourceTraits {
   readonly reset: OffsetReset | undefined
   readonly timestamps: TimestampExtractor | undefined
   readonly isTable: boolean
+  readonly skipsTombstones?: boolean
 }
 
 export interface RepartitionTraits {

@@ -15,6 +15,9 @@ export function mergeSources(root: GraphNode): void {
     if (JSON.stringify(same.traits.source!.reset) !== JSON.stringify(source.reset)) {
       throw new StreamsError('topology', `the streams of ${String(source.topics)} begin at different offsets`)
     }
+    if (same.traits.source!.skipsTombstones !== source.skipsTombstones) {
+      throw new StreamsError('topology', `all streams of ${String(source.topics)} must skip tombstones, or none`)
+    }
     for (const child of [...node.children]) {
       node.removeChild(child)
       same.addChild(child)

@@ -1,6 +1,6 @@
 import { bytes } from '@ottla/client'
 import { inOrder, type MaybePromise, whenReady } from '../maybe-promise.ts'
-import type { Processor, ProcessorContext } from '../processor.ts'
+import type { Processor } from '../processor.ts'
 import { type Change, StreamRecord } from '../record.ts'
 import {
   Instruction,
@@ -11,12 +11,24 @@ import {
 } from '../serde/foreign-key-serdes.ts'
 import { JoinCodec, type JoinSerdes, type JoinTopics } from '../serde/join-codec.ts'
 import type { KeyValueStore } from '../state/key-value-store.ts'
+import { toRowKey } from '../state/rows.ts'
 import type { ValueAndTimestamp } from '../state/value-form.ts'
-import { operator, type Work } from './operator.ts'
-import type { TableView } from './table-view.ts'
+import { CommitChecks } from './commit-checks.ts'
+import { type OperatorContext, operator, type Work } from './operator.ts'
+import type { TableReader, TableView } from './table-view.ts'
 
 type Bytes = Uint8Array
 type SubscriptionStore = KeyValueStore<Bytes, ValueAndTimestamp<Subscription>>
+type RecordTime = Pick<StreamRecord<unknown, unknown>, 'timestamp' | 'headers'>
+
+/** What the steps of one join in one task share. */
+interface SharedState<K, V, F, R> {
+  /** Right keys whose value was sent to a subscriber while a cache still held it back. */
+  readonly cachedAnswers: CommitChecks<F>
+  right?: TableReader<F, R>
+  /** Subscribes a left row again, and asks for a response also if there is no match. */
+  askAgain?: (key: K, value: V, foreignKey: F | null) => MaybePromise<void>
+}
 
 export interface ForeignKeyJoinParts<K, V, F, R, J> {
   readonly isLeft: boolean
@@ -44,31 +56,25 @@ export class ForeignKeyJoin<K, V, F, R, J> {
   /** Behind the left table: tells the right one what changed. */
   subscribing(): Processor<K, Change<V>, F | null, Subscription> {
     const { isLeft, foreignKeyOf } = this.#parts
-    return this.#operator((processing: ProcessorContext<F | null, Subscription>, codec) => {
+    return this.#operator((processing: OperatorContext<F | null, Subscription>, codec) => {
       const partition = Number(processing.taskId.slice(processing.taskId.indexOf('_') + 1))
+      const senderFor = (key: K, value: V | null, { timestamp, headers }: RecordTime) => {
+        const row = { hash: codec.hashOf(value), key: codec.keyBytes(key), partition }
+        return (foreignKey: F | null, instruction: Instruction) =>
+          processing.forward(new StreamRecord(foreignKey, { instruction, ...row }, timestamp, headers))
+      }
+      this.#shared(processing).askAgain = (key, value, foreignKey) =>
+        senderFor(key, value, processing.recordContext)(foreignKey, Instruction.answer)
       return (record) => {
         const { key, value: change } = record
         const { newValue, oldValue, isLatest } = change
-        if (key === null || !isLatest) return
-        const keyBytes = codec.keyBytes(key)
-        const hash = codec.hashOf(newValue)
-        const send = (foreignKey: F | null, instruction: Instruction) =>
-          processing.forward(
-            new StreamRecord(
-              foreignKey,
-              { instruction, hash, key: keyBytes, partition },
-              record.timestamp,
-              record.headers,
-            ),
-          )
+        if (key === null || !isLatest || (oldValue === null && newValue === null)) return
+        const send = senderFor(key, newValue, record)
         const oldKey = oldValue === null ? null : foreignKeyOf(oldValue, key)
         const newKey = newValue === null ? null : foreignKeyOf(newValue, key)
-        const hasMoved = oldKey !== null && !codec.isSameKey(oldKey, newKey)
-        if (oldValue === null && newValue === null) return
-        if (newValue === null && !isLeft) return oldKey === null ? undefined : send(oldKey, Instruction.forgetAndAnswer)
         // Without a key to point to, only a left join has a result.
-        if (newKey === null && !isLeft) return
-        if (oldValue !== null && oldKey === null && !isLeft) return
+        if (newKey === null && !isLeft) return oldKey === null ? undefined : send(oldKey, Instruction.forgetAndAnswer)
+        const hasMoved = oldKey !== null && !codec.isSameKey(oldKey, newKey)
         const hasToAnswer = isLeft || hasMoved
         return whenReady(hasMoved ? send(oldKey, Instruction.forget) : undefined, () =>
           send(newKey, hasToAnswer ? Instruction.answer : Instruction.answerIfFound),
@@ -100,12 +106,17 @@ export class ForeignKeyJoin<K, V, F, R, J> {
   answering(): Processor<F | null, Subscription, Bytes, SubscriptionResponse> {
     return this.#operator((processing, codec) => {
       const table = this.#parts.rightView.open(processing)
+      const shared = this.#shared(processing)
+      shared.right = table
       return ({ key: foreignKey, value, timestamp, headers }) => {
         const { instruction, hash, key, partition } = value
         if (instruction === Instruction.forget) return
         const found = foreignKey === null ? null : table.read(foreignKey)
         if (found === null && instruction === Instruction.answerIfFound) return
         const isAnswered = found !== null && instruction !== Instruction.forgetAndAnswer
+        if (isAnswered && table.cache?.holdsBack(foreignKey!)) {
+          shared.cachedAnswers.set(table.cache.idOf(foreignKey!), foreignKey!)
+        }
         const response = { hash, value: isAnswered ? codec.otherBytes(found.value) : null, partition }
         const time = Math.max(timestamp, found?.timestamp ?? -1)
         return processing.forward(new StreamRecord(key, response, time, headers))
@@ -117,30 +128,56 @@ export class ForeignKeyJoin<K, V, F, R, J> {
   announcing(): Processor<F, Change<R>, Bytes, SubscriptionResponse> {
     return this.#operator((processing, codec) => {
       const store = processing.getStateStore<SubscriptionStore>(this.#parts.store)
-      return (record) => {
-        const { key: foreignKey, value: change, timestamp, headers } = record
-        if (foreignKey === null || !change.isLatest) return
+      const announce = (foreignKey: F, newValue: R | null, { timestamp, headers }: RecordTime) => {
         const prefix = subscriptionKey(codec.foreignKeyBytes(foreignKey), new Uint8Array())
-        const value = change.newValue === null ? null : codec.otherBytes(change.newValue)
+        const value = newValue === null ? null : codec.otherBytes(newValue)
         const subscribed = [...store.prefixScan(prefix, bytes())]
         return inOrder(subscribed, ([rowKey, { value: subscription }]) => {
           const { hash, partition } = subscription
           return processing.forward(new StreamRecord(ownKeyOf(rowKey), { hash, value, partition }, timestamp, headers))
         })
       }
+      const shared = this.#shared(processing)
+      shared.cachedAnswers.checkWith(processing, (foreignKey) => {
+        if (shared.right!.read(foreignKey) === null) return announce(foreignKey, null, processing.recordContext)
+      })
+      return (record) => {
+        const { key: foreignKey, value: change } = record
+        if (foreignKey === null || !change.isLatest) return
+        if (!shared.cachedAnswers.isEmpty) shared.cachedAnswers.take(shared.right!.cache!.idOf(foreignKey))
+        return announce(foreignKey, change.newValue, record)
+      }
     })
   }
 
   /** Beside the left table again: joins the row with the answer, if the row is what it was when it asked. */
   resolving(): Processor<K, SubscriptionResponse, K, J | null> {
-    const { isLeft, join, leftView } = this.#parts
+    const { isLeft, join, foreignKeyOf, leftView } = this.#parts
     return this.#operator((processing, codec) => {
       const table = leftView.open(processing)
+      const idOf = (key: K) => toRowKey(codec.keyBytes(key))
+      // A response that would delete a result is dropped if its row has changed since. The change may bring no other
+      // response: an inner join gets none for a missing right row, and a cache may never report the change.
+      const droppedDeletions = new CommitChecks<K>()
+      droppedDeletions.checkWith(processing, (key) => {
+        const row = table.read(key)
+        const foreignKey = row === null ? null : foreignKeyOf(row.value, key)
+        if (row !== null && (foreignKey !== null || isLeft)) {
+          return this.#shared(processing).askAgain!(key, row.value, foreignKey)
+        }
+        const { timestamp, headers } = processing.recordContext
+        return processing.forward(new StreamRecord(key, null, timestamp, headers))
+      })
       return (record): MaybePromise<void> => {
         const { key, value: response } = record
         const row = table.read(key)
-        if (!isEqual(codec.hashOf(row?.value ?? null), response.hash)) return
-        return whenReady(codec.readOther(response.value), (other) => {
+        if (!isEqual(codec.hashOf(row?.value ?? null), response.hash)) {
+          if (isLeft ? response.hash === null : response.value === null) droppedDeletions.set(idOf(key), key)
+          return
+        }
+        if (!droppedDeletions.isEmpty) droppedDeletions.take(idOf(key))
+        const read = response.value === null ? null : processing.retrying(() => codec.readOther(response.value))
+        return whenReady(read, (other) => {
           const joined = row === null || (other === null && !isLeft) ? null : join(row.value, other, key)
           return processing.forward(record.withValue(joined))
         })
@@ -148,14 +185,20 @@ export class ForeignKeyJoin<K, V, F, R, J> {
     })
   }
 
+  #shared(context: OperatorContext<never, never>): SharedState<K, V, F, R> {
+    return context.shared(this, () => ({ cachedAnswers: new CommitChecks<F>() }))
+  }
+
   /** An operator whose first record waits until the serdes have loaded their schemas. */
   #operator<KIn, VIn, KOut, VOut>(
-    begin: (context: ProcessorContext<KOut, VOut>, codec: JoinCodec<K, V, F, R>) => Work<KIn, VIn>,
+    begin: (context: OperatorContext<KOut, VOut>, codec: JoinCodec<K, V, F, R>) => Work<KIn, VIn>,
   ): Processor<KIn, VIn, KOut, VOut> {
     return operator((context) => {
-      const codec = new JoinCodec(this.#parts.serdes, context.applicationId, this.#parts.topics)
+      const { serdes, topics } = this.#parts
+      const codec = context.shared(serdes, () => new JoinCodec(serdes, context.applicationId, topics))
       const work = begin(context, codec)
-      return (record) => (codec.isPrepared ? work(record) : whenReady(codec.prepare(), () => work(record)))
+      const prepare = () => context.retrying(() => codec.prepare())
+      return (record) => (codec.isPrepared ? work(record) : whenReady(prepare(), () => work(record)))
     })
   }
 }

@@ -24,7 +24,7 @@ export function regrouping<K, V, K2, V2>(
     const chosen = (value: V | null): Pair<K2, V2> | undefined => {
       if (value === null) return undefined
       const pair = select(record.key, value)
-      return pair[0] === null || pair[1] === null ? undefined : pair
+      return (pair[0] ?? null) === null || (pair[1] ?? null) === null ? undefined : pair
     }
     const added = chosen(newValue)
     const removed = chosen(oldValue)

@@ -1,5 +1,5 @@
 import { inOrder, type MaybePromise, whenReady } from '../maybe-promise.ts'
-import type { Processor, ProcessorContext } from '../processor.ts'
+import type { Processor } from '../processor.ts'
 import type { Change } from '../record.ts'
 import type { SerdeSessionStore } from '../state/session-store.ts'
 import { Windowed } from '../windowed.ts'
@@ -40,7 +40,7 @@ export class SessionAggregate<K, V, A> implements TableOperator<Windowed<K>, A> 
   make(): Processor<K, V, Windowed<K>, Change<A>> {
     const { gapMs, graceMs } = this.#windows
     const { store: storeName, begin, add, isFinalOnly } = this.#options
-    return operator((context: ProcessorContext<Windowed<K>, Change<A>>) => {
+    return operator((context) => {
       const store = context.getStateStore<SerdeSessionStore<K, A>>(storeName)
       const forwarder = new WindowForwarder<K, A>(context, {
         isCached: store.isCached,
@@ -51,16 +51,16 @@ export class SessionAggregate<K, V, A> implements TableOperator<Windowed<K>, A> 
       store.onChange(({ key, newEntry, oldEntry }, { headers }) =>
         forwarder.sendOn({ key, newValue: newEntry, oldValue: oldEntry, timestamp: key.window.endMs, headers }),
       )
-      const results = new FinalResults<K, A>(context, context.emitIntervalMs, function* (after, until) {
+      const results = new FinalResults<K, A>(context, storeName, function* (after, until) {
         for (const [key, value] of store.endingBetween(after, until - 1))
           yield { key, value, timestamp: key.window.endMs }
       })
-      let streamTime = -1
+      const clock = context.streamClock(context.name, store.latestTime)
       return (record) => {
         const { key, value, timestamp } = record
         if (key === null) return
-        streamTime = Math.max(streamTime, timestamp)
-        const closeTime = streamTime - graceMs - gapMs
+        clock.time = Math.max(clock.time, timestamp)
+        const closeTime = clock.time - graceMs - gapMs
         const near = [...store.findSessions(key, timestamp - gapMs, timestamp + gapMs)]
         const startMs = Math.min(timestamp, ...near.map(([{ window }]) => window.startMs))
         const endMs = Math.max(timestamp, ...near.map(([{ window }]) => window.endMs))

@@ -5,6 +5,7 @@ import type { SerdeWindowStore } from '../state/window-store.ts'
 import type { Window } from '../windowed.ts'
 import type { SlidingWindows } from '../windows.ts'
 import type { FinalResults } from './final-results.ts'
+import type { StreamClock } from './operator.ts'
 import { WindowAggregate, type WindowAggregateOptions, type WindowUpdates } from './window-aggregate.ts'
 
 type Entry<A> = ValueAndTimestamp<A>
@@ -37,13 +38,13 @@ export class SlidingAggregate<K, V, A> extends WindowAggregate<K, V, A> {
   protected override work(
     updates: WindowUpdates<K, V, A>,
     results: FinalResults<K, A> | undefined,
+    clock: StreamClock,
   ): (record: StreamRecord<K, V>) => MaybePromise<void> {
     const { differenceMs, graceMs } = this.#windows
-    let streamTime = -1
     return (record) => {
       if (record.key === null || record.value === null) return
-      streamTime = Math.max(streamTime, record.timestamp)
-      const closeTime = streamTime - graceMs
+      clock.time = Math.max(clock.time, record.timestamp)
+      const closeTime = clock.time - graceMs
       const isLate = record.timestamp + 1 + differenceMs <= closeTime
       const add = record.timestamp < differenceMs ? this.#addEarly : this.#add
       const added = isLate ? undefined : add.call(this, updates, record, closeTime)

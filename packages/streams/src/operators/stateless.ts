@@ -15,7 +15,7 @@ export function filtering<K, V>(predicate: ValueMapper<K, V, boolean>, isWanted:
   return operator(
     (context) => (record) =>
       whenReady(predicate(record.value, record.key), (fits) =>
-        fits === isWanted ? context.forward(record) : undefined,
+        Boolean(fits) === isWanted ? context.forward(record) : undefined,
       ),
   )
 }

@@ -1,6 +1,8 @@
+import type { MaybePromise } from '../maybe-promise.ts'
 import type { Processor } from '../processor.ts'
-import type { Change } from '../record.ts'
+import { type Change, StreamRecord } from '../record.ts'
 import type { TableStore } from '../state/table-store.ts'
+import { CommitChecks } from './commit-checks.ts'
 import { operator } from './operator.ts'
 import { TableForwarder } from './table-forwarder.ts'
 import type { TableOperator } from './table-operator.ts'
@@ -14,6 +16,22 @@ export interface TableJoinOptions<K, L, R, J> {
   readonly right: TableOperator<K, R>
   readonly join: (left: L | null, right: R | null, key: K) => J | null
   readonly store: string | undefined
+  readonly sendsAllDeletes: boolean
+}
+
+/** One side has read a value that the cache of the other side still held back. */
+interface CachedRead<K> {
+  readonly key: K
+  /** The last value other than null that was read. */
+  readonly seen: unknown
+  /** Set if the reading side was deleted and could not send a tombstone, because the other side was deleted too. */
+  readonly deletion: Change<unknown> | undefined
+}
+
+interface JoinSide<K> {
+  readonly checks: CommitChecks<CachedRead<K>>
+  /** This side's table. Only the other side is connected to its stores. */
+  reader?: TableReader<K, unknown>
 }
 
 /** The join of two tables by their keys. A change of either side looks up the other one. */
@@ -46,17 +64,19 @@ export class TableJoin<K, L, R, J> implements TableOperator<K, J> {
           const value = this.#joined(l?.value ?? null, r?.value ?? null, key)
           return value === null ? null : { value, timestamp: Math.max(l?.timestamp ?? -1, r?.timestamp ?? -1) }
         }
-        return { isVersioned: false, read, readAt: read }
+        const cached = left.cache ?? right.cache
+        const cache = cached && {
+          idOf: cached.idOf,
+          holdsBack: (key: K) => left.cache?.holdsBack(key) === true || right.cache?.holdsBack(key) === true,
+        }
+        return { isVersioned: false, cache, read, readAt: read }
       },
     }
   }
 
-  sendOldValues(mayAddStore: boolean): boolean {
-    const { store, left, right } = this.#options
-    if (store === undefined) {
-      left.sendOldValues(mayAddStore)
-      right.sendOldValues(mayAddStore)
-    }
+  sendOldValues(): boolean {
+    this.#options.left.sendOldValues(true)
+    this.#options.right.sendOldValues(true)
     this.#sendsOldValues = true
     return true
   }
@@ -64,12 +84,12 @@ export class TableJoin<K, L, R, J> implements TableOperator<K, J> {
   /** The step behind the left table. */
   makeLeft(): Processor<K, Change<L>, K, Change<J>> {
     const needsOther = this.#options.kind === 'inner'
-    return this.#side(this.rightView, needsOther, (own, other, key) => this.#joined(own, other, key))
+    return this.#side('left', this.rightView, needsOther, (own, other, key) => this.#joined(own, other, key))
   }
 
   makeRight(): Processor<K, Change<R>, K, Change<J>> {
     const needsOther = this.#options.kind !== 'outer'
-    return this.#side(this.leftView, needsOther, (own, other, key) => this.#joined(other, own, key))
+    return this.#side('right', this.leftView, needsOther, (own, other, key) => this.#joined(other, own, key))
   }
 
   /** The step where both sides come together. */
@@ -96,27 +116,56 @@ export class TableJoin<K, L, R, J> implements TableOperator<K, J> {
   }
 
   #side<Own, Other>(
+    side: 'left' | 'right',
     otherView: TableView<K, Other>,
     needsOther: boolean,
     joined: (own: Own | null, other: Other | null, key: K) => J | null,
   ): Processor<K, Change<Own>, K, Change<J>> {
+    const { kind, sendsAllDeletes } = this.#options
+    const isInner = kind === 'inner'
     return operator((context) => {
-      const table: TableReader<K, Other> = otherView.open(context)
-      return (record) => {
+      const newSide = (): JoinSide<K> => ({ checks: new CommitChecks() })
+      const sides = context.shared(this, () => ({ left: newSide(), right: newSide() }))
+      const [here, there] = side === 'left' ? [sides.left, sides.right] : [sides.right, sides.left]
+      const table = otherView.open(context)
+      there.reader = table
+
+      const noteCachedRead = (key: K, id: string, other: Other | null, change: Change<Own>) => {
+        const earlier = there.checks.get(id)
+        const mayHaveResult = sendsAllDeletes || earlier !== undefined
+        const isUnreported = isInner && mayHaveResult && other === null && change.newValue === null
+        if (other === null && !isUnreported) return
+        const deletion = isUnreported ? (earlier?.deletion ?? change) : undefined
+        there.checks.set(id, { key, seen: other ?? earlier?.seen ?? null, deletion })
+      }
+
+      const work = (record: StreamRecord<K, Change<Own>>, read: CachedRead<K> | undefined): MaybePromise<void> => {
         const { key } = record
         const { newValue, oldValue, isLatest } = record.value
-        // A late version of a value changes nothing that is joined now.
-        if (key === null || !isLatest) return
         const found = table.read(key)
-        if (found === null && (needsOther || (newValue === null && oldValue === null))) return
         const other = found?.value ?? null
+        if (table.cache?.holdsBack(key)) noteCachedRead(key, table.cache.idOf(key), other, record.value)
+        const deletion = found === null ? (read?.deletion as Change<Other> | undefined) : undefined
+        if (found === null && deletion === undefined && (needsOther || (newValue === null && oldValue === null))) return
         const change = {
           newValue: joined(newValue, other, key),
-          oldValue: this.#sendsOldValues ? joined(oldValue, other, key) : null,
+          oldValue: this.#sendsOldValues ? joined(oldValue, deletion?.oldValue ?? other, key) : null,
           isLatest,
         }
         const timestamp = Math.max(record.timestamp, found?.timestamp ?? -1)
         return context.forward(record.withValue(change).withTimestamp(timestamp))
+      }
+
+      here.checks.checkWith(context, (read) => {
+        if (read.seen === null || here.reader!.read(read.key) !== null) return
+        const { timestamp, headers } = context.recordContext
+        const change = { newValue: null, oldValue: read.seen as Own, isLatest: true }
+        return work(new StreamRecord(read.key, change, timestamp, headers), read)
+      })
+      return (record) => {
+        // A late version of a value changes nothing that is joined now.
+        if (record.key === null || !record.value.isLatest) return
+        return work(record, here.checks.isEmpty ? undefined : here.checks.take(here.reader!.cache!.idOf(record.key)))
       }
     })
   }

@@ -24,7 +24,8 @@ export function lookingUp<K, V, KT, VT, J>(options: TableLookupOptions<K, V, KT,
     const table = view.open(context)
     const joined = (record: StreamRecord<K, V>): MaybePromise<void> => {
       const { key, value, timestamp } = record
-      return whenReady(keyOf(key, value), (tableKey) => {
+      return whenReady(keyOf(key, value), (chosen) => {
+        const tableKey = chosen ?? null
         const found =
           tableKey === null ? null : table.isVersioned ? table.readAt(tableKey, timestamp) : table.read(tableKey)
         if (found === null && !isLeft) return
@@ -33,22 +34,26 @@ export function lookingUp<K, V, KT, VT, J>(options: TableLookupOptions<K, V, KT,
     }
     if (waiting === undefined) return (record) => (record.value === null ? undefined : joined(record))
     const buffer = context.getStateStore<JoinBuffer<K, V>>(waiting.store)
-    let streamTime = -1
+    const clock = context.streamClock(waiting.store)
     const joinDue = (): MaybePromise<void> => {
-      const due = buffer.first(streamTime - waiting.graceMs)
-      if (due === undefined) return
-      return whenReady(joined(due.record), () => {
-        buffer.delete(due.rowKey)
-        return joinDue()
-      })
+      for (
+        let due = buffer.first(clock.time - waiting.graceMs);
+        due;
+        due = buffer.first(clock.time - waiting.graceMs)
+      ) {
+        const { rowKey, record } = due
+        const done = context.runFor(due.context, () => joined(record))
+        if (done !== undefined) return done.then(() => buffer.delete(rowKey)).then(joinDue)
+        buffer.delete(rowKey)
+      }
     }
     return (record) => {
-      streamTime = Math.max(streamTime, record.timestamp)
-      if (record.value === null) return
+      if (record.value === null || (record.key === null && !isLeft)) return
       // A record without a key has nothing to wait for, and a late one has waited long enough.
-      const isImmediate = record.key === null || record.timestamp < streamTime - waiting.graceMs
-      if (!isImmediate) buffer.add(record)
-      return whenReady(isImmediate ? joined(record) : undefined, joinDue)
+      if (record.key === null || record.timestamp < clock.time - waiting.graceMs) return joined(record)
+      clock.time = Math.max(clock.time, record.timestamp)
+      buffer.add(record)
+      return joinDue()
     }
   })
 }

@@ -15,6 +15,8 @@ export interface TableMapOptions<K, V, R> {
   readonly store: string | undefined
   /** Changes from nothing to nothing go on no further. */
   readonly isFilter: boolean
+  /** The table before has a history, in which a repeated deletion still matters. */
+  readonly isAfterVersioned: boolean
 }
 
 /** Values of a table made anew, or left out: `filter` and `mapValues`. */
@@ -40,8 +42,9 @@ export class TableMap<K, V, R> implements TableOperator<K, R> {
   }
 
   make(): Processor<K, Change<V>, K, Change<R>> {
-    const { map, store: storeName, isFilter } = this.#options
+    const { map, store: storeName, isFilter, isAfterVersioned } = this.#options
     const sendsOldValues = this.#sendsOldValues
+    const dropsRepeatedDeletes = isFilter && sendsOldValues && !isAfterVersioned
     const mapped = (key: K, value: V | null) => (value === null ? null : map(key, value))
     return operator((context) => {
       if (storeName === undefined) {
@@ -49,7 +52,7 @@ export class TableMap<K, V, R> implements TableOperator<K, R> {
           const { newValue, oldValue, isLatest } = record.value
           const newResult = mapped(record.key, newValue)
           const oldResult = sendsOldValues ? mapped(record.key, oldValue) : null
-          if (isFilter && sendsOldValues && newResult === null && oldResult === null) return
+          if (dropsRepeatedDeletes && newResult === null && oldResult === null) return
           return context.forward(record.withValue({ newValue: newResult, oldValue: oldResult, isLatest }))
         }
       }
@@ -59,7 +62,7 @@ export class TableMap<K, V, R> implements TableOperator<K, R> {
         const { key, value, timestamp } = record
         const newResult = mapped(key, value.newValue)
         const oldResult = sendsOldValues ? (store.read(key)?.value ?? null) : null
-        if (isFilter && sendsOldValues && newResult === null && oldResult === null) return
+        if (dropsRepeatedDeletes && newResult === null && oldResult === null) return
         const outcome = store.write(key, newResult, timestamp)
         if (outcome !== 'refused') return forwarder.forward(record, newResult, oldResult, outcome === 'latest')
       }

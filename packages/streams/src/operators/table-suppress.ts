@@ -1,6 +1,6 @@
 import { StreamsError } from '../errors.ts'
 import { type MaybePromise, whenReady } from '../maybe-promise.ts'
-import type { Processor, ProcessorContext } from '../processor.ts'
+import type { Processor } from '../processor.ts'
 import { type Change, StreamRecord } from '../record.ts'
 import type { SuppressionBuffer } from '../state/suppression-buffer.ts'
 import type { Windowed } from '../windowed.ts'
@@ -45,7 +45,7 @@ export class TableSuppress<K, V> implements TableOperator<K, V> {
           if (waiting === undefined) return reader.read(key)
           return waiting === null ? null : { value: waiting, timestamp: -1 }
         }
-        return { isVersioned: false, read, readAt: read }
+        return { isVersioned: false, cache: reader.cache, read, readAt: read }
       },
     }
   }
@@ -56,23 +56,25 @@ export class TableSuppress<K, V> implements TableOperator<K, V> {
 
   make(): Processor<K, Change<V>, K, Change<V>> {
     const { store, waitMs, isFinalOnly, maxRecords, maxBytes, emitsEarly } = this.#options
-    return operator((context: ProcessorContext<K, Change<V>>) => {
+    return operator((context) => {
       const buffer = context.getStateStore<SuppressionBuffer<K, V>>(store)
-      let streamTime = -1
+      const clock = context.streamClock(store)
       const isTooFull = () => buffer.count > maxRecords || buffer.bytes > maxBytes
-      const isDue = () => buffer.earliestTime <= streamTime - waitMs
+      const isDue = () => buffer.earliestTime <= clock.time - waitMs
       const sendWhile = (goesOn: () => boolean): MaybePromise<void> => {
         while (goesOn()) {
           const taken = buffer.take()
           if (taken === undefined) return
           const { key, change, record } = taken
           if (isFinalOnly && change.newValue === null) continue
-          const sent = context.forward(new StreamRecord(key, change, record.timestamp, record.headers))
+          const sent = context.runFor(record, () =>
+            context.forward(new StreamRecord(key, change, record.timestamp, record.headers)),
+          )
           if (sent !== undefined) return sent.then(() => sendWhile(goesOn))
         }
       }
       return (record) => {
-        streamTime = Math.max(streamTime, record.timestamp)
+        clock.time = Math.max(clock.time, record.timestamp)
         const time = isFinalOnly ? (record.key as Windowed<unknown>).window.endMs : record.timestamp
         buffer.put(time, record.key, record.value)
         return whenReady(sendWhile(isDue), () => {

@@ -1,5 +1,6 @@
 import type { FixedKeyProcessorContext, Processor } from '../processor.ts'
 import type { Change } from '../record.ts'
+import { synchronous, synchronousOrNull } from '../runtime/synchronous.ts'
 import type { TableStore } from '../state/table-store.ts'
 import { operator } from './operator.ts'
 import { TableForwarder } from './table-forwarder.ts'
@@ -22,7 +23,14 @@ export class TableTransform<K, V, R> implements TableOperator<K, R> {
 
   constructor(before: TableOperator<K, V>, make: () => ValueTransformer<K, V, R>, store: string | undefined) {
     this.#before = before
-    this.#make = make
+    this.#make = () => {
+      const transformer = make()
+      return {
+        init: synchronous('init of a value transformer', (context) => transformer.init?.(context)),
+        transform: synchronousOrNull('a value transformer', (key, value) => transformer.transform(key, value)),
+        close: () => transformer.close?.(),
+      }
+    }
     this.#store = store
   }
 
@@ -41,6 +49,7 @@ export class TableTransform<K, V, R> implements TableOperator<K, R> {
         }
         return {
           isVersioned: reader.isVersioned,
+          cache: reader.cache,
           read: (key) => read(key, reader.read(key)),
           readAt: (key, timestamp) => read(key, reader.readAt(key, timestamp)),
         }

@@ -1,5 +1,5 @@
 import type { ProcessingContext } from '../processor.ts'
-import type { TableStore } from '../state/table-store.ts'
+import type { TableCache, TableStore } from '../state/table-store.ts'
 import type { ValueAndTimestamp } from '../state/value-form.ts'
 
 /** The present values of a table, as joins and stored steps behind it look them up. */
@@ -11,6 +11,8 @@ export interface TableView<K, V> {
 
 export interface TableReader<K, V> {
   readonly isVersioned: boolean
+  /** Undefined if no cache holds back changes that `read` already returns. */
+  readonly cache?: TableCache<K> | undefined
   read(key: K): ValueAndTimestamp<V> | null
   /** What held at a time; only versioned stores know. */
   readAt(key: K, timestamp: number): ValueAndTimestamp<V> | null
@@ -24,6 +26,7 @@ export function storeView<K, V>(store: string): TableView<K, V> {
       const table = context.getStateStore<TableStore<K, V>>(store)
       return {
         isVersioned: table.isVersioned,
+        cache: table.cache,
         read: (key) => table.read(key),
         readAt: (key, timestamp) => (table.readAt === undefined ? table.read(key) : table.readAt(key, timestamp)),
       }
@@ -43,6 +46,7 @@ export function mappedView<K, V, R>(view: TableView<K, V>, map: (key: K, value: 
       }
       return {
         isVersioned: reader.isVersioned,
+        cache: reader.cache,
         read: (key) => mapped(key, reader.read(key)),
         readAt: (key, timestamp) => mapped(key, reader.readAt(key, timestamp)),
       }

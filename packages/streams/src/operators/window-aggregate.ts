@@ -1,5 +1,5 @@
 import { inOrder, type MaybePromise, whenReady } from '../maybe-promise.ts'
-import type { Processor, ProcessorContext } from '../processor.ts'
+import type { Processor } from '../processor.ts'
 import type { Change, StreamRecord } from '../record.ts'
 import type { ValueAndTimestamp } from '../state/value-form.ts'
 import type { SerdeWindowStore } from '../state/window-store.ts'
@@ -7,7 +7,7 @@ import { type Window, Windowed } from '../windowed.ts'
 import { type FixedWindows, TimeWindows } from '../windows.ts'
 import type { Aggregator, Initializer } from './aggregate.ts'
 import { FinalResults } from './final-results.ts'
-import { operator } from './operator.ts'
+import { operator, type StreamClock } from './operator.ts'
 import type { TableOperator } from './table-operator.ts'
 import type { TableView } from './table-view.ts'
 import { WindowForwarder } from './window-forwarder.ts'
@@ -41,7 +41,7 @@ export abstract class WindowAggregate<K, V, A> implements TableOperator<Windowed
   }
 
   make(): Processor<K, V, Windowed<K>, Change<A>> {
-    return operator((context: ProcessorContext<Windowed<K>, Change<A>>) => {
+    return operator((context) => {
       const store = context.getStateStore<AggregateStore<K, A>>(this.options.store)
       const { isFinalOnly } = this.options
       const isCached = store.isCached
@@ -50,25 +50,26 @@ export abstract class WindowAggregate<K, V, A> implements TableOperator<Windowed
         isFinalOnly,
         sendsOldValues: this.#sendsOldValues,
       })
-      store.onChange(({ key, newEntry, oldEntry }, { timestamp, headers }) =>
-        forwarder.sendOn({
-          key,
-          newValue: newEntry?.value ?? null,
-          oldValue: oldEntry?.value ?? null,
-          timestamp: newEntry?.timestamp ?? timestamp,
-          headers,
-        }),
-      )
-      const results = new FinalResults<K, A>(context, context.emitIntervalMs, (after, until) =>
-        this.closed(store, after, until),
-      )
-      return this.work(new WindowUpdates(store, forwarder, this.options), isFinalOnly ? results : undefined)
+      if (!isFinalOnly)
+        store.onChange(({ key, newEntry, oldEntry }, { timestamp, headers }) =>
+          forwarder.sendOn({
+            key,
+            newValue: newEntry?.value ?? null,
+            oldValue: oldEntry?.value ?? null,
+            timestamp: newEntry?.timestamp ?? timestamp,
+            headers,
+          }),
+        )
+      const results = new FinalResults<K, A>(context, store.name, (after, until) => this.closed(store, after, until))
+      const clock = context.streamClock(context.name, store.latestTime)
+      return this.work(new WindowUpdates(store, forwarder, this.options), isFinalOnly ? results : undefined, clock)
     })
   }
 
   protected abstract work(
     updates: WindowUpdates<K, V, A>,
     results: FinalResults<K, A> | undefined,
+    clock: StreamClock,
   ): (record: StreamRecord<K, V>) => MaybePromise<void>
 
   /** Windows that closed after one time of the stream, without grace, and until another. */
@@ -126,13 +127,13 @@ export class FixedWindowAggregate<K, V, A> extends WindowAggregate<K, V, A> {
   protected override work(
     updates: WindowUpdates<K, V, A>,
     results: FinalResults<K, A> | undefined,
+    clock: StreamClock,
   ): (record: StreamRecord<K, V>) => MaybePromise<void> {
     const windows = this.#windows
-    let streamTime = -1
     return (record) => {
       if (record.key === null) return
-      streamTime = Math.max(streamTime, record.timestamp)
-      const closeTime = streamTime - windows.graceMs
+      clock.time = Math.max(clock.time, record.timestamp)
+      const closeTime = clock.time - windows.graceMs
       const added = inOrder(windows.windowsFor(record.timestamp), (window) => {
         if (window.endMs > closeTime)
           return updates.add(record, window, updates.store.fetch(record.key, window.startMs))

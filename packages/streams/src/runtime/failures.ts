@@ -1,8 +1,10 @@
 import { StreamsError, type StreamsErrorKind } from '../errors.ts'
+import { isPromise } from '../maybe-promise.ts'
 import { toBytes } from '../serde-calls.ts'
 import { deadLetterOf } from './dead-letters.ts'
 import { ProcessingFailure } from './processing-failure.ts'
 import type { DeadLetter, FailedRecord, FailureHandler } from './settings.ts'
+import { notSynchronous } from './synchronous.ts'
 import type { RecordToProcess, RecordToWrite } from './task-host.ts'
 import type { TaskWork } from './task-work.ts'
 
@@ -13,19 +15,17 @@ export interface Failure {
   readonly what: string
   readonly source: RecordToProcess | undefined
   readonly error: unknown
-  /** Whether the input record goes to `deadLetterTopic`. */
-  readonly hasDeadLetter?: boolean
 }
 
 /** Asks the handler and writes the dead letters. Throws unless the task continues without the record. */
 export function handleFailure(task: TaskWork, handler: FailureHandler, failure: Failure): void {
-  const { kind, what, source, error, hasDeadLetter = true } = failure
+  const { kind, what, source, error } = failure
   const { deadLetterTopic } = task.settings
   const place = source === undefined ? '' : ` at ${source.topic}-${source.partition}, offset ${source.offset}`
   const message = `${what}${place}: ${reasonOf(error)}`
   const { response, letters } = ask(handler, failedRecord(task.id, failure), error, message)
   if (letters !== undefined) for (const letter of letters) task.host.send(letter)
-  else if (hasDeadLetter && deadLetterTopic !== undefined && source !== undefined) {
+  else if (deadLetterTopic !== undefined && source !== undefined) {
     task.host.send(deadLetterOf(deadLetterTopic, source, error))
   }
   if (response === 'fail') throw new ProcessingFailure(kind, message, { cause: error })
@@ -37,6 +37,10 @@ export function handleFailure(task: TaskWork, handler: FailureHandler, failure: 
 function ask(handler: FailureHandler, failed: FailedRecord, error: unknown, message: string) {
   try {
     const answer = handler(failed, error)
+    if (isPromise(answer)) {
+      const cause = notSynchronous('the exception handler', answer)
+      throw new StreamsError('config', "it must return 'fail' or 'continue' at once, not a promise", { cause })
+    }
     const { response, deadLetters } = typeof answer === 'object' ? answer : { response: answer, deadLetters: undefined }
     if (response !== 'fail' && response !== 'continue') {
       throw new StreamsError('config', `it must return 'fail' or 'continue' at once, not ${String(response ?? answer)}`)

@@ -12,7 +12,7 @@ export interface FailedRecord {
   readonly offset: number | undefined
   readonly timestamp: number | undefined
   readonly headers: readonly RecordHeader[]
-  /** The bytes of the input record. They are null for a change that a cache has held back. */
+  /** The bytes of the input record. They are null for a change that `suppress` has restored from its changelog. */
   readonly key: Uint8Array | null
   readonly value: Uint8Array | null
   readonly taskId: string

@@ -1,21 +1,24 @@
-import type { SerdeContext } from '@ottla/client'
+import { isTransientFailure } from '@ottla/platform'
 import { partitionForKey } from '@ottla/protocol'
 import type { RecordHeader } from '@ottla/protocol/record'
 import { isPromise, type MaybePromise, whenReady } from '../maybe-promise.ts'
 import type { Processor } from '../processor.ts'
 import type { StreamRecord } from '../record.ts'
+import type { InternalSerdeContext } from '../serde/source-serde.ts'
 import type { WindowedSerde } from '../serde/windowed-serde.ts'
-import { serializeNow, toBytes } from '../serde-calls.ts'
+import { serialize, toBytes } from '../serde-calls.ts'
 import type { SinkNode } from '../topology/topology-node.ts'
 import type { Windowed } from '../windowed.ts'
+import { retryAfter } from './outages.ts'
+import { notSynchronous } from './synchronous.ts'
 import type { Serialized, SinkRecord, SinkTopic } from './task-host.ts'
 import type { TaskWork } from './task-work.ts'
 
 type AnyRecord = StreamRecord<unknown, unknown>
 
 interface Target extends SinkTopic {
-  readonly keyContext: SerdeContext
-  readonly valueContext: SerdeContext
+  readonly keyContext: InternalSerdeContext
+  readonly valueContext: InternalSerdeContext
 }
 
 /** Serializes records and hands them to the producer. */
@@ -47,7 +50,7 @@ export class Sink implements Processor<unknown, unknown> {
       if (isPresent(record.key)) key = node.key.serialize(record.key, target.keyContext, headers)
       if (isPresent(record.value)) value = node.value.serialize(record.value, target.valueContext, headers)
     } catch (error) {
-      if (!isPromise(key)) return this.#task.notWritten(node.name, target.topic, error)
+      if (!isPromise(key) && !isTransientFailure(error)) return this.#task.notWritten(node.name, target.topic, error)
       value = Promise.reject(error)
     }
     if (isPromise(key) || isPromise(value)) return this.#routeLater(record, { target, key, value, headers })
@@ -68,10 +71,18 @@ export class Sink implements Processor<unknown, unknown> {
     parts: { target: Target; key: MaybePromise<Serialized>; value: MaybePromise<Serialized>; headers: RecordHeader[] },
   ): Promise<void> {
     const rest = { timestampMs: record.timestamp, partition: undefined, source: this.#task.sourceRecord }
-    return Promise.all([parts.key, parts.value]).then(
-      ([key, value]) => this.#route(record, { ...parts, key, value, ...rest }),
-      (error: unknown) => this.#task.notWritten(this.#node.name, parts.target.topic, error),
-    )
+    const { target, headers } = parts
+    const serializeAgain = async () => {
+      headers.splice(0, headers.length, ...record.headers)
+      const key = await serialize(this.#node.key, record.key, target.keyContext, headers)
+      return [key, await serialize(this.#node.value, record.value, target.valueContext, headers)] as const
+    }
+    return Promise.all([parts.key, parts.value])
+      .catch((error: unknown) => retryAfter(this.#task.host, error, serializeAgain))
+      .then(
+        ([key, value]) => this.#route(record, { ...parts, key, value, ...rest }),
+        (error: unknown) => this.#task.notWritten(this.#node.name, target.topic, error),
+      )
   }
 
   #route(record: AnyRecord, serialized: SinkRecord): MaybePromise<void> {
@@ -81,18 +92,20 @@ export class Sink implements Processor<unknown, unknown> {
   #sendToChosen(record: AnyRecord, serialized: SinkRecord): MaybePromise<void> {
     const { topic } = serialized.target
     return whenReady(this.#task.host.partitionCount(topic), (count) => {
-      const chosen =
-        this.#node.partitioner?.(record.key, record.value, count, topic) ?? this.#windowPartition(record, topic, count)
-      for (const partition of typeof chosen === 'object' ? chosen : [chosen]) this.#send({ ...serialized, partition })
+      const chosen = this.#node.partitioner?.(record.key, record.value, count, topic)
+      if (isPromise(chosen)) throw notSynchronous(`the partitioner of ${this.#node.name}`, chosen)
+      return whenReady(chosen ?? this.#windowPartition(record, serialized.target as Target, count), (found) => {
+        for (const partition of typeof found === 'object' ? found : [found]) this.#send({ ...serialized, partition })
+      })
     })
   }
 
   /** All windows of a key go to the partition of the key alone. */
-  #windowPartition(record: AnyRecord, topic: string, count: number): number | undefined {
+  #windowPartition(record: AnyRecord, { keyContext }: Target, count: number): MaybePromise<number | undefined> {
     if (!('inner' in this.#node.key) || !isPresent(record.key)) return undefined
     const { inner } = this.#node.key as WindowedSerde<unknown>
     const { key } = record.key as Windowed<unknown>
-    return partitionForKey(serializeNow(inner, key, { topic, part: 'key' })!, count)
+    return whenReady(serialize(inner, key, keyContext, []), (bytes) => partitionForKey(bytes!, count))
   }
 
   #send(record: SinkRecord): void {
@@ -111,13 +124,15 @@ export class Sink implements Processor<unknown, unknown> {
   #targetOf(topic: string): Target {
     const known = this.#targets.get(topic)
     if (known !== undefined) return known
+    if (isPromise(topic)) throw notSynchronous(`the topic function of ${this.#node.name}`, topic)
+    const internal = this.#task.isInternalTopic(topic) && { isInternal: true }
     const target: Target = {
       topic,
       step: this.#node.name,
       recordCount: 0,
       byteCount: 0,
-      keyContext: { topic, part: 'key' },
-      valueContext: { topic, part: 'value' },
+      keyContext: { topic, part: 'key', ...internal },
+      valueContext: { topic, part: 'value', ...internal },
       onRefused: (source, error) => this.#task.refused(target, source, error),
     }
     this.#targets.set(topic, target)

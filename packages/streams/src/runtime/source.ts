@@ -3,6 +3,7 @@ import { isPromise, type MaybePromise } from '../maybe-promise.ts'
 import { StreamRecord } from '../record.ts'
 import type { SourceNode, TimestampExtractor } from '../topology/topology-node.ts'
 import type { Step } from './step.ts'
+import { notSynchronous } from './synchronous.ts'
 import type { RecordToProcess } from './task-host.ts'
 import type { TaskWork } from './task-work.ts'
 import { failOnInvalidTimestamp } from './timestamps.ts'
@@ -24,8 +25,9 @@ export class Source {
     this.#task = task
     this.#key = node.key
     this.#value = node.value
-    this.#keyContext = { topic, part: 'key' }
-    this.#valueContext = { topic, part: 'value' }
+    const internal = task.isInternalTopic(topic) && { isInternal: true }
+    this.#keyContext = { topic, part: 'key', ...internal }
+    this.#valueContext = { topic, part: 'value', ...internal }
     this.#timestamps = node.timestamps ?? task.settings.defaultTimestampExtractor
   }
 
@@ -65,6 +67,7 @@ export class Source {
     if (timestamp < 0 || this.#timestamps !== failOnInvalidTimestamp) {
       const record = { key, value, timestamp, topic, partition, offset }
       timestamp = this.#timestamps(record, this.partitionTime, this.#task.host.now())
+      if (isPromise(timestamp)) throw notSynchronous(`the timestamp extractor of ${this.step.name}`, timestamp)
     }
     if (!(timestamp >= 0)) {
       this.#task.droppedCount++

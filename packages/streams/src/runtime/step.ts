@@ -1,42 +1,44 @@
 import { StreamsError } from '../errors.ts'
 import { isPromise, type MaybePromise } from '../maybe-promise.ts'
-import type { Cancellable, Processor, ProcessorContext, Schedule } from '../processor.ts'
+import type { OperatorContext, StreamClock } from '../operators/operator.ts'
+import type { Cancellable, Processor, Schedule } from '../processor.ts'
 import type { RecordMetadata, StreamRecord } from '../record.ts'
-import type { StateStore } from '../state/state-store.ts'
+import type { RecordContext, StateStore } from '../state/state-store.ts'
+import { retrying } from './outages.ts'
 import type { TaskWork } from './task-work.ts'
 
 type AnyRecord = StreamRecord<unknown, unknown>
 
 /** A node of the topology at work in a task, and what its processor learns of it. */
-export class Step implements ProcessorContext<unknown, unknown> {
+export class Step implements OperatorContext<unknown, unknown> {
   readonly name: string
   readonly children: Step[] = []
   readonly stores = new Map<string, StateStore>()
   processedCount = 0
-  readonly #task: TaskWork
-  readonly #processor: Processor<unknown, unknown, unknown, unknown>
+  protected readonly task: TaskWork
+  protected readonly processor: Processor<unknown, unknown, unknown, unknown>
 
   constructor(name: string, task: TaskWork, processor: Processor<unknown, unknown, unknown, unknown>) {
     this.name = name
-    this.#task = task
-    this.#processor = processor
+    this.task = task
+    this.processor = processor
   }
 
   init(): void {
-    this.#processor.init?.(this)
+    this.processor.init?.(this)
   }
 
   close(): void {
-    this.#processor.close?.()
+    this.processor.close?.()
   }
 
   process(record: AnyRecord): MaybePromise<void> {
-    const task = this.#task
+    const task = this.task
     const before = task.current
     task.current = record
     this.processedCount++
     try {
-      const done = this.#processor.process(record)
+      const done = this.work(record)
       if (isPromise(done)) return this.#finishLater(done, before)
     } catch (error) {
       task.failed(this.name, error)
@@ -46,68 +48,105 @@ export class Step implements ProcessorContext<unknown, unknown> {
 
   forward(record: AnyRecord, child?: string): MaybePromise<void> {
     const { children } = this
-    if (child !== undefined) return this.#childNamed(child).process(record)
+    if (child !== undefined) return this.childNamed(child).process(record)
     if (children.length === 1) return children[0]!.process(record)
     return this.#forwardFrom(0, record)
   }
 
   get applicationId(): string {
-    return this.#task.host.applicationId
+    return this.task.host.applicationId
   }
 
   get taskId(): string {
-    return this.#task.id
+    return this.task.id
   }
 
   get recordMetadata(): RecordMetadata | undefined {
-    return this.#task.metadata
+    return this.task.metadata
   }
 
   get currentTimestampMs(): number {
-    return this.#task.record.timestamp
+    return this.task.record.timestamp
   }
 
   get currentStreamTimeMs(): number {
-    return this.#task.streamTime
+    return this.task.streamTime
   }
 
   get currentSystemTimeMs(): number {
-    return this.#task.host.now()
+    return this.task.host.now()
   }
 
   get emitIntervalMs(): number {
-    return this.#task.settings.emitIntervalMs
+    return this.task.settings.emitIntervalMs
   }
 
   getStateStore<S extends StateStore>(name: string): S {
-    const store = this.stores.get(name) ?? this.#task.globalStores.get(name)
+    const store = this.stores.get(name) ?? this.task.globalStores.get(name)
     if (store !== undefined) return store as S
     throw new StreamsError('topology', `the step ${this.name} is not connected to a store ${name}`)
   }
 
   schedule(schedule: Schedule, punctuate: (timestamp: number) => MaybePromise<void>): Cancellable {
-    return this.#task.schedule(this.name, schedule, punctuate)
+    return this.task.schedule(this.name, schedule, punctuate)
   }
 
   commit(): void {
-    this.#task.isCommitRequested = true
+    this.task.isCommitRequested = true
   }
 
   get processorMetadata(): Map<string, number> {
-    return this.#task.processorMetadata
+    return this.task.processorMetadata
   }
 
   countDropped(): void {
-    this.#task.droppedCount++
+    this.task.droppedCount++
+  }
+
+  get recordContext(): RecordContext {
+    return this.task.record
+  }
+
+  streamClock(name: string, lowerBound = -1): StreamClock {
+    return this.task.streamClock(name, lowerBound)
+  }
+
+  shared<T>(owner: object, create: () => T): T {
+    const { shared } = this.task
+    if (!shared.has(owner)) shared.set(owner, create())
+    return shared.get(owner) as T
+  }
+
+  beforeCommit(act: () => MaybePromise<void>): void {
+    this.task.beforeCommit.push(act)
+  }
+
+  runFor(record: RecordContext, act: () => MaybePromise<void>): MaybePromise<void> {
+    return this.task.runFor(record, () => {
+      try {
+        const done = act()
+        if (isPromise(done)) return done.catch((error: unknown) => this.task.failed(this.name, error))
+      } catch (error) {
+        this.task.failed(this.name, error)
+      }
+    })
+  }
+
+  retrying<T>(act: () => MaybePromise<T>): MaybePromise<T> {
+    return retrying(this.task.host, act)
+  }
+
+  protected work(record: AnyRecord): MaybePromise<void> {
+    return this.processor.process(record)
   }
 
   async #finishLater(done: Promise<void>, before: AnyRecord | undefined): Promise<void> {
     try {
       await done
     } catch (error) {
-      this.#task.failed(this.name, error)
+      this.task.failed(this.name, error)
     } finally {
-      this.#task.current = before
+      this.task.current = before
     }
   }
 
@@ -118,7 +157,7 @@ export class Step implements ProcessorContext<unknown, unknown> {
     }
   }
 
-  #childNamed(name: string): Step {
+  protected childNamed(name: string): Step {
     const child = this.children.find((step) => step.name === name)
     if (child !== undefined) return child
     throw new StreamsError('processing', `${this.name} forwards to ${name}, which does not come after it`)

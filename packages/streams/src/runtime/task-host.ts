@@ -56,6 +56,8 @@ export interface TaskHost extends StoreHost {
   /** Takes the results of sinks in place of `send`, without a copy. */
   sendResult?(record: SinkRecord): void
   partitionCount(topic: string): MaybePromise<number>
+  /** Waits before the next attempt during an outage, and returns how long. Undefined means that the task must give up. */
+  waitForRetry?(waitedMs: number, error: unknown): Promise<number | undefined>
   /** Tells of records that were dropped or skipped, and why. */
   warn(message: string, error?: unknown): void
 }

@@ -1,4 +1,5 @@
 import type { MaybePromise } from '../maybe-promise.ts'
+import type { StreamClock } from '../operators/operator.ts'
 import type { Cancellable, Schedule } from '../processor.ts'
 import type { RecordMetadata, StreamRecord } from '../record.ts'
 import type { RecordContext, StateStore } from '../state/state-store.ts'
@@ -16,14 +17,21 @@ export interface TaskWork {
   readonly record: RecordContext
   readonly metadata: RecordMetadata | undefined
   readonly streamTime: number
-  /** The input record with its bytes; undefined in punctuations and for changes that a cache held back. */
+  /** The input record with its bytes; undefined in punctuations. */
   readonly sourceRecord: RecordToProcess | undefined
   readonly sinkTopics: SinkTopic[]
   /** Numbers that are committed with the task's offsets, by name. */
   readonly processorMetadata: Map<string, number>
+  readonly shared: Map<object, unknown>
+  /** Runs once at the next commit, after the caches have flushed. */
+  readonly beforeCommit: (() => MaybePromise<void>)[]
   droppedCount: number
   isCommitRequested: boolean
   topicName(name: string): string
+  isInternalTopic(fullName: string): boolean
+  streamClock(name: string, lowerBound: number): StreamClock
+  runFor(record: RecordContext, act: () => MaybePromise<void>): MaybePromise<void>
+  waitFor(work: Promise<void>): void
   schedule(step: string, schedule: Schedule, punctuate: (timestamp: number) => MaybePromise<void>): Cancellable
   /** Asks the application what a failure means; returns if the work goes on without that record. */
   failed(step: string, error: unknown): void

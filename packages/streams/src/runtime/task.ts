@@ -1,15 +1,19 @@
+import { TransientError } from '@ottla/platform'
 import { StateFailure } from '../disk/state-failure.ts'
 import { StreamsError } from '../errors.ts'
 import { inOrder, isPromise, type MaybePromise, whenReady } from '../maybe-promise.ts'
+import { Operator, type StreamClock } from '../operators/operator.ts'
 import type { Cancellable, Schedule } from '../processor.ts'
 import { type RecordMetadata, StreamRecord } from '../record.ts'
 import type { ChangelogRecord, RecordContext, StateStore, StoreContext } from '../state/state-store.ts'
 import { matchesWhole, type Topology } from '../topology/topology.ts'
 import type { SourceNode, TopologyNode } from '../topology/topology-node.ts'
 import { handleFailure } from './failures.ts'
+import { retrying } from './outages.ts'
 import { ProcessingFailure } from './processing-failure.ts'
+import { ProcessorStep } from './processor-step.ts'
 import { Punctuations } from './punctuations.ts'
-import { fail, type TaskSettings } from './settings.ts'
+import { fail, logAndContinue, type TaskSettings } from './settings.ts'
 import { Sink } from './sink.ts'
 import { Source } from './source.ts'
 import { Step } from './step.ts'
@@ -26,6 +30,9 @@ export interface TaskParts {
   readonly globalStores: ReadonlyMap<string, StateStore>
 }
 
+/** Marks the entries of the processor metadata that hold the stream time of an operator. */
+export const CLOCK_PREFIX = 'time:'
+
 const noContext: RecordContext = { timestamp: -1, headers: [], metadata: undefined }
 
 /**
@@ -41,6 +48,8 @@ export class Task implements StoreContext, TaskWork {
   readonly cacheRoom: { maxBytes: number; usedBytes: number }
   readonly sinkTopics: SinkTopic[] = []
   readonly processorMetadata = new Map<string, number>()
+  readonly shared = new Map<object, unknown>()
+  readonly beforeCommit: (() => MaybePromise<void>)[] = []
   droppedCount = 0
   punctuationCount = 0
   current: StreamRecord<unknown, unknown> | undefined
@@ -58,7 +67,11 @@ export class Task implements StoreContext, TaskWork {
   readonly #sourceOf = new Map<string, Source>()
   readonly #byStreamTime = new Punctuations()
   readonly #byWallClock = new Punctuations()
+  readonly #clocks = new Map<string, StreamClock>()
+  /** Whether a failure after a cache or buffer needs the bytes of its input record. */
+  readonly #keepsSources: boolean
   #source: RecordToProcess | undefined
+  #sourceBytes: RecordContext['sourceBytes']
   readonly #waitingFor: Promise<void>[] = []
 
   constructor({ id, topology, nodes, host, settings, globalStores }: TaskParts) {
@@ -67,6 +80,10 @@ export class Task implements StoreContext, TaskWork {
     this.settings = settings
     this.globalStores = globalStores
     this.cacheRoom = { maxBytes: settings.cacheMaxBytes, usedBytes: 0 }
+    const { processingExceptionHandler, productionExceptionHandler, deadLetterTopic } = settings
+    this.#keepsSources =
+      deadLetterTopic !== undefined ||
+      [processingExceptionHandler, productionExceptionHandler].some((one) => one !== fail && one !== logAndContinue)
     this.#topology = topology
     this.#nodes = [...nodes]
     this.#partition = Number(id.slice(id.indexOf('_') + 1))
@@ -94,7 +111,7 @@ export class Task implements StoreContext, TaskWork {
 
   /** Lets the stores load what their serdes need for the restored rows. */
   prepareStores(): MaybePromise<void> {
-    return inOrder(this.stores.values(), (store) => store.prepare?.())
+    return inOrder(this.stores.values(), (store) => retrying(this.host, () => store.prepare?.()))
   }
 
   /** Creates the processors. A standby task has none. */
@@ -110,6 +127,9 @@ export class Task implements StoreContext, TaskWork {
     this.#sourceOf.clear()
     this.#sources.length = 0
     this.sinkTopics.length = 0
+    this.shared.clear()
+    this.beforeCommit.length = 0
+    this.#clocks.clear()
     this.#byStreamTime.clear()
     this.#byWallClock.clear()
     for (const step of steps) step.close()
@@ -127,6 +147,7 @@ export class Task implements StoreContext, TaskWork {
   /** Processes a record that its source has deserialized already. */
   processRead(source: Source, bare: RecordToProcess, record: StreamRecord<unknown, unknown>): MaybePromise<void> {
     this.#source = bare
+    this.#sourceBytes = undefined
     this.metadata = { topic: bare.topic, partition: bare.partition, offset: bare.offset }
     if (record.timestamp > this.streamTime) this.streamTime = record.timestamp
     return this.#settled(source.step.process(record))
@@ -139,8 +160,11 @@ export class Task implements StoreContext, TaskWork {
   }
 
   get sourceRecord(): RecordToProcess | undefined {
-    const source = this.#source
-    return source?.offset === this.metadata?.offset && source?.topic === this.metadata?.topic ? source : undefined
+    if (this.metadata === undefined) return undefined
+    if (this.#source !== undefined) return this.#source
+    // A cache or a buffer has held the record back.
+    const { timestamp, headers } = this.record
+    return { ...this.metadata, key: null, value: null, ...this.#sourceBytes, timestamp, headers }
   }
 
   /** Has the punctuations run that the last record made due. */
@@ -161,10 +185,19 @@ export class Task implements StoreContext, TaskWork {
   /** Sends on what caches and buffers hold back, before the offsets are committed. */
   flush(): MaybePromise<void> {
     this.isCommitRequested = false
-    return whenReady(
-      inOrder(this.stores.values(), (store) => store.flush()),
-      () => this.#settled(undefined),
-    )
+    return whenReady(this.#flushStores(this.stores.size), () => {
+      for (const [name, { time }] of this.#clocks) this.processorMetadata.set(name, time)
+    })
+  }
+
+  streamClock(name: string, lowerBound: number): StreamClock {
+    const key = CLOCK_PREFIX + name
+    // After an offset reset the stream time is -1, and the stores must not close windows that are processed again.
+    const clock = this.#clocks.get(key) ?? {
+      time: this.processorMetadata.get(key) ?? Math.min(lowerBound, this.streamTime),
+    }
+    this.#clocks.set(key, clock)
+    return clock
   }
 
   close(): void {
@@ -183,6 +216,8 @@ export class Task implements StoreContext, TaskWork {
       // What the punctuation forwards and stores is of its own time.
       this.current = new StreamRecord(null, null, timestamp)
       this.metadata = undefined
+      this.#source = undefined
+      this.#sourceBytes = undefined
       const done = () => {
         this.current = undefined
       }
@@ -200,9 +235,10 @@ export class Task implements StoreContext, TaskWork {
   }
 
   failed(step: string, error: unknown): void {
-    if (error instanceof ProcessingFailure || error instanceof StateFailure) throw error
-    const source = this.metadata === undefined ? undefined : (this.sourceRecord ?? this.#heldBackRecord(this.metadata))
-    const what = `the step ${step} failed`
+    if (endsTask(error)) throw error
+    const source = this.sourceRecord
+    const isTombstone = error instanceof TypeError && this.#source?.value === null
+    const what = `the step ${step} failed${isTombstone ? " on a tombstone (see the stream's option `tombstones`)" : ''}`
     handleFailure(this, this.settings.processingExceptionHandler, { kind: 'processing', step, what, source, error })
   }
 
@@ -212,10 +248,10 @@ export class Task implements StoreContext, TaskWork {
   }
 
   notWritten(step: string, topic: string, error: unknown): void {
-    // A value of another type than the serde's is a mistake in the program, which leaving records out would hide.
-    const handler = error instanceof TypeError ? fail : this.settings.productionExceptionHandler
+    if (endsTask(error)) throw error
+    const handler = this.settings.productionExceptionHandler
     const what = `${step} could not write a record to ${topic}`
-    handleFailure(this, handler, { kind: 'serde', step, what, source: this.sourceRecord, error, hasDeadLetter: false })
+    handleFailure(this, handler, { kind: 'serde', step, what, source: this.sourceRecord, error })
   }
 
   refused({ step, topic }: SinkTopic, source: RecordToProcess | undefined, error: unknown): void {
@@ -227,10 +263,19 @@ export class Task implements StoreContext, TaskWork {
     return this.#topology.internalTopics.has(name) ? `${this.host.applicationId}-${name}` : name
   }
 
+  isInternalTopic(fullName: string): boolean {
+    const prefix = `${this.host.applicationId}-`
+    return fullName.startsWith(prefix) && this.#topology.internalTopics.has(fullName.slice(prefix.length))
+  }
+
   get record(): RecordContext {
     const { current } = this
     if (current === undefined) return noContext
-    return { timestamp: current.timestamp, headers: current.headers, metadata: this.metadata }
+    const { timestamp, headers } = current
+    if (!this.#keepsSources) return { timestamp, headers, metadata: this.metadata }
+    // A view would keep the whole fetch response in memory.
+    this.#sourceBytes ??= this.#source && { key: copyOf(this.#source.key), value: copyOf(this.#source.value) }
+    return { timestamp, headers, metadata: this.metadata, sourceBytes: this.#sourceBytes }
   }
 
   changelogTopic(store: string): string {
@@ -245,11 +290,16 @@ export class Task implements StoreContext, TaskWork {
 
   runFor(record: RecordContext, act: () => MaybePromise<void>): MaybePromise<void> {
     const { current, metadata } = this
+    const [source, sourceBytes] = [this.#source, this.#sourceBytes]
+    this.#source = undefined
+    this.#sourceBytes = record.sourceBytes
     this.current = new StreamRecord(null, null, record.timestamp, record.headers)
     this.metadata = record.metadata
     return whenReady(act(), () => {
       this.current = current
       this.metadata = metadata
+      this.#source = source
+      this.#sourceBytes = sourceBytes
     })
   }
 
@@ -268,10 +318,16 @@ export class Task implements StoreContext, TaskWork {
     while (this.#waitingFor.length > 0) await Promise.all(this.#waitingFor.splice(0))
   }
 
-  /** A cache remembers where a change came from, but not the bytes of that record. */
-  #heldBackRecord(metadata: RecordMetadata): RecordToProcess {
-    const { timestamp, headers } = this.record
-    return { ...metadata, key: null, value: null, timestamp, headers }
+  /** A flush can fill a cache that has flushed already, if processors share its store. `passesLeft` ends a cycle. */
+  #flushStores(passesLeft: number): MaybePromise<void> {
+    const flushed = whenReady(this.#settled(undefined), () => inOrder(this.stores.values(), (store) => store.flush()))
+    return whenReady(this.#settled(flushed), () => {
+      if (this.beforeCommit.length > 0) {
+        const acted = inOrder(this.beforeCommit.splice(0), (act) => act())
+        return whenReady(acted, () => this.#flushStores(passesLeft))
+      }
+      if (this.cacheRoom.usedBytes > 0 && passesLeft > 0) return this.#flushStores(passesLeft - 1)
+    })
   }
 
   #addStores(node: TopologyNode): void {
@@ -285,12 +341,16 @@ export class Task implements StoreContext, TaskWork {
   #addStep(node: TopologyNode): void {
     const { stores } = this.#topology
     if (node.kind === 'source') {
-      const step: Step = new Step(node.name, this, { process: (record) => step.forward(record) })
+      const step: Step = new Step(node.name, this, {
+        process: (record) => (node.skipsTombstones && record.value === null ? undefined : step.forward(record)),
+      })
       this.#steps.set(node.name, step)
       this.#sources.push({ node, step })
       return
     }
-    const step = new Step(node.name, this, node.kind === 'sink' ? new Sink(node, this) : node.make())
+    const processor = node.kind === 'sink' ? new Sink(node, this) : node.make()
+    const isOwn = processor instanceof Operator || processor instanceof Sink
+    const step = new (isOwn ? Step : ProcessorStep)(node.name, this, processor)
     this.#steps.set(node.name, step)
     for (const parent of node.parents) this.#steps.get(parent)!.children.push(step)
     for (const [name, store] of this.stores) {
@@ -309,4 +369,13 @@ export class Task implements StoreContext, TaskWork {
     this.#sourceOf.set(topic, source)
     return source
   }
+}
+
+/** Such an error says nothing about one record, so no exception handler may skip it. */
+function endsTask(error: unknown): boolean {
+  return error instanceof ProcessingFailure || error instanceof StateFailure || error instanceof TransientError
+}
+
+function copyOf(bytes: Uint8Array | null): Uint8Array | null {
+  return bytes === null ? null : new Uint8Array(bytes)
 }

@@ -16,6 +16,21 @@ export interface JoinTopics {
   readonly responses: string
 }
 
+/**
+ * Reads the keys of responses. The subscribing side wrote them without headers and under a subject of its own, so a
+ * schema id in the headers of the response belongs to another record.
+ */
+export function responseKeySerde<K>(key: Serde<K>, registrations: string, responses: string): Serde<K> {
+  if (key.prepare === undefined) return key
+  return {
+    serialize: (value, context, headers) => key.serialize(value, context, headers),
+    deserialize: (bytes, context) => {
+      const topic = `${context.topic.slice(0, -responses.length)}${registrations}-pk`
+      return key.deserialize(bytes, { ...context, topic }, [])
+    },
+  }
+}
+
 const roles = ['key', 'value', 'foreignKey', 'other'] as const
 
 /** Serializes the parts of a foreign-key join's messages. Each part has its own topic name, and so its own subject. */

@@ -64,8 +64,9 @@ export class ExpiringRows implements Rows {
 
   stage(key: RowKey, value: Uint8Array): void {
     const time = this.#options.timeOf(key)
-    if (this.#hasExpired(time)) return
     const segment = this.#segmentOf(time)
+    // An expired row stays as long as its segment: a session that is expired at once still has a final result to emit.
+    if (this.#hasExpired((segment + 1) * this.#segmentMs - 1)) return
     let rows = this.#segments.get(segment)
     if (rows === undefined) {
       rows = this.#open(segment)

@@ -6,7 +6,7 @@ import { deserializeNow, prepareSerdes, serializeNow } from '../serde-calls.ts'
 import { readRecordContext, writeRecordContext } from './record-context.ts'
 import { fromRowKey, type RowKey, type RowTable, toRowKey } from './rows.ts'
 import { rowKeyOf } from './serde-store.ts'
-import type { ChangelogRecord, StateStore, StoreContext } from './state-store.ts'
+import type { ChangelogRecord, RecordContext, StateStore, StoreContext } from './state-store.ts'
 import type { StoreBuilder } from './store-builder.ts'
 import { StoredRows } from './stored-rows.ts'
 import { int32Bytes, nextSequence, sequenceOf, TIME_SIZE, timeAt, timeBytes } from './time-key.ts'
@@ -14,6 +14,12 @@ import { int32Bytes, nextSequence, sequenceOf, TIME_SIZE, timeAt, timeBytes } fr
 export interface JoinBufferOptions<K, V> {
   readonly key: Serde<K>
   readonly value: Serde<V>
+}
+
+export interface BufferedRecord<K, V> {
+  readonly rowKey: RowKey
+  readonly record: StreamRecord<K, V>
+  readonly context: RecordContext
 }
 
 /** Of rows by their time, in Kafka's stores that have two orders. */
@@ -70,21 +76,17 @@ export class JoinBuffer<K, V> implements StateStore {
   }
 
   /** The oldest record, if it is of `until` or earlier. It stays until it is deleted, so that a crash in between loses nothing. */
-  first(until: number): { readonly rowKey: RowKey; readonly record: StreamRecord<K, V> } | undefined {
+  first(until: number): BufferedRecord<K, V> | undefined {
     for (const [rowKey, row] of this.#rows.rows.range({})) {
       if (timeAt(rowKey, PREFIX.length) > until) return undefined
       const reader = new Reader(row)
-      const { timestamp, headers } = readRecordContext(reader)
+      const context = readRecordContext(reader)
       reader.skip(NONE.length)
-      const value = deserializeNow(this.#options.value, reader.view(reader.int32()), {
-        topic: this.#topic,
-        part: 'value',
-      })
-      const key = deserializeNow(this.#options.key, fromRowKey(rowKey.slice(PREFIX.length + TIME_SIZE, -4)), {
-        topic: this.#topic,
-        part: 'key',
-      })
-      return { rowKey, record: new StreamRecord(key, value, timestamp, headers) }
+      const bytes = { key: fromRowKey(rowKey.slice(PREFIX.length + TIME_SIZE, -4)), value: reader.view(reader.int32()) }
+      const value = deserializeNow(this.#options.value, bytes.value, { topic: this.#topic, part: 'value' })
+      const key = deserializeNow(this.#options.key, bytes.key, { topic: this.#topic, part: 'key' })
+      const record = new StreamRecord(key, value, context.timestamp, context.headers)
+      return { rowKey, record, context: { ...context, sourceBytes: bytes } }
     }
     return undefined
   }

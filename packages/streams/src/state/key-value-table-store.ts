@@ -2,12 +2,15 @@ import type { MaybePromise } from '../maybe-promise.ts'
 import { SerdeKeyValueStore } from './key-value-store.ts'
 import { builderFor, type KeyValueStoreOptions } from './key-value-stores.ts'
 import type { StoreBuilder } from './store-builder.ts'
-import type { PutOutcome, TableChange, TableStore } from './table-store.ts'
+import type { PutOutcome, TableCache, TableChange, TableStore } from './table-store.ts'
 import { inFormat, type StoreFormat, timestampedForm, type ValueAndTimestamp } from './value-form.ts'
 
 /** The values of a table with their times. Processors that are connected to it use it as a store with timestamps. */
 export class KeyValueTableStore<K, V> extends SerdeKeyValueStore<K, ValueAndTimestamp<V>> implements TableStore<K, V> {
   readonly isVersioned = false
+  readonly cache: TableCache<K> | undefined = this.isCached
+    ? { idOf: (key) => this.rowKeyOf(key), holdsBack: (key) => this.rows.hasCachedChange(this.rowKeyOf(key)) }
+    : undefined
 
   static builder<K, V>(
     name: string,

@@ -50,6 +50,10 @@ export class RowCache {
     return this.#missedRow
   }
 
+  has(key: RowKey): boolean {
+    return this.#changes.has(key)
+  }
+
   /** The row as of the last flush. */
   getFlushed(key: RowKey): Uint8Array | undefined {
     const change = this.#changes.get(key)
@@ -59,7 +63,9 @@ export class RowCache {
   /** Returns by how many bytes the cache grew. */
   put(key: RowKey, row: Uint8Array | null, record: RecordContext): number {
     const change = this.#changes.get(key) ?? this.#begin(key, record)
-    const bytes = key.length + (row?.length ?? 0) + (record.metadata?.topic.length ?? 0) + CHANGE_OVERHEAD_BYTES
+    const { metadata, sourceBytes } = record
+    let bytes = key.length + (row?.length ?? 0) + (metadata?.topic.length ?? 0) + CHANGE_OVERHEAD_BYTES
+    if (sourceBytes !== undefined) bytes += (sourceBytes.key?.length ?? 0) + (sourceBytes.value?.length ?? 0)
     const growth = bytes - change.bytes
     if (change.newAddress !== NO_ROW) this.#arena.release(change.newAddress)
     if (change.isStaged) this.#unstaged.push(change)

@@ -51,6 +51,11 @@ export class SerdeSessionStore<K, E> extends SerdeStore<K, Windowed<K>, E> imple
     this.#times = parts.times
   }
 
+  /** The latest end of a session that was written, or -1. */
+  get latestTime(): number {
+    return this.#times.latest
+  }
+
   put({ key, window }: Windowed<K>, entry: E | null): void {
     this.putRow(sessionRowKey(this.rowKeyOf(key), window.startMs, window.endMs), entry)
   }

@@ -8,6 +8,8 @@ export interface RecordContext {
   readonly timestamp: number
   readonly headers: RecordHeader[]
   readonly metadata: RecordMetadata | undefined
+  /** A copy of the input record's key and value. It is made only if an exception handler or a dead letter may need it. */
+  readonly sourceBytes?: { readonly key: Uint8Array | null; readonly value: Uint8Array | null } | undefined
 }
 
 /** What a store learns from its task. */

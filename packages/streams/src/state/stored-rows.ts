@@ -21,6 +21,8 @@ export interface StoredRowsOptions {
   readonly isLogged: boolean
   /** Whether changes wait for the next commit, which only sends on the last one of each key. */
   readonly isCached: boolean
+  /** Called when a deletion reaches the rows. */
+  readonly onDelete?: ((key: RowKey) => void) | undefined
   toLogged(row: Uint8Array | null, record: RecordContext): LoggedForm
 }
 
@@ -46,6 +48,8 @@ export class StoredRows {
   /** Keys that an LRU store has evicted, whose deletions are not logged yet. */
   readonly #evicted = new Set<RowKey>()
   #context: StoreContext | undefined
+  /** An asynchronous step is working on the changes of a full cache. */
+  #isEvicting = false
   #onChange: ((change: RowChange, record: RecordContext) => MaybePromise<void>) | undefined
 
   constructor(options: StoredRowsOptions) {
@@ -91,6 +95,10 @@ export class StoredRows {
   /** Ignores the changes that the cache holds back. */
   getFlushed(key: RowKey): Uint8Array | undefined {
     return this.#cache.getFlushed(key)
+  }
+
+  hasCachedChange(key: RowKey): boolean {
+    return this.#cache.has(key)
   }
 
   put(key: RowKey, row: Uint8Array | null): void {
@@ -155,15 +163,26 @@ export class StoredRows {
   #hold(key: RowKey, row: Uint8Array | null): void {
     const { cacheRoom, record } = this.#context!
     cacheRoom.usedBytes += this.#cache.put(key, row, record)
-    if (cacheRoom.usedBytes <= cacheRoom.maxBytes) return
+    // A second flush would overtake the first, and log a newer value of a key before an older one.
+    if (cacheRoom.usedBytes <= cacheRoom.maxBytes || this.#isEvicting) return
     const flushed = this.flush()
-    if (isPromise(flushed)) this.#context!.waitFor(flushed)
+    if (!isPromise(flushed)) return
+    this.#isEvicting = true
+    this.#context!.waitFor(
+      flushed.then(() => {
+        this.#isEvicting = false
+      }),
+    )
   }
 
   #write(key: RowKey, row: Uint8Array | null): void {
     if (this.#evicted.size > 0) this.#evicted.delete(key)
-    if (row === null) this.#rows.delete(key)
-    else this.#rows.set(key, row)
+    if (row !== null) {
+      this.#rows.set(key, row)
+      return
+    }
+    this.#rows.delete(key)
+    this.#options.onDelete?.(key)
   }
 
   #logEvictions(): void {

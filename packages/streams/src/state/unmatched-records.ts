@@ -1,39 +1,30 @@
-import { list, type Serde } from '@ottla/client'
-import type { MaybePromise } from '../maybe-promise.ts'
+import { list, type Serde, type SerdeContext } from '@ottla/client'
+import { type MaybePromise, whenReady } from '../maybe-promise.ts'
+import { isMissingSubject } from '../serde/source-serde.ts'
 import { deserializeNow, prepareSerdes, serializeNow } from '../serde-calls.ts'
 import { MemoryRows } from './memory-rows.ts'
 import { fromRowKey, type RowKey, toRowKey } from './rows.ts'
 import { rowKeyOf } from './serde-store.ts'
-import type { ChangelogRecord, StateStore, StoreContext } from './state-store.ts'
+import type { ChangelogRecord, RecordContext, StateStore, StoreContext } from './state-store.ts'
 import type { StoreBuilder } from './store-builder.ts'
 import { StoredRows } from './stored-rows.ts'
 import { TIME_SIZE, timeAt, timeBytes } from './time-key.ts'
 
 export interface UnmatchedRecord<K, V> {
   readonly isLeft: boolean
-  readonly key: K
   readonly timestamp: number
-  /** Several records may be of one key and time. */
-  readonly values: readonly V[]
-}
-
-/** What both sides of a join in one task know of the time. */
-export interface JoinTimes {
-  streamTime: number
-  /** No unmatched record is older. */
-  oldestUnmatched: number
-  /** By the clock; undefined before the first record. */
-  nextLookMs: number | undefined
-}
-
-export function newJoinTimes(): JoinTimes {
-  return { streamTime: -1, oldestUnmatched: Number.MAX_SAFE_INTEGER, nextLookMs: undefined }
+  /** Deserializes the key and the values. Several records may be of one key and time. */
+  read(): {
+    readonly key: K
+    readonly values: readonly { readonly value: V; readonly bytes: RecordContext['sourceBytes'] }[]
+  }
 }
 
 export interface UnmatchedRecordsOptions<K> {
   readonly key: Serde<K>
   readonly left: Serde<unknown>
-  readonly right: Serde<unknown>
+  /** Undefined in a left join, which keeps no right records. */
+  readonly right: Serde<unknown> | undefined
   readonly isInMemory: boolean
   readonly isLogged: boolean
 }
@@ -46,10 +37,11 @@ const entries = list<Uint8Array>({ isImmediate: true, serialize: (entry) => entr
 export class UnmatchedRecords<K> implements StateStore {
   readonly name: string
   readonly isPersistent: boolean
-  readonly times: JoinTimes = newJoinTimes()
   readonly #rows: StoredRows
   readonly #options: UnmatchedRecordsOptions<K>
   #topic = ''
+  /** The topic that the right serde is told, which decides its subject in a schema registry. */
+  #rightTopic = ''
 
   static builder<K>(name: string, options: UnmatchedRecordsOptions<K>): StoreBuilder<UnmatchedRecords<K>> {
     const { isInMemory, isLogged } = options
@@ -78,12 +70,13 @@ export class UnmatchedRecords<K> implements StateStore {
 
   init(context: StoreContext): void {
     this.#topic = context.changelogTopic(this.name)
+    this.#rightTopic = this.#topic
     this.#rows.init(context)
   }
 
   add(isLeft: boolean, key: K, timestamp: number, value: unknown): void {
     const rowKey = this.#rowKey(isLeft, key, timestamp)
-    const bytes = serializeNow(this.#serde(isLeft), value, { topic: this.#topic, part: 'value' })
+    const bytes = serializeNow(this.#serde(isLeft), value, this.#contextOf(isLeft))
     const entry = Buffer.concat([Uint8Array.of(isLeft ? LEFT : RIGHT), bytes ?? new Uint8Array()])
     const earlier = this.#rows.get(rowKey)
     const all = earlier === undefined ? [entry] : [...this.#entries(earlier), entry]
@@ -96,31 +89,54 @@ export class UnmatchedRecords<K> implements StateStore {
     if (this.#rows.get(rowKey) !== undefined) this.#rows.put(rowKey, null)
   }
 
-  /** Takes account of the records that were restored, which would otherwise wait for the next unmatched one. */
-  recoverTimes(): void {
-    const [oldest] = this.#rows.rows.range({})
-    if (oldest !== undefined) this.times.oldestUnmatched = timeAt(oldest[0], 0)
-  }
-
   /** The oldest first, those of the right side before those of the left. */
   *all(): Iterable<UnmatchedRecord<K, unknown>> {
     for (const [rowKey, row] of this.#rows.rows.range({})) {
       const isLeft = rowKey.charCodeAt(TIME_SIZE) === LEFT
-      const context = { topic: this.#topic, part: 'value' } as const
-      yield {
-        isLeft,
-        key: deserializeNow(this.#options.key, fromRowKey(rowKey.slice(TIME_SIZE + 1)), {
-          topic: this.#topic,
-          part: 'key',
-        }),
-        timestamp: timeAt(rowKey, 0),
-        values: this.#entries(row).map((entry) => deserializeNow(this.#serde(isLeft), entry.subarray(1), context)),
-      }
+      yield { isLeft, timestamp: timeAt(rowKey, 0), read: () => this.#read(isLeft, rowKey, row) }
     }
   }
 
+  get hasBothSides(): boolean {
+    return this.#options.right !== undefined
+  }
+
+  /** The timestamp of the newest record. The store must not be empty. */
+  get newestTimestamp(): number {
+    const [newest] = this.#rows.rows.range({ isReverse: true })
+    return timeAt(newest![0], 0)
+  }
+
+  #read(isLeft: boolean, rowKey: RowKey, row: Uint8Array): ReturnType<UnmatchedRecord<K, unknown>['read']> {
+    const key = fromRowKey(rowKey.slice(TIME_SIZE + 1))
+    const values = this.#entries(row).map((entry) => ({
+      value: deserializeNow(this.#serde(isLeft), entry.subarray(1), this.#contextOf(isLeft)),
+      bytes: { key, value: entry.subarray(1) },
+    }))
+    return { key: deserializeNow(this.#options.key, key, { topic: this.#topic, part: 'key' }), values }
+  }
+
   prepare(): MaybePromise<void> {
-    return prepareSerdes(this.#topic, this.#options.key, this.#options.left, this.#options.right)
+    const { key, left, right } = this.#options
+    return whenReady(prepareSerdes(this.#topic, key, left), () => right?.prepare && this.#prepareRight(right))
+  }
+
+  /** The two sides may have unrelated schemas, which one subject would reject. */
+  async #prepareRight(right: Serde<unknown>): Promise<void> {
+    this.#rightTopic = `${this.#topic}-right`
+    try {
+      await right.prepare!(this.#contextOf(false))
+    } catch (error) {
+      // A serde that registers nothing may still find its schema under the subject of the changelog.
+      if (!isMissingSubject(error)) throw error
+      this.#rightTopic = this.#topic
+      await right.prepare!(this.#contextOf(false))
+    }
+    // Java instances register both sides under the changelog's subject. Reading the rows once loads those schemas.
+    for (const [rowKey, row] of this.#rows.rows.range({})) {
+      if (rowKey.charCodeAt(TIME_SIZE) === LEFT) continue
+      for (const entry of this.#entries(row)) await right.deserialize(entry.subarray(1), this.#contextOf(false), [])
+    }
   }
 
   flush(): MaybePromise<void> {}
@@ -145,6 +161,10 @@ export class UnmatchedRecords<K> implements StateStore {
   }
 
   #serde(isLeft: boolean): Serde<unknown> {
-    return isLeft ? this.#options.left : this.#options.right
+    return isLeft ? this.#options.left : this.#options.right!
+  }
+
+  #contextOf(isLeft: boolean): SerdeContext {
+    return { topic: isLeft ? this.#topic : this.#rightTopic, part: 'value' }
   }
 }

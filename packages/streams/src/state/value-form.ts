@@ -70,8 +70,10 @@ export function headersForm<V>(serde: Serde<V>): ValueForm<ValueTimestampHeaders
     name: 'headers',
     serde,
     toRow: ({ value, timestamp, headers }, topic) => {
-      const bytes = serializeNow(serde, value, { topic, part: 'value' }, [...headers])
-      return bytes === null ? null : Buffer.concat([writeStoredHeaders(headers), withTimestamp(bytes, timestamp)])
+      // A registry serde replaces the header that names the schema, and needs the result to read the value.
+      const written = [...headers]
+      const bytes = serializeNow(serde, value, { topic, part: 'value' }, written)
+      return bytes === null ? null : Buffer.concat([writeStoredHeaders(written), withTimestamp(bytes, timestamp)])
     },
     fromRow: (row, topic) => {
       const { headers, size } = readStoredHeaders(row)

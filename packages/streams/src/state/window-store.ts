@@ -50,6 +50,11 @@ export class SerdeWindowStore<K, E> extends SerdeStore<K, Windowed<K>, E> implem
     this.#parts = parts
   }
 
+  /** The latest start of a window that was written, or -1. */
+  get latestTime(): number {
+    return this.#parts.times.latest
+  }
+
   put(key: K, entry: E | null, startMs: number): void {
     const { hasDuplicates, times } = this.#parts
     const bytes = this.rowKeyOf(key)

@@ -36,6 +36,15 @@ export function timestampedWindowStore<K, V>(
   return windowBuilder(name, options, timestampedForm(options.value))
 }
 
+/** The records of one side of a stream join. Unlike other stores, it writes their headers to its changelog. */
+export function joinWindowStore<K, V>(
+  name: string,
+  options: WindowStoreOptions<K, V>,
+): StoreBuilder<WindowStore<K, V>> {
+  const toLogged: ValueForm<V>['toLogged'] = (value, { timestamp, headers }) => ({ value, timestamp, headers })
+  return windowBuilder(name, { ...options, hasDuplicates: true }, { ...plainForm(options.value), toLogged })
+}
+
 /** Entries by key, start and end of a session. */
 export function sessionStore<K, V>(name: string, options: SessionStoreOptions<K, V>): StoreBuilder<SessionStore<K, V>> {
   return sessionBuilder(name, options, plainForm(options.value))
@@ -48,10 +57,7 @@ export function windowBuilder<K, V, E>(
 ): StoreBuilder<SerdeWindowStore<K, E>> {
   const { key, isInMemory = false, hasDuplicates = false, size } = options
   const cleanupPolicy = hasDuplicates ? 'delete' : 'compact,delete'
-  // Kafka's library writes the headers of records that it keeps for a join, and of no others.
-  const toLogged: typeof form.toLogged = (row, record) =>
-    hasDuplicates ? { ...form.toLogged(row, record), headers: record.headers } : form.toLogged(row, record)
-  const { changelog, openRows } = expiring(name, options, windowStartOf, cleanupPolicy, { ...form, toLogged })
+  const { changelog, openRows } = expiring(name, options, windowStartOf, cleanupPolicy, form)
   const windowMs = toMs(size, `${name}: the size of a window`)
   return {
     name,
@@ -88,7 +94,7 @@ export function sessionBuilder<K, V, E>(
 
 function expiring<K, V, E>(
   name: string,
-  { retention, isInMemory, isCached = false, logging }: SessionStoreOptions<K, V>,
+  { retention, isInMemory, isCached = false, logging, hasDuplicates }: Omit<WindowStoreOptions<K, V>, 'size'>,
   timeOf: (key: RowKey) => number,
   cleanupPolicy: ChangelogSpec['cleanupPolicy'],
   form: ValueForm<E>,
@@ -102,8 +108,11 @@ function expiring<K, V, E>(
       name,
       rows: times,
       isLogged: changelog !== undefined,
-      isCached: isCached && host.cacheMaxBytes > 0,
+      // As in Kafka: a cache would have no changes to merge, because every duplicate has a key of its own.
+      isCached: isCached && !hasDuplicates && host.cacheMaxBytes > 0,
       toLogged: form.toLogged,
+      // As in Kafka, a deletion advances the time of the store. Stores on disk that keep duplicates ignore deletions.
+      onDelete: hasDuplicates && !isInMemory ? undefined : (key) => times.advanceTo(timeOf(key)),
     })
     return { rows, times }
   }

@@ -13,6 +13,7 @@ import { subtopologiesOf } from '../topology/subtopologies.ts'
 import type { Topology } from '../topology/topology.ts'
 import { type InputTopicOptions, type RecordToPipe, TestInputTopic } from './test-input-topic.ts'
 import { TestOutputTopic } from './test-output-topic.ts'
+import { WaitingRecords } from './waiting-records.ts'
 
 export interface TestDriverOptions extends Partial<TaskSettings> {
   readonly applicationId?: string
@@ -32,11 +33,14 @@ export interface WrittenRecord extends RecordToWrite {
  */
 export class TopologyTestDriver extends Queryable {
   readonly #topology: Topology
-  readonly #task: Task
+  readonly #newTask: () => Task
+  #task: Task
   readonly #globals: Task | undefined
   readonly #written: WrittenRecord[] = []
   readonly #offsets = new Map<string, number>()
-  readonly #waiting: RecordToProcess[] = []
+  readonly #waiting = new WaitingRecords()
+  /** Input of topics that serve as the changelog of their table. */
+  readonly #sourceChangelogs: RecordToPipe[] = []
   #now: number
   #isPrepared = false
   #isClosed = false
@@ -45,7 +49,8 @@ export class TopologyTestDriver extends Queryable {
     super()
     this.#topology = topology
     this.#now = startMs
-    const all = { ...defaultTaskSettings, ...settings }
+    // As in Kafka's driver: the clock stands still, so results must not wait for it.
+    const all = { ...defaultTaskSettings, emitIntervalMs: 0, ...settings }
     const host = {
       applicationId,
       cacheMaxBytes: all.cacheMaxBytes,
@@ -56,15 +61,18 @@ export class TopologyTestDriver extends Queryable {
       send: (record: RecordToWrite) => this.#take(record),
     }
     const subtopologies = subtopologiesOf(topology)
-    const nodesOf = (isGlobal: boolean) =>
-      subtopologies.filter((one) => one.isGlobal === isGlobal).flatMap(({ nodes }) => nodes)
+    const global = new Set(subtopologies.flatMap(({ isGlobal, nodes }) => (isGlobal ? nodes : [])))
+    // The order of the nodes decides the order in which caches flush.
+    const nodesOf = (isGlobal: boolean) => [...topology.nodes.values()].filter((node) => global.has(node) === isGlobal)
     const parts = { id: '0_0', topology, host, settings: all }
     const globalNodes = nodesOf(true)
     if (globalNodes.length > 0) {
       this.#globals = new Task({ ...parts, nodes: globalNodes, globalStores: new Map() })
       this.#globals.init()
     }
-    this.#task = new Task({ ...parts, nodes: nodesOf(false), globalStores: this.#globals?.stores ?? new Map() })
+    this.#newTask = () =>
+      new Task({ ...parts, nodes: nodesOf(false), globalStores: this.#globals?.stores ?? new Map() })
+    this.#task = this.#newTask()
     this.#task.init()
   }
 
@@ -109,6 +117,30 @@ export class TopologyTestDriver extends Queryable {
   /** Sends on what caches and buffers hold back, as each record does unless it is told not to. */
   async commit(): Promise<void> {
     return whenReady(this.#task.flush(), () => this.#workOff(true))
+  }
+
+  /**
+   * Commits and replaces the task, as a move to another instance does. Processors start again, and stores are restored
+   * from their changelogs, so a store without one is empty afterwards. Get the stores again after this call.
+   */
+  async restart(): Promise<void> {
+    await this.commit()
+    const previous = this.#task
+    previous.close()
+    const task = this.#newTask()
+    this.#task = task
+    task.initStores()
+    for (const [name, store] of task.stores) {
+      const changelog = task.changelogTopic(name)
+      const isSource = this.#topology.stores.get(name)!.sourceTopic !== undefined
+      for (const { topic, key, value, timestamp, headers } of isSource ? this.#sourceChangelogs : this.#written) {
+        if (topic === changelog && key !== null) store.restore({ key, value, timestamp, headers })
+      }
+    }
+    await task.prepareStores()
+    task.streamTime = previous.streamTime
+    for (const [name, value] of previous.processorMetadata) task.processorMetadata.set(name, value)
+    task.start()
   }
 
   /** Lets the serdes of stores load their schemas. Only a test that uses a store before the first record must call it. */
@@ -158,11 +190,14 @@ export class TopologyTestDriver extends Queryable {
   #enqueue(record: RecordToPipe): void {
     const offset = this.#offsets.get(record.topic) ?? 0
     this.#offsets.set(record.topic, offset + 1)
-    this.#waiting.push({ ...record, partition: 0, offset })
+    this.#waiting.add({ ...record, partition: 0, offset })
+    for (const { sourceTopic, isGlobal } of this.#topology.stores.values()) {
+      if (sourceTopic === record.topic && !isGlobal) this.#sourceChangelogs.push(record)
+    }
   }
 
   #workOff(commit: boolean): MaybePromise<void> {
-    for (let record = this.#next(); record !== undefined; record = this.#next()) {
+    for (let record = this.#waiting.take(); record !== undefined; record = this.#waiting.take()) {
       const processed = this.#process(record, commit)
       if (isPromise(processed)) return processed.then(() => this.#workOff(commit))
     }
@@ -172,19 +207,6 @@ export class TopologyTestDriver extends Queryable {
     if (this.#globals?.reads(record.topic)) return this.#globals.process(record)
     const punctuated = whenReady(this.#task.process(record), () => this.#task.punctuateByStreamTime())
     return whenReady(punctuated, () => (commit ? this.#task.flush() : undefined))
-  }
-
-  /** Of the first records of all topics the oldest, as a task chooses. */
-  #next(): RecordToProcess | undefined {
-    let next: RecordToProcess | undefined
-    const seen = new Set<string>()
-    for (const record of this.#waiting) {
-      if (seen.has(record.topic)) continue
-      seen.add(record.topic)
-      if (next === undefined || record.timestamp < next.timestamp) next = record
-    }
-    if (next !== undefined) this.#waiting.splice(this.#waiting.indexOf(next), 1)
-    return next
   }
 
   #take(record: RecordToWrite): void {

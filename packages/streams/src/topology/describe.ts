@@ -1,12 +1,13 @@
 import { javaHashCode } from '@ottla/protocol'
+import { RedBlackTree } from './red-black-tree.ts'
 import { type Subtopology, subtopologiesOf } from './subtopologies.ts'
 import type { TopologyNode } from './topology-node.ts'
 import type { TopologyParts } from './topology-parts.ts'
 
 interface DescribedNode {
   readonly node: TopologyNode
-  readonly parents: DescribedNode[]
-  readonly children: DescribedNode[]
+  readonly parents: RedBlackTree<DescribedNode>
+  readonly children: RedBlackTree<DescribedNode>
   /** One, and the sizes of its children. */
   size: number
 }
@@ -24,7 +25,11 @@ export function describeTopology(topology: TopologyParts): string {
 }
 
 function describeNode({ node, parents, children }: DescribedNode, topology: TopologyParts): string {
-  const names = (nodes: DescribedNode[]) => nodes.map((other) => other.node.name).join(', ') || 'none'
+  const names = (nodes: RedBlackTree<DescribedNode>) =>
+    nodes
+      .toArray()
+      .map((other) => other.node.name)
+      .join(', ') || 'none'
   const behind = `      --> ${names(children)}\n`
   const before = `      <-- ${names(parents)}\n`
   switch (node.kind) {
@@ -33,8 +38,9 @@ function describeNode({ node, parents, children }: DescribedNode, topology: Topo
       return `    Source: ${node.name} (topics: ${topics})\n${behind}`
     }
     case 'processor': {
-      const stores = [...topology.stores.values()].filter(({ users }) => users.has(node.name))
-      const storeNames = inHashOrder(stores.map(({ builder }) => builder.name))
+      const stores = [...topology.stores].filter(([, { users }]) => users.has(node.name)).map(([name]) => name)
+      // Names that share a bucket of the hash set are in the order in which they were connected.
+      const storeNames = inHashOrder([...new Set([...(topology.connectedStores?.get(node.name) ?? []), ...stores])])
       return `    Processor: ${node.name} (stores: [${storeNames.join(', ')}])\n${behind}${before}`
     }
     case 'sink': {
@@ -51,10 +57,11 @@ function describeNode({ node, parents, children }: DescribedNode, topology: Topo
  */
 function connectedNodes({ nodes }: Subtopology): DescribedNode[] {
   const byName = new Map<string, DescribedNode>()
-  for (const node of nodes) byName.set(node.name, { node, parents: [], children: [], size: 1 })
+  const newSet = () => new RedBlackTree(compareNodes)
+  for (const node of nodes) byName.set(node.name, { node, parents: newSet(), children: newSet(), size: 1 })
   const grow = (node: DescribedNode, by: number) => {
     node.size += by
-    for (const parent of node.parents) grow(parent, by)
+    for (const parent of node.parents.toArray()) grow(parent, by)
   }
   const visited = inHashOrder(nodes.map(({ name }) => name)).map((name) => byName.get(name)!)
   for (const described of visited) {
@@ -62,17 +69,12 @@ function connectedNodes({ nodes }: Subtopology): DescribedNode[] {
     if (node.kind === 'source') continue
     for (const name of node.parents) {
       const parent = byName.get(name)!
-      insert(described.parents, parent)
-      insert(parent.children, described)
+      described.parents.add(parent)
+      parent.children.add(described)
       grow(parent, described.size)
     }
   }
   return visited
-}
-
-function insert(nodes: DescribedNode[], node: DescribedNode): void {
-  const place = nodes.findIndex((other) => compareNodes(node, other) < 0)
-  nodes.splice(place < 0 ? nodes.length : place, 0, node)
 }
 
 function compareNodes(a: DescribedNode, b: DescribedNode): number {

@@ -31,6 +31,7 @@ export interface SourceNode {
   readonly value: Serde<unknown>
   readonly reset: OffsetReset | undefined
   readonly timestamps: TimestampExtractor | undefined
+  readonly skipsTombstones?: boolean | undefined
 }
 
 export interface ProcessorNode {

@@ -19,6 +19,7 @@ export interface StoreEntry {
 
 /** What a topology is made of, for those who read it. */
 export interface TopologyParts {
+  readonly connectedStores?: ReadonlyMap<string, readonly string[]>
   readonly nodes: ReadonlyMap<string, TopologyNode>
   readonly stores: ReadonlyMap<string, StoreEntry>
   readonly internalTopics: ReadonlyMap<string, InternalTopic>

@@ -24,6 +24,8 @@ export interface SourceOptions<K, V> {
   readonly value?: Serde<V> | undefined
   readonly reset?: OffsetReset | undefined
   readonly timestamps?: TimestampExtractor | undefined
+  /** `skip` drops records whose value is null. */
+  readonly tombstones?: 'keep' | 'skip' | undefined
 }
 
 export interface SinkOptions<K, V> {
@@ -63,6 +65,8 @@ export class Topology implements TopologyParts {
   readonly internalTopics = new Map<string, InternalTopic>()
   /** Sources whose topics need the same number of partitions. */
   readonly copartitioned: string[][] = []
+  /** By processor, in the order of the calls. */
+  readonly connectedStores = new Map<string, string[]>()
   readonly storeDefaults: StoreDefaults
   readonly #defaults: DefaultSerdes
 
@@ -71,7 +75,10 @@ export class Topology implements TopologyParts {
     this.#defaults = defaults
   }
 
-  addSource<K, V>(name: string, { topics, key, value, reset, timestamps }: SourceOptions<K, V>): this {
+  addSource<K, V>(name: string, { topics, key, value, reset, timestamps, tombstones }: SourceOptions<K, V>): this {
+    if (tombstones !== undefined && tombstones !== 'keep' && tombstones !== 'skip') {
+      throw new StreamsError('topology', `${name}: tombstones must be 'keep' or 'skip', not ${String(tombstones)}`)
+    }
     const wanted = topics instanceof RegExp ? topics : [topics].flat()
     if (!(wanted instanceof RegExp) && wanted.length === 0) {
       throw new StreamsError('topology', `the source ${name} names no topic`)
@@ -87,6 +94,7 @@ export class Topology implements TopologyParts {
       value: this.serdeFor(name, 'value', value),
       reset,
       timestamps,
+      skipsTombstones: tombstones === 'skip',
     })
   }
 
@@ -141,7 +149,9 @@ export class Topology implements TopologyParts {
       if (entry === undefined)
         throw new StreamsError('topology', `${processor} wants a store ${store}, which is not there`)
       // Every processor may read a global store, and none may write to it.
-      if (!entry.isGlobal) entry.users.add(processor)
+      if (entry.isGlobal) continue
+      entry.users.add(processor)
+      this.connectedStores.set(processor, [...(this.connectedStores.get(processor) ?? []), store])
     }
     return this
   }

@@ -1,21 +1,40 @@
 import type { TaskState } from '../../disk/task-state.ts'
+import { ProcessingFailure } from '../../runtime/processing-failure.ts'
 import type { TaskHost } from '../../runtime/task-host.ts'
 import type { Instance } from '../instance.ts'
 
-export type TaskOutput = Pick<TaskHost, 'send' | 'sendResult'>
+export interface TaskOutput extends Pick<TaskHost, 'send' | 'sendResult'> {
+  /** Whether the thread has to stop or to rebalance, and so cannot wait for an outage to end. */
+  readonly isInterrupted: () => boolean
+}
+
+const BACKOFF_MS_MIN = 100
+const BACKOFF_MS_MAX = 2000
 
 /** Connects a task to the brokers and to its state on disk. Only a task without stores has no state. */
 export function instanceHost(
   { client, settings, logger }: Instance,
   state: TaskState | undefined,
-  output: TaskOutput,
+  { isInterrupted, ...output }: TaskOutput,
 ): TaskHost {
   const loadPartitionCount = async (topic: string) => {
     const options = { allowAutoTopicCreation: true, timeoutMs: settings.consumer.defaultApiTimeoutMs }
     return (await client.cluster.topic(topic, options)).partitions.length
   }
+  const waitForRetry = async (waitedMs: number, error: unknown) => {
+    if (isInterrupted()) return undefined
+    if (waitedMs >= settings.taskTimeoutMs) {
+      const text = `a serde has been unavailable for task.timeout.ms (${settings.taskTimeoutMs})`
+      throw new ProcessingFailure('timeout', `${text}: ${(error as Error).message}`, { cause: error })
+    }
+    logger.warn({ error }, 'a serde is unavailable; retrying')
+    const backoffMs = Math.min(BACKOFF_MS_MAX, Math.max(BACKOFF_MS_MIN, waitedMs))
+    await client.clock.sleep(backoffMs)
+    return backoffMs
+  }
   return {
     ...output,
+    waitForRetry,
     applicationId: settings.applicationId,
     cacheMaxBytes: settings.task.cacheMaxBytes,
     persistentRows: (name) => state!.persistentRows(name),

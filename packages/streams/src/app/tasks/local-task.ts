@@ -53,6 +53,7 @@ export class LocalTask {
   #nextLookupMs = 0
   #start: TaskStart | undefined
   #isFollowing = false
+  #isPreparedForQueries = false
   #checkpointedMs: number
   #hasUnsavedState = false
 
@@ -207,10 +208,22 @@ export class LocalTask {
     this.#isFollowing = true
     this.isStale = this.changelogs.some((one) => !one.isReading && !canResume(one.checkpoint, start.boundsOf(one.plan)))
     if (this.isStale) return
+    if (!this.assigned.isActive) void this.#prepareForQueries()
     for (const changelog of this.changelogs) {
       changelog.follow(changelogFeeds, start.boundsOf(changelog.plan), (event) =>
         listener?.({ ...event, taskId: this.task.id }),
       )
+    }
+  }
+
+  /** Loads the schemas that queries of a standby need. It runs in the background, because active tasks must not wait. */
+  async #prepareForQueries(): Promise<void> {
+    if (this.#isPreparedForQueries) return
+    this.#isPreparedForQueries = true
+    try {
+      await this.task.prepareStores()
+    } catch (error) {
+      this.#parts.instance.logger.warn({ taskId: this.task.id, error }, 'could not load the schemas of a standby')
     }
   }
 

@@ -1,6 +1,7 @@
 /** What Kafka Streams keeps in the metadata of a committed offset. The layout is in docs/formats/stream-assignor.md. */
 import { DecodeError, Reader, Writer } from '@ottla/protocol'
 import { readList, writeList } from '../../assignment/wire-lists.ts'
+import { CLOCK_PREFIX } from '../../runtime/task.ts'
 
 const VERSION = 2
 
@@ -12,7 +13,18 @@ export interface OffsetMetadata {
 
 const empty: OffsetMetadata = { partitionTime: -1, processorMetadata: new Map() }
 
+/** The default of the broker's `offset.metadata.max.bytes`. */
+const LENGTH_MAX = 4096
+
 export function encodeOffsetMetadata({ partitionTime, processorMetadata }: OffsetMetadata): string {
+  const whole = encode({ partitionTime, processorMetadata })
+  if (whole.length <= LENGTH_MAX) return whole
+  // Operators can estimate their stream time from their stores, and the broker would reject the commit.
+  const essential = [...processorMetadata].filter(([name]) => !name.startsWith(CLOCK_PREFIX))
+  return encode({ partitionTime, processorMetadata: new Map(essential) })
+}
+
+function encode({ partitionTime, processorMetadata }: OffsetMetadata): string {
   const writer = new Writer(16)
   writer.int8(VERSION)
   writer.int64(Math.floor(partitionTime))

@@ -1,4 +1,5 @@
 import { ClientError, isRetriableError } from '@ottla/client'
+import { TransientError } from '@ottla/platform'
 import { type ErrorName, KafkaError } from '@ottla/protocol'
 import { StateFailure } from '../../disk/state-failure.ts'
 
@@ -19,6 +20,7 @@ const lostWork: ReadonlySet<ErrorName> = new Set<ErrorName>([
 /** Whether a thread can continue by discarding its uncommitted work and repeating it with a new producer. */
 export function isRecoverable(error: unknown): boolean {
   if (error instanceof StateFailure) return error.isCorruption
+  if (error instanceof TransientError) return true
   if (error instanceof KafkaError && lostWork.has(error.errorName)) return true
   if (error instanceof ClientError) {
     if (error.kind === 'fenced') return true

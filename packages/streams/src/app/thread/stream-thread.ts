@@ -119,6 +119,7 @@ export class StreamThread {
       output: {
         send: (record) => this.#output!.send(record),
         sendResult: (record) => this.#output!.sendResult(record),
+        isInterrupted: () => this.#isStopping || this.#parts.group.change !== undefined,
       },
     }
   }

@@ -1,0 +1,107 @@
+import { inOrder, type MaybePromise, whenReady } from '../maybe-promise.ts'
+import { StreamRecord } from '../record.ts'
+import type { UnmatchedRecord, UnmatchedRecords } from '../state/unmatched-records.ts'
+import type { JoinWindows } from '../windows.ts'
+import type { OperatorContext, StreamClock } from './operator.ts'
+
+interface JoinSide<K> {
+  readonly isLeft: boolean
+  readonly windows: JoinWindows
+  readonly join: (left: unknown, right: unknown, key: K) => MaybePromise<unknown>
+}
+
+type Headers = StreamRecord<unknown, unknown>['headers']
+
+/** Keeps the unmatched records of one side of a left or outer stream join, and emits those of both sides when they close. */
+export class UnmatchedEmitter<K> {
+  readonly store: UnmatchedRecords<K>
+  readonly #context: OperatorContext<K, unknown>
+  readonly #side: JoinSide<K>
+  readonly #clock: StreamClock
+  /**
+   * The store is not scanned before a window of this time closes. As in Kafka, a scan sets it to the last record that it
+   * saw, which need not be the oldest one.
+   */
+  readonly #awaited: StreamClock
+  /** By the wall clock. Undefined before the first record. */
+  readonly #throttle: { nextScanMs?: number }
+
+  constructor(context: OperatorContext<K, unknown>, store: string, side: JoinSide<K>) {
+    this.store = context.getStateStore<UnmatchedRecords<K>>(store)
+    this.#context = context
+    this.#side = side
+    this.#clock = context.streamClock(store)
+    this.#awaited = context.streamClock(`${store}/awaited`)
+    this.#throttle = context.shared(this.store, () => ({}))
+    if (this.#awaited.time >= 0) return
+    const [oldest] = this.store.all()
+    this.#awaited.time = oldest?.timestamp ?? Number.MAX_SAFE_INTEGER
+  }
+
+  get streamTime(): number {
+    return this.#clock.time
+  }
+
+  /** Returns whether no record of the join had a later timestamp. */
+  advanceTo(timestamp: number): boolean {
+    this.#clock.time = Math.max(this.#clock.time, timestamp)
+    return timestamp === this.#clock.time
+  }
+
+  add(key: K, timestamp: number, value: unknown): void {
+    this.#awaited.time = Math.min(this.#awaited.time, timestamp)
+    this.store.add(this.#side.isLeft, key, timestamp, value)
+  }
+
+  /** Emits the records whose window has closed without a match. */
+  emitClosed(headers: Headers): MaybePromise<void> {
+    const context = this.#context
+    this.#throttle.nextScanMs ??= context.currentSystemTimeMs + context.emitIntervalMs
+    if (this.#isOpen(this.#side.isLeft, this.#awaited.time)) return
+    const now = context.currentSystemTimeMs
+    if (now < this.#throttle.nextScanMs) return
+    this.#throttle.nextScanMs = now + context.emitIntervalMs
+    let deletePrevious = () => {}
+    const sent = inOrder(this.#findClosed(), ({ isLeft, timestamp, read }) => {
+      const { key, values } = read()
+      const sentAll = inOrder(values, ({ value, bytes }) => {
+        const sentOne = context.runFor(
+          { timestamp, headers, metadata: context.recordMetadata, sourceBytes: bytes },
+          () =>
+            whenReady(isLeft ? this.#side.join(value, null, key) : this.#side.join(null, value, key), (result) =>
+              context.forward(new StreamRecord(key, result, timestamp, headers)),
+            ),
+        )
+        // A record is deleted after the next one was sent: a crash in between sends it again and loses none.
+        return whenReady(sentOne, () => deletePrevious())
+      })
+      return whenReady(sentAll, () => {
+        deletePrevious = () => this.store.delete(isLeft, key, timestamp)
+      })
+    })
+    return whenReady(sent, () => deletePrevious())
+  }
+
+  #findClosed(): UnmatchedRecord<K, unknown>[] {
+    const closed: UnmatchedRecord<K, unknown>[] = []
+    const openSides = new Set<boolean>()
+    this.#awaited.time = Number.MAX_SAFE_INTEGER
+    for (const record of this.store.all()) {
+      this.#awaited.time = record.timestamp
+      if (openSides.size === 2) break
+      if (!this.#isOpen(record.isLeft, record.timestamp)) closed.push(record)
+      else if (this.store.hasBothSides) openSides.add(record.isLeft)
+      else {
+        // All later records are open too, so the scan would end at the newest.
+        this.#awaited.time = this.store.newestTimestamp
+        break
+      }
+    }
+    return closed
+  }
+
+  #isOpen(isLeft: boolean, timestamp: number): boolean {
+    const { beforeMs, afterMs, graceMs } = this.#side.windows
+    return timestamp + (isLeft ? afterMs : beforeMs) + graceMs >= this.#clock.time
+  }
+}

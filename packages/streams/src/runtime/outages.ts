@@ -1,0 +1,36 @@
+import { isTransientFailure, TransientError } from '@ottla/platform'
+import { isPromise, type MaybePromise } from '../maybe-promise.ts'
+import type { TaskHost } from './task-host.ts'
+
+/**
+ * Repeats a call of a serde while its registry is unavailable. Waiting in place repeats no other work, which a rollback
+ * would. A `TransientError` comes out if the host cannot wait any longer; exception handlers never see that error.
+ */
+export function retrying<T>(host: TaskHost, act: () => MaybePromise<T>): MaybePromise<T> {
+  let result: MaybePromise<T>
+  try {
+    result = act()
+  } catch (error) {
+    if (!isTransientFailure(error)) throw error
+    return retryAfter(host, error, act)
+  }
+  return isPromise(result) ? result.catch((error: unknown) => retryAfter(host, error, act)) : result
+}
+
+/** Like `retrying`, after a first call has failed. */
+export async function retryAfter<T>(host: TaskHost, firstError: unknown, act: () => MaybePromise<T>): Promise<T> {
+  let waitedMs = 0
+  for (let error = firstError; ; ) {
+    if (!isTransientFailure(error)) throw error
+    const backoffMs = await host.waitForRetry?.(waitedMs, error)
+    if (backoffMs === undefined) {
+      throw new TransientError(`a serde is unavailable: ${(error as Error).message}`, { cause: error })
+    }
+    waitedMs += backoffMs
+    try {
+      return await act()
+    } catch (next) {
+      error = next
+    }
+  }
+}

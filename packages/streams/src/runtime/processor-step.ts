@@ -1,0 +1,97 @@
+import { isPromise, type MaybePromise, whenReady } from '../maybe-promise.ts'
+import type { Cancellable, Schedule } from '../processor.ts'
+import type { StreamRecord } from '../record.ts'
+import { ProcessingFailure } from './processing-failure.ts'
+import { Step } from './step.ts'
+
+type AnyRecord = StreamRecord<unknown, unknown>
+
+/**
+ * The step of a processor that the application wrote. Such a processor may call `forward` without waiting, as in Java,
+ * so the step keeps the forwarded records in order and finishes only when all of them have.
+ */
+export class ProcessorStep extends Step {
+  /** The last forward that is in flight. It includes all earlier ones. */
+  #forwarding: Promise<void> | undefined
+  #initializing: Promise<void> | undefined
+  /** Calls of `process` and of punctuators that have not finished. */
+  #callCount = 0
+
+  override init(): void {
+    const done: unknown = this.processor.init?.(this)
+    if (!isPromise(done)) return
+    this.#initializing = Promise.resolve(done).then(
+      () => {
+        this.#initializing = undefined
+      },
+      (cause: unknown) => {
+        throw new ProcessingFailure('processing', `${this.name} failed in init: ${String(cause)}`, { cause })
+      },
+    )
+    this.task.waitFor(this.#initializing)
+  }
+
+  override close(): void {
+    const done: unknown = this.processor.close?.()
+    if (isPromise(done)) done.then(undefined, (error) => this.task.host.warn(`${this.name} failed in close`, error))
+  }
+
+  override forward(record: AnyRecord, child?: string): MaybePromise<void> {
+    if (this.#callCount === 0) {
+      throw new ProcessingFailure(
+        'processing',
+        `${this.name} called forward() outside of process() and its punctuators, where no commit would cover the ` +
+          'record. Return the promise of asynchronous work, and use context.schedule() in place of timers',
+      )
+    }
+    const earlier = this.#forwarding
+    // An unknown child must fail this call, also if the record has to wait.
+    if (earlier !== undefined && child !== undefined) this.childNamed(child)
+    const done = earlier === undefined ? super.forward(record, child) : earlier.then(() => super.forward(record, child))
+    if (done === undefined) return
+    this.#forwarding = done
+    // `#finish` reports a failure. Until then it must not count as an unhandled rejection.
+    const settle = (isFailed: boolean) => () => {
+      if (this.#forwarding === done && !isFailed) this.#forwarding = undefined
+    }
+    done.then(settle(false), settle(true))
+    return done
+  }
+
+  override schedule(schedule: Schedule, punctuate: (timestamp: number) => MaybePromise<void>): Cancellable {
+    return super.schedule(schedule, (timestamp) => whenReady(this.#initializing, () => this.#run(punctuate, timestamp)))
+  }
+
+  protected override work(record: AnyRecord): MaybePromise<void> {
+    if (this.#initializing === undefined) return this.#run(this.#process, record)
+    return this.#initializing.then(() => this.#run(this.#process, record))
+  }
+
+  readonly #process = (record: AnyRecord) => this.processor.process(record)
+
+  #run<T>(act: (argument: T) => MaybePromise<void>, argument: T): MaybePromise<void> {
+    this.#callCount++
+    let done: MaybePromise<void>
+    try {
+      done = act(argument)
+    } catch (error) {
+      if (this.#forwarding !== undefined) return this.#finish(Promise.reject(error))
+      this.#callCount--
+      throw error
+    }
+    if (isPromise(done) || this.#forwarding !== undefined) return this.#finish(done)
+    this.#callCount--
+  }
+
+  async #finish(done: MaybePromise<void>): Promise<void> {
+    try {
+      await done
+    } finally {
+      try {
+        while (this.#forwarding !== undefined) await this.#forwarding
+      } finally {
+        this.#callCount--
+      }
+    }
+  }
+}

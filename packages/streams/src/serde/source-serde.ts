@@ -1,0 +1,45 @@
+import type { Serde, SerdeContext } from '@ottla/client'
+import { isPromise, type MaybePromise } from '../maybe-promise.ts'
+
+/** The context of a repartition topic or of a topic of a foreign-key join. */
+export interface InternalSerdeContext extends SerdeContext {
+  readonly isInternal?: boolean
+}
+
+/**
+ * The serde of an input topic, as stores and internal topics inherit it.
+ *
+ * A registry serde that registers no schema (it has none, or has `autoRegister: false` or `useLatest`) finds nothing
+ * under the subject of an internal topic. It then uses the subject of the input topic, where the data came from.
+ */
+export function sourceSerde<T>(serde: Serde<T>, sourceTopic: string): Serde<T> {
+  if (serde.prepare === undefined) return serde
+  const withoutSubject = { key: new Set<string>(), value: new Set<string>() }
+  const call = <R>(context: InternalSerdeContext, act: (context: SerdeContext) => MaybePromise<R>): MaybePromise<R> => {
+    const { topic, part, isInternal } = context
+    if (withoutSubject[part].has(topic)) return act({ topic: sourceTopic, part })
+    const result = act(context)
+    if (!isInternal || !isPromise(result)) return result
+    return result.catch(async (error: unknown) => {
+      if (!isMissingSubject(error)) throw error
+      const fromSource = await act({ topic: sourceTopic, part })
+      withoutSubject[part].add(topic)
+      return fromSource
+    })
+  }
+  return {
+    ...('inner' in serde && { inner: serde.inner }),
+    ...(serde.isImmediate && { isImmediate: true }),
+    serialize: (value, context, headers) => call(context, (used) => serde.serialize(value, used, headers)),
+    deserialize: (bytes, context, headers) => call(context, (used) => serde.deserialize(bytes, used, headers)),
+    prepare: (context) => call({ ...context, isInternal: true }, (used) => serde.prepare!(used)),
+  }
+}
+
+const SUBJECT_NOT_FOUND = 40401
+const SCHEMA_NOT_FOUND = 40403
+
+export function isMissingSubject(error: unknown): boolean {
+  const { code } = Object(error) as { readonly code?: unknown }
+  return code === SUBJECT_NOT_FOUND || code === SCHEMA_NOT_FOUND
+}
