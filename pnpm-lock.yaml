@@ -404,6 +404,9 @@ importers:
       '@ottla/storage':
         specifier: workspace:*
         version: link:../../packages/storage
+      '@ottla/streams':
+        specifier: workspace:*
+        version: link:../../packages/streams
       '@ottla/testing':
         specifier: workspace:*
         version: link:../../packages/testing

@@ -48,6 +48,11 @@ export const commandList: readonly ListedCommand[] = [
     load: async () => (await import('./commands/groups.ts')).groupsCommand,
   },
   {
+    name: 'streams',
+    summary: 'Reset Kafka Streams applications.',
+    load: async () => (await import('./commands/streams.ts')).streamsCommand,
+  },
+  {
     name: 'top',
     summary: 'Show rates and lag live.',
     load: async () => (await import('./commands/top.ts')).topCommand,

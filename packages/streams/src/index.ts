@@ -1,3 +1,5 @@
+export type { ApplicationResetOptions, ResetOptions, ResetResult } from './app/application-reset.ts'
+export { resetApplication } from './app/application-reset.ts'
 export type { CloseOptions, KafkaStreamsOptions } from './app/kafka-streams.ts'
 export { KafkaStreams } from './app/kafka-streams.ts'
 export type { RestoreEvent, StreamsListeners, StreamsState, ThreadFailureResponse } from './app/listeners.ts'

@@ -27,7 +27,7 @@ async function makeTopics(
     if (found === undefined || found === partitions) continue
     throw new StreamsError(
       'topology',
-      `the internal topic ${name} has ${found} partitions, where the application needs ${partitions}: delete the application's group and internal topics to start over`,
+      `the internal topic ${name} has ${found} partitions, where the application needs ${partitions}: reset the application to start over (ottla streams reset, or reset() of KafkaStreams)`,
     )
   }
   const missing = topics.filter(({ name }) => !existing.has(name))

@@ -1,8 +1,10 @@
+import { connect } from '@ottla/client'
 import { StreamsError } from '../errors.ts'
 import { instanceView, Queryable } from '../query/queryable.ts'
 import type { InstanceView } from '../runtime/instance-view.ts'
 import type { StateStore } from '../state/state-store.ts'
 import type { Topology } from '../topology/topology.ts'
+import { type ResetOptions, type ResetResult, resetApplication } from './application-reset.ts'
 import { Lifecycle } from './lifecycle.ts'
 import type { StreamsListeners, StreamsState } from './listeners.ts'
 import { readMetrics, type StreamsMetric } from './monitoring/metrics.ts'
@@ -143,6 +145,29 @@ export class KafkaStreams extends Queryable {
     const world = { clock: new NodeClock(), random: new NodeRandom(), disk: this.#options.disk }
     const directory = await openStateDirectory(this.#settings, world)
     await directory.cleanUp().finally(() => directory.close())
+  }
+
+  /**
+   * Makes the application start over: `resetApplication` for this topology, then `cleanUp`. All instances must be stopped.
+   *
+   * @example
+   * await app.reset()
+   * await app.start()
+   */
+  async reset(options: ResetOptions = {}): Promise<ResetResult> {
+    if (!['created', 'stopped', 'failed'].includes(this.#life.state)) {
+      throw new StreamsError('state', `an application that is ${this.#life.state} cannot be reset`)
+    }
+    const { client: given, bootstrapServers, connection } = this.#options
+    const client = given ?? (await connect({ bootstrapServers, ...connection }))
+    try {
+      const { applicationId } = this.#settings
+      const result = await resetApplication(client, { ...options, applicationId, topology: this.#topology })
+      if (!options.dryRun) await this.cleanUp()
+      return result
+    } finally {
+      if (given === undefined) await client.close()
+    }
   }
 
   /** Commits, checkpoints the stores, leaves the group and closes the connections. A failure on the way is in `failure`. */

@@ -1,0 +1,131 @@
+import { type Client, succeeded, type TopicPartition } from '@ottla/client'
+import { KafkaError } from '@ottla/protocol'
+import { StreamsError } from '../errors.ts'
+import { matchesWhole, type Topology } from '../topology/topology.ts'
+
+export interface ResetOptions {
+  /**
+   * Where the input is read from afterwards: its start (the default), its end, or the first record from a time on.
+   * `none` commits no offsets, which removes the application from the cluster.
+   */
+  readonly to?: 'earliest' | 'latest' | 'none' | Date | undefined
+  /** Returns the plan and changes nothing. */
+  readonly dryRun?: boolean | undefined
+  /** Removes members that are still in the group. Use it only for instances that have crashed. */
+  readonly force?: boolean | undefined
+}
+
+export interface ApplicationResetOptions extends ResetOptions {
+  readonly applicationId: string
+  /** Names the internal and input topics exactly. Without it they are inferred from topic names and committed offsets. */
+  readonly topology?: Topology | undefined
+  /** Input topics beyond those of the topology or of the committed offsets. They are never deleted. */
+  readonly inputTopics?: readonly string[] | undefined
+}
+
+export interface ResetResult {
+  readonly deletedTopics: readonly string[]
+  /** Topics that look like internal topics of this application, but belong to a group with a longer id. */
+  readonly keptTopics: readonly string[]
+  readonly offsets: readonly (TopicPartition & { readonly offset: number })[]
+  /** False if the application has never run, or was removed before. */
+  readonly hadGroup: boolean
+}
+
+/** What follows the application id in the name of an internal topic. */
+const INTERNAL_NAME =
+  /^(.+-(changelog|repartition|subscription-(registration|response)-topic)|KTABLE-FK-JOIN-SUBSCRIPTION-(REGISTRATION|RESPONSE)-\d+-topic)$/
+
+/**
+ * Makes a stopped application start over: deletes its changelogs, repartition topics and group, and sets the offsets of
+ * its input. Input and output topics are not changed. If the call fails halfway, it can be repeated.
+ *
+ * @example
+ * const { deletedTopics } = await resetApplication(client, { applicationId: 'revenue', topology })
+ */
+export async function resetApplication(client: Client, options: ApplicationResetOptions): Promise<ResetResult> {
+  const { applicationId, to = 'earliest', dryRun = false, force = false } = options
+  const { groups, topics } = client.admin
+  if (typeof applicationId !== 'string' || applicationId === '') {
+    throw new StreamsError('config', 'a reset needs an applicationId')
+  }
+  if (to instanceof Date ? !(to.getTime() >= 0) : !['earliest', 'latest', 'none'].includes(to)) {
+    throw new StreamsError('config', `to must be 'earliest', 'latest', 'none' or a Date, not ${String(to)}`)
+  }
+  const group = await groups.describe(applicationId).catch((error: unknown) => {
+    if (error instanceof KafkaError && error.errorName === 'GROUP_ID_NOT_FOUND') return undefined
+    throw error
+  })
+  const hasMembers = group !== undefined && group.members.length > 0
+  if (hasMembers && (!force || group.type === 'Streams')) {
+    const advice = group.type === 'Streams' ? 'wait for their sessions to end' : 'use force if they have crashed'
+    throw new StreamsError('state', `${applicationId} is still running: stop all its instances, and ${advice}`)
+  }
+  const partitionsOf = new Map((await client.admin.listTopics()).map(({ name, partitions }) => [name, partitions]))
+  const missing = options.inputTopics?.find((name) => !partitionsOf.has(name))
+  if (missing !== undefined) throw new StreamsError('config', `the input topic ${missing} does not exist`)
+  const existing = [...partitionsOf.keys()].sort()
+  const { inputs, ...internal } =
+    options.topology === undefined
+      ? await inferTopics(client, options, existing)
+      : topicsOf(options.topology, options, existing)
+  const partitions = inputs.flatMap((topic) => partitionsOf.get(topic)!.map(({ partition }) => ({ topic, partition })))
+  const offsets = to === 'none' ? [] : await Promise.all(partitions.map((one) => findOffset(client, one, to)))
+  if (!dryRun) {
+    if (hasMembers) succeeded(await groups.removeMembers(applicationId))
+    // The group goes last, because a repeated call infers the input topics from its offsets.
+    if (internal.deletedTopics.length > 0) succeeded(await topics.delete(internal.deletedTopics))
+    if (group !== undefined) await groups.delete(applicationId)
+    if (offsets.length > 0) await groups.commit(applicationId, offsets)
+  }
+  return { ...internal, offsets, hadGroup: group !== undefined }
+}
+
+function topicsOf(
+  topology: Topology,
+  { applicationId, inputTopics = [] }: ApplicationResetOptions,
+  existing: string[],
+) {
+  const logged = [...topology.stores].filter(([, { builder, sourceTopic }]) => builder.changelog && !sourceTopic)
+  const names = [...topology.internalTopics.keys(), ...logged.map(([store]) => `${store}-changelog`)]
+  const internal = new Set(names.map((name) => `${applicationId}-${name}`))
+  const global = [...topology.stores.values()].flatMap(({ isGlobal, sourceTopic }) => (isGlobal ? [sourceTopic] : []))
+  const sources = [...topology.nodes.values()].flatMap((node) => (node.kind === 'source' ? [node.topics] : []))
+  const isRead = (topic: string) =>
+    !internal.has(topic) &&
+    !global.includes(topic) &&
+    !topology.internalTopics.has(topic) &&
+    sources.some((read) => (read instanceof RegExp ? matchesWhole(read, topic) : read.includes(topic)))
+  return {
+    inputs: existing.filter((topic) => inputTopics.includes(topic) || isRead(topic)),
+    deletedTopics: existing.filter((topic) => internal.has(topic) && !inputTopics.includes(topic)),
+    keptTopics: [],
+  }
+}
+
+async function inferTopics(
+  { admin }: Client,
+  { applicationId, inputTopics = [] }: ApplicationResetOptions,
+  existing: string[],
+) {
+  const looksInternal = (topic: string, id: string) =>
+    topic.startsWith(`${id}-`) && INTERNAL_NAME.test(topic.slice(id.length + 1))
+  const read = new Set((await admin.groups.committed(applicationId)).map(({ topic }) => topic))
+  // Nothing commits offsets for a changelog, so such a topic is input whatever its name is.
+  const isInput = (topic: string) =>
+    inputTopics.includes(topic) ||
+    (read.has(topic) && (topic.endsWith('-changelog') || !looksInternal(topic, applicationId)))
+  const others = (await admin.groups.list()).filter(({ groupId }) => groupId.startsWith(`${applicationId}-`))
+  const isForeign = (topic: string) => !read.has(topic) && others.some(({ groupId }) => looksInternal(topic, groupId))
+  const candidates = existing.filter((topic) => looksInternal(topic, applicationId) && !isInput(topic))
+  return {
+    inputs: existing.filter(isInput),
+    deletedTopics: candidates.filter((topic) => !isForeign(topic)),
+    keptTopics: candidates.filter(isForeign),
+  }
+}
+
+async function findOffset({ admin }: Client, { topic, partition }: TopicPartition, to: 'earliest' | 'latest' | Date) {
+  const offset = await admin.offsetAt(topic, partition, to instanceof Date ? to.getTime() : to)
+  return { topic, partition, offset: offset >= 0 ? offset : await admin.offsetAt(topic, partition, 'latest') }
+}
