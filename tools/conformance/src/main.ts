@@ -34,6 +34,7 @@ import { failoverScenarios } from './scenarios/failover.ts'
 import { scenarios } from './scenarios/index.ts'
 import { addSecurityCommands } from './security/commands.ts'
 import { judgeShareGroups, type ShareOptions } from './share/index.ts'
+import { type FuzzOptions, fuzzStreams } from './streams/fuzz/index.ts'
 import { type MixedOptions, runMixedApplication } from './streams/mixed.ts'
 import { replayStreams } from './streams/replay.ts'
 import { type ReplayOptions, replayTools } from './tools/replay-tools.ts'
@@ -255,6 +256,17 @@ export async function main(argv: readonly string[]): Promise<number> {
     .action(async (folder: string, { only, verbose }: { only?: string; verbose?: boolean }) => {
       const tell = (line: string) => process.stdout.write(`${line}\n`)
       exitCode = (await replayStreams(fromHere(folder), { only, isVerbose: verbose, tell })) ? 0 : 1
+    })
+
+  program
+    .command('streams-fuzz')
+    .option('--seeds <range>', 'one seed, or a range', '1-1000')
+    .option('--shrink <count>', 'reduce and print this many of the programs that differ', Number, 3)
+    .option('--save <file>', "append the reduced programs with Kafka's results to this file", fromHere)
+    .option('--kafka-version <version>', "the version of Kafka's Streams library", '4.3.1')
+    .description("run random programs in Kafka's TopologyTestDriver and in ours, and compare every record")
+    .action(async (options: FuzzOptions) => {
+      exitCode = (await fuzzStreams(options, (line) => process.stdout.write(`${line}\n`))) ? 0 : 1
     })
 
   program

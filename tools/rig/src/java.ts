@@ -48,8 +48,14 @@ export function kafkaMirrorJars(version: string): Promise<string> {
   return jarsOf(version, 'mirror')
 }
 
+/** Kafka Streams with its `TopologyTestDriver`. */
+export function kafkaStreamsTestJars(version: string): Promise<string> {
+  return jarsOf(version, 'streams-test')
+}
+
 const MORE_ARTIFACTS: Readonly<Record<string, readonly string[]>> = {
   connect: ['connect-runtime', 'connect-file'],
+  'streams-test': ['kafka-streams', 'kafka-streams-test-utils'],
   mirror: ['connect-runtime', 'connect-mirror'],
 }
 

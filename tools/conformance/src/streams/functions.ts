@@ -10,7 +10,12 @@ export function text(value: Any): string {
   return String(value ?? null)
 }
 
-const words = (value: Value) => (value === null ? null : (value as string).split(' '))
+/** Java's `split` drops empty strings at the end. */
+function words(value: Value): string[] | null {
+  if (value === null) return null
+  const trimmed = (value as string).replace(/ +$/, '')
+  return trimmed === '' && value !== '' ? [] : trimmed.split(' ')
+}
 
 /** Functions of key and value, by the names that the recordings have for them. */
 export const mappers: Readonly<Record<string, (key: Key, value: Value) => Any>> = {

@@ -231,7 +231,7 @@ function joined({ step, subject, results }: Play, method: 'join' | 'leftJoin' | 
     store: storeName as string | undefined,
     thisStore: (thisStore as Supplier | undefined)?.name,
     otherStore: (otherStore as Supplier | undefined)?.name,
-    isInMemory: type === 'inMemory',
+    isInMemory: type === undefined ? undefined : type === 'inMemory',
     logging: logging as boolean | undefined,
     grace: graceMs as number | undefined,
   }

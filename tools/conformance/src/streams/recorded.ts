@@ -9,6 +9,8 @@ export interface RecordedInput {
   readonly headers: readonly RecordedHeader[]
   readonly commit?: boolean | { readonly at: never }
   readonly advanceWallClockMs?: number
+  /** Our driver restarts from the changelogs. Kafka's cannot, and only commits. */
+  readonly restart?: boolean
 }
 
 export interface RecordedOutput {

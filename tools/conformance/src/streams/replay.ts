@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { logAndContinue, type StateStore, type Topology } from '@ottla/streams'
+import { type FailureHandler, logAndContinue, type StateStore, type Topology } from '@ottla/streams'
 import { TopologyTestDriver, type WrittenRecord } from '@ottla/streams/testing'
 import { extractorNamed } from './extractors.ts'
 import { buildLowerProgram, isLowerProgram } from './lower-program.ts'
@@ -28,11 +28,11 @@ export async function replayStreams(folder: string, { only = '', isVerbose, tell
       if (outcome instanceof NotPlayed) {
         count.left++
         reasons.set(outcome.message, (reasons.get(outcome.message) ?? 0) + 1)
-      } else if (outcome.length === 0) count.agreed++
+      } else if (outcome.differences.length === 0) count.agreed++
       else {
         count.differed++
         tell(`  ${title}`)
-        for (const difference of outcome.slice(0, isVerbose ? 50 : 2)) tell(`      ${difference}`)
+        for (const difference of outcome.differences.slice(0, isVerbose ? 50 : 2)) tell(`      ${difference}`)
       }
     }
     if (count.agreed + count.differed + count.left === 0) continue
@@ -54,7 +54,6 @@ const differentByNature: Readonly<Record<string, string>> = {
   'store calls on persistentKeyValue': 'an estimate of how many entries there are',
   'store calls on persistentKeyValue, cached': 'an estimate of how many entries there are',
   'store calls on inMemoryKeyValue, cached': 'an estimate of how many entries there are',
-  'self join by foreign key': 'the order of two topics whose first records are of one time',
   'tumbling window with store, cached': 'a cache that still has windows which its store has forgotten',
   float: 'the way in which Java writes a float as text',
   'positions in changelog headers': 'positions of sources in changelogs, an internal setting',
@@ -64,7 +63,21 @@ const differentByNature: Readonly<Record<string, string>> = {
   'list of double': 'the way in which Java writes a double as text',
 }
 
-async function replayProgram(recorded: RecordedProgram): Promise<string[] | NotPlayed> {
+/** A record in the form that is compared. */
+export interface ShownRecord {
+  readonly step: number
+  readonly topic: string
+  readonly text: string
+}
+
+export interface Replay {
+  readonly differences: readonly string[]
+  /** The records of both libraries; empty if the program did not start. */
+  readonly ours: readonly ShownRecord[]
+  readonly theirs: readonly ShownRecord[]
+}
+
+export async function replayProgram(recorded: RecordedProgram): Promise<Replay | NotPlayed> {
   const reason = differentByNature[recorded.name]
   if (reason !== undefined) return new NotPlayed(reason)
   const notes: string[] = []
@@ -91,7 +104,9 @@ async function replayProgram(recorded: RecordedProgram): Promise<string[] | NotP
     if (error instanceof NotPlayed) return error
     const { error: expected } = recorded
     const place = at === 'input' ? `input ${step}` : at
-    if (expected === undefined) return [...differences, `fails at ${place}: ${(error as Error).stack}`]
+    if (expected === undefined) {
+      return { differences: [...differences, `fails at ${place}: ${(error as Error).stack}`], ours: [], theirs: [] }
+    }
     // What Java finds at the start or with the first record, we may find earlier; never later.
     const order = ['build', 'start', 'input']
     if (
@@ -100,22 +115,30 @@ async function replayProgram(recorded: RecordedProgram): Promise<string[] | NotP
     ) {
       differences.push(`fails at ${place}, not at ${expected.at} ${expected.step ?? ''}: ${(error as Error).message}`)
     }
-    if (at !== 'input') return differences
+    if (at !== 'input') return { differences, ours: [], theirs: [] }
   }
   while (driver !== undefined && steps.length < driver.written.length) steps.push(step ?? 0)
-  differences.push(...compareRecords(driver!.written, steps, recorded))
+  const records = showRecords(driver!.written, steps, recorded)
+  differences.push(...compareRecords(records))
   if (recorded.error === undefined) differences.push(...compareStores(driver!.stores, recorded))
   driver!.close()
-  return differences
+  return { differences, ...records }
 }
 
 function play(input: RecordedProgram['input'][number], driver: TopologyTestDriver): void | Promise<void> {
   if (input.advanceWallClockMs !== undefined) return driver.advanceWallClockTime(input.advanceWallClockMs)
+  if (input.restart) return driver.restart()
   if (input.topic === undefined) return driver.commit()
   const { topic, keyHex, valueHex, timestamp, headers, commit } = input
   const record = { topic, key: bytesOf(keyHex), value: bytesOf(valueHex), timestamp, headers: headers.map(toHeader) }
   return driver.pipe(record, { commit: commit !== false })
 }
+
+/** The recorder's handler writes no dead letters. Java never asks it about a value of the wrong class. */
+const productionContinue: FailureHandler = (_failed, error) => ({
+  response: error instanceof TypeError ? 'fail' : 'continue',
+  deadLetters: [],
+})
 
 function settingsOf({ config }: RecordedProgram) {
   const handler = (name: string) => (config[name] === undefined ? {} : logAndContinue)
@@ -125,7 +148,7 @@ function settingsOf({ config }: RecordedProgram) {
     deadLetterTopic: config['errors.dead.letter.queue.topic.name'] as string | undefined,
     deserializationExceptionHandler: handler('deserialization.exception.handler'),
     processingExceptionHandler: handler('processing.exception.handler'),
-    productionExceptionHandler: handler('production.exception.handler'),
+    productionExceptionHandler: config['production.exception.handler'] === undefined ? {} : productionContinue,
     defaultTimestampExtractor: extractorNamed(String(config['default.timestamp.extractor'] ?? 'failOnInvalid')),
     emitIntervalMs: Number(config[EMIT_OF_WINDOWS] ?? config[EMIT_OF_JOINS] ?? 0),
   }
@@ -141,34 +164,27 @@ function compareTopology(topology: Topology, recorded: RecordedProgram): string[
     differences.push(`line ${line + 1} of its description: ${ours[line]}\n          not ${theirs[line]}`)
   }
   const nodes = [...topology.nodes.values()].map((node) => [node.name, ...(node.kind === 'source' ? [] : node.parents)])
-  differences.push(...compare('the order of steps', nodes, recorded.nodes))
+  if (recorded.nodes !== undefined) differences.push(...compare('the order of steps', nodes, recorded.nodes))
   return differences
 }
 
-function compareRecords(
-  written: readonly WrittenRecord[],
-  steps: readonly number[],
-  recorded: RecordedProgram,
-): string[] {
+function showRecords(written: readonly WrittenRecord[], steps: readonly number[], recorded: RecordedProgram) {
   const expected = [...recorded.output, ...recorded.internal].sort((a, b) => a.n - b.n)
   // A buffer writes its changes of one commit in no order that means something, and Kafka's also when it has just failed.
   const buffers = new Set(
-    expected.flatMap(({ topic, headers }) => (headers.some(([name]) => name === 'v') ? topic : [])),
+    expected.flatMap(({ topic, headers }) =>
+      headers.some(([name]) => name === 'v') || topic.includes('-SUPPRESS-') ? topic : [],
+    ),
   )
   const failedAt = recorded.error?.step
-  const inOrder = (records: { text: string; topic: string; step: number }[]) => {
+  const inOrder = (records: ShownRecord[]) => {
     const kept = records.filter(({ topic, step }) => !(buffers.has(topic) && step === failedAt))
-    const sorted: string[] = []
+    const sorted: ShownRecord[] = []
     for (let start = 0; start < kept.length; ) {
       const { topic, step } = kept[start]!
       let end = start + 1
       while (buffers.has(topic) && kept[end]?.topic === topic && kept[end]!.step === step) end++
-      sorted.push(
-        ...kept
-          .slice(start, end)
-          .map(({ text }) => text)
-          .sort(),
-      )
+      sorted.push(...kept.slice(start, end).sort((a, b) => (a.text < b.text ? -1 : 1)))
       start = end
     }
     return sorted
@@ -179,10 +195,14 @@ function compareRecords(
   const theirs = inOrder(
     expected.map((record) => ({ text: shownRecorded(record), topic: record.topic, step: record.step })),
   )
+  return { ours, theirs }
+}
+
+function compareRecords({ ours, theirs }: Pick<Replay, 'ours' | 'theirs'>): string[] {
   const differences: string[] = []
   for (let index = 0; index < Math.max(ours.length, theirs.length); index++) {
-    if (ours[index] === theirs[index]) continue
-    differences.push(`record ${index}: ${ours[index] ?? 'none'}\n          not ${theirs[index] ?? 'none'}`)
+    if (ours[index]?.text === theirs[index]?.text) continue
+    differences.push(`record ${index}: ${ours[index]?.text ?? 'none'}\n          not ${theirs[index]?.text ?? 'none'}`)
   }
   return differences
 }

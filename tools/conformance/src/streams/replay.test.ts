@@ -1,0 +1,15 @@
+import { readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { expect, test } from 'vitest'
+import type { RecordedProgram } from './recorded.ts'
+import { replayProgram } from './replay.ts'
+
+/** Small programs that once differed, with the results of Kafka Streams 4.3.1. */
+const programs = readFileSync(join(import.meta.dirname, '../../testdata/streams/regressions.jsonl'), 'utf8')
+  .trim()
+  .split('\n')
+  .map((line) => JSON.parse(line) as RecordedProgram)
+
+test.each(programs)('$name', async (program) => {
+  expect(await replayProgram(program)).toMatchObject({ differences: [] })
+})
