@@ -138,9 +138,6 @@ catalogs:
     pg:
       specifier: 8.23.1
       version: 8.23.1
-    pino:
-      specifier: 10.4.0
-      version: 10.4.0
     playwright-core:
       specifier: 1.66.1
       version: 1.66.1
@@ -288,9 +285,6 @@ importers:
       pg:
         specifier: 8.23.1
         version: 8.23.1
-      pino:
-        specifier: 10.4.0
-        version: 10.4.0
       preact:
         specifier: 11.3.0
         version: 11.3.0
@@ -428,9 +422,6 @@ importers:
       hyparquet-writer:
         specifier: 'catalog:'
         version: 0.17.0
-      pino:
-        specifier: 'catalog:'
-        version: 10.4.0
       prom-client:
         specifier: 'catalog:'
         version: 15.1.3
@@ -945,10 +936,6 @@ importers:
         version: 4.1.12(@opentelemetry/api@1.10.0)(@types/node@20.19.43)(vite@8.3.8(@types/node@20.19.43)(esbuild@0.28.2)(yaml@2.9.1))
 
   packages/platform:
-    dependencies:
-      zod:
-        specifier: 'catalog:'
-        version: 4.6.7
     devDependencies:
       fast-check:
         specifier: 'catalog:'
@@ -956,12 +943,6 @@ importers:
       koffi:
         specifier: 'catalog:'
         version: 3.3.4
-      pino:
-        specifier: 'catalog:'
-        version: 10.4.0
-      prom-client:
-        specifier: 'catalog:'
-        version: 15.1.3
       vitest:
         specifier: 'catalog:'
         version: 4.1.12(@opentelemetry/api@1.10.0)(@types/node@20.19.43)(vite@8.3.8(@types/node@20.19.43)(esbuild@0.28.2)(yaml@2.9.1))

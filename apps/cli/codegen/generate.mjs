@@ -19,7 +19,7 @@ try {
     target: 'node20',
     conditions: ['source'],
     // The commands are described and never run: what runs them on foreign code stays outside.
-    external: ['@mongodb-js/zstd', '@node-rs/crc32', 'lz4-napi', 'snappy', 'pino', 'prom-client'],
+    external: ['@mongodb-js/zstd', '@node-rs/crc32', 'lz4-napi', 'snappy', 'prom-client'],
     define: { OTTLA_VERSION: '"0"' },
     banner: {
       js: "import { createRequire as createRequireOfBundle } from 'node:module'\nconst require = createRequireOfBundle(import.meta.url)",

@@ -22,7 +22,6 @@ import { FolderInUseError, FolderLock, FolderUnusableError } from '@ottla/platfo
 import { createLogger, nodePlatform } from '@ottla/platform/node'
 import { KafkaError } from '@ottla/protocol'
 import { StorageError } from '@ottla/storage'
-import pino from 'pino'
 import {
   type BrokerArguments,
   BrokerArgumentsError,
@@ -58,7 +57,7 @@ export function main(args: readonly string[], options?: StartOptions): Promise<v
 /** Starts a broker as the arguments say, and runs it until a signal ends it. Resolves when it is ready. */
 export async function runBroker(args: readonly string[], options: StartOptions = {}): Promise<void> {
   const { unformatted = 'format', usageCode = exitCode.usage, onLocked } = options
-  const logger = createLogger({ pino, level: logLevel(), format: process.stderr.isTTY ? 'plain' : 'json' })
+  const logger = createLogger({ level: logLevel(), format: process.stderr.isTTY ? 'plain' : 'json' })
   exitOnBugs(logger)
   const level = process.env.OTTLA_LOG_LEVEL
   if (level !== undefined && !logLevels.includes(level)) {

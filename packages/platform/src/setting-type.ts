@@ -1,11 +1,8 @@
-import * as z from 'zod/mini'
-
 /**
  * The types that a setting can have, as Kafka names them, with the numbers of DescribeConfigs.
  *
  * A value is text first. `read` turns the text into a value by the rules of its type alone; `parse`
- * also checks the limits, and is what zod is used for. Its schema is built when the first value is
- * checked: a broker has some 380 settings and a file names 20 of them, and defaults need no check.
+ * also checks the limits.
  */
 export const configTypes = {
   boolean: 1,
@@ -30,9 +27,7 @@ interface Shape<Value> {
   readonly read: (text: string) => Value | typeof UNREADABLE
   /** The noun of `expected`: "a whole number". */
   readonly noun: string
-  // What zod makes. Its types stay out of ours: they ask for settings of the compiler that a program may not have.
-  readonly base: () => object
-  readonly checks: readonly (() => object)[]
+  readonly checks: readonly ((value: never) => boolean)[]
   readonly min?: number | undefined
   readonly max?: number | undefined
   /** The lowest and the highest value that the type itself can hold, for messages; no limit where it is absent. */
@@ -46,7 +41,6 @@ interface Shape<Value> {
 /** Describes what a setting may hold. Immutable: every method gives a new one. */
 export class SettingType<Value> {
   readonly #shape: Shape<unknown>
-  #schema: z.core.$ZodType | undefined
 
   constructor(shape: Shape<unknown>) {
     this.#shape = shape
@@ -86,8 +80,7 @@ export class SettingType<Value> {
   parse(text: string): ParseOutcome<Value> {
     const value = this.read(text)
     if (value === UNREADABLE) return { expected: this.#expectedFor(text) }
-    this.#schema ??= this.#buildSchema()
-    return z.safeParse(this.#schema, value).success ? { value } : { expected: this.expected }
+    return this.#isAllowed(value) ? { value } : { expected: this.expected }
   }
 
   /** The value that the default stands for. */
@@ -106,24 +99,23 @@ export class SettingType<Value> {
   }
 
   min(bound: number): SettingType<Value> {
-    return this.#with({ min: bound, checks: [...this.#shape.checks, () => z.minimum(bound)] })
+    return this.#with({ min: bound, checks: [...this.#shape.checks, (value: number) => value >= bound] })
   }
 
   max(bound: number): SettingType<Value> {
-    return this.#with({ max: bound, checks: [...this.#shape.checks, () => z.maximum(bound)] })
+    return this.#with({ max: bound, checks: [...this.#shape.checks, (value: number) => value <= bound] })
   }
 
   /** A condition of its own, with the phrase that names it. */
   refine(expected: string, holds: (value: NonNullable<Value>) => boolean): SettingType<Value> {
-    return this.#with({ expected, checks: [...this.#shape.checks, () => z.refine<NonNullable<Value>>(holds)] })
+    return this.#with({ expected, checks: [...this.#shape.checks, holds] })
   }
 
   /** Every element (of a list) or the value itself must be one of these. */
   oneOf<const Choice extends string>(
     choices: readonly Choice[],
   ): SettingType<Value extends readonly string[] ? readonly Choice[] : Choice> {
-    const element = () => z.enum(choices as readonly [Choice, ...Choice[]])
-    return this.#with({ choices, base: this.type === 'list' ? () => z.array(element()) : element })
+    return this.#with({ choices })
   }
 
   /** As `oneOf`, whatever the case of the letters; the value is the choice as it stands here. */
@@ -143,24 +135,24 @@ export class SettingType<Value> {
     return new SettingType<Changed>({ ...this.#shape, ...changes })
   }
 
-  #buildSchema(): z.core.$ZodType {
-    const schema = this.#shape.base() as z.ZodMiniType
-    const checks = this.#shape.checks.map((check) => check() as z.core.$ZodCheck<unknown>)
-    return checks.length === 0 ? schema : schema.check(...checks)
+  #isAllowed(value: Value): boolean {
+    const { choices, checks } = this.#shape
+    if (Number.isNaN(value)) return false
+    const elements = (Array.isArray(value) ? value : [value]) as readonly string[]
+    if (choices !== undefined && !elements.every((element) => choices.includes(element))) return false
+    return checks.every((holds) => holds(value as never))
   }
 }
 
 function shape<Value>(
   type: ConfigType,
   noun: string,
-  base: () => object,
   read: (text: string) => Value | typeof UNREADABLE,
   range?: readonly [lowest: string, highest: string],
 ): SettingType<Value> {
   return new SettingType<Value>({
     type,
     noun,
-    base,
     read,
     checks: [],
     defaultText: undefined,
@@ -169,19 +161,19 @@ function shape<Value>(
 }
 
 export function boolean(): SettingType<boolean> {
-  return shape('boolean', 'true or false', z.boolean, (text) => {
+  return shape('boolean', 'true or false', (text) => {
     const lower = text.toLowerCase()
     return lower === 'true' ? true : lower === 'false' ? false : UNREADABLE
   })
 }
 
 export function string(): SettingType<string> {
-  return shape('string', 'text', z.string, (text) => text)
+  return shape('string', 'text', (text) => text)
 }
 
 /** The name of a class in Kafka's files. There are no classes to load here; it is a name like another. */
 export function className(): SettingType<string> {
-  return shape('class', 'the name of a class', z.string, (text) => text)
+  return shape('class', 'the name of a class', (text) => text)
 }
 
 export function int16(): SettingType<number> {
@@ -194,7 +186,7 @@ export function int32(): SettingType<number> {
 
 function integer(type: ConfigType, lowest: number, highest: number): SettingType<number> {
   const read = (text: string) => readInteger(text, lowest, highest)
-  return shape(type, 'a whole number', z.number, read, [String(lowest), String(highest)])
+  return shape(type, 'a whole number', read, [String(lowest), String(highest)])
 }
 
 /**
@@ -202,36 +194,20 @@ function integer(type: ConfigType, lowest: number, highest: number): SettingType
  * value is `Infinity`. `SettingTexts` keeps the text, so a client still sees the exact number.
  */
 export function int64(): SettingType<number> {
-  return shape(
-    'long',
-    'a whole number',
-    () => z.union([z.number(), z.literal(Infinity), z.literal(-Infinity)]),
-    readLong,
-    ['-9223372036854775808', '9223372036854775807'],
-  )
+  return shape('long', 'a whole number', readLong, ['-9223372036854775808', '9223372036854775807'])
 }
 
 export function double(): SettingType<number> {
-  return shape('double', 'a number', () => z.union([z.number(), z.literal(Infinity), z.literal(-Infinity)]), readDouble)
+  return shape('double', 'a number', readDouble)
 }
 
 /** Comma-separated; white space around an element is not part of it. */
 export function list(): SettingType<readonly string[]> {
-  return shape(
-    'list',
-    'a comma-separated list',
-    () => z.array(z.string()),
-    (text) => (text === '' ? [] : text.split(/\s*,\s*/)),
-  )
+  return shape('list', 'a comma-separated list', (text) => (text === '' ? [] : text.split(/\s*,\s*/)))
 }
 
 export function password(): SettingType<Secret> {
-  return shape(
-    'password',
-    'a secret',
-    () => z.instanceof(Secret),
-    (text) => new Secret(text),
-  )
+  return shape('password', 'a secret', (text) => new Secret(text))
 }
 
 /** Holds a text that must not be printed: every way of turning it into text gives `[redacted]`. */

@@ -2,7 +2,6 @@ import { ConnectError, type Properties } from '@ottla/connect'
 import { guardProcess, type RunningWorker, startWorker, type WorkerOptions } from '@ottla/connect/worker'
 import { ConfigProviderError, MetricRegistry, NetworkError, type Platform } from '@ottla/platform'
 import { createLogger, exposeMetrics, nodePlatform } from '@ottla/platform/node'
-import pino from 'pino'
 import { exitCode } from '../exit-code.ts'
 import { InputError } from '../report.ts'
 import { loadPlugins } from './load-plugins.ts'
@@ -27,7 +26,6 @@ export async function openInProgram<T>(
   const isSilent = wanted === 'silent'
   // The worker filters by level itself, because its REST API can change levels.
   const logger = createLogger({
-    pino,
     level: isSilent ? 'silent' : 'trace',
     format: process.stderr.isTTY ? 'plain' : 'json',
   })
@@ -53,7 +51,6 @@ export async function openInProgram<T>(
 }
 
 async function metricsText(registries: readonly MetricRegistry[]): Promise<string> {
-  const { default: prometheus } = await import('prom-client')
-  const expositions = await Promise.all(registries.map((registry) => exposeMetrics(registry, prometheus)))
+  const expositions = await Promise.all(registries.map((registry) => exposeMetrics(registry)))
   return expositions.map(({ body }) => body).join('')
 }

@@ -3,7 +3,6 @@ import { type ConsoleOptions, type Credentials, isProtectedUrl, type SignInOptio
 import { type Endpoint, isLoopback, NetworkError } from '@ottla/platform'
 import { createLogger, NodeClock, NodeDisk, NodeRandom } from '@ottla/platform/node'
 import { serdeOptions } from '@ottla/serdes'
-import pino from 'pino'
 import type { Companion } from '../companions/companion.ts'
 import { addressOf, listenFailureOf, reachableAddressOf } from '../listen-address.ts'
 import { logLevel } from '../log-level.ts'
@@ -30,7 +29,7 @@ const PASSWORD_MECHANISMS = ['SCRAM-SHA-512', 'SCRAM-SHA-256', 'PLAIN'] as const
 /** Starts a console as flags and client settings say. */
 export async function openConsole(place: ConsolePlace, flags: ConsoleFlags): Promise<Companion> {
   const { listener, settings } = place
-  const logger = createLogger({ pino, level: logLevel(), format: process.stderr.isTTY ? 'plain' : 'json' })
+  const logger = createLogger({ level: logLevel(), format: process.stderr.isTTY ? 'plain' : 'json' })
   const { tls } = securityOf(flags)
   const signIn = signInOf(place, flags)
   checkUrls(flags)

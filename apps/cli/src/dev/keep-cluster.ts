@@ -2,7 +2,6 @@ import { chooseFeatures, formatCluster } from '@ottla/broker/format'
 import { FolderLock } from '@ottla/platform/folder-lock'
 import { createLogger, NodeClock, NodeDisk, NodeRandom } from '@ottla/platform/node'
 import { isAnyFormatted } from '@ottla/storage/format'
-import pino from 'pino'
 import { exitCode } from '../exit-code.ts'
 import { launchBroker, type Member } from '../node/broker-process.ts'
 import { BrokerProcesses } from '../node/broker-processes.ts'
@@ -21,7 +20,7 @@ export async function keepCluster({ folder: path }: { readonly folder?: string }
   const cluster = folder.readCluster()
   if (cluster === undefined) throw new InputError('there is no cluster yet: ottla dev up makes one')
   const lock = FolderLock.take(folder.path)
-  const logger = createLogger({ pino, format: 'plain' })
+  const logger = createLogger({ format: 'plain' })
   const clock = new NodeClock()
   const processes = new BrokerProcesses({
     clock,

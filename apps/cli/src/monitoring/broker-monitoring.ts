@@ -44,7 +44,7 @@ export class BrokerMonitoring implements Monitored {
   }
 
   async metrics(): Promise<string> {
-    const { body } = await exposeMetrics(this.#registry, prometheus)
+    const { body } = await exposeMetrics(this.#registry)
     return `${body}\n${await this.#ofRuntime.metrics()}`
   }
 

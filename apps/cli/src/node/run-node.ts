@@ -7,7 +7,6 @@ import type { HttpServer } from '@ottla/http-server'
 import { type Logger, NetworkError } from '@ottla/platform'
 import { createLogger, NodeClock, NodeDisk, NodeRandom } from '@ottla/platform/node'
 import { isAnyFormatted, readMetaProperties } from '@ottla/storage/format'
-import pino from 'pino'
 import { BrokerArgumentsError, loadBrokerConfig, parseBrokerArguments } from '../broker-arguments.ts'
 import { exitCode } from '../exit-code.ts'
 import type { Monitored } from '../metrics-server.ts'
@@ -32,7 +31,7 @@ export async function runNode(file: string | undefined, { override = [], brokers
   const args = [...(file === undefined ? [] : [file]), ...override.flatMap((text) => ['--override', text])]
   const config = configOf(args)
   const shares = sharesOf(config, brokers ?? availableParallelism())
-  const logger = createLogger({ pino, format: process.stderr.isTTY ? 'plain' : 'json' })
+  const logger = createLogger({ format: process.stderr.isTTY ? 'plain' : 'json' })
   const clock = new NodeClock()
   const processes = new BrokerProcesses({
     clock,

@@ -3,7 +3,6 @@ import type { TlsIdentity } from '@ottla/platform'
 import { createLogger, NodeClock, NodeDisk, NodeNetwork, NodeRandom } from '@ottla/platform/node'
 import { TlsSource } from '@ottla/security'
 import { type RegistryClient, serdeOptions } from '@ottla/serdes'
-import pino from 'pino'
 import type { Companion } from '../companions/companion.ts'
 import { reachableAddressOf } from '../listen-address.ts'
 import { logLevel } from '../log-level.ts'
@@ -14,7 +13,7 @@ import type { RestOptions, RestSettings } from './rest-settings.ts'
 
 /** Starts the proxy on the real platform. */
 export async function openRest(settings: RestSettings, options: RestOptions = {}): Promise<Companion> {
-  const logger = createLogger({ pino, level: logLevel(), format: process.stderr.isTTY ? 'plain' : 'json' })
+  const logger = createLogger({ level: logLevel(), format: process.stderr.isTTY ? 'plain' : 'json' })
   if (settings.ignored.length > 0)
     logger.warn({ settings: settings.ignored }, 'the REST proxy does not act on some settings')
   const platform = {

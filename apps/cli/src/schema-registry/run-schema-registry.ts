@@ -2,7 +2,6 @@ import { once } from 'node:events'
 import { NetworkError } from '@ottla/platform'
 import { createLogger, NodeClock } from '@ottla/platform/node'
 import { BrokerAclsError, RegistryError, SchemaRegistryServer, UsersFileError } from '@ottla/schema-registry'
-import pino from 'pino'
 import { type ClusterAccess, withClient } from '../connect.ts'
 import { parseListenAddress } from '../listen-address.ts'
 import { InputError, UsageError } from '../report.ts'
@@ -50,7 +49,7 @@ export async function runSchemaRegistry(
   if (brokerAcls && secured.usersFile === undefined && secured.tokens === undefined) {
     throw new UsageError('--broker-acls needs --users or --token-keys, by which users log in')
   }
-  const logger = createLogger({ pino, format: process.stderr.isTTY ? 'plain' : 'json' })
+  const logger = createLogger({ format: process.stderr.isTTY ? 'plain' : 'json' })
   if (ignored.length > 0) logger.warn({ settings: ignored }, 'this registry does not act on some settings')
   await untilStopped((stop) =>
     withClient(

@@ -1,3 +1,6 @@
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
 import { expect, it } from 'vitest'
 import { Secret } from '../config.ts'
 import { createLogger, type LogOptions } from './logger.ts'
@@ -54,4 +57,25 @@ it('says of an error with a remedy what happened and what helps, and leaves its 
   expect([parsed.stack, parsed.cause.stack]).toEqual([undefined, undefined])
   const [plain] = written({ format: 'plain' }, (logger) => logger.warn({ error }, 'write failed'))
   expect(plain).toMatch(/ WARN {2}write failed\n {2}cannot write\n {2}make room\n$/)
+})
+
+it('logs cycles, 64-bit integers, and an error that is only a string', () => {
+  const node: Record<string, unknown> = { id: 1 }
+  node.self = node
+  const [line] = written({}, (logger) => logger.warn({ node, id: 2n ** 60n, error: 'NOT_COORDINATOR' }, 'odd'))
+  expect(line).toContain(
+    ',"node":{"id":1,"self":"[Circular]"},"id":1152921504606846976,"error":"NOT_COORDINATOR","msg"',
+  )
+})
+
+it('appends to a file in a directory that it creates', ({ onTestFinished }) => {
+  const directory = mkdtempSync(join(tmpdir(), 'ottla-logger-'))
+  onTestFinished(() => rmSync(directory, { recursive: true }))
+  const destination = join(directory, 'logs', 'broker.log')
+  for (const message of ['first', 'second']) createLogger({ destination }).info({}, message)
+  expect(readFileSync(destination, 'utf8')).toMatch(/"msg":"first"}\n.*"msg":"second"}\n$/)
+})
+
+it('rejects an unknown level', () => {
+  expect(() => createLogger({ level: 'loud' as 'info' })).toThrow('loud is not a log level')
 })

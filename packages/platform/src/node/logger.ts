@@ -1,7 +1,9 @@
-import type { pino as Pino, Logger as PinoLogger } from 'pino'
 import type { LogFields, Logger, LogLevel } from '../logger.ts'
 import { maskUrlPasswords } from '../url-passwords.ts'
-import { optionalPackage } from './optional-package.ts'
+import { type LineWriter, openLineWriter } from './line-writer.ts'
+import { formatFields } from './log-fields.ts'
+
+export type { LineWriter }
 
 export interface LogOptions {
   /** The least important level that is written; 'info' unless told. */
@@ -10,59 +12,45 @@ export interface LogOptions {
   format?: 'json' | 'plain'
   /** A file descriptor, a path to append to, or whatever takes a line. Standard error unless told. */
   destination?: number | string | LineWriter
-  /** The pino of a program that is bundled with it; otherwise the one that is installed. */
+  /** @deprecated The logger does not use pino. */
   pino?: object
 }
 
-export interface LineWriter {
-  write(line: string): unknown
-}
+const ranks = { trace: 0, debug: 1, info: 2, warn: 3, error: 4, fatal: 5, silent: 6 } as const
 
 /**
- * pino behind our interface. Lines are written at once, on the calling thread: what a process said last
- * before it died is what one wants to read, and nothing is logged per record.
+ * Returns a logger that writes each line at once, on the calling thread: the last lines before a crash are the important ones,
+ * and nothing is logged per record.
  */
 export function createLogger(options: LogOptions = {}): Logger {
   const { level = 'info', format = 'json', destination = 2 } = options
-  const pino = (options.pino ?? optionalPackage('pino')) as typeof Pino
-  const writer: LineWriter =
-    typeof destination === 'object' ? destination : pino.destination({ dest: destination, sync: true, mkdir: true })
-  return wrap(
-    pino(
-      {
-        level,
-        // What collects the lines knows the process and the host, and the broker's id says more.
-        base: null,
-        errorKey: 'error',
-        serializers: { error: (error: Error) => fieldsOf(pino.stdSerializers.errWithCause(error)) },
-        timestamp: pino.stdTimeFunctions.isoTime,
-        formatters: { level: (label) => ({ level: label }) },
-      },
-      { write: (line: string) => writer.write(maskUrlPasswords(format === 'plain' ? plainLine(line) : line)) },
-    ),
-  )
+  const writer = typeof destination === 'object' ? destination : openLineWriter(destination)
+  const write = (line: string) => writer.write(maskUrlPasswords(format === 'plain' ? plainLine(line) : line))
+  return loggerWith(write, rankOf(level), '')
 }
 
-/** The stack of an error says something of bugs. One that has a remedy is none, and its lines are for an operator. */
-function fieldsOf(fields: object): object {
-  return 'remedy' in fields ? withoutStack(fields) : fields
+function rankOf(level: string): number {
+  const name = String(level).toLowerCase()
+  if (Object.hasOwn(ranks, name)) return ranks[name as keyof typeof ranks]
+  throw new RangeError(`${level} is not a log level: expected trace, debug, info, warn, error or silent`)
 }
 
-function withoutStack(fields: object): object {
-  const { stack: _stack, cause, ...rest } = fields as { stack?: string; cause?: unknown }
-  return typeof cause === 'object' && cause !== null ? { ...rest, cause: withoutStack(cause) } : rest
-}
-
-function wrap(target: PinoLogger): Logger {
+/** `bound` holds the fields of the parents, formatted once. */
+function loggerWith(write: (line: string) => void, rankMin: number, bound: string): Logger {
+  const at = (level: LogLevel) => (fields: LogFields, message: string) => {
+    if (ranks[level] < rankMin) return
+    const time = new Date().toISOString()
+    write(`{"level":"${level}","time":"${time}"${bound}${formatFields(fields)}${formatFields({ msg: message })}}\n`)
+  }
   return {
-    error: (fields, message) => target.error(fields, message),
-    warn: (fields, message) => target.warn(fields, message),
-    info: (fields, message) => target.info(fields, message),
-    debug: (fields, message) => target.debug(fields, message),
-    trace: (fields, message) => target.trace(fields, message),
-    isEnabled: (level) => target.isLevelEnabled(level),
-    child: (fields: LogFields) => wrap(target.child(fields)),
-    withLevel: (level) => wrap(target.child({}, { level })),
+    error: at('error'),
+    warn: at('warn'),
+    info: at('info'),
+    debug: at('debug'),
+    trace: at('trace'),
+    isEnabled: (level) => ranks[level] >= rankMin,
+    child: (fields) => loggerWith(write, rankMin, bound + formatFields(fields)),
+    withLevel: (level) => loggerWith(write, rankOf(level), bound),
   }
 }
 

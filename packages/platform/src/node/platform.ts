@@ -16,8 +16,7 @@ export interface NodePlatformOptions {
 
 /**
  * The outside world as it is. Making it costs next to nothing: threads start when they are first
- * needed. Logger and metrics are handed in, because a program sets them up from its settings and a
- * small one may do without pino and prom-client.
+ * needed. Logger and metrics are handed in, because a program sets them up from its settings.
  */
 export function nodePlatform({ logger, metrics, disk, workers }: NodePlatformOptions): Platform {
   return Object.freeze({
