@@ -35,6 +35,16 @@ export function requireNative<T extends object>(name: string, standIn: () => T):
   }
 }
 
+/** Returns what `load` returns, or the fallback if its library is not installed, as in a bundle without node_modules. */
+export function withFallback<T>(load: () => T, fallback: T): T {
+  try {
+    return load()
+  } catch (error) {
+    if (isMissingLibrary(error)) return fallback
+    throw error
+  }
+}
+
 /** Whether `error` says that the library has no build that runs on this platform, as opposed to being broken. */
 export function isMissingLibrary(error: unknown): boolean {
   const { code, message } = error as { code?: string; message?: string }

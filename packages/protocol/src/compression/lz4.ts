@@ -1,7 +1,8 @@
-import { requireLibrary, requireNative } from '../native-library.ts'
+import { requireLibrary, requireNative, withFallback } from '../native-library.ts'
 import type { Codec, CompressOptions, DecompressOptions } from './codec.ts'
 import { DecompressionError } from './decompression-error.ts'
 import { decompressBlock, decompressedBlockSize, type Lz4BlockInput } from './lz4-block.ts'
+import { compressLz4Block } from './lz4-compressor.ts'
 import { type QuickBlockReader, quickBlockReader } from './lz4-wasm.ts'
 import { PART_BYTES } from './parts.ts'
 import { xxhash32 } from './xxhash32.ts'
@@ -68,7 +69,7 @@ export interface Lz4Library {
 }
 
 function library(): Lz4Library {
-  return requireNative('lz4-napi', lz4ByWasm)
+  return requireNative('lz4-napi', () => withFallback(lz4ByWasm, { compressSync: compressLz4Block }))
 }
 
 /** For platforms without a native build: the same code in WebAssembly. */

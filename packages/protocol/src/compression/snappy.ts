@@ -1,6 +1,7 @@
-import { requireLibrary, requireNative } from '../native-library.ts'
+import { requireLibrary, requireNative, withFallback } from '../native-library.ts'
 import type { Codec, DecompressOptions } from './codec.ts'
 import { DecompressionError } from './decompression-error.ts'
+import { compressSnappyBlock, decompressSnappyBlock } from './snappy-block.ts'
 
 /**
  * Snappy in the framing that Java's library (xerial) writes and every Kafka client reads:
@@ -57,7 +58,13 @@ export interface SnappyLibrary {
 }
 
 function library(): SnappyLibrary {
-  return requireNative('snappy', snappyByWasm)
+  return requireNative('snappy', () => withFallback(snappyByWasm, inTypeScript))
+}
+
+const inTypeScript: SnappyLibrary = {
+  compress: async (bytes) => compressSnappyBlock(bytes),
+  compressSync: compressSnappyBlock,
+  uncompressSync: decompressSnappyBlock,
 }
 
 /** For platforms without a native build. */

@@ -1,5 +1,5 @@
 import * as zlib from 'node:zlib'
-import { requireLibrary, requireNative } from '../native-library.ts'
+import { requireLibrary, requireNative, withFallback } from '../native-library.ts'
 import type { Codec, CompressOptions, DecompressOptions, MaybePromise } from './codec.ts'
 import { DecompressionError } from './decompression-error.ts'
 import { PART_BYTES } from './parts.ts'
@@ -171,11 +171,21 @@ interface WasmZstd {
   decompress(bytes: Uint8Array, options: { defaultHeapSize: number }): Uint8Array
 }
 
+class MissingZstdError extends Error {
+  constructor() {
+    super(
+      `Node.js ${process.versions.node} has no zstd, and no zstd library is installed. Use Node.js 22.15 or later, ` +
+        'or install @bokuweb/zstd-wasm beside the bundle',
+    )
+  }
+}
+
 let wasm: WasmZstd | undefined
 
 async function loadWasm(): Promise<void> {
   if (wasm !== undefined) return
-  const library = requireLibrary<WasmZstd>('@bokuweb/zstd-wasm')
+  const library = withFallback(() => requireLibrary<WasmZstd | undefined>('@bokuweb/zstd-wasm'), undefined)
+  if (library === undefined) throw new MissingZstdError()
   await library.init()
   wasm = library
 }
@@ -202,7 +212,8 @@ function decompressNatively(bytes: Uint8Array, options: DecompressOptions): Prom
     .then(
       (result) => within(result, options.limitBytes),
       (error) => {
-        throw new DecompressionError('corrupt', 'zstd', (error as Error).message, { cause: error })
+        const kind = error instanceof MissingZstdError ? 'unknown' : 'corrupt'
+        throw new DecompressionError(kind, 'zstd', (error as Error).message, { cause: error })
       },
     )
 }

@@ -1,0 +1,37 @@
+const HASH_BITS = 14
+const MATCH_BYTES_MIN = 4
+const DISTANCE_MAX = 65_535
+
+let table: Int32Array | undefined
+
+/**
+ * Greedy LZ77 search for the TypeScript compressors. Reports each repeat of at least four bytes with the start of the literals
+ * before it, and returns the start of the remaining literals. No match starts after `startMax` or extends beyond `endMax`.
+ */
+export function findMatches(
+  bytes: Uint8Array,
+  { startMax, endMax }: { readonly startMax: number; readonly endMax: number },
+  onMatch: (literalStart: number, matchStart: number, distance: number, length: number) => void,
+): number {
+  table ??= new Int32Array(1 << HASH_BITS)
+  const lastSeen = table.fill(-1)
+  const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length)
+  let literalStart = 0
+  for (let position = 0; position <= startMax && position + MATCH_BYTES_MIN <= endMax; ) {
+    const word = view.getInt32(position, true)
+    const slot = Math.imul(word, 0x9e3779b1) >>> (32 - HASH_BITS)
+    const candidate = lastSeen[slot]!
+    lastSeen[slot] = position
+    if (candidate < 0 || position - candidate > DISTANCE_MAX || view.getInt32(candidate, true) !== word) {
+      // Longer steps through data that does not compress.
+      position += 1 + ((position - literalStart) >>> 6)
+      continue
+    }
+    let length = MATCH_BYTES_MIN
+    while (position + length < endMax && bytes[candidate + length] === bytes[position + length]) length += 1
+    onMatch(literalStart, position, position - candidate, length)
+    position += length
+    literalStart = position
+  }
+  return literalStart
+}
