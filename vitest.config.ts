@@ -29,6 +29,8 @@ export default defineConfig({
       'tools/*/src/**/*.test.ts',
       'examples/*/**/*.test.ts',
     ],
+    // Tests stop brokers on purpose, and clients without a logger then warn on stderr.
+    onConsoleLog: (line) => !line.startsWith('@ottla/client:'),
     pool: 'forks',
     // Files share processes: starting one, and loading the broker into it anew, costs more than most files take.
     isolate: false,

@@ -31,6 +31,7 @@ export async function withClient<T>(
   const { 'bootstrap.servers': servers = LOCAL_BROKER, ...others } = settings
   const client = await connect({
     'client.id': 'ottla-cli',
+    logger: false,
     ...others,
     bootstrapServers: bootstrapServer ?? servers,
     ...options,

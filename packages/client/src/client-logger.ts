@@ -15,3 +15,16 @@ export function completeLogger(logger: ClientLogger, common: LogFields = {}): Lo
     child: (fields) => completeLogger(logger, { ...common, ...fields }),
   }
 }
+
+const ignore = () => undefined
+
+/** Stands for `logger: false`, so that libraries on top of the client stay silent too. */
+export const silentLogger: Logger = {
+  error: ignore,
+  warn: ignore,
+  info: ignore,
+  debug: ignore,
+  trace: ignore,
+  isEnabled: () => false,
+  child: () => silentLogger,
+}

@@ -1,23 +1,27 @@
-import type { Clock, Random } from '@ottla/platform'
+import type { Clock, Logger, Random } from '@ottla/platform'
 import type { StreamFactory } from '@ottla/platform/node'
 import { type ApiSpec, KafkaError, type MessageInput, type Uuid } from '@ottla/protocol'
 import type { SaslOptions } from '@ottla/security'
 import { Admin } from './admin/admin.ts'
 import { parseBootstrapServers } from './bootstrap-servers.ts'
-import { type ClientLogger, completeLogger } from './client-logger.ts'
+import { type ClientLogger, completeLogger, silentLogger } from './client-logger.ts'
 import type { ClientPlatform } from './client-platform.ts'
 import { Cluster } from './cluster.ts'
 import { clientSettings, isWithoutEffect } from './config/client-settings.ts'
 import { type OptionsOf, parseSettings } from './config/parse-settings.ts'
 import { securitySettings } from './config/security-settings.ts'
+import { inheritSettings, pickSharedSettings, type SharedSettings } from './config/shared-settings.ts'
+import { warnOfUnknownOptions } from './config/unknown-options.ts'
 import type { Connection, ConnectionProtection, ExchangeObserver, SendOptions } from './connection/connection.ts'
+import { ConnectionError } from './connection/connection-error.ts'
 import { ConnectionPool, type ConnectionPurpose } from './connection/pool.ts'
 import type { LoginSession } from './connection/session.ts'
 import { connectionSecurity } from './connection-security.ts'
 import { Consumer } from './consumer/consumer.ts'
 import type { ConsumerOptions } from './consumer/consumer-parts.ts'
-import { PartitionReader, type ReadOptions } from './consumer/partition-reader.ts'
+import { PartitionReader, type ReadOptions, readOptionNames } from './consumer/partition-reader.ts'
 import type { RecordOf, TopicSelection } from './consumer/topics.ts'
+import { ClientError } from './errors.ts'
 import type { ClusterMetadata, TopicMetadata } from './metadata.ts'
 import type { ClientMetric } from './metrics/client-metrics.ts'
 import type { OwnCodecs } from './own-codecs.ts'
@@ -52,8 +56,13 @@ export interface ClientOptions extends OptionsOf<typeof settings> {
   readonly authenticate?: ((connection: Connection) => Promise<LoginSession> | Promise<void>) | undefined
   /** Hears of each request and its answer. */
   readonly observer?: ExchangeObserver | undefined
-  /** Hears of what is abnormal, such as code that keeps heartbeats from leaving. Nothing is told without one. */
-  readonly logger?: ClientLogger | undefined
+  /**
+   * Receives warnings, such as a broker that cannot be reached. `false` silences them. By default, `connect` writes them to
+   * stderr; a client with a `platform` of its own uses the logger of that platform.
+   */
+  readonly logger?: ClientLogger | false | undefined
+  /** How long `connect` keeps trying while no broker can be reached, for example because it is starting. 0 tries once. */
+  readonly waitForBrokerMs?: number | undefined
   /** Codecs in place of those that the client has. */
   readonly codecs?: OwnCodecs | undefined
   /**
@@ -65,7 +74,7 @@ export interface ClientOptions extends OptionsOf<typeof settings> {
 }
 
 const ownOptions = [
-  ...['bootstrapServers', 'bootstrap.servers', 'connectTimeoutMs', 'retryTimeoutMs'],
+  ...['bootstrapServers', 'bootstrap.servers', 'connectTimeoutMs', 'retryTimeoutMs', 'waitForBrokerMs'],
   ...['sasl', 'socketFactory', 'authenticate', 'observer', 'logger', 'platform', 'openTelemetry', 'codecs'],
 ]
 
@@ -82,7 +91,11 @@ export class Client implements Router {
   readonly admin: Admin
   /** Metadata, connections and coordinators: what producers and consumers stand on. */
   readonly cluster: Cluster
+  /** Whether warnings go to stderr because the application has not chosen a logger. */
+  readonly hasDefaultLogger: boolean
   readonly #retryTimeoutMs: number
+  /** Settings that producers have too, if the application has set them for the client. */
+  readonly #inherited: SharedSettings
   readonly #producers = new Set<Producer>()
   readonly #consumers = new Set<{ close(): Promise<void> }>()
   readonly #simpleProducers: SimpleProducers
@@ -90,8 +103,10 @@ export class Client implements Router {
 
   constructor(options: ClientOptions & { readonly platform: ClientPlatform }) {
     const { clock, network, random } = options.platform
-    const logger = options.logger === undefined ? options.platform.logger : completeLogger(options.logger)
+    const logger = chooseLogger(options.logger, options.platform)
     const config = configOf(options)
+    this.hasDefaultLogger = typeof options.logger === 'object' && defaultLoggers.has(options.logger)
+    this.#inherited = pickSharedSettings(options, config)
     this.#retryTimeoutMs = options.retryTimeoutMs ?? 30_000
     const pool = new ConnectionPool({
       network,
@@ -103,6 +118,8 @@ export class Client implements Router {
       reconnectBackoffMs: config.reconnectBackoffMs,
       reconnectBackoffMaxMs: config.reconnectBackoffMaxMs,
       ...(logger !== undefined && { logger }),
+      // Servers and the KafkaJS API bring a platform with a logger, and report outages in their own way.
+      ...(options.logger !== undefined && { outageLogger: logger }),
       ...(config.connectionsMaxIdleMs >= 0 && { idleMsMax: config.connectionsMaxIdleMs }),
       ...connectionSecurity(config, options, { ...options.platform, ...(logger !== undefined && { logger }) }),
       ...(options.observer !== undefined && { observer: options.observer }),
@@ -115,6 +132,7 @@ export class Client implements Router {
       bootstrap: parseBootstrapServers((options.bootstrapServers ?? options['bootstrap.servers'])!),
       isRebootstrapping: config.metadataRecoveryStrategy === 'rebootstrap',
       rebootstrapAfterMs: config.metadataRecoveryRebootstrapTriggerMs,
+      requestTimeoutMs: config.requestTimeoutMs,
       retryBackoffMs: config.retryBackoffMs,
       retryBackoffMaxMs: config.retryBackoffMaxMs,
       metadataMaxAgeMs: config.metadataMaxAgeMs,
@@ -178,7 +196,10 @@ export class Client implements Router {
   /** Runs an attempt again while it fails with errors that pass, for as long as the client's settings say. */
   retrying<T>(attempt: () => Promise<T>): Promise<T> {
     const isRetriable = (error: unknown) => !this.cluster.isClosed && isRetriableError(error)
-    return retrying({ clock: this.clock, timeoutMs: this.#retryTimeoutMs, isRetriable }, attempt)
+    return retrying(
+      { ...this.cluster.backoff, clock: this.clock, timeoutMs: this.#retryTimeoutMs, isRetriable },
+      attempt,
+    )
   }
 
   /** Metadata of one topic, asked for where it is not known. */
@@ -205,18 +226,21 @@ export class Client implements Router {
 
   /** Makes a producer. It shares metadata and connections with the rest of the client, and is closed by itself. */
   producer(options?: ProducerOptions): Producer {
-    const producer = new Producer(this.cluster, options, () => this.#producers.delete(producer))
+    const settings = inheritSettings(options ?? {}, this.#inherited)
+    const producer = new Producer(this.cluster, settings, () => this.#producers.delete(producer))
     this.#producers.add(producer)
     return producer
   }
 
   /** Writes records to a topic, by key where they have one; resolves when the broker has them all. */
   produce(topic: string, records: readonly RecordToProduce[], options?: ProduceOptions): Promise<ProducedRecord[]> {
+    warnOfUnknownOptions(this.cluster.logger, 'produce', options ?? {}, ['acks', 'compression', 'timeoutMs'])
     return this.#simpleProducers.produce(topic, records, options)
   }
 
   /** Reads one partition from an offset or a time on, without a group. */
   read(options: ReadOptions): PartitionReader {
+    warnOfUnknownOptions(this.cluster.logger, 'read', options, readOptionNames)
     return new PartitionReader(this, options)
   }
 
@@ -254,7 +278,10 @@ export class Client implements Router {
     return consumer
   }
 
-  /** Closes the consumers, which commit, then the producers, which send what is left, and then all connections. */
+  /**
+   * Closes the consumers, which finish the records that they are handling and commit; then the producers, which send what is
+   * left; and then all connections. A handler or a loop body may await it.
+   */
   async close(): Promise<void> {
     await Promise.all([...this.#consumers].map((consumer) => consumer.close()))
     await Promise.all([this.#simpleProducers, ...this.#producers].map((producer) => producer.close()))
@@ -269,18 +296,57 @@ export class Client implements Router {
 
 /** A client on the real network, with the first bootstrap server that answers already connected. */
 export async function connect(options: ClientOptions): Promise<Client> {
+  const { waitForBrokerMs = 0 } = options
+  if (typeof waitForBrokerMs !== 'number' || !(waitForBrokerMs >= 0)) {
+    throw new ClientError('invalid-config', `waitForBrokerMs=${waitForBrokerMs}: expected a number of at least 0`)
+  }
+  const platform = options.platform ?? (await realPlatform(options))
   const client = new Client({
     ...options,
-    platform: options.platform ?? (await realPlatform(options)),
+    platform,
+    logger: options.logger ?? (options.platform === undefined ? await defaultLogger(platform.clock) : undefined),
     openTelemetry: options.openTelemetry ?? loadOpenTelemetry(),
   })
   try {
-    await client.metadata.refresh(await client.anyConnection(), [])
+    if (waitForBrokerMs > 0) await waitForBroker(client, waitForBrokerMs)
+    else await client.metadata.refresh(await client.anyConnection(), [])
     return client
   } catch (error) {
     await client.close()
     throw error
   }
+}
+
+/** A broker that is starting may refuse connections, close them, or respond before it has registered. */
+async function waitForBroker(client: Client, timeoutMs: number): Promise<void> {
+  const attempt = async () => {
+    await client.metadata.refresh(await client.anyConnection(), [])
+    if (client.metadata.brokers.size === 0) throw new KafkaError('BROKER_NOT_AVAILABLE', 'no broker has registered yet')
+  }
+  const isRetriable = (error: unknown) =>
+    isRetriableError(error) || (error instanceof KafkaError && error.errorName === 'BROKER_NOT_AVAILABLE')
+  try {
+    await client.cluster.retrying(attempt, { timeoutMs, isRetriable })
+  } catch (error) {
+    if (!isRetriable(error)) throw error
+    const text = `no broker was ready within ${timeoutMs} ms (waitForBrokerMs): ${(error as Error).message}`
+    throw new ConnectionError('unreachable', text, { cause: error })
+  }
+}
+
+function chooseLogger(given: ClientOptions['logger'], platform: ClientPlatform): Logger | undefined {
+  if (given === undefined) return platform.logger
+  if (given === false) return silentLogger
+  if (typeof given?.warn === 'function') return completeLogger(given)
+  throw new ClientError('invalid-config', 'logger: expected false, or an object with error, warn, info and debug')
+}
+
+const defaultLoggers = new WeakSet<ClientLogger>()
+
+async function defaultLogger(clock: Clock): Promise<ClientLogger> {
+  const logger = (await import('./node-platform.ts')).createStderrLogger(clock)
+  defaultLoggers.add(logger)
+  return logger
 }
 
 /** The TLS and the login of these options, for a `Connection` that a program opens itself, such as one to a controller. */

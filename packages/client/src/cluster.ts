@@ -1,6 +1,7 @@
 import type { Clock, Logger, Random, Timer } from '@ottla/platform'
 import { KafkaError } from '@ottla/protocol'
 import { abortable } from './abortable.ts'
+import type { BackoffOptions } from './backoff.ts'
 import type { Connection } from './connection/connection.ts'
 import { ConnectionError } from './connection/connection-error.ts'
 import type { ConnectionPool, ConnectionPurpose } from './connection/pool.ts'
@@ -24,6 +25,7 @@ export interface ClusterOptions {
   readonly isRebootstrapping: boolean
   /** The same where known brokers connect, and have told no metadata for so long. */
   readonly rebootstrapAfterMs?: number
+  readonly requestTimeoutMs?: number
   readonly retryBackoffMs: number
   readonly retryBackoffMaxMs: number
   readonly metadataMaxAgeMs: number
@@ -55,11 +57,14 @@ export class Cluster {
   readonly metrics: ClientMetrics
   readonly tracing: Tracing | undefined
   readonly codecs: OwnCodecs | undefined
+  /** `retry.backoff.ms` and `retry.backoff.max.ms`. */
+  readonly backoff: BackoffOptions
+  readonly requestTimeoutMs: number
   readonly #options: ClusterOptions
   readonly #pool: ConnectionPool
   readonly #refresher: MetadataRefresher
   readonly #coordinators = new Map<string, Promise<number>>()
-  readonly #kept = new Set<() => 'all' | Iterable<string>>()
+  readonly #kept = new Map<() => 'all' | Iterable<string>, number>()
   #keeping: Timer | undefined
   #isClosed = false
 
@@ -68,6 +73,12 @@ export class Cluster {
     this.clock = options.clock
     this.random = options.random
     this.logger = options.logger
+    this.backoff = {
+      backoffMs: options.retryBackoffMs,
+      backoffMaxMs: options.retryBackoffMaxMs,
+      random: options.random,
+    }
+    this.requestTimeoutMs = options.requestTimeoutMs ?? 30_000
     this.#pool = options.pool
     this.tracing = options.tracing
     this.codecs = options.codecs
@@ -109,9 +120,16 @@ export class Cluster {
     return this.metadataHolder.listen(listener)
   }
 
-  /** Has topics asked for again every `metadata.max.age.ms`, by whatever `topics` names then. Gives a function that ends it. */
-  keepFresh(topics: () => 'all' | Iterable<string>): () => void {
-    this.#kept.add(topics)
+  /**
+   * Refreshes the topics that `topics` returns every `metadata.max.age.ms`, or every `maxAgeMs` if that is shorter. Returns a
+   * function that stops it.
+   */
+  keepFresh(topics: () => 'all' | Iterable<string>, maxAgeMs = Number.POSITIVE_INFINITY): () => void {
+    if (maxAgeMs < this.#refreshIntervalMs) {
+      this.#keeping?.cancel()
+      this.#keeping = undefined
+    }
+    this.#kept.set(topics, maxAgeMs)
     this.#keepFreshLater()
     return () => {
       this.#kept.delete(topics)
@@ -198,13 +216,10 @@ export class Cluster {
 
   /** Runs `attempt` again while it fails with errors that pass, with growing pauses, until the time is up. */
   retrying<T>(attempt: () => Promise<T>, options: PersistOptions): Promise<T> {
-    const { retryBackoffMs, retryBackoffMaxMs } = this.#options
     return retrying(
       {
         clock: this.clock,
-        random: this.random,
-        backoffMs: retryBackoffMs,
-        backoffMaxMs: retryBackoffMaxMs,
+        ...this.backoff,
         timeoutMs: options.timeoutMs,
         signal: options.signal,
         isRetriable: (error) => !this.#isClosed && (options.isRetriable ?? isRetriableError)(error),
@@ -264,8 +279,11 @@ export class Cluster {
       }
     }
     if (failures.length === 1) throw failures[0]
+    // A failed TLS handshake or login says more than a broker that is down.
+    const cause = failures.find(({ kind }) => kind !== 'unreachable') ?? failures[0]
+    const reason = cause === undefined || cause.kind === 'unreachable' ? '' : `: ${cause.message}`
     const list = [...tried].join(', ')
-    throw new ConnectionError('unreachable', `no broker can be reached at ${list}`, { cause: failures[0] })
+    throw new ConnectionError('unreachable', `no broker can be reached at ${list}${reason}`, { cause })
   }
 
   async #findCoordinator(kind: CoordinatorKind, key: string): Promise<number> {
@@ -281,14 +299,20 @@ export class Cluster {
     return undefined
   }
 
+  get #refreshIntervalMs(): number {
+    return [...this.#kept.values()].reduce((a, b) => Math.min(a, b), this.#options.metadataMaxAgeMs)
+  }
+
   #keepFreshLater(): void {
     if (this.#keeping !== undefined || this.#isClosed) return
-    this.#keeping = this.clock.setTimer(Math.max(this.#options.metadataMaxAgeMs, 1), () => {
+    this.#keeping = this.clock.setTimer(Math.max(this.#refreshIntervalMs, 1), () => {
       this.#keeping = undefined
-      const wanted = [...this.#kept].map((topics) => topics())
+      const wanted = [...this.#kept.keys()].map((topics) => topics())
       const topics = wanted.includes('all') ? 'all' : new Set(wanted.flatMap((names) => [...names]))
       this.refresh({ topics })
-        .catch((error: unknown) => this.logger?.warn({ error }, 'could not refresh metadata'))
+        .catch((error: unknown) => {
+          if (!this.#isClosed) this.logger?.warn({ error }, 'could not refresh metadata')
+        })
         .finally(() => this.#kept.size > 0 && this.#keepFreshLater())
     })
   }

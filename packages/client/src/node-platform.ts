@@ -1,7 +1,9 @@
 import { NodeClock, NodeDisk, NodeNetwork, NodeRandom, type StreamFactory } from '@ottla/platform/node'
 import type { ClientPlatform } from './client-platform.ts'
 
-/** The real clock, network, randomness and files; a client writes no log unless its program hands it a logger. */
+export { createStderrLogger } from './stderr-logger.ts'
+
+/** The real clock, network, randomness and files. */
 export function nodeClientPlatform(openStream?: StreamFactory): ClientPlatform {
   return {
     clock: new NodeClock(),

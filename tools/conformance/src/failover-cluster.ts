@@ -37,7 +37,7 @@ export class FailoverCluster implements BrokerTarget {
       kafkaVersion === undefined ? ottlaNode(node) : kafkaNode(kafkaVersion, node)
     const nodes = await ThreeNodes.launch({ programOf, settings: { ...SETTINGS, ...more } })
     try {
-      const client = await connect({ bootstrapServers: nodes.bootstrap })
+      const client = await connect({ logger: false, bootstrapServers: nodes.bootstrap })
       const cluster = new FailoverCluster(kafkaVersion === undefined ? 'ottla' : `kafka ${kafkaVersion}`, nodes, client)
       await cluster.#untilWhole()
       return cluster

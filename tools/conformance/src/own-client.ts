@@ -48,7 +48,7 @@ export class OwnClient implements ForeignClient {
     this.#patience =
       patienceMs === undefined ? patience : { ...patience, maxBlockMs: patienceMs, deliveryTimeoutMs: patienceMs }
     this.#sessionTimeoutMs = patienceMs ?? 10_000
-    this.#client = await connect({ bootstrapServers: bootstrap, retryTimeoutMs: patienceMs ?? 5_000 })
+    this.#client = await connect({ logger: false, bootstrapServers: bootstrap, retryTimeoutMs: patienceMs ?? 5_000 })
   }
 
   async end(): Promise<void> {

@@ -55,7 +55,13 @@ export async function withToolClient<Result>(
   let client: Client | undefined
   for (let attempt = 0; client === undefined; attempt++) {
     try {
-      client = await connect({ 'client.id': 'adminclient', ...own, bootstrapServers: servers, retryTimeoutMs })
+      client = await connect({
+        'client.id': 'adminclient',
+        logger: false,
+        ...own,
+        bootstrapServers: servers,
+        retryTimeoutMs,
+      })
     } catch (error) {
       const mayPass = error instanceof ConnectionError && error.kind !== 'login' && error.kind !== 'tls'
       if (!mayPass || stop?.aborted || performance.now() >= deadlineMs) throw error

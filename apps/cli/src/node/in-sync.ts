@@ -4,7 +4,12 @@ const POLL_MS = 500
 
 /** Waits until a broker is in sync with the leaders of all partitions that it has. Rejects when the time is up. */
 export async function untilInSync(brokerId: number, bootstrapServers: string, timeoutMs: number): Promise<void> {
-  const client = await connect({ 'client.id': 'ottla-node', bootstrapServers, retryTimeoutMs: timeoutMs })
+  const client = await connect({
+    'client.id': 'ottla-node',
+    logger: false,
+    bootstrapServers,
+    retryTimeoutMs: timeoutMs,
+  })
   try {
     const deadlineMs = client.clock.monotonicMs() + timeoutMs
     for (;;) {

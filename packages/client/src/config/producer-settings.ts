@@ -41,7 +41,11 @@ export const producerSettings = {
     { min: 1, max: 9, or: -1 },
     'Compress harder (9) or faster (1); -1 is the default of the codec.',
   ),
-  'compression.lz4.level': whole(9, { min: 1, max: 17 }, 'Compress harder (17) or faster (1).'),
+  'compression.lz4.level': whole(
+    9,
+    { min: 1, max: 17 },
+    'Has no effect, because the lz4 codec has one level. Any other value logs a warning.',
+  ),
   'compression.zstd.level': whole(3, { min: -131_072, max: 22 }, 'Compress harder (22) or faster (negative).'),
   'partitioner.adaptive.partitioning.enable': flag(
     true,
@@ -55,5 +59,9 @@ export const producerSettings = {
   'partitioner.ignore.keys': flag(false, 'Choose partitions as if no record had a key.'),
   'transactional.id': optionalText('Make the producer transactional, and fence off others with the same id.'),
   'transaction.timeout.ms': whole(60_000, { min: 1 }, 'Have the broker abort a transaction that takes longer.'),
-  'metadata.max.idle.ms': whole(300_000, { min: 5_000 }, 'Forget a topic that nothing was sent to for so long.'),
+  'metadata.max.idle.ms': whole(
+    300_000,
+    { min: 5_000 },
+    'Stop refreshing the metadata of a topic that nothing was sent to for this long.',
+  ),
 } as const

@@ -1,4 +1,4 @@
-import type { Random, Timer } from '@ottla/platform'
+import type { Logger, Random, Timer } from '@ottla/platform'
 import { backoffAfter } from '../backoff.ts'
 import { Connection, type ConnectionOptions, type ExchangeObserver } from './connection.ts'
 
@@ -16,7 +16,13 @@ export interface PoolOptions extends Omit<ConnectionOptions, 'host' | 'port' | '
   readonly reconnectBackoffMaxMs?: number
   /** Closes connections on which nothing was asked for so long. Without it they stay. */
   readonly idleMsMax?: number
+  /** Receives a warning when a broker does not respond or cannot be reached. */
+  readonly outageLogger?: Logger | undefined
 }
+
+/** A single failure is common, for example at a bootstrap server that is gone, and is handled by trying another broker. */
+const WARN_AFTER_FAILURES = 3
+const WARN_INTERVAL_MS = 30_000
 
 /** One that has failed since the last connection to it was made. */
 interface Address {
@@ -36,6 +42,8 @@ export class ConnectionPool {
   readonly #connections = new Map<string, Promise<Connection>>()
   readonly #open = new Map<string, Connection>()
   readonly #addresses = new Map<string, Address>()
+  /** When the last warning was logged, for each address that is down. */
+  readonly #warnedMs = new Map<string, number>()
   #sweep: Timer | undefined
   #observer: ExchangeObserver | undefined
   #isClosed = false
@@ -125,11 +133,13 @@ export class ConnectionPool {
     const delayMs = (address?.retryAtMs ?? 0) - clock.monotonicMs()
     if (delayMs > 0) await clock.sleep(delayMs)
     const onTimeout = () => {
+      this.#warn(name, 'a broker does not respond; reconnecting')
       if (!this.#addresses.has(name)) this.#addresses.set(name, { failureCount: 0, retryAtMs: 0 })
     }
     try {
       const connection = await Connection.open({ ...this.#options, host, port, onTimeout })
       this.#addresses.delete(name)
+      if (this.#warnedMs.delete(name)) this.#options.outageLogger?.info({ broker: name }, 'reconnected to a broker')
       this.connectedCount += 1
       return connection
     } catch (error) {
@@ -137,8 +147,17 @@ export class ConnectionPool {
       const backoff = { backoffMs: reconnectBackoffMs, backoffMaxMs: reconnectBackoffMaxMs }
       const pauseMs = backoffAfter(failureCount, random === undefined ? backoff : { ...backoff, random })
       this.#addresses.set(name, { failureCount, retryAtMs: clock.monotonicMs() + pauseMs })
+      if (failureCount >= WARN_AFTER_FAILURES) this.#warn(name, 'cannot connect to a broker; retrying', error)
       throw error
     }
+  }
+
+  #warn(broker: string, message: string, error?: unknown): void {
+    const { clock, outageLogger } = this.#options
+    const nowMs = clock.monotonicMs()
+    if (this.#isClosed || nowMs < (this.#warnedMs.get(broker) ?? Number.NEGATIVE_INFINITY) + WARN_INTERVAL_MS) return
+    this.#warnedMs.set(broker, nowMs)
+    outageLogger?.warn({ broker, ...(error !== undefined && { error }) }, message)
   }
 
   #forget(key: string): void {

@@ -1,4 +1,5 @@
 import type { Timer } from '@ottla/platform'
+import { KafkaError } from '@ottla/protocol'
 import type { Cluster } from '../cluster.ts'
 import type { ConfigOf } from '../config/parse-settings.ts'
 import { ClientError } from '../errors.ts'
@@ -10,6 +11,7 @@ import type { AssignmentOwner } from './group/membership.ts'
 import type { OffsetCommitter } from './offsets/offset-committer.ts'
 import type { PositionFinder } from './offsets/position-finder.ts'
 import { placeOf, type TopicPartition } from './offsets/topic-partition.ts'
+import { type PauseOptions, Pauses } from './pauses.ts'
 
 /** What a program may do when partitions come and go. The group waits for each promise. */
 export interface RebalanceHandlers {
@@ -40,6 +42,7 @@ export class Assignment implements AssignmentOwner {
   readonly #partitions = new Map<string, AssignedPartition>()
   /** Those who wait for records that are being handled. */
   readonly #waiting = new Set<() => void>()
+  readonly #pauses = new Pauses()
   #commits: Timer | undefined
 
   constructor(options: AssignmentOptions) {
@@ -61,11 +64,28 @@ export class Assignment implements AssignmentOwner {
     return this.#partitions.has(placeOf(partition))
   }
 
+  /** Without partitions, pauses all. Throws for a partition that is not assigned, unless the pause is sticky. */
+  pause(partitions: readonly TopicPartition[] | undefined, options: PauseOptions): void {
+    const given = options.isSticky === true ? partitions?.filter((one) => this.has(one)) : partitions
+    const assigned = given?.map((one) => this.get(one)) ?? this.partitions
+    if (partitions === undefined) this.#pauses.addAll(assigned, options)
+    else this.#pauses.add(partitions, options)
+    for (const partition of assigned) partition.isPaused = true
+  }
+
+  /** A partition need not be assigned: a rebalance may be in progress. */
+  resume(partitions: readonly TopicPartition[] | undefined): void {
+    if (partitions === undefined) this.#pauses.clear()
+    else this.#pauses.remove(partitions)
+    for (const partition of partitions ?? this.partitions) if (this.has(partition)) this.get(partition).isPaused = false
+  }
+
   /** `isSought` leaves it to the caller to have positions found, so that a program can seek first. */
   async take(partitions: readonly TopicPartition[], { isSought = false } = {}): Promise<void> {
     const { handlers, fetcher, source, finder } = this.#options
     const taken = partitions.map(({ topic, partition }) => new AssignedPartition(topic, partition))
     for (const partition of taken) this.#partitions.set(placeOf(partition), partition)
+    this.#pauses.apply(this.#partitions)
     // Nothing is fetched before the program had the time to seek.
     await handlers.onAssigned?.(partitions)
     for (const partition of taken) {
@@ -176,11 +196,22 @@ export class Assignment implements AssignmentOwner {
       committer
         .commitHandled(this.partitions)
         .catch((error: unknown) => {
-          cluster.logger?.debug({ error }, 'could not commit; the next commit covers the same')
+          const level = cluster.isClosed || isCausedByRebalance(error) ? 'debug' : 'warn'
+          cluster.logger?.[level](
+            { groupId: config.groupId, error },
+            'could not commit; the next commit covers the same',
+          )
         })
         .finally(() => this.#partitions.size > 0 && this.#commitLater())
     })
   }
+}
+
+const rebalanceErrors = ['REBALANCE_IN_PROGRESS', 'ILLEGAL_GENERATION', 'UNKNOWN_MEMBER_ID', 'STALE_MEMBER_EPOCH']
+
+function isCausedByRebalance(error: unknown): boolean {
+  if (error instanceof ClientError) return error.kind === 'invalid-state'
+  return error instanceof KafkaError && rebalanceErrors.includes(error.errorName)
 }
 
 function plain({ topic, partition }: AssignedPartition): TopicPartition {

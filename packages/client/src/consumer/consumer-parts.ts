@@ -6,6 +6,7 @@ import { bytes, type Deserializer } from '../serde/index.ts'
 import { Assignment, type RebalanceHandlers } from './assignment.ts'
 import type { Assignor } from './assignors/index.ts'
 import { consumerSettings } from './consumer-settings.ts'
+import { FailedRecords, type SendRecord } from './failed-records.ts'
 import { Fetcher, fetcherSettings } from './fetch/fetcher.ts'
 import { RecordSource } from './fetch/record-source.ts'
 import { retryLater } from './fetch/retry-later.ts'
@@ -15,6 +16,7 @@ import { coordinatorLink } from './group/coordinator-link.ts'
 import type { CoordinatorLink } from './group/group-protocol.ts'
 import { LoneConsumer } from './group/lone-consumer.ts'
 import type { Membership } from './group/membership.ts'
+import { warnOfIneffectiveSettings } from './ineffective-settings.ts'
 import { OffsetCommitter } from './offsets/offset-committer.ts'
 import { type OffsetReset, type OffsetResetText, parseOffsetReset } from './offsets/offset-reset.ts'
 import { PositionFinder } from './offsets/position-finder.ts'
@@ -31,8 +33,11 @@ export interface ConsumerOptions<K = Uint8Array, V = Uint8Array>
   /** Of topics that are subscribed to by name or pattern; bytes where it is left out. */
   readonly key?: Deserializer<K> | undefined
   readonly value?: Deserializer<V> | undefined
-  /** What becomes of records that cannot be deserialized; reading stops there by default. */
-  readonly undecodable?: UndecodableRecords | undefined
+  /**
+   * What happens to records that cannot be deserialized. By default, reading stops there. `{ deadLetterTopic }` writes them to
+   * that topic unchanged, with the `failureHeaders`.
+   */
+  readonly undecodable?: UndecodableRecords | { readonly deadLetterTopic: string } | undefined
   /** In place of `auto.offset.reset`, for topics that differ in it. */
   readonly offsetResetOf?: ((topic: string) => OffsetResetText) | undefined
   /** How long the others wait for this member while a classic group rebalances; `max.poll.interval.ms` where it is left out. */
@@ -62,6 +67,10 @@ export interface ConsumerParts {
   lookUpTopics(): void
   /** Reads retry topics as well. */
   readAlso(topics: readonly string[]): void
+  /** Sets or clears the dead letter topic for undecodable records. The option `undecodable` takes precedence. */
+  deadLetterUndecodable(topic: string | undefined): void
+  /** Whether the application has subscribed to topics or assigned partitions, even if none. */
+  hasInput(): boolean
   assignByHand(): Promise<void>
   stop(): void
 }
@@ -72,13 +81,18 @@ let consumerCount = 0
 export function consumerParts<K, V>(
   cluster: Cluster,
   options: ConsumerOptions<K, V>,
-  events: { readonly onNews: () => void; readonly onFailed: (error: unknown) => void },
+  events: {
+    readonly onNews: () => void
+    readonly onFailed: (error: unknown) => void
+    readonly send: SendRecord | undefined
+  },
 ): ConsumerParts {
   const config = parseSettings(consumerSettings, options, {
     owner: 'consumer',
     others: ownOptions,
     withoutEffect: isWithoutEffect,
   })
+  warnOfIneffectiveSettings(cluster.logger, options, config)
   consumerCount += 1
   const name = String(consumerCount)
   const { groupId } = config
@@ -91,6 +105,14 @@ export function consumerParts<K, V>(
   let membership: Membership | undefined
   let stopKeepingFresh: (() => void) | undefined
 
+  let isAssignedByHand = false
+
+  const deadLettersIn = (deadLetterTopic: string): UndecodableRecords => {
+    const failed = new FailedRecords({ deadLetterTopic }, { clock: cluster.clock, send: events.send })
+    return (record, error) => failed.sendUndecodable(record, error)
+  }
+  const chosen = readUndecodable(options.undecodable, deadLettersIn)
+  let undecodable = chosen ?? 'stop'
   const decoders = new Map<string, RecordDecoder<unknown, unknown>>()
   const common = { key: options.key ?? bytes(), value: options.value ?? bytes() }
   /** Topics whose records were written by this consumer's own `run`: what they hold is told by the topic that they come from. */
@@ -102,7 +124,7 @@ export function consumerParts<K, V>(
       decoder = new RecordDecoder<unknown, unknown>(topic, {
         key,
         value,
-        undecodable: options.undecodable ?? 'stop',
+        undecodable,
         ...(retryTopics.has(topic) && { decoderOf }),
       })
       decoders.set(topic, decoder)
@@ -196,7 +218,7 @@ export function consumerParts<K, V>(
     decoders.clear()
     subscription = new Subscription(selection.wanted, { excludesInternal: config.excludeInternalTopics })
     membership ??= join()
-    stopKeepingFresh ??= cluster.keepFresh(() => (subscription as Subscription).wantedMetadata)
+    stopKeepingFresh ??= cluster.keepFresh(() => (subscription as Subscription).wantedMetadata, config.metadataMaxAgeMs)
   }
   if (options.topics !== undefined) subscribe(options.topics)
 
@@ -223,7 +245,18 @@ export function consumerParts<K, V>(
       subscription = subscription.with(topics)
       membership?.resubscribe()
     },
+    deadLetterUndecodable(topic) {
+      const next = chosen ?? (topic === undefined ? 'stop' : deadLettersIn(topic))
+      if (next === undecodable) return
+      undecodable = next
+      decoders.clear()
+      // A batch that is partly read has the previous decoder.
+      for (const partition of assignment.partitions) if (partition.reading !== undefined) partition.rewind()
+      fetcher.pump()
+    },
+    hasInput: () => subscription !== undefined || isAssignedByHand,
     async assignByHand() {
+      isAssignedByHand = true
       const before = membership
       membership = undefined
       if (before === undefined) return
@@ -236,4 +269,14 @@ export function consumerParts<K, V>(
       link?.close()
     },
   }
+}
+
+function readUndecodable(
+  given: ConsumerOptions['undecodable'],
+  deadLettersIn: (topic: string) => UndecodableRecords,
+): UndecodableRecords | undefined {
+  if (given === undefined || given === 'stop' || given === 'skip' || typeof given === 'function') return given
+  if (typeof given?.deadLetterTopic === 'string') return deadLettersIn(given.deadLetterTopic)
+  const expected = "'stop', 'skip', a function or { deadLetterTopic }"
+  throw new ClientError('invalid-config', `undecodable=${JSON.stringify(given)}: expected ${expected}`)
 }

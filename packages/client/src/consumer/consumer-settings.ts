@@ -16,7 +16,11 @@ export const consumerSettings = {
     [assignors.range, assignors['cooperative-sticky']],
     'Share partitions out by the first of these that all members have.',
   ),
-  'session.timeout.ms': whole(45_000, { min: 1 }, 'Count a member as gone that was not heard of for so long.'),
+  'session.timeout.ms': whole(
+    45_000,
+    { min: 1 },
+    'Count a member as gone after this long without a heartbeat. With `group.protocol=consumer`, the broker has its own value.',
+  ),
   'heartbeat.interval.ms': whole(3_000, { min: 1 }, 'Tell the coordinator this often that the member is there.'),
   'max.poll.interval.ms': whole(
     300_000,
@@ -26,7 +30,7 @@ export const consumerSettings = {
   'max.poll.records': whole(
     500,
     { min: 1 },
-    'Hand over at most so many records at once, and then turn to another partition.',
+    'Return at most this many records from `poll`, and move on to another partition after this many. `batches` is not limited.',
   ),
   'enable.auto.commit': flag(true, 'Commit what was handled, from time to time and before partitions are given up.'),
   'auto.commit.interval.ms': whole(5_000, { min: 0 }, 'Commit this often.'),
@@ -55,12 +59,15 @@ export const consumerSettings = {
     'Read from a replica in this rack where there is one, and get partitions that have one.',
   ),
   'allow.auto.create.topics': flag(true, 'Let a broker create a topic that is subscribed to and not there.'),
-  'exclude.internal.topics': flag(true, 'Leave internal topics out of what a pattern matches.'),
+  'exclude.internal.topics': flag(
+    true,
+    'Leave internal topics out of what a pattern matches. With `group.protocol=consumer`, the broker decides.',
+  ),
   'default.api.timeout.ms': whole(60_000, { min: 0 }, 'Let commits and lookups of offsets take no longer than this.'),
   'metadata.max.age.ms': whole(
     300_000,
     { min: 0 },
-    'Look for new topics and partitions, and for a nearer replica, this often.',
+    'Look for new topics and partitions, and for a nearer replica, at least this often.',
   ),
 } as const
 

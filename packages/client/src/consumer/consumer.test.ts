@@ -293,7 +293,7 @@ describe('a member', () => {
         if (seen.length === 1) await world.sleep(6_000)
       }
       expect(lost).toEqual([2])
-      expect(warnings().join()).toContain('asked for no more records for too long')
+      expect(warnings().join()).toContain('handling took longer than max.poll.interval.ms')
       // What was in hand when the partitions went is another member's to handle, and here that is the same one.
       expect(seen).toEqual(['a', 'a', 'b'])
     }))

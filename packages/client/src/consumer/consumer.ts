@@ -1,9 +1,11 @@
-import type { LogFields, Timer } from '@ottla/platform'
+import { endsWithin, type LogFields, type Timer } from '@ottla/platform'
 import type { CommittedOffset } from '../admin/group-offsets.ts'
 import type { Cluster } from '../cluster.ts'
+import { warnOfUnknownOptions } from '../config/unknown-options.ts'
 import { ClientError } from '../errors.ts'
 import { within } from '../within.ts'
 import { BlockWatch, callerOf } from './block-watch.ts'
+import { CloseWait, SHORT_CLOSE_MS, STEP_CLOSE_MS } from './close-wait.ts'
 import type { ConsumedBatch } from './consumed-batch.ts'
 import type { ConsumedRecord } from './consumed-record.ts'
 import { type ConsumerOptions, type ConsumerParts, consumerParts } from './consumer-parts.ts'
@@ -14,6 +16,7 @@ import { type Committer, fetchGroupOffsets } from './offsets/group-offsets.ts'
 import { EARLIEST, LATEST, listOffsets } from './offsets/list-offsets.ts'
 import { placeOf, type TopicPartition } from './offsets/topic-partition.ts'
 import type { StartPosition } from './partition-reader.ts'
+import type { PauseOptions } from './pauses.ts'
 import { isPromise } from './record-decoder.ts'
 import { type RunOptions, runHandlers } from './run.ts'
 import { Supply } from './supply.ts'
@@ -39,8 +42,6 @@ export interface PollOptions {
 
 /** How long `close` tries to commit. What could not be committed is handled again, and a cluster that is down must not hold up the program. */
 const LAST_COMMIT_MS = 10_000
-/** How long `close` waits for a record that a loop is still handling. */
-const CLOSE_MS = 1_000
 
 /**
  * Reads topics, alone or as a member of a group.
@@ -58,6 +59,7 @@ export class Consumer<R extends ConsumedRecord<unknown, unknown> = ConsumedRecor
   readonly #parts: ConsumerParts
   readonly #blocks: BlockWatch
   readonly #supply: Supply
+  readonly #closeWait: CloseWait
   readonly #owner: ConsumerOwner
   readonly #stopMeasuring: () => void
   /** What was handed over last; asking for more says that it is done. */
@@ -66,6 +68,8 @@ export class Consumer<R extends ConsumedRecord<unknown, unknown> = ConsumedRecor
   /** When the program got what it is busy with; `undefined` while it waits for more. */
   #handedMs: number | undefined
   #handlersSince: (() => number | undefined) | undefined
+  /** What the handlers of `run` are working on. */
+  #active: ReadonlyMap<Taken<unknown>, number> | undefined
   #reader: object | undefined
   #isStarted = false
   #hasFailed = false
@@ -77,7 +81,9 @@ export class Consumer<R extends ConsumedRecord<unknown, unknown> = ConsumedRecor
     this.#owner = owner
     this.#cluster = cluster
     this.#supply = new Supply(cluster.clock)
+    this.#closeWait = new CloseWait(cluster.clock)
     this.#parts = consumerParts(cluster, options, {
+      send: owner.send,
       onNews: () => this.#supply.wake(),
       onFailed: (error) => this.#fail(error),
     })
@@ -90,19 +96,20 @@ export class Consumer<R extends ConsumedRecord<unknown, unknown> = ConsumedRecor
 
   /** Records one by one. Only one loop at a time. */
   [Symbol.asyncIterator](): AsyncIterator<R, undefined> {
-    return this.#traced(this.#iterator(() => this.#parts.source.takeRecord() as MaybeTaken<R>))
+    return this.#loop(() => this.#parts.source.takeRecord() as MaybeTaken<R>, this[Symbol.asyncIterator])
   }
 
   /** Records as they came from the broker, many of one partition at once: the fastest way to read. A batch is handled as a whole. */
   batches(): AsyncIterable<BatchOf<R>> {
-    return {
-      [Symbol.asyncIterator]: () =>
-        this.#traced(this.#iterator(() => this.#parts.source.takeBatch() as unknown as MaybeTaken<BatchOf<R>>)),
-    }
+    const iterate = (): AsyncIterator<BatchOf<R>, undefined> =>
+      this.#loop(() => this.#parts.source.takeBatch() as unknown as MaybeTaken<BatchOf<R>>, iterate)
+    return { [Symbol.asyncIterator]: iterate }
   }
 
   /** The next records, or none when none came in time. Those of the last call are handled. */
-  async poll({ timeoutMs = 1_000, recordsMax = this.#parts.config.maxPollRecords }: PollOptions = {}): Promise<R[]> {
+  async poll(options: PollOptions = {}): Promise<R[]> {
+    const { timeoutMs = 1_000, recordsMax = this.#parts.config.maxPollRecords } = options
+    warnOfUnknownOptions(this.#cluster.logger, 'poll', options, ['timeoutMs', 'recordsMax'])
     const reader = {}
     this.#beginReading(reader)
     const sinceMs = this.#cluster.clock.now()
@@ -153,13 +160,22 @@ export class Consumer<R extends ConsumedRecord<unknown, unknown> = ConsumedRecor
         next: (take) => this.#supply.next(take),
         finish: (taken) => {
           assignment.finish(taken)
+          this.#closeWait.onHandlerEnded()
+          if (this.#isExpelled && this.#active?.size === 0) this.#start()
           this.#supply.wake()
         },
         giveBack: (taken) => assignment.giveBack(taken),
-        wake: () => this.#supply.wake(),
-        busy: (since) => {
-          this.#handlersSince = options.busySince ?? since
+        wake: () => {
+          this.#closeWait.onHandlerEnded()
+          this.#supply.wake()
         },
+        busy: (active) => {
+          this.#active = active
+          this.#handlersSince = options.busySince ?? (() => active.values().next().value)
+          this.#closeWait.watchHandlers(() => active.size)
+        },
+        awaitHandler: this.#closeWait.ownCaller.awaitHandler,
+        deadLetterUndecodable: (topic) => this.#parts.deadLetterUndecodable(topic),
         check: (sinceMs, describe) => this.#blocks.check(sinceMs, this.#cluster.clock.monotonicMs(), describe),
         clock: this.#cluster.clock,
         turn: () => this.#supply.turn(),
@@ -168,6 +184,8 @@ export class Consumer<R extends ConsumedRecord<unknown, unknown> = ConsumedRecor
       })
     } finally {
       this.#handlersSince = undefined
+      this.#active = undefined
+      this.#parts.deadLetterUndecodable(undefined)
       if (this.#reader === reader) this.#reader = undefined
     }
   }
@@ -213,7 +231,7 @@ export class Consumer<R extends ConsumedRecord<unknown, unknown> = ConsumedRecor
       assigned.moveTo(position)
     } else {
       const { version } = assigned
-      const offset = await this.#offsetAt(partition, position)
+      const offset = await this.#withinApiTimeout('seek', this.#offsetAt(partition, position))
       if (assigned.version !== version) return
       assigned.moveTo(offset)
     }
@@ -221,13 +239,19 @@ export class Consumer<R extends ConsumedRecord<unknown, unknown> = ConsumedRecor
     this.#supply.wake()
   }
 
-  /** Hands over no more records of these partitions, or of all, until `resume`. The consumer stays in its group. */
-  pause(partitions?: readonly TopicPartition[]): void {
-    for (const one of this.#chosen(partitions)) one.isPaused = true
+  /**
+   * Delivers no more records of these partitions until `resume`. The consumer stays in its group, and the pause outlasts
+   * a rebalance that leaves the partitions with it. Without partitions, it pauses all, including those that are assigned later.
+   *
+   * @example
+   * consumer.pause([{ topic: 'orders', partition: 3 }], { isSticky: true })
+   */
+  pause(partitions?: readonly TopicPartition[], options: PauseOptions = {}): void {
+    this.#parts.assignment.pause(partitions, options)
   }
 
   resume(partitions?: readonly TopicPartition[]): void {
-    for (const one of this.#chosen(partitions)) one.isPaused = false
+    this.#parts.assignment.resume(partitions)
     this.#parts.fetcher.pump()
     this.#supply.wake()
   }
@@ -236,7 +260,7 @@ export class Consumer<R extends ConsumedRecord<unknown, unknown> = ConsumedRecor
   async position(partition: TopicPartition): Promise<number> {
     const { assignment, finder } = this.#parts
     while (assignment.get(partition).position === undefined) {
-      await finder.find()
+      await this.#withinApiTimeout('position', finder.find())
       this.#supply.throwIfFailed()
       if (this.#supply.isEnding) throw new ClientError('closed', 'the consumer was closed')
     }
@@ -249,9 +273,10 @@ export class Consumer<R extends ConsumedRecord<unknown, unknown> = ConsumedRecor
     if (group === undefined)
       throw new ClientError('invalid-state', 'a consumer without group.id has no committed offsets')
     if (partitions.length === 0) return []
-    const found = await this.#cluster.retrying(() => fetchGroupOffsets(group.link, group.groupId, partitions), {
+    const fetching = this.#cluster.retrying(() => fetchGroupOffsets(group.link, group.groupId, partitions), {
       timeoutMs: config.defaultApiTimeoutMs,
     })
+    const found = await this.#withinApiTimeout('committed', fetching)
     return partitions.flatMap(({ topic, partition }) => {
       const offset = found.get(placeOf({ topic, partition }))
       if (offset === undefined) return []
@@ -266,7 +291,10 @@ export class Consumer<R extends ConsumedRecord<unknown, unknown> = ConsumedRecor
     const lags = this.#chosen(partition === undefined ? undefined : [partition]).map(async (one) => {
       const position = await this.position(one)
       const known = config.isolationLevel === 'read_committed' ? one.lastStableOffset : one.highWatermark
-      return Math.max(0, (known < 0 ? await this.#offsetAt(one, 'latest') : known) - position)
+      return Math.max(
+        0,
+        (known < 0 ? await this.#withinApiTimeout('lag', this.#offsetAt(one, 'latest')) : known) - position,
+      )
     })
     return (await Promise.all(lags)).reduce((sum, lag) => sum + lag, 0)
   }
@@ -300,25 +328,28 @@ export class Consumer<R extends ConsumedRecord<unknown, unknown> = ConsumedRecor
     if (committer === undefined) throw new ClientError('invalid-state', 'a consumer without group.id cannot commit')
     if (offsets === undefined) {
       this.#finishInHand()
-      await committer.commitHandled(assignment.partitions)
+      await this.#withinApiTimeout('commit', committer.commitHandled(assignment.partitions))
       return
     }
     const list = (Array.isArray(offsets) ? offsets : [offsets]) as readonly OffsetToCommit[]
-    await committer.commit(
+    const committing = committer.commit(
       list.map(({ topic, partition, offset, metadata = '', ...rest }) => {
         const next = 'timestampMs' in rest ? offset + 1 : offset
         return { topic, partition, offset: next, leaderEpoch: -1, metadata }
       }),
     )
+    await this.#withinApiTimeout('commit', committing)
   }
 
   /**
    * Ends loops and `run` after the records that are being handled, commits, and leaves the group. Waits for those records for
-   * `timeoutMs` at most; what takes longer is handled again by the next owner of the partition.
+   * `timeoutMs` at most, by default 30 seconds, or one second after `poll`. The next owner of the partition handles again a
+   * record that takes longer, and one whose handler or loop body awaits `close`.
    */
   close({ timeoutMs }: { readonly timeoutMs?: number } = {}): Promise<void> {
-    this.#closing ??= this.#close(timeoutMs ?? (this.#handlersSince === undefined ? CLOSE_MS : 30_000))
-    return this.#closing
+    const isHandling = this.#reader !== undefined
+    this.#closing ??= this.#close(timeoutMs ?? (isHandling ? STEP_CLOSE_MS : SHORT_CLOSE_MS))
+    return isHandling ? this.#closeWait.join(this.#closing) : this.#closing
   }
 
   [Symbol.asyncDispose](): Promise<void> {
@@ -330,7 +361,11 @@ export class Consumer<R extends ConsumedRecord<unknown, unknown> = ConsumedRecor
     const { clock } = this.#cluster
     this.#supply.end()
     this.#absence?.cancel()
-    await within(clock, timeoutMs, assignment.settled())
+    const isHandling = this.#reader !== undefined
+    if (!(await this.#closeWait.wait(assignment.settled(), timeoutMs)) && isHandling && timeoutMs > 0) {
+      const fields = { groupId: group?.groupId, timeoutMs, ...this.#inHandFields() }
+      this.#cluster.logger?.warn(fields, 'closing while a record is still being handled; it will be delivered again')
+    }
     this.#abandonInHand()
     const membership = this.#isExpelled ? undefined : this.#parts.membership()
     const leaving =
@@ -357,7 +392,17 @@ export class Consumer<R extends ConsumedRecord<unknown, unknown> = ConsumedRecor
     return tracing?.isOn === true ? { tracing, clock, groupId: this.#parts.config.groupId } : undefined
   }
 
-  #traced<Item>(iterator: AsyncIterator<Item, undefined>): AsyncIterator<Item, undefined> {
+  /** `default.api.timeout.ms` also ends a call whose request a broker never answers. */
+  async #withinApiTimeout<T>(call: string, work: Promise<T>): Promise<T> {
+    const { defaultApiTimeoutMs: timeoutMs } = this.#parts.config
+    if (timeoutMs === 0 || (await endsWithin(this.#cluster.clock, timeoutMs, work))) return work
+    throw new ClientError('timeout', `${call} did not complete within ${timeoutMs} ms (default.api.timeout.ms)`)
+  }
+
+  /** `method` is the one that the application's loop has called. */
+  #loop<Item>(take: () => MaybeTaken<Item>, method: object): AsyncIterator<Item, undefined> {
+    const iterator = this.#iterator(take)
+    this.#closeWait.ownCaller.beginLoop(method)
     const traced = this.#tracedReader
     return traced === undefined ? iterator : tracedIterator(iterator, traced)
   }
@@ -416,6 +461,12 @@ export class Consumer<R extends ConsumedRecord<unknown, unknown> = ConsumedRecor
     if (this.#closing !== undefined) throw new ClientError('closed', 'the consumer was closed')
     if (this.#reader !== undefined) {
       throw new ClientError('invalid-state', 'another loop, poll or run of this consumer is going on')
+    }
+    if (!this.#parts.hasInput()) {
+      throw new ClientError(
+        'invalid-state',
+        'the consumer has no topics: set `topics`, or call `subscribe` or `assign`',
+      )
     }
     this.#reader = reader
   }
@@ -487,7 +538,10 @@ export class Consumer<R extends ConsumedRecord<unknown, unknown> = ConsumedRecor
     if (membership === undefined || this.#parts.group === undefined) return
     const { assignment, config, group } = this.#parts
     const fields = { groupId: group.groupId, maxPollIntervalMs: config.maxPollIntervalMs, ...this.#inHandFields() }
-    this.#cluster.logger?.warn(fields, 'left the group: the program has asked for no more records for too long')
+    this.#cluster.logger?.warn(
+      fields,
+      'left the group: handling took longer than max.poll.interval.ms, so the records will be delivered again',
+    )
     this.#isExpelled = true
     assignment.stopAll()
     await membership.leave('the program has asked for no more records for too long', { isForGood: false })
@@ -495,7 +549,7 @@ export class Consumer<R extends ConsumedRecord<unknown, unknown> = ConsumedRecor
   }
 
   #inHandFields(): LogFields {
-    const [first] = this.#inHand
+    const [first] = this.#active?.keys() ?? this.#inHand
     return first === undefined ? {} : placeFields(first)
   }
 

@@ -1,8 +1,10 @@
 import type { Clock } from '@ottla/platform'
 import type { RecordHeader } from '@ottla/protocol/record'
 import { backoffAfter } from '../backoff.ts'
+import { rejectUnknownOptions } from '../config/unknown-options.ts'
 import { ClientError } from '../errors.ts'
 import type { ConsumedRecord, RecordBytes } from './consumed-record.ts'
+import { headerAsString } from './record-strings.ts'
 
 /** What becomes of a record whose handler fails. */
 export interface FailurePolicy {
@@ -48,7 +50,6 @@ const CLOCK_SKEW_MS = 60_000
 const ERROR_CHARACTERS_MAX = 1_000
 const BACKOFF_MS = 100
 const encoder = new TextEncoder()
-const decoder = new TextDecoder()
 
 /** Calls handlers again, and sends on what they cannot handle. */
 export class FailedRecords {
@@ -59,6 +60,13 @@ export class FailedRecords {
   /** Throws a `ClientError` for a policy that makes no sense. */
   constructor(policy: FailurePolicy, options: { readonly clock: Clock; readonly send: SendRecord | undefined }) {
     const { attempts = 1, retryTopics = [], deadLetterTopic } = policy
+    rejectUnknownOptions('onFailure', policy, ['attempts', 'backoffMs', 'retryTopics', 'deadLetterTopic'])
+    for (const retryTopic of retryTopics) {
+      if (typeof retryTopic?.topic !== 'string' || !(retryTopic.delayMs >= 0)) {
+        const text = `retryTopics has ${JSON.stringify(retryTopic)}: expected { topic, delayMs }`
+        throw new ClientError('invalid-argument', text)
+      }
+    }
     if (!Number.isInteger(attempts) || attempts < 1) {
       throw new ClientError('invalid-argument', `attempts=${attempts}: expected a whole number of at least 1`)
     }
@@ -85,7 +93,7 @@ export class FailedRecords {
   delayOf({ topic, headers }: ConsumedRecord<unknown, unknown>): number {
     const retry = this.#policy.retryTopics?.find((each) => each.topic === topic)
     if (retry === undefined) return 0
-    const delayMs = Number(textOf(headers, failureHeaders.due)) - this.#clock.now()
+    const delayMs = Number(headerAsString({ headers }, failureHeaders.due)) - this.#clock.now()
     return delayMs > 0 && delayMs <= retry.delayMs + CLOCK_SKEW_MS ? delayMs : 0
   }
 
@@ -113,6 +121,13 @@ export class FailedRecords {
     }
   }
 
+  /** Retrying does not help with bytes that cannot be deserialized, so the record goes straight to the dead letter topic. */
+  async sendUndecodable(record: ConsumedRecord, error: unknown): Promise<void> {
+    // A consumer that also reads the dead letter topic would write the record again and again.
+    if (record.topic === this.#policy.deadLetterTopic) throw error
+    await this.#sendOn(record, { key: record.key, value: record.value }, error)
+  }
+
   async #sendOn(record: ConsumedRecord<unknown, unknown>, bytes: RecordBytes, error: unknown): Promise<void> {
     const { retryTopics = [], deadLetterTopic } = this.#policy
     if (deadLetterTopic === undefined) throw error
@@ -120,11 +135,11 @@ export class FailedRecords {
     const next = retryTopics[here + 1]
     const { headers } = record
     const added: Record<string, string> = {
-      [failureHeaders.topic]: textOf(headers, failureHeaders.topic) ?? record.topic,
-      [failureHeaders.partition]: textOf(headers, failureHeaders.partition) ?? String(record.partition),
-      [failureHeaders.offset]: textOf(headers, failureHeaders.offset) ?? String(record.offset),
+      [failureHeaders.topic]: headerAsString({ headers }, failureHeaders.topic) ?? record.topic,
+      [failureHeaders.partition]: headerAsString({ headers }, failureHeaders.partition) ?? String(record.partition),
+      [failureHeaders.offset]: headerAsString({ headers }, failureHeaders.offset) ?? String(record.offset),
       [failureHeaders.error]: String(error).slice(0, ERROR_CHARACTERS_MAX),
-      [failureHeaders.failures]: String(Number(textOf(headers, failureHeaders.failures) ?? 0) + 1),
+      [failureHeaders.failures]: String(Number(headerAsString({ headers }, failureHeaders.failures) ?? 0) + 1),
       ...(next !== undefined && { [failureHeaders.due]: String(this.#clock.now() + next.delayMs) }),
     }
     const ours: readonly string[] = Object.values(failureHeaders)
@@ -140,10 +155,5 @@ export class FailedRecords {
 
 /** Where a record that failed was read first. */
 export function originalTopicOf(headers: readonly RecordHeader[]): string | undefined {
-  return textOf(headers, failureHeaders.topic)
-}
-
-function textOf(headers: readonly RecordHeader[], name: string): string | undefined {
-  const value = headers.findLast(({ key }) => key === name)?.value
-  return value === undefined || value === null ? undefined : decoder.decode(value)
+  return headerAsString({ headers }, failureHeaders.topic) ?? undefined
 }

@@ -32,6 +32,19 @@ export interface ReadOptions {
   readonly signal?: AbortSignal
 }
 
+export const readOptionNames: readonly (keyof ReadOptions)[] = [
+  'topic',
+  'partition',
+  'from',
+  'until',
+  'isolation',
+  'includeControl',
+  'includeOrigin',
+  'maxWaitMs',
+  'maxBytes',
+  'signal',
+]
+
 /** The end of a log, with the topic and the leader that the client knew when it asked. */
 interface LogEnd {
   readonly offset: number

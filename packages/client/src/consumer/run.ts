@@ -1,8 +1,10 @@
 import type { Clock, LogFields, Timer } from '@ottla/platform'
+import { rejectUnknownOptions } from '../config/unknown-options.ts'
 import { ClientError } from '../errors.ts'
 import type { ConsumedRecord } from './consumed-record.ts'
 import { FailedRecords, type FailurePolicy, type SendRecord } from './failed-records.ts'
 import type { MaybeTaken, Taken } from './fetch/record-source.ts'
+import type { OwnCaller } from './own-caller.ts'
 import { isPromise } from './record-decoder.ts'
 
 export interface RunOptions<R, B> {
@@ -21,7 +23,10 @@ export interface RunOptions<R, B> {
   readonly busySince?: (() => number | undefined) | undefined
   /** `false` makes no OpenTelemetry span for each call, where the handler makes its own. */
   readonly isTraced?: boolean | undefined
-  /** What becomes of a record whose handler fails. Without it `run` ends with the error. */
+  /**
+   * What happens to a record whose handler fails. Without it, `run` ends with the error. Its `deadLetterTopic` also takes the
+   * records that cannot be deserialized, unless the consumer has the option `undecodable`.
+   */
   readonly onFailure?: FailurePolicy | undefined
 }
 
@@ -39,15 +44,28 @@ export interface RunReader<R, B> {
   giveBack(taken: Taken<unknown>): void
   /** Has `next` look again. */
   wake(): void
-  /** Since when the handler that has taken longest has been at work. */
-  busy(since: () => number | undefined): void
+  /** Passes a live view of what is being handled and since when, oldest first. */
+  busy(active: ReadonlyMap<Taken<unknown>, number>): void
+  readonly awaitHandler: OwnCaller['awaitHandler']
   check(sinceMs: number, describe: () => LogFields): void
   /** A turn of the event loop. */
   turn(): Promise<unknown>
   readonly send: SendRecord | undefined
   /** Records of these topics are read as well, and come with their bytes. */
   readAlso(topics: readonly string[]): void
+  /** Records that cannot be deserialized go to this topic until the run ends. */
+  deadLetterUndecodable(topic: string): void
 }
+
+const optionNames: readonly (keyof RunOptions<unknown, unknown>)[] = [
+  'eachRecord',
+  'eachBatch',
+  'concurrency',
+  'by',
+  'busySince',
+  'isTraced',
+  'onFailure',
+]
 
 /** How many records may wait for others with the same key, for each call that may be under way. */
 const WAITING_PER_CALL = 32
@@ -56,8 +74,15 @@ const TURN_MS = 10
 /** Calls the handler until the consumer ends; rejects with the first error of a handler once the other calls are done. */
 export async function runHandlers<R, B>(options: RunOptions<R, B>, reader: RunReader<R, B>): Promise<void> {
   const { eachRecord, eachBatch, concurrency = 1, by = 'partition', onFailure } = options
+  rejectUnknownOptions('run', options, optionNames)
+  if (by !== 'partition' && by !== 'key') {
+    throw new ClientError('invalid-argument', `by=${JSON.stringify(by)}: expected 'partition' or 'key'`)
+  }
   if ((eachRecord === undefined) === (eachBatch === undefined)) {
     throw new ClientError('invalid-argument', 'run takes one of eachRecord and eachBatch')
+  }
+  if (typeof (eachRecord ?? eachBatch) !== 'function') {
+    throw new ClientError('invalid-argument', 'the handler of run is not a function')
   }
   if (!Number.isInteger(concurrency) || concurrency < 1) {
     throw new ClientError('invalid-argument', `concurrency=${concurrency}: expected a whole number of at least 1`)
@@ -71,6 +96,7 @@ export async function runHandlers<R, B>(options: RunOptions<R, B>, reader: RunRe
   const laneOf = by === 'key' && concurrency > 1 ? laneOfKey : undefined
   const failed = onFailure && new FailedRecords(onFailure, { clock: reader.clock, send: reader.send })
   if (failed !== undefined) reader.readAlso(failed.retryTopics)
+  if (onFailure?.deadLetterTopic !== undefined) reader.deadLetterUndecodable(onFailure.deadLetterTopic)
   await new Run(eachRecord!, () => reader.takeRecord(), { concurrency, laneOf, failed, reader }).run()
 }
 
@@ -116,7 +142,7 @@ class Run<Item> {
   async run(): Promise<void> {
     const reader = this.#reader
     reader.start()
-    reader.busy(() => this.#active.values().next().value)
+    reader.busy(this.#active)
     let turnedMs = reader.clock.monotonicMs()
     const take = (): MaybeTaken<Item> => {
       if (this.#failure !== undefined) throw this.#failure.error
@@ -209,7 +235,8 @@ class Run<Item> {
       this.#reader.check(sinceMs, describe)
       if (!isPromise(result)) this.#done(taken, lane)
       else {
-        result.then(
+        void this.#reader.awaitHandler(
+          result,
           () => this.#done(taken, lane),
           (error: unknown) => this.#failed(taken, error),
         )

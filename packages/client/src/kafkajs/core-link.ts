@@ -1,5 +1,6 @@
 import { saslMechanism } from '@ottla/security'
 import { Client } from '../client.ts'
+import { completeLogger } from '../client-logger.ts'
 import type { ClientPlatform } from '../client-platform.ts'
 import type { ExchangeObserver } from '../connection/connection.ts'
 import { saslLogin } from '../connection/sasl-login.ts'
@@ -135,13 +136,12 @@ export class CoreLink {
   async #make(): Promise<Client> {
     const { config, platform, logger, metadataMaxAgeMs = 300_000 } = this.#options
     return new Client({
-      platform,
+      platform: { ...platform, logger: completeLogger(coreLogger(logger.namespace('Client'))) },
       metadataMaxAgeMs: clampSetting(metadataMaxAgeMs, METADATA_AGE_MS_MIN),
       observer: this.#observer,
       // KafkaJS sends none, and its events would tell of these requests.
       enableMetricsPush: false,
       openTelemetry: this.#options.isInstrumented === true ? undefined : loadOpenTelemetry(),
-      logger: coreLogger(logger.namespace('Client')),
       bootstrapServers: await bootstrapServers(config),
       clientId: config.clientId ?? 'kafkajs',
       socketConnectionSetupTimeoutMs: clampSetting(config.connectionTimeout ?? 1_000, 1),

@@ -21,6 +21,8 @@ export interface AccumulatorOptions {
   readonly onDue: (lane: PartitionLane) => void
   /** A batch cannot be made ready to be sent. */
   readonly onUnsendable: (batch: LaneBatch, error: unknown) => void
+  /** A batch has expired, or the application has given it up. */
+  readonly onGivenUp: (error: unknown) => void
 }
 
 interface QueueOptions {
@@ -137,9 +139,7 @@ export class Accumulator {
       return batch.bytes
     }
     const level = levelOf(this.#options.config, codec)
-    const compressed =
-      this.#options.cluster.codecs?.compress(codec, writer.records) ??
-      compress(codec, writer.records, level === undefined ? {} : { level })
+    const compressed = this.#compress(codec, writer.records, level)
     if (!(compressed instanceof Promise)) {
       this.#takeCompressed(batch, writer, compressed)
       return batch.bytes
@@ -149,7 +149,8 @@ export class Accumulator {
       .then(
         (bytes) => this.#takeCompressed(batch, writer, bytes),
         (error: unknown) => {
-          const text = `cannot compress records for ${batch.lane.name} with ${codec}`
+          const reason = error instanceof Error ? error.message : String(error)
+          const text = `cannot compress records for ${batch.lane.name} with ${codec}: ${reason}`
           this.#options.onUnsendable(batch, new ClientError('serialization', text, { cause: error }))
         },
       )
@@ -220,6 +221,18 @@ export class Accumulator {
   /** Ends all timers. */
   close(): void {
     this.#expiry?.cancel()
+  }
+
+  /** Never throws: the caller may be a timer, where an exception would end the process. */
+  #compress(codec: CompressionType, bytes: Uint8Array, level: number | undefined): Uint8Array | Promise<Uint8Array> {
+    try {
+      return (
+        this.#options.cluster.codecs?.compress(codec, bytes) ??
+        compress(codec, bytes, level === undefined ? {} : { level })
+      )
+    } catch (error) {
+      return Promise.reject(error)
+    }
   }
 
   get #pieceBytes(): number {
@@ -535,13 +548,17 @@ export class Accumulator {
 
   /** One that is under way comes back by itself. */
   #giveUp(batch: LaneBatch, error: unknown): void {
+    if (batch.isSettled) return
     batch.fail(error)
-    if (!batch.lane.expire(batch)) return
-    this.release(batch, batch.attemptCount === 0 && !batch.isCompressing)
-    this.#options.onDue(batch.lane)
+    if (batch.lane.expire(batch)) {
+      this.release(batch, batch.attemptCount === 0 && !batch.isCompressing)
+      this.#options.onDue(batch.lane)
+    }
+    this.#options.onGivenUp(error)
   }
 
-  #expiredError({ lane, recordCount, lastError, hasUnknownFate }: LaneBatch): ClientError {
+  #expiredError({ lane, recordCount, lastError: batchError, hasUnknownFate }: LaneBatch): ClientError {
+    const lastError = lane.obstacle ?? batchError
     const { deliveryTimeoutMs } = this.#options.config
     const last = lastError instanceof Error ? `: ${lastError.message}` : ''
     const fate = hasUnknownFate ? '; the broker may have them all the same' : ''

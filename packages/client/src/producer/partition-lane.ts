@@ -31,6 +31,8 @@ export class PartitionLane {
   /** No batch before this time. */
   retryAtMs = 0
   failureCount = 0
+  /** Why no request could be sent since the last one: no connection, no leader or no producer id. */
+  obstacle: unknown
   /** Nothing may be sent: a batch is being split, or it is open which batches the broker has. */
   isHeld = false
   /** The broker refuses a batch that it may have: it has to be asked once nothing is under way. */
@@ -92,6 +94,7 @@ export class PartitionLane {
         this.#nextSequence = sequenceAfter(this.#nextSequence, batch.recordCount)
       }
     }
+    this.obstacle = undefined
     this.waiting.shift()
     this.inFlight.push(batch)
     this.connection = connection

@@ -1,4 +1,5 @@
 import type { CompressionType } from '@ottla/protocol/compression'
+import { listHeaders } from './queued-send.ts'
 
 export interface RecordToProduce {
   readonly key?: Uint8Array | string | null
@@ -21,7 +22,7 @@ export interface ProduceOptions {
 export function checkTypes({ key, value, headers }: RecordToProduce, index: number): void {
   checkBytes(key ?? null, `key of record ${index}`)
   checkBytes(value, `value of record ${index}`)
-  for (const header of headers ?? []) checkBytes(header.value, `header ${header.key} of record ${index}`)
+  for (const header of listHeaders(headers ?? [])) checkBytes(header.value, `header ${header.key} of record ${index}`)
 }
 
 function checkBytes(given: unknown, name: string): void {

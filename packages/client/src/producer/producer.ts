@@ -1,6 +1,8 @@
 import { KafkaError } from '@ottla/protocol'
 import type { CompressionType } from '@ottla/protocol/compression'
 import type { Cluster } from '../cluster.ts'
+import { producerSettings } from '../config/producer-settings.ts'
+import { warnOfUnknownOptions } from '../config/unknown-options.ts'
 import { ClientError } from '../errors.ts'
 import type { Topic } from '../serde/topic.ts'
 import { Accumulator } from './accumulator.ts'
@@ -28,6 +30,11 @@ export interface SendOptions {
   readonly signal?: AbortSignal | undefined
   /** In place of `compression.type`. */
   readonly compression?: CompressionType | undefined
+  /**
+   * Lets a transaction commit without these records if the client rejects them before they are sent, for example because they
+   * are too large. By default, any failed send makes the commit fail.
+   */
+  readonly isSkippable?: boolean | undefined
 }
 
 export interface CloseOptions {
@@ -43,6 +50,8 @@ export interface Transaction {
 }
 
 type Bytes = Uint8Array | string
+
+const sendOptionNames = ['signal', 'compression', 'isSkippable']
 
 /**
  * Writes records. Everything that is sent in the same moment goes out together; a batch that fails is sent again, in order,
@@ -72,6 +81,9 @@ export class Producer {
   /** `onClosed` is for the client that has made it. */
   constructor(cluster: Cluster, options: ProducerOptions = {}, onClosed: () => void = () => undefined) {
     const config = parseProducerOptions(options)
+    if (config.compressionLz4Level !== producerSettings['compression.lz4.level'].defaultValue) {
+      cluster.logger?.warn({ setting: 'compression.lz4.level' }, 'a setting has no effect: the lz4 codec has one level')
+    }
     this.#cluster = cluster
     this.#config = config
     this.#interceptors = options.interceptors ?? []
@@ -81,6 +93,7 @@ export class Producer {
       partitioner: options.partitioner ?? 'default',
       onDue: (lane) => this.#sender.due(lane),
       onUnsendable: (batch, error) => this.#sender.drop(batch, error),
+      onGivenUp: (error) => this.#transactions?.onBatchFailed(error),
     })
     const identity = new ProducerIdentity(() =>
       this.#transactions === undefined ? this.#initProducerId() : this.#transactions.identify(identity.current),
@@ -126,8 +139,21 @@ export class Producer {
     const isMany = Array.isArray(records)
     const list = (isMany ? records : [records]) as readonly RecordToSend<unknown, unknown>[]
     try {
-      if (this.#closing !== undefined) throw new ClientError('closed', 'cannot send: the producer was closed')
-      this.#transactions?.demandOpen('send')
+      this.#demandOpen()
+    } catch (error) {
+      return Promise.reject(error)
+    }
+    return this.#tracked(this.#send(topic, list, isMany, options), options)
+  }
+
+  #send(
+    topic: string | Topic<unknown, unknown>,
+    list: readonly RecordToSend<unknown, unknown>[],
+    isMany: boolean,
+    options: SendOptions | undefined,
+  ): Promise<ProducedRecord | ProducedRecord[]> {
+    try {
+      if (options !== undefined) warnOfUnknownOptions(this.#cluster.logger, 'send', options, sendOptionNames)
       const target = typeof topic === 'string' ? this.#rawTopic(topic) : topic
       if (typeof target?.name !== 'string') {
         throw new ClientError('invalid-argument', "send takes a topic or its name first: send('orders', { value })")
@@ -149,12 +175,12 @@ export class Producer {
     records: readonly RecordToSend<Bytes, Bytes>[],
     options: SendOptions = {},
   ): Promise<ProducedBatch[]> {
-    if (this.#closing !== undefined) throw new ClientError('closed', 'cannot send: the producer was closed')
-    this.#transactions?.demandOpen('send')
+    this.#demandOpen()
     const { tracing } = this.#cluster
     const send = (list: readonly RecordToSend<unknown, unknown>[]) =>
       this.#accumulator.sendInBatches(this.#rawTopic(topic), list, options)
-    return tracing?.isOn === true ? tracing.send(topic, records, { isMany: true, send }) : send(records)
+    const sending = tracing?.isOn === true ? tracing.send(topic, records, { isMany: true, send }) : send(records)
+    return this.#tracked(sending, options)
   }
 
   /** Sends everything now and resolves when all of it has settled, well or not: each `send` tells its own outcome. */
@@ -180,11 +206,16 @@ export class Producer {
    * committed for partitions that another member has by now; or the name of a group that has no members.
    */
   async sendOffsets(offsets: readonly OffsetToSend[], group: GroupReader | TransactionGroup | string): Promise<void> {
-    const named = typeof group === 'string' ? { groupId: group } : 'groupMember' in group ? group.groupMember : group
-    await this.#transactional.sendOffsets(offsets, named)
+    const transactions = this.#transactional
+    transactions.demandOpen('send offsets')
+    const send = async () => {
+      const named = typeof group === 'string' ? { groupId: group } : 'groupMember' in group ? group.groupMember : group
+      await transactions.sendOffsets(offsets, named)
+    }
+    await transactions.track(send())
   }
 
-  /** Waits for all records of the transaction and makes them visible together. */
+  /** Waits for all records of the transaction and makes them visible together. Rejects if any of its sends has failed. */
   commit(): Promise<void> {
     return this.#transactional.commit()
   }
@@ -231,6 +262,17 @@ export class Producer {
   get #transactional(): TransactionManager {
     if (this.#transactions !== undefined) return this.#transactions
     throw new ClientError('invalid-state', 'the producer has no transactions: give it a transactionalId')
+  }
+
+  #demandOpen(): void {
+    if (this.#closing !== undefined) throw new ClientError('closed', 'cannot send: the producer was closed')
+    this.#transactions?.demandOpen('send')
+  }
+
+  #tracked<T>(sending: Promise<T>, options: SendOptions | undefined): Promise<T> {
+    return this.#transactions === undefined || options?.isSkippable === true
+      ? sending
+      : this.#transactions.track(sending)
   }
 
   async #close({ timeoutMs }: CloseOptions): Promise<void> {

@@ -9,10 +9,11 @@ import type { PendingSend } from './pending-send.ts'
 
 export type HeaderValue = Uint8Array | string | null
 
-/** Headers in order, or as an object where no key comes twice. */
+/** Headers as a list, which may repeat a key, or as an object or a `Map`. */
 export type HeadersToSend =
   | readonly { readonly key: string; readonly value: HeaderValue }[]
   | { readonly [key: string]: HeaderValue }
+  | ReadonlyMap<string, HeaderValue>
 
 export interface RecordToSend<K = Uint8Array | string, V = Uint8Array | string> {
   readonly key?: K | null | undefined
@@ -72,7 +73,7 @@ export class QueuedSend {
     if (record === undefined || record === null || record.value === undefined) {
       throw new ClientError('invalid-argument', `${this.#name} has no value; that of a tombstone is null`)
     }
-    const given = record.headers === undefined ? spare : headersOf(record.headers)
+    const given = record.headers === undefined || record.headers === null ? spare : headersOf(record.headers)
     const key = record.key ?? null
     const keyBytes = key === null ? null : this.#serialize(this.#topic.key, key, this.#keyContext, given)
     const valueBytes =
@@ -136,11 +137,24 @@ export class QueuedSend {
 /** For records without headers. */
 let spare: RecordHeader[] = []
 
+/** Any form of headers as a list. `Object.entries` alone would find nothing in a `Map` or in the `Headers` of `fetch`. */
+export function listHeaders(headers: HeadersToSend): readonly { readonly key: string; readonly value: HeaderValue }[] {
+  if (Array.isArray(headers)) return headers
+  if (typeof headers !== 'object') {
+    throw new ClientError('invalid-argument', `headers are ${kindOf(headers)}: expected an object, a Map or a list`)
+  }
+  const entries = Symbol.iterator in headers ? [...(headers as Map<string, HeaderValue>)] : Object.entries(headers)
+  return entries.map(([key, value]) => ({ key, value }))
+}
+
 function headersOf(headers: HeadersToSend): RecordHeader[] {
-  const list = Array.isArray(headers)
-    ? (headers as readonly { key: string; value: HeaderValue }[])
-    : Object.entries(headers as Record<string, HeaderValue>).map(([key, value]) => ({ key, value }))
-  return list.map(({ key, value }) => {
+  return listHeaders(headers).map(({ key, value }) => {
+    if (typeof key !== 'string') {
+      throw new ClientError(
+        'invalid-argument',
+        `the key of a header is ${kindOf(key)}: expected { key: string, value }`,
+      )
+    }
     if (typeof value === 'string') return { key, value: encoder.encode(value) }
     if (value === null || value instanceof Uint8Array) return { key, value }
     throw new ClientError('invalid-argument', `header ${key} is ${kindOf(value)}, not text, bytes or null`)
@@ -148,6 +162,7 @@ function headersOf(headers: HeadersToSend): RecordHeader[] {
 }
 
 function kindOf(value: unknown): string {
+  if (value === undefined) return 'undefined'
   if (Array.isArray(value)) return 'an array'
   return typeof value === 'object' ? 'an object' : `a ${typeof value}`
 }

@@ -1,5 +1,5 @@
 import type { Clock } from '@ottla/platform'
-import type { KafkaError } from '@ottla/protocol'
+import { KafkaError } from '@ottla/protocol'
 import {
   type ProduceResponse,
   type ProduceResponsePartitionProduceResponse,
@@ -124,6 +124,7 @@ export class Sender {
       const leader = metadata.partition(lane.topic, lane.partition)?.leader ?? -1
       if (leader < 0 || !metadata.brokers.has(leader)) {
         leaderless.add(lane.topic)
+        lane.obstacle = metadata.errors.get(lane.topic) ?? lane.obstacle ?? noLeader(lane)
         continue
       }
       const lanes = byLeader.get(leader)
@@ -146,7 +147,7 @@ export class Sender {
   #serve(node: Node, lanes: readonly PartitionLane[]): void {
     const connection = this.#cluster.openedConnection(node.id, 'produce')
     if (connection === undefined) {
-      this.#connect(node)
+      this.#connect(node, lanes)
       return
     }
     const { maxInFlightRequestsPerConnection } = this.#options.config
@@ -435,13 +436,20 @@ export class Sender {
     if (hints.length > 0) this.#cluster.learnLeaders(hints, nodeEndpoints)
   }
 
-  #connect(node: Node): void {
+  #connect(node: Node, lanes: readonly PartitionLane[]): void {
     if (node.isConnecting) return
     node.isConnecting = true
     this.#cluster
       .connection(node.id, 'produce')
-      .catch(() => this.#cluster.refresh({ topics: this.#options.accumulator.topicNames }))
-      .catch(() => this.#pause())
+      .catch(async (error: unknown) => {
+        // Lanes may have become due while the connection was opening.
+        this.#obstruct(new Set([...lanes, ...this.#lanesLedBy(node.id)]), error)
+        if (!isRejectedLogin(error)) await this.#cluster.refresh({ topics: this.#options.accumulator.topicNames })
+      })
+      .catch((error: unknown) => {
+        this.#cluster.logger?.debug({ error }, 'could not refresh metadata to send')
+        return this.#pause()
+      })
       .finally(() => {
         node.isConnecting = false
         this.wake()
@@ -453,7 +461,16 @@ export class Sender {
     this.#isLearning = true
     this.#cluster
       .refresh({ topics, allowAutoTopicCreation: true })
-      .catch(() => this.#pause())
+      .then(({ errors }) => {
+        for (const lane of [...this.#due]) {
+          const error = errors.get(lane.topic)
+          if (error?.errorName === 'TOPIC_AUTHORIZATION_FAILED') this.#failWaiting(lane, error)
+        }
+      })
+      .catch((error: unknown) => {
+        this.#obstruct(this.#lanesLedBy(-1), error)
+        return this.#pause()
+      })
       .finally(() => {
         this.#isLearning = false
         this.wake()
@@ -465,16 +482,59 @@ export class Sender {
     this.#isIdentifying = true
     this.#options.identity
       .ensure()
-      .catch((error: unknown) => (isRetriableError(error) ? this.#pause() : this.#options.accumulator.abandon(error)))
+      .catch((error: unknown) => {
+        if (!isRetriableError(error)) return this.#options.accumulator.abandon(error)
+        this.#obstruct(this.#due, error)
+        return this.#pause()
+      })
       .finally(() => {
         this.#isIdentifying = false
         this.wake()
       })
   }
 
+  /** The due lanes of one leader, or with -1 those that have none. */
+  #lanesLedBy(nodeId: number): PartitionLane[] {
+    const { metadata } = this.#cluster
+    return [...this.#due].filter(({ topic, partition }) => {
+      const leader = metadata.partition(topic, partition)?.leader ?? -1
+      return (metadata.brokers.has(leader) ? leader : -1) === nodeId
+    })
+  }
+
+  /** Keeps the error as the cause of a later timeout. Waiting does not help after a rejected login, so that fails at once. */
+  #obstruct(lanes: Iterable<PartitionLane>, error: unknown): void {
+    for (const lane of lanes) {
+      lane.obstacle = error
+      if (isRejectedLogin(error)) this.#failWaiting(lane, error)
+    }
+  }
+
+  #failWaiting(lane: PartitionLane, error: unknown): void {
+    this.#due.delete(lane)
+    for (const batch of [...lane.waiting]) if (!batch.isSettled) this.drop(batch, error)
+    const left = lane.recover()
+    if (left !== undefined && this.#options.gate === undefined) this.#options.identity.leave(left)
+  }
+
   async #pause(): Promise<void> {
     if (!this.#isClosed) await this.#clock.sleep(this.#options.config.retryBackoffMs)
   }
+}
+
+const loginErrors: ReadonlySet<string> = new Set([
+  'SASL_AUTHENTICATION_FAILED',
+  'UNSUPPORTED_SASL_MECHANISM',
+  'ILLEGAL_SASL_STATE',
+])
+
+function isRejectedLogin(error: unknown): boolean {
+  if (error instanceof ClientError) return error.kind === 'invalid-config'
+  return error instanceof KafkaError && loginErrors.has(error.errorName)
+}
+
+function noLeader({ name }: PartitionLane): KafkaError {
+  return new KafkaError('LEADER_NOT_AVAILABLE', `${name} has no leader`)
 }
 
 /** Another connection may have an answer, whatever was wrong with this one. */

@@ -65,6 +65,8 @@ export class TransactionManager implements SendGate {
   readonly #partitions = new Set<PartitionLane>()
   readonly #toAdd = new Set<PartitionLane>()
   #isAdding = false
+  /** Calls of this transaction that have not settled, and the commit that waits for them. */
+  #calls: { count: number; settled?: Promise<void>; onSettled?: () => void } = { count: 0 }
 
   constructor(options: TransactionManagerOptions) {
     this.transactionalId = options.transactionalId
@@ -131,8 +133,32 @@ export class TransactionManager implements SendGate {
     this.#fail(error)
   }
 
+  /**
+   * Makes a call part of the open transaction: `commit` waits for it, and fails if it has failed. This covers the failures
+   * that never reach a broker, such as a record that is too large.
+   */
+  track<T>(call: Promise<T>): Promise<T> {
+    const calls = this.#calls
+    const settle = () => {
+      calls.count -= 1
+      if (calls.count === 0) calls.onSettled?.()
+    }
+    calls.count += 1
+    return call.then(
+      (result) => {
+        settle()
+        return result
+      },
+      (error: unknown) => {
+        // A call of an aborted transaction must not fail the next one.
+        if (calls === this.#calls) this.#fail(error)
+        settle()
+        throw error
+      },
+    )
+  }
+
   async sendOffsets(offsets: readonly OffsetToSend[], group: TransactionGroup): Promise<void> {
-    this.demandOpen('send offsets')
     if (offsets.length === 0) return
     const { groupId } = group
     try {
@@ -150,6 +176,13 @@ export class TransactionManager implements SendGate {
     this.#demandCommitting()
     this.#state = 'committing'
     await this.#options.accumulator.flush()
+    const calls = this.#calls
+    if (calls.count > 0) {
+      calls.settled ??= new Promise((resolve) => {
+        calls.onSettled = resolve
+      })
+      await calls.settled
+    }
     // A record that failed meanwhile has changed the state.
     this.#demandCommitting()
     await this.#end(true)
@@ -213,6 +246,7 @@ export class TransactionManager implements SendGate {
       throw recoveryOf(error) === 'retriable' ? error : this.#learn(error)
     }
     this.#partitions.clear()
+    this.#calls = { count: 0 }
     this.#error = undefined
     this.#state = 'idle'
   }

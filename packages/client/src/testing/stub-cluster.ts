@@ -46,6 +46,8 @@ export class StubCluster {
   codecs: OwnCodecs | undefined
   readonly metadataHolder = new ClusterMetadata()
   isClosed = false
+  readonly backoff = {}
+  readonly requestTimeoutMs = 30_000
   /** By API key. */
   readonly answers = new Map<number, StubAnswer>()
   /** The highest version that the broker serves of an API, by its key; the newest where there is none. */

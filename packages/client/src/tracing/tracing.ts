@@ -2,6 +2,7 @@ import type { RecordHeader } from '@ottla/protocol/record'
 import type { ConsumedRecord } from '../consumer/consumed-record.ts'
 import type { ProducedRecord } from '../producer/pending-send.ts'
 import type { HeadersToSend, RecordToSend } from '../producer/queued-send.ts'
+import { listHeaders } from '../producer/queued-send.ts'
 import type { OpenTelemetryApi, OpenTelemetrySpan, OpenTelemetryTracer, SpanAttributes } from './open-telemetry.ts'
 
 /** The numbers of OpenTelemetry's `SpanKind` and `SpanStatusCode`. */
@@ -177,13 +178,10 @@ function withHeaders(
   names: readonly string[],
 ): AnyRecord {
   const { key, value, headers, timestampMs, partition } = record
-  const own = (headers ?? []) as HeadersToSend
-  const isOwn = (name: string) => (Array.isArray(own) ? own.some((header) => header.key === name) : name in own)
-  if (names.some(isOwn)) return record
-  const added = Array.isArray(own)
-    ? [...own, ...names.map((name) => ({ key: name, value: carrier[name]! }))]
-    : { ...own, ...carrier }
-  return { key, value, headers: added as HeadersToSend, timestampMs, partition }
+  const own = listHeaders((headers ?? []) as HeadersToSend)
+  if (own.some((header) => names.includes(header.key))) return record
+  const added = [...own, ...names.map((name) => ({ key: name, value: carrier[name]! }))]
+  return { key, value, headers: added, timestampMs, partition }
 }
 
 function describe(

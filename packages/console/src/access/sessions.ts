@@ -28,6 +28,11 @@ const SAMPLE_EVERY_MS = 3_000
 /** A page should soon say that a broker is away. */
 const clientDefaults: ClientOptions = { 'client.id': 'ottla-console', retryTimeoutMs: 10_000, openTelemetry: false }
 
+/** The console shows failures in the page, so its clients do not write to stderr. */
+function connectQuietly(options: ClientOptions): Promise<Client> {
+  return connect({ ...clientDefaults, ...(options.platform === undefined && { logger: false }), ...options })
+}
+
 /** The users that are signed in, each with a client that has logged in as that user. */
 export class Sessions {
   /** The console's own: that of all visitors without sign-in, else the one that only records the history. */
@@ -45,7 +50,7 @@ export class Sessions {
     const { kafka, signIn } = this.#options
     const login = signIn === undefined ? kafka : signIn.recorder
     if (login === undefined) return
-    this.#ownEntry = this.#entryOf(await connect({ ...clientDefaults, ...login }), { history })
+    this.#ownEntry = this.#entryOf(await connectQuietly(login), { history })
     this.own = this.#ownEntry.session
   }
 
@@ -108,7 +113,7 @@ export class Sessions {
     const { kafka } = this.#options
     for (const sasl of logins) {
       try {
-        return await connect({ ...clientDefaults, ...kafka, sasl })
+        return await connectQuietly({ ...kafka, sasl })
       } catch (error) {
         if (!(error instanceof KafkaError && /SASL/.test(error.errorName))) throw error
       }

@@ -46,7 +46,8 @@ export class RunningInstance {
       options.client ?? (await connect({ bootstrapServers: options.bootstrapServers, ...options.connection }))
     try {
       const { clock, random } = client.cluster
-      const logger = client.cluster.logger ?? (await import('./console-logger.ts')).consoleLogger
+      const chosen = client.hasDefaultLogger ? undefined : client.cluster.logger
+      const logger = chosen ?? (await import('./console-logger.ts')).consoleLogger
       const world = { clock, random, logger, disk: options.disk }
       const directory = topology.stores.size > 0 ? await openStateDirectory(settings, world) : undefined
       const processId = formatProcessId(directory?.processId ?? random.bytes(16))

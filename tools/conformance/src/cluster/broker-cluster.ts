@@ -86,6 +86,7 @@ export class BrokerCluster {
 
   async client(): Promise<Client> {
     this.#client ??= await connect({
+      logger: false,
       ...this.#options.clientSettings,
       bootstrapServers: this.bootstrap,
       retryTimeoutMs: PATIENCE_MS,

@@ -17,7 +17,7 @@ export async function cutOff({ cluster, note }: ClusterStage, leaderId: number):
   await cluster.settle()
   await client.produce(topic, [{ value: 'known to all' }])
 
-  const alone = await connect({ bootstrapServers: leader.bootstrap, retryTimeoutMs: PATIENCE_MS })
+  const alone = await connect({ logger: false, bootstrapServers: leader.bootstrap, retryTimeoutMs: PATIENCE_MS })
   for (const [, { pid }] of others) process.kill(pid, 'SIGSTOP')
   try {
     // A fetch that waits brings its sender the first of these batches, and no more.

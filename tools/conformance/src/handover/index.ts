@@ -175,7 +175,7 @@ async function hold<T>(program: BrokerProgram, folder: string, job: (broker: Bro
 }
 
 async function withClient<T>(broker: BrokerProcess, job: (client: Client) => Promise<T>): Promise<T> {
-  const client = await connect({ bootstrapServers: broker.bootstrap, retryTimeoutMs: 20_000 })
+  const client = await connect({ logger: false, bootstrapServers: broker.bootstrap, retryTimeoutMs: 20_000 })
   try {
     return await job(client)
   } finally {

@@ -78,7 +78,11 @@ export async function prepare(client: Client, by: string): Promise<void> {
   writer.int16(version)
   transactionLogValue.write(writer, decided, version)
   // This name alone may write to topics that belong to the brokers.
-  const privileged = await connect({ bootstrapServers: await bootstrapOf(client), clientId: '__admin_client' })
+  const privileged = await connect({
+    logger: false,
+    bootstrapServers: await bootstrapOf(client),
+    clientId: '__admin_client',
+  })
   try {
     await produceBatch(privileged, { topic: TRANSACTION_STATE, partition }, [{ key, value: writer.finish() }])
   } finally {

@@ -165,7 +165,7 @@ async function serves(cluster: MixedCluster, id: number, round: string): Promise
 async function missingAnywhere(cluster: MixedCluster, changes: MetadataChanges): Promise<string[]> {
   const missing: string[] = []
   for (const broker of cluster.brokers.values()) {
-    const client = await connect({ bootstrapServers: broker.bootstrap, retryTimeoutMs: 60_000 })
+    const client = await connect({ logger: false, bootstrapServers: broker.bootstrap, retryTimeoutMs: 60_000 })
     try {
       missing.push(...(await changes.missing(client)).map((what) => `${broker.name}: ${what}`))
     } finally {

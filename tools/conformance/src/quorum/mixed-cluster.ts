@@ -87,7 +87,7 @@ export class MixedCluster {
   }
 
   async client(): Promise<Client> {
-    this.#client ??= await connect({ bootstrapServers: this.bootstrap, retryTimeoutMs: 60_000 })
+    this.#client ??= await connect({ logger: false, bootstrapServers: this.bootstrap, retryTimeoutMs: 60_000 })
     return this.#client
   }
 

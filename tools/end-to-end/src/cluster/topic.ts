@@ -15,7 +15,7 @@ export const PATIENCE_MS = 120_000
 /** Short time-outs, so that a client leaves a silent broker while the fault still lasts. */
 export function connectTo(bootstrapServers: string, options: ClientOptions = {}): Promise<Client> {
   const timeouts = { requestTimeoutMs: 5_000, connectTimeoutMs: 2_000, retryTimeoutMs: PATIENCE_MS }
-  return connect({ bootstrapServers, ...timeouts, enableMetricsPush: false, ...options })
+  return connect({ logger: false, bootstrapServers, ...timeouts, enableMetricsPush: false, ...options })
 }
 
 /** The writer and the number of a value. Throws where a byte is not as it was written. */

@@ -74,7 +74,7 @@ async function harmOne(
 
 async function check(pipe: FilePipe, bootstrap: string, { isExactlyOnce, say }: ConnectKillOptions): Promise<void> {
   const { topic, lineCount } = pipe
-  const client = await connect({ bootstrapServers: bootstrap })
+  const client = await connect({ logger: false, bootstrapServers: bootstrap })
   const lines: string[] = []
   try {
     const reader = client.read({ topic, partition: 0, from: 0, until: 'end', isolation: 'read-committed' })

@@ -75,7 +75,7 @@ export class OutputReader {
     let client: Client | undefined
     while (!this.#isStopped) {
       try {
-        client ??= await connect({ bootstrapServers: this.#bootstrap, retryTimeoutMs: 1_000 })
+        client ??= await connect({ logger: false, bootstrapServers: this.#bootstrap, retryTimeoutMs: 1_000 })
         const from = (this.polled.at(-1)?.offset ?? -1) + 1
         for (const record of await readCommitted(client, this.#topic, this.#partition, from)) this.polled.push(record)
       } catch (error) {

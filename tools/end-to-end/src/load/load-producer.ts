@@ -154,7 +154,7 @@ export class LoadProducer {
 
   /** The one client of this producer: batches that share a connection arrive in order. */
   #connected(): Promise<Client> {
-    this.#client ??= connect({ bootstrapServers: this.options.bootstrap, retryTimeoutMs: 1_000 })
+    this.#client ??= connect({ logger: false, bootstrapServers: this.options.bootstrap, retryTimeoutMs: 1_000 })
     return this.#client
   }
 

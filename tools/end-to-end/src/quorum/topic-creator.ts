@@ -14,7 +14,10 @@ export class TopicCreator {
   #running: Promise<void> = Promise.resolve()
 
   static async start(name: string, bootstrap: string): Promise<TopicCreator> {
-    const creator = new TopicCreator(name, await connect({ bootstrapServers: bootstrap, retryTimeoutMs: 30_000 }))
+    const creator = new TopicCreator(
+      name,
+      await connect({ logger: false, bootstrapServers: bootstrap, retryTimeoutMs: 30_000 }),
+    )
     creator.#running = creator.#run()
     return creator
   }

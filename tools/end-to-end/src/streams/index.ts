@@ -42,7 +42,7 @@ export async function killStreams(options: StreamsOptions): Promise<void> {
   const settings = { 'group.initial.rebalance.delay.ms': '0' }
   const broker = await BrokerProcess.launch(options.program ?? ottla(), { settings })
   try {
-    const client = await connect({ bootstrapServers: broker.bootstrap })
+    const client = await connect({ logger: false, bootstrapServers: broker.bootstrap })
     const stage = { ...options, broker, client, random, producer: client.producer() }
     try {
       for (const load of loads) await runExample(load, stage)

@@ -232,7 +232,7 @@ export class Fetcher {
       // The broker may have gone for good, and others lead its partitions.
       this.#refresh(new Set(partitions.map(({ topic }) => topic)))
       for (const partition of partitions) partition.preferredReplica = undefined
-      await this.#options.cluster.clock.sleep(backoffAfter(lane.failureCount, { random: this.#options.cluster.random }))
+      await this.#options.cluster.clock.sleep(backoffAfter(lane.failureCount, this.#options.cluster.backoff))
     } finally {
       lane.asked = undefined
       this.pump()
@@ -258,7 +258,11 @@ export class Fetcher {
         isolationLevel: isCommittedOnly ? 1 : 0,
         ...session.next(wanted),
       },
-      { versionMax },
+      // The broker may hold the request for `fetch.max.wait.ms`, which can be longer than the request timeout.
+      {
+        versionMax,
+        timeoutMs: Math.max(cluster.requestTimeoutMs, maxWaitMs + Math.min(cluster.requestTimeoutMs, 5_000)),
+      },
     )
     if (this.#isClosed) return
     if (response.errorCode === 0) {
@@ -404,9 +408,9 @@ export class Fetcher {
 
   /** Unless a new position comes first. */
   #backOff(partition: AssignedPartition): void {
-    const { clock, random } = this.#options.cluster
+    const { clock, backoff } = this.#options.cluster
     partition.failureCount += 1
-    partition.retryAtMs = clock.monotonicMs() + backoffAfter(partition.failureCount, { random })
+    partition.retryAtMs = clock.monotonicMs() + backoffAfter(partition.failureCount, backoff)
   }
 
   #refresh(topics: ReadonlySet<string>): void {

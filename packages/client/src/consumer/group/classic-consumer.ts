@@ -53,7 +53,12 @@ export class ClassicConsumer implements Membership, GroupProtocol {
   constructor(options: ClassicConsumerOptions) {
     this.#options = options
     this.#isCooperative = options.assignors.every(({ isCooperative }) => isCooperative)
-    this.#member = new GroupMember({ ...options, clock: options.cluster.clock, protocol: this })
+    this.#member = new GroupMember({
+      ...options,
+      clock: options.cluster.clock,
+      backoff: options.cluster.backoff,
+      protocol: this,
+    })
   }
 
   get committer(): Committer | undefined {

@@ -57,6 +57,8 @@ export class ConsumerGroupMember implements Membership {
   #intervalMs = HEARTBEAT_MS
   #timer: Timer | undefined
   #session: Timer | undefined
+  /** Whether a heartbeat was sent since the member last left. */
+  #mayBeKnown = false
   #isBeating = false
   #isDue = false
   #failureCount = 0
@@ -78,14 +80,14 @@ export class ConsumerGroupMember implements Membership {
   }
 
   async leave(_reason: string, { isForGood = false } = {}): Promise<void> {
-    if (this.#isLeaving) return
     this.#isLeaving = true
     this.#session?.cancel()
     this.#timer?.cancel()
-    const wasIn = this.#committer !== undefined
     this.#committer = undefined
     this.#owned = []
-    if (!wasIn) return
+    // The coordinator assigns partitions with the first heartbeat, even if its response has not arrived or the member has failed.
+    if (!this.#mayBeKnown) return
+    this.#mayBeKnown = false
     const { groupId, groupInstanceId = null, link, logger } = this.#options
     const memberEpoch = groupInstanceId !== null && !isForGood ? LEAVES_FOR_A_WHILE : LEAVES
     const request = { groupId, memberId: this.#memberId, memberEpoch, instanceId: groupInstanceId }
@@ -188,6 +190,8 @@ export class ConsumerGroupMember implements Membership {
 
   /** Everything in the first heartbeat and after a failure, and otherwise only what has changed. */
   #request(version: number) {
+    // The member may have left while the link was looking for the coordinator.
+    if (this.#isLeaving) throw new ClientError('closed', 'the member has left the group')
     const { groupId, groupInstanceId = null, rackId, rebalanceTimeoutMs, remoteAssignor, subscription } = this.#options
     const { pattern, names } = subscription()
     if (pattern !== undefined && version < PATTERNS_FROM) {
@@ -196,6 +200,7 @@ export class ConsumerGroupMember implements Membership {
         'the broker is too old for patterns with group.protocol=consumer: subscribe by names, or use the classic protocol',
       )
     }
+    this.#mayBeKnown = true
     const who = { groupId, memberId: this.#epoch === 0 && version < PATTERNS_FROM ? '' : this.#memberId }
     const wanted = {
       subscribedTopicNames: pattern === undefined ? [...names] : [],
@@ -250,13 +255,13 @@ export class ConsumerGroupMember implements Membership {
     this.#isWhole = true
     this.#failureCount += 1
     logFailure(logger, this.#failureCount, { groupId, error })
-    this.#schedule(backoffAfter(this.#failureCount, { random: cluster.random }))
+    this.#schedule(backoffAfter(this.#failureCount, cluster.backoff))
   }
 
   /** Others may have what this member had. It begins anew under the same id. */
   #lose(errorName: ErrorName): void {
     const { groupId, logger, owner } = this.#options
-    logger?.info({ groupId, memberId: this.#memberId, errorName }, 'lost its place in the group')
+    logger?.warn({ groupId, memberId: this.#memberId, errorName }, 'lost its place in the group')
     this.#timer?.cancel()
     this.#session?.cancel()
     this.#beginAnew()

@@ -2,13 +2,15 @@ import type { Clock, Logger, Timer } from '@ottla/platform'
 import { type ErrorName, errorNameOf, KafkaError } from '@ottla/protocol'
 import {
   heartbeatApi,
+  type JoinGroupRequest,
   type JoinGroupResponse,
   joinGroupApi,
   leaveGroupApi,
   syncGroupApi,
 } from '@ottla/protocol/messages'
 import { type BackoffOptions, backoffAfter } from '../../backoff.ts'
-import { isRetriableError } from '../../errors.ts'
+import { ClientError, isRetriableError } from '../../errors.ts'
+import { within } from '../../within.ts'
 import type { CoordinatorLink, Generation, GroupProtocol } from './group-protocol.ts'
 import { logFailure } from './log-failure.ts'
 
@@ -54,6 +56,17 @@ const REASON_CHARACTERS_MAX = 255
 const passing: ReadonlySet<ErrorName> = new Set(['COORDINATOR_LOAD_IN_PROGRESS', 'REBALANCE_IN_PROGRESS'])
 const moved: ReadonlySet<ErrorName> = new Set(['NOT_COORDINATOR', 'COORDINATOR_NOT_AVAILABLE'])
 
+/** The errors of a commit that concern the membership. Others, such as a deleted topic, concern only that commit. */
+const aboutMembership: ReadonlySet<ErrorName> = new Set([
+  'REBALANCE_IN_PROGRESS',
+  'UNKNOWN_MEMBER_ID',
+  'ILLEGAL_GENERATION',
+  'FENCED_INSTANCE_ID',
+  ...moved,
+])
+/** How long `leave` waits for the member id. Brokers before Kafka 2.2 send it only when the rebalance is complete. */
+const MEMBER_ID_WAIT_MS = 5_000
+
 /**
  * One member of a classic group, whatever the group is for: joins, syncs, keeps its place by heartbeats, joins again when the group
  * rebalances, and leaves.
@@ -73,6 +86,8 @@ export class GroupMember {
   #session: Timer | undefined
   /** Attempts in a row, of joins and of heartbeats, to which the coordinator has given no answer to go on with. */
   #failureCount = 0
+  /** The join that is in flight. `memberId` resolves with the id in its response, once the request has been sent. */
+  #joining: { isCancelled: boolean; memberId?: Promise<string> } | undefined
 
   constructor(options: GroupMemberOptions) {
     this.#options = options
@@ -103,7 +118,7 @@ export class GroupMember {
 
   /** What the group answered to something that was asked in a generation, such as a commit. */
   learn(errorName: ErrorName, generation: Generation): void {
-    if (this.#isCurrent(generation)) this.#answered(errorName, generation)
+    if (this.#isCurrent(generation) && aboutMembership.has(errorName)) this.#answered(errorName, generation)
   }
 
   /**
@@ -111,17 +126,28 @@ export class GroupMember {
    * back, unless `isForGood`.
    */
   async leave(reason: string, { isForGood = false } = {}): Promise<void> {
-    if (this.#isLeaving) return this.#life
+    // A member that has failed still has its id, and the group would wait for it until its session ends.
+    if (this.#isLeaving && this.#memberId === '') return this.#life
     this.#isLeaving = true
     this.#stopHeartbeats()
-    const memberId = this.#memberId
+    let memberId = this.#memberId
+    const joining = this.#joining
+    if (joining !== undefined) joining.isCancelled = true
     this.#generation = undefined
     this.#memberId = ''
     this.#wake()
-    const { groupInstanceId, logger, groupId } = this.#options
-    if (memberId === '' || (groupInstanceId !== undefined && !isForGood)) return
+    const { groupInstanceId, logger, groupId, clock } = this.#options
+    if (groupInstanceId !== undefined && !isForGood) return
     try {
-      await this.#sendLeave(memberId, reason)
+      // The coordinator has made an id for the first join, and holds up every rebalance until that member joins or leaves.
+      if (memberId === '' && joining?.memberId !== undefined) {
+        await within(
+          clock,
+          MEMBER_ID_WAIT_MS,
+          joining.memberId.then((id) => (memberId = id)),
+        )
+      }
+      if (memberId !== '') await this.#sendLeave(memberId, reason)
     } catch (error) {
       // The coordinator takes the member out when its session ends.
       logger?.debug({ groupId, memberId, error }, 'could not leave the group')
@@ -186,7 +212,7 @@ export class GroupMember {
 
   /** Undefined where there is no round to go on with. */
   async #join(): Promise<JoinGroupResponse | undefined> {
-    const { groupId, groupInstanceId, sessionTimeoutMs, rebalanceTimeoutMs, protocol, link } = this.#options
+    const { protocol } = this.#options
     const reason = this.#reason?.slice(0, REASON_CHARACTERS_MAX) ?? null
     const protocols = [...(await protocol.protocols())]
     if (this.#isLeaving) return undefined
@@ -194,22 +220,8 @@ export class GroupMember {
     this.#reason = undefined
     this.#state = 'joining'
     this.#stopHeartbeats()
-    const response = await this.#ask(() =>
-      link.send(
-        joinGroupApi,
-        () => ({
-          groupId,
-          sessionTimeoutMs,
-          rebalanceTimeoutMs,
-          memberId: this.#memberId,
-          protocols,
-          reason,
-          protocolType: protocol.type,
-          groupInstanceId: groupInstanceId ?? null,
-        }),
-        { timeoutMs: rebalanceTimeoutMs + JOIN_EXTRA_MS },
-      ),
-    )
+    const response = await this.#ask(() => this.#sendJoin(protocols, reason))
+    this.#joining = undefined
     if (response === undefined) {
       // It joins for the reason that it had, however often it has to ask.
       this.#reason ??= reason ?? undefined
@@ -227,6 +239,28 @@ export class GroupMember {
     this.#memberId = response.memberId
     const { memberId, generationId, protocolName } = response
     this.#generation = { memberId, generationId, protocolName: protocolName ?? '' }
+    return response
+  }
+
+  #sendJoin(protocols: JoinGroupRequest['protocols'], reason: string | null): Promise<JoinGroupResponse> {
+    const { groupId, groupInstanceId = null, sessionTimeoutMs, rebalanceTimeoutMs, protocol, link } = this.#options
+    const joining: { isCancelled: boolean; memberId?: Promise<string> } = { isCancelled: false }
+    this.#joining = joining
+    let onResponse: (memberId: string) => void = () => undefined
+    const request = () => {
+      // The member may have left while the link was looking for the coordinator.
+      if (joining.isCancelled) throw new ClientError('closed', `the member has left group ${groupId}`)
+      joining.memberId = new Promise((resolve) => {
+        onResponse = resolve
+      })
+      const member = { memberId: this.#memberId, groupInstanceId, sessionTimeoutMs, rebalanceTimeoutMs }
+      return { groupId, ...member, protocols, reason, protocolType: protocol.type }
+    }
+    const response = link.send(joinGroupApi, request, { timeoutMs: rebalanceTimeoutMs + JOIN_EXTRA_MS })
+    response.then(
+      ({ memberId }) => onResponse(memberId),
+      () => onResponse(''),
+    )
     return response
   }
 
@@ -325,7 +359,7 @@ export class GroupMember {
   /** The coordinator does not know the member, or not in this generation: others may have what it had. */
   #lose(errorName: ErrorName): void {
     const { groupId, logger, protocol } = this.#options
-    logger?.info({ groupId, memberId: this.#memberId, errorName }, 'lost its place in the group')
+    logger?.warn({ groupId, memberId: this.#memberId, errorName }, 'lost its place in the group')
     if (errorName === 'UNKNOWN_MEMBER_ID') this.#memberId = ''
     this.#stopHeartbeats()
     const wasIn = this.#generation !== undefined

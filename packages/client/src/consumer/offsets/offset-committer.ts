@@ -32,7 +32,7 @@ export class OffsetCommitter {
     this.#options = options
   }
 
-  /** Commits how far everything is handled, where that has changed. */
+  /** Commits how far everything is handled, where that has changed. A deleted topic has nothing to commit and is no error. */
   commitHandled(partitions: readonly AssignedPartition[]): Promise<void> {
     return this.#commits.runExclusive(async () => {
       // Looked at when its turn has come: more may be handled by then.
@@ -43,11 +43,15 @@ export class OffsetCommitter {
         return [{ topic, partition: partition.partition, offset, leaderEpoch, metadata: '' }]
       })
       if (changed.length === 0) return
-      await this.#commit(changed)
-      for (const { offset, ...place } of changed) {
-        const partition = this.#options.assigned(place)
-        if (partition !== undefined) partition.committedOffset = offset
+      const deleted = await this.#commit(changed)
+      for (const one of changed) {
+        const partition = deleted.has(one) ? undefined : this.#options.assigned(one)
+        if (partition !== undefined) partition.committedOffset = one.offset
       }
+      if (deleted.size === 0) return
+      const { cluster, groupId } = this.#options
+      const topics = [...new Set([...deleted].map(({ topic }) => topic))]
+      cluster.logger?.warn({ groupId, topics }, 'cannot commit offsets of a topic that no longer exists')
     })
   }
 
@@ -59,12 +63,19 @@ export class OffsetCommitter {
         const handledOffset = partition?.handledOffset
         return handledOffset === undefined || handledOffset >= one.offset ? [] : [{ partition, handledOffset }]
       })
-      await this.#commit(offsets)
+      const [deleted] = await this.#commit(offsets)
+      if (deleted !== undefined) throw this.#errorOf(deleted, 'UNKNOWN_TOPIC_OR_PARTITION')
       for (const { partition, handledOffset } of behind) partition!.committedOffset = handledOffset
     })
   }
 
-  async #commit(offsets: readonly OffsetToCommit[]): Promise<void> {
+  #errorOf({ topic, partition }: TopicPartition, errorName: ErrorName): KafkaError {
+    return new KafkaError(errorName, `commit of ${topic}-${partition} in group ${this.#options.groupId}: ${errorName}`)
+  }
+
+  /** Returns the offsets whose topic does not exist. Records were read from it, so it is gone and retries would not help. */
+  async #commit(offsets: readonly OffsetToCommit[]): Promise<ReadonlySet<OffsetToCommit>> {
+    const deleted = new Set<OffsetToCommit>()
     const { cluster, link, groupId, timeoutMs, membership, assigned } = this.#options
     const member = membership()
     let missing = offsets
@@ -81,15 +92,15 @@ export class OffsetCommitter {
           link.forget()
           throw error
         }
-        missing = missing.filter((one) => failures.has(placeOf(one)))
+        for (const one of missing) if (failures.get(placeOf(one)) === 'UNKNOWN_TOPIC_OR_PARTITION') deleted.add(one)
+        missing = missing.filter((one) => failures.has(placeOf(one)) && !deleted.has(one))
         const [first] = missing
         if (first === undefined) return
         for (const errorName of new Set(failures.values())) {
           if (moved.has(errorName)) link.forget()
           else member?.learn(errorName, committer)
         }
-        const errorName = failures.get(placeOf(first))!
-        throw new KafkaError(errorName, `commit of ${first.topic}-${first.partition} in group ${groupId}: ${errorName}`)
+        throw this.#errorOf(first, failures.get(placeOf(first))!)
       },
       {
         timeoutMs,
@@ -97,13 +108,12 @@ export class OffsetCommitter {
         isRetriable: (error) => {
           const errorName = error instanceof KafkaError ? error.errorName : undefined
           const isStale = errorName === 'STALE_MEMBER_EPOCH'
-          // Records were read from it, so the topic is gone, and not to come.
-          if (errorName === 'UNKNOWN_TOPIC_OR_PARTITION') return false
           // What has gone to another member meanwhile is that member's to commit.
           if (member !== undefined) missing = missing.filter((one) => assigned(one) !== undefined)
           return missing.length > 0 && (isStale || isRetriableError(error))
         },
       },
     )
+    return deleted
   }
 }

@@ -61,7 +61,7 @@ export class PositionFinder {
       this.#options.onFound()
       return
     }
-    cluster.logger?.info({ ...place, reset: reset.kind }, 'the position is not in the log any more')
+    cluster.logger?.warn({ ...place, reset: reset.kind }, 'the position is not in the log any more')
     this.#lost.add(partition)
     partition.moveTo(undefined)
     void this.find()
@@ -87,13 +87,13 @@ export class PositionFinder {
         this.#options.group?.link.forget()
         failureCount += 1
         this.#options.cluster.logger?.debug({ error }, 'could not find where to begin; trying again')
-        await this.#options.cluster.clock.sleep(backoffAfter(failureCount))
+        await this.#options.cluster.clock.sleep(backoffAfter(failureCount, this.#options.cluster.backoff))
       }
     }
   }
 
   async #locate(missing: readonly AssignedPartition[]): Promise<void> {
-    const { cluster, group, resetOf, isCommittedOnly, timeoutMs, onFound } = this.#options
+    const { cluster, group, onFound } = this.#options
     const versions = new Map(missing.map((partition) => [partition, partition.version]))
     const place = (partition: AssignedPartition, offset: number, leaderEpoch: number) => {
       // The program may have sought meanwhile.
@@ -111,6 +111,23 @@ export class PositionFinder {
       onFound()
     }
     const without = missing.filter((partition) => partition.position === undefined && !partition.isLeaving)
+    // A deleted topic stays assigned until the next rebalance, and must not hold up the others.
+    const isDeleted = ({ topic }: AssignedPartition) => isUnknownTopic(cluster.metadata.errors.get(topic))
+    const deleted = without.filter(isDeleted)
+    await this.#reset(
+      without.filter((partition) => !deleted.includes(partition)),
+      place,
+    )
+    if (deleted.length === 0) return
+    await cluster.refresh({ topics: deleted.map(({ topic }) => topic) })
+    if (deleted.some(isDeleted)) throw new KafkaError('UNKNOWN_TOPIC_OR_PARTITION', deleted.join(', '))
+  }
+
+  async #reset(
+    without: readonly AssignedPartition[],
+    place: (partition: AssignedPartition, offset: number, leaderEpoch: number) => void,
+  ): Promise<void> {
+    const { cluster, resetOf, isCommittedOnly, timeoutMs, onFound } = this.#options
     if (without.length === 0) return
     const lost = without.filter(({ topic }) => resetOf(topic).kind === 'none')
     if (lost.length > 0) {
@@ -125,7 +142,8 @@ export class PositionFinder {
       if (reset.kind === 'duration') return { topic, partition, timestamp: cluster.clock.now() - reset.durationMs }
       return { topic, partition, timestamp: reset.kind === 'earliest' ? EARLIEST : LATEST }
     })
-    const found = await listOffsets(cluster, wanted, { timeoutMs, isCommittedOnly })
+    const isRetriable = (error: unknown) => isRetriableError(error) && !isUnknownTopic(error)
+    const found = await listOffsets(cluster, wanted, { timeoutMs, isCommittedOnly, isRetriable })
     const tooOld = without.filter((partition) => found.get(placeOf(partition))!.offset < 0)
     // No record is that young: whatever comes next is.
     const ends = await listOffsets(
@@ -140,4 +158,8 @@ export class PositionFinder {
     }
     onFound()
   }
+}
+
+function isUnknownTopic(error: unknown): boolean {
+  return error instanceof KafkaError && error.errorName === 'UNKNOWN_TOPIC_OR_PARTITION'
 }

@@ -129,7 +129,7 @@ export class BatchSender {
 
   async #outcomesOf(topic: string, records: readonly EncodedRecord[]): Promise<readonly RecordOutcome[]> {
     try {
-      return await this.#producer.send(topic, records)
+      return await this.#producer.send(topic, records, { isSkippable: this.#tolerance?.isTolerant })
     } catch (error) {
       if (error instanceof PartialSendError) return error.outcomes
       this.#toleranceFor(topic, error)

@@ -21,6 +21,8 @@ const CHUNK_BYTES = 64 * 1024
 const RECORD_OVERHEAD_BYTES = 32
 /** Above the three bytes that one character can take, to leave room for the batch header. */
 const ENCODING_FACTOR = 4
+/** `#refuse` decides whether a record that the producer rejects fails the transaction. */
+const SKIPPABLE = { isSkippable: true }
 /** Errors that concern one record. All others would hit the next records too. */
 const recordErrors: ReadonlySet<ErrorName> = new Set<ErrorName>([
   'MESSAGE_TOO_LARGE',
@@ -128,7 +130,7 @@ export class Output {
     this.#unacknowledgedBytes += sizeBytes
     // Records that wait for the brokers survive garbage collections, so they are kept only if a refusal needs them.
     const kept = this.#handlesRefusals || records.length === 1 ? records : undefined
-    const sending = this.#write(topic, this.producer.sendInBatches(topic, records), kept)
+    const sending = this.#write(topic, this.producer.sendInBatches(topic, records, SKIPPABLE), kept)
       .catch((error: unknown) => {
         this.#failure ??= { error }
       })

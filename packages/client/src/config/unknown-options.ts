@@ -1,0 +1,39 @@
+import type { Logger } from '@ottla/platform'
+import { ClientError } from '../errors.ts'
+import { nearest } from './parse-settings.ts'
+
+/** What KafkaJS and Java call our options. */
+const synonyms: Readonly<Record<string, string>> = {
+  eachMessage: 'eachRecord',
+  partitionsConsumedConcurrently: 'concurrency',
+  retries: 'attempts',
+  timeout: 'timeoutMs',
+}
+
+/** Throws a `ClientError` that lists the options which `owner` does not have. */
+export function rejectUnknownOptions(owner: string, options: object, known: readonly string[]): void {
+  const problems = describeUnknownOptions(owner, options, known)
+  if (problems !== undefined) throw new ClientError('invalid-argument', problems)
+}
+
+/** The same as a warning, for calls that often receive a larger object which holds their options. */
+export function warnOfUnknownOptions(
+  logger: Logger | undefined,
+  owner: string,
+  options: object,
+  known: readonly string[],
+): void {
+  const problem = logger === undefined ? undefined : describeUnknownOptions(owner, options, known)
+  if (problem !== undefined) logger?.warn({ problem }, 'ignoring an unknown option')
+}
+
+function describeUnknownOptions(owner: string, options: object, known: readonly string[]): string | undefined {
+  let problems: string | undefined
+  for (const name in options) {
+    if (known.includes(name) || (options as Record<string, unknown>)[name] === undefined) continue
+    const near = known.includes(synonyms[name]!) ? synonyms[name] : nearest(name, known)
+    const hint = near === undefined ? `; it has ${known.join(', ')}` : `; did you mean ${near}?`
+    problems = `${problems === undefined ? '' : `${problems}\n`}${name} is not an option of ${owner}${hint}`
+  }
+  return problems
+}

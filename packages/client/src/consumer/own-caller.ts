@@ -1,0 +1,70 @@
+import { type Clock, nextTurn } from '@ottla/platform'
+
+type CallSite = NodeJS.CallSite & { getEnclosingLineNumber?(): number; getEnclosingColumnNumber?(): number }
+
+/** More than any real chain of awaits. */
+const FRAMES_MAX = 200
+
+let instanceCount = 0
+
+/**
+ * Detects that a consumer's own handler or loop body is awaiting `close`, which in turn waits for that handler or body.
+ *
+ * V8's async stack traces list the functions that await the current one. That is exactly the question here, and it costs nothing
+ * per record. `AsyncLocalStorage` would slow every promise on Node 20, and cannot tell `await close()` from `void close()`. If an
+ * engine or a hand-made promise hides the chain, `close` falls back to its timeout.
+ */
+export class OwnCaller {
+  /** Awaits the result of a handler in a frame with a name that no other consumer has. */
+  readonly awaitHandler: (result: unknown, onDone: () => void, onFailed: (error: unknown) => void) => Promise<void>
+  readonly #handlerFrame = `consumerHandler${++instanceCount}`
+  #loopFunction: string | undefined
+
+  constructor() {
+    this.awaitHandler = async (result, onDone, onFailed) => {
+      try {
+        await result
+      } catch (error) {
+        onFailed(error)
+        return
+      }
+      onDone()
+    }
+    Object.defineProperty(this.awaitHandler, 'name', { value: this.#handlerFrame })
+  }
+
+  /** Remembers the function that has called `method`, which is the one with the `for await` loop. */
+  beginLoop(method: object): void {
+    const [site] = captureCallSites(method, 1)
+    this.#loopFunction = site === undefined ? undefined : identifyFunction(site)
+  }
+
+  /** Returns which of the two is awaiting the caller, if any. The caller must await the result directly. */
+  async find(clock: Clock): Promise<'handler' | 'loop' | undefined> {
+    // The callers have attached themselves to their promises by the next turn.
+    await nextTurn(clock)
+    const sites = captureCallSites(captureCallSites, FRAMES_MAX)
+    if (sites.some((site) => site.getFunctionName() === this.#handlerFrame)) return 'handler'
+    return sites.some((site) => identifyFunction(site) === this.#loopFunction) ? 'loop' : undefined
+  }
+}
+
+function identifyFunction(site: CallSite): string {
+  const start = `${site.getEnclosingLineNumber?.()}:${site.getEnclosingColumnNumber?.()}`
+  return `${site.getFileName()}:${start} ${site.getFunctionName()}`
+}
+
+function captureCallSites(above: object, limit: number): CallSite[] {
+  const { prepareStackTrace, stackTraceLimit } = Error
+  // `Reflect.set` does not throw if the intrinsics are frozen.
+  Reflect.set(Error, 'prepareStackTrace', (_error: Error, sites: CallSite[]) => sites)
+  Reflect.set(Error, 'stackTraceLimit', limit)
+  try {
+    const trace: { stack?: unknown } = {}
+    Error.captureStackTrace(trace, above as () => void)
+    return Array.isArray(trace.stack) ? trace.stack : []
+  } finally {
+    Reflect.set(Error, 'prepareStackTrace', prepareStackTrace)
+    Reflect.set(Error, 'stackTraceLimit', stackTraceLimit)
+  }
+}
