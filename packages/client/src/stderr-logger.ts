@@ -1,4 +1,4 @@
-import { type Clock, type LogFields, type Logger, rateLimited } from '@ottla/platform'
+import { type Clock, type LogFields, type Logger, maskUrlPasswords, rateLimited } from '@ottla/platform'
 import { printLine } from '@ottla/platform/node'
 import { completeLogger } from './client-logger.ts'
 
@@ -9,7 +9,7 @@ const CAUSES_MAX = 5
 /** The default logger of `connect`: one line on stderr for each warning or error. */
 export function createStderrLogger(clock: Clock): Logger {
   const print = (level: 'warn' | 'error') => (fields: LogFields, message: string) =>
-    printLine(level, formatLine(message, fields))
+    printLine(level, maskUrlPasswords(formatLine(message, fields)))
   const ignore = () => undefined
   const logger = completeLogger({ error: print('error'), warn: print('warn'), info: ignore, debug: ignore })
   const isEnabled = (level: string) => level === 'warn' || level === 'error'

@@ -16,7 +16,7 @@ let instanceCount = 0
  */
 export class OwnCaller {
   /** Awaits the result of a handler in a frame with a name that no other consumer has. */
-  readonly awaitHandler: (result: unknown, onDone: () => void, onFailed: (error: unknown) => void) => Promise<void>
+  readonly awaitHandler: (result: unknown, onDone: () => void, onFailed: (error: unknown) => unknown) => Promise<void>
   readonly #handlerFrame = `consumerHandler${++instanceCount}`
   #loopFunction: string | undefined
 
@@ -25,7 +25,7 @@ export class OwnCaller {
       try {
         await result
       } catch (error) {
-        onFailed(error)
+        await onFailed(error)
         return
       }
       onDone()

@@ -1,6 +1,7 @@
 import type { Timer } from '@ottla/platform'
 import { UUID_BYTES, uuidFromBytes } from '@ottla/protocol'
 import type { Cluster } from '../cluster.ts'
+import { CloseWait, SHORT_CLOSE_MS, STEP_CLOSE_MS } from '../consumer/close-wait.ts'
 import type { ConsumedRecord } from '../consumer/consumed-record.ts'
 import type { PollOptions } from '../consumer/consumer.ts'
 import { coordinatorLink } from '../consumer/group/coordinator-link.ts'
@@ -40,9 +41,6 @@ type AnyItem = AnyRecord | ShareBatch<unknown, unknown>
 type Take<Item> = (nowMs: number) => Handed<Item> | undefined
 
 const ownOptions = ['topics', 'key', 'value', 'undecodable', 'retry', 'onAcknowledged', 'signal']
-/** How long `close` waits for a record that a loop is still handling, and for the handlers of `run`. */
-const LOOP_CLOSE_MS = 1_000
-const RUN_CLOSE_MS = 30_000
 /** How long `close` tries to acknowledge and leave. A cluster that is down must not hold up the program. */
 const LEAVE_MS = 10_000
 const ended = { done: true, value: undefined } as const
@@ -73,6 +71,7 @@ export class ShareConsumer<R extends AnyRecord = ShareRecord> implements AsyncIt
   /** What a loop or `poll` has handed over last. */
   #inHand: Handed<unknown> | undefined
   /** The loop, `poll` or `run` that is going on. */
+  readonly #closeWait: CloseWait
   #reader: { readonly closeMs: number } | undefined
   /** Whether the last reader was `poll`, which the program is expected to call again. */
   #isPolled = false
@@ -94,6 +93,7 @@ export class ShareConsumer<R extends AnyRecord = ShareRecord> implements AsyncIt
     const shared = { cluster, config, memberId, onFailed, topics: () => subscription.names }
     this.memberId = memberId
     this.#cluster = cluster
+    this.#closeWait = new CloseWait(cluster.clock)
     this.#config = config
     this.#supply = supply
     this.#subscription = subscription
@@ -118,12 +118,17 @@ export class ShareConsumer<R extends AnyRecord = ShareRecord> implements AsyncIt
 
   /** Records one by one. Only one loop at a time. */
   [Symbol.asyncIterator](): AsyncIterator<R, undefined> {
+    this.#closeWait.ownCaller.beginLoop(this[Symbol.asyncIterator])
     return this.#iterator(this.#takeRecord) as AsyncIterator<R, undefined>
   }
 
   /** The records of a partition that were acquired together: the fastest way to read. */
   batches(): AsyncIterable<ShareBatchOf<R>> {
-    return { [Symbol.asyncIterator]: () => this.#iterator(this.#takeBatch) as AsyncIterator<ShareBatchOf<R>> }
+    const iterate = () => {
+      this.#closeWait.ownCaller.beginLoop(iterate)
+      return this.#iterator(this.#takeBatch) as AsyncIterator<ShareBatchOf<R>>
+    }
+    return { [Symbol.asyncIterator]: iterate }
   }
 
   /** The next records, or none when none came in time. In implicit mode, those of the last call are accepted. */
@@ -131,7 +136,7 @@ export class ShareConsumer<R extends AnyRecord = ShareRecord> implements AsyncIt
     if (!Number.isInteger(recordsMax) || recordsMax < 1) {
       throw new ClientError('invalid-argument', `recordsMax=${recordsMax}: expected a whole number of at least 1`)
     }
-    const reader = this.#beginReading(LOOP_CLOSE_MS)
+    const reader = this.#beginReading(SHORT_CLOSE_MS)
     this.#isPolled = true
     const { clock } = this.#cluster
     const sinceMs = clock.now()
@@ -152,7 +157,7 @@ export class ShareConsumer<R extends AnyRecord = ShareRecord> implements AsyncIt
    */
   async run(options: ShareRunOptions<R, ShareBatchOf<R>>): Promise<void> {
     checkRunOptions(options)
-    const reader = this.#beginReading(RUN_CLOSE_MS)
+    const reader = this.#beginReading(STEP_CLOSE_MS)
     const { tracing, logger } = this.#cluster
     const { groupId } = this.#config
     const handler = (options.eachRecord ?? options.eachBatch) as (item: AnyItem) => unknown
@@ -167,6 +172,7 @@ export class ShareConsumer<R extends AnyRecord = ShareRecord> implements AsyncIt
           onFailure: (error, { topic, partition, offset, deliveryCount }, verdict) =>
             logger?.warn({ groupId, topic, partition, offset, deliveryCount, verdict, error }, 'a handler failed'),
           wake: () => this.#supply.wake(),
+          closeWait: this.#closeWait,
         },
         options,
       )
@@ -201,7 +207,7 @@ export class ShareConsumer<R extends AnyRecord = ShareRecord> implements AsyncIt
    */
   close({ timeoutMs = this.#reader?.closeMs ?? 0 }: { readonly timeoutMs?: number } = {}): Promise<void> {
     this.#closing ??= this.#close(timeoutMs)
-    return this.#closing
+    return this.#reader === undefined ? this.#closing : this.#closeWait.join(this.#closing)
   }
 
   [Symbol.asyncDispose](): Promise<void> {
@@ -214,7 +220,7 @@ export class ShareConsumer<R extends AnyRecord = ShareRecord> implements AsyncIt
       this.#onReaderGone = resolve
     })
     this.#supply.end()
-    if (this.#reader !== undefined) await within(clock, timeoutMs, readerGone)
+    if (this.#reader !== undefined) await this.#closeWait.wait(readerGone, timeoutMs)
     this.#absence?.cancel()
     await within(clock, LEAVE_MS, this.#member.leave(this.#fetcher.end()))
     this.#fetcher.close()
@@ -243,7 +249,7 @@ export class ShareConsumer<R extends AnyRecord = ShareRecord> implements AsyncIt
   }
 
   #iterator<Item extends AnyItem>(take: Take<Item>): AsyncIterator<Item, undefined> {
-    const reader = this.#beginReading(LOOP_CLOSE_MS)
+    const reader = this.#beginReading(STEP_CLOSE_MS)
     return {
       next: async () => {
         if (this.#reader !== reader) return ended

@@ -1,3 +1,4 @@
+import type { CloseWait } from '../consumer/close-wait.ts'
 import { isPromise } from '../consumer/record-decoder.ts'
 import { ClientError } from '../errors.ts'
 import type { Delivery } from './delivery.ts'
@@ -48,6 +49,7 @@ export interface ShareRunReader<Item> {
   onFailure(error: unknown, first: FailedDelivery, verdict: FailureVerdict): void
   /** Makes a waiting `next` look again. */
   wake(): void
+  readonly closeWait: CloseWait
 }
 
 export function checkRunOptions<R, B>({ eachRecord, eachBatch, concurrency = 1, onFailure }: ShareRunOptions<R, B>) {
@@ -79,6 +81,7 @@ export async function runShareHandlers<Item>(
       onRoom = resolve
     })
   const isStopped = () => failure !== undefined
+  reader.closeWait.watchHandlers(() => activeCount)
 
   async function recover({ delivery, start, end }: Handed<Item>, error: unknown): Promise<void> {
     try {
@@ -99,7 +102,8 @@ export async function runShareHandlers<Item>(
     try {
       const result = reader.handle(handed.item)
       if (isPromise(result)) {
-        return result.then(
+        return reader.closeWait.ownCaller.awaitHandler(
+          result,
           () => reader.finish(handed),
           (error: unknown) => recover(handed, error),
         )
@@ -113,6 +117,7 @@ export async function runShareHandlers<Item>(
 
   const onDone = () => {
     activeCount -= 1
+    reader.closeWait.onHandlerEnded()
     onRoom()
   }
 

@@ -81,6 +81,27 @@ describe('close', () => {
     }),
   )
 
+  it.each(['a slow loop body', 'a handler that awaits it'])('of a share consumer ends after %s', (way) =>
+    play(async (stage, client) => {
+      const { world } = stage
+      const queue = client.shareConsumer({ groupId: 'q', topics: 'a' })
+      const producer = client.producer()
+      await stage.until(async () => (await queue.poll()) && queue.assigned.length > 0)
+      await queue.poll()
+      await producer.send('a', { value: 'job' })
+      const startMs = world.nowMs
+      if (way === 'a handler that awaits it') await queue.run({ eachRecord: () => client.close() })
+      else {
+        for await (const _ of queue) {
+          void client.close()
+          await world.sleep(5_000)
+          await producer.send('b', { value: 'bill' })
+        }
+      }
+      expect(world.nowMs - startMs).toBeLessThan(10_000)
+    }),
+  )
+
   it('can be awaited in a loop body', () =>
     play(async ({ world }, client) => {
       await client.produce('a', [{ value: '1' }])

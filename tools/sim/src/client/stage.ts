@@ -71,6 +71,7 @@ export class Stage {
 
 const brokerSettings = {
   'group.initial.rebalance.delay.ms': '0',
+  'share.coordinator.state.topic.num.partitions': '1',
   'offsets.topic.num.partitions': '1',
   'transaction.state.log.num.partitions': '1',
 }
@@ -78,7 +79,10 @@ const brokerSettings = {
 /** Runs `body` with a broker that has the topics `a`, with one partition, and `b`, with two. */
 export async function play(body: (stage: Stage, client: Client) => Promise<void>): Promise<void> {
   const world = new World(1)
-  const broker = await SimulatedBroker.prepare(world, { settings: brokerSettings })
+  const broker = await SimulatedBroker.prepare(world, {
+    settings: brokerSettings,
+    telemetry: { clientMetrics: () => undefined },
+  })
   await world.run(async () => {
     await broker.start()
     const stage = new Stage(world, broker)
