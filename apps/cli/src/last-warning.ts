@@ -1,7 +1,7 @@
-import type { ClientOptions } from '@ottla/client'
+import type { ClientLogger } from '@ottla/client'
 
 /** A logger for the client that writes nothing and remembers why something was tried again. */
-export class LastWarning implements NonNullable<ClientOptions['logger']> {
+export class LastWarning implements ClientLogger {
   /** Of the last warning that had one. */
   reason: unknown
 

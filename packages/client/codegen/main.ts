@@ -1,6 +1,6 @@
 import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { clientSettings } from '../src/config/client-settings.ts'
+import { clientSettings, withoutEffect } from '../src/config/client-settings.ts'
 import { camelCase } from '../src/config/parse-settings.ts'
 import { producerSettings } from '../src/config/producer-settings.ts'
 import { securitySettings } from '../src/config/security-settings.ts'
@@ -25,6 +25,7 @@ export function main(root: string, args: readonly string[]): number {
 }
 
 function page(): string {
+  const ignored = [...withoutEffect].filter((name) => !(name in clientSettings || name in securitySettings))
   return `<!-- generated, do not edit: \`pnpm --filter @ottla/client generate\` writes it -->
 # Settings of clients
 
@@ -49,6 +50,9 @@ ${table(securitySettings)}
 
 ## Producer
 
+A producer inherits \`request.timeout.ms\` and the two retry backoffs if they are set on its client. It does not inherit the request
+timeout if it sets \`delivery.timeout.ms\`.
+
 ${table(producerSettings)}
 
 ## Consumer
@@ -58,6 +62,11 @@ ${table(consumerSettings)}
 ## Share consumer
 
 ${table(shareConsumerSettings)}
+
+## Settings without effect
+
+These settings of Java's clients are accepted, so that a file can be shared, and have no effect:
+${ignored.map((name) => `\`${name}\``).join(', ')}.
 `
 }
 

@@ -37,7 +37,7 @@ export function isWithoutEffect(name: string): boolean {
   return withoutEffect.has(name)
 }
 
-const withoutEffect: ReadonlySet<string> = new Set([
+export const withoutEffect: ReadonlySet<string> = new Set([
   'send.buffer.bytes',
   'receive.buffer.bytes',
   'enable.metrics.push',

@@ -1,5 +1,5 @@
 import { SimulatedBroker } from '@ottla/broker/testing'
-import { Client, type ClientOptions } from '@ottla/client'
+import { Client, type ClientOptions, type ClientPlatform } from '@ottla/client'
 import type { LogFields } from '@ottla/platform'
 import { World } from '@ottla/platform/simulated'
 
@@ -25,7 +25,7 @@ export class Stage {
     this.broker = broker
   }
 
-  get options() {
+  get options(): ClientOptions & { readonly platform: ClientPlatform } {
     this.#clientCount += 1
     const warn = (fields: LogFields, message: string) => void this.warnings.push({ message, fields })
     const ignore = () => undefined
@@ -43,7 +43,7 @@ export class Stage {
         onAnswered: ignore,
         onTimedOut: ignore,
       },
-    } satisfies ClientOptions
+    }
   }
 
   get messages(): string[] {
