@@ -1,3 +1,4 @@
+import { rejectUnknownOptions } from '../config/unknown-options.ts'
 import type { CloseWait } from '../consumer/close-wait.ts'
 import { isPromise } from '../consumer/record-decoder.ts'
 import { ClientError } from '../errors.ts'
@@ -52,7 +53,9 @@ export interface ShareRunReader<Item> {
   readonly closeWait: CloseWait
 }
 
-export function checkRunOptions<R, B>({ eachRecord, eachBatch, concurrency = 1, onFailure }: ShareRunOptions<R, B>) {
+export function checkRunOptions<R, B>(options: ShareRunOptions<R, B>) {
+  const { eachRecord, eachBatch, concurrency = 1, onFailure } = options
+  rejectUnknownOptions('run', options, ['eachRecord', 'eachBatch', 'concurrency', 'onFailure'])
   if ((eachRecord === undefined) === (eachBatch === undefined)) {
     throw new ClientError('invalid-argument', 'run takes one of eachRecord and eachBatch')
   }

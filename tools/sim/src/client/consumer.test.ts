@@ -276,6 +276,8 @@ it('reports mistakes in options', () =>
       'did you mean deadLetterTopic?',
     )
     await expect(run({ eachRecord, onFailure: { retryTopics: ['r'] } })).rejects.toThrow('expected { topic, delayMs }')
+    const queue = client.shareConsumer({ groupId: 'q', topics: 'a' })
+    await expect(queue.run({ eachRecord, concurency: 2 } as object)).rejects.toThrow('did you mean concurrency?')
     expect(() => client.consumer({ undecodable: 'ignore' as never })).toThrow("expected 'stop', 'skip'")
     await expect(client.consumer({ groupId: 'g' }).run({ eachRecord })).rejects.toThrow('the consumer has no topics')
     await expect(client.consumer({ groupId: 'g' }).poll()).rejects.toThrow('the consumer has no topics')
