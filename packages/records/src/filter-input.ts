@@ -24,13 +24,16 @@ export const VARIABLE_NAMES: readonly string[] = Object.keys(variables)
 export interface FilterInput extends Pick<ShownRecord, 'topic' | 'partition' | 'offset'> {
   /** An array with the value of each variable that the expression names. */
   readonly json: string
+  /** For readable Avro: those of the record's `avroBranches` that the expression mentions. */
+  readonly avroBranches?: readonly string[] | undefined
 }
 
 export function variablesIn(expression: string): string[] {
   return VARIABLE_NAMES.filter((name) => new RegExp(`\\b${name}\\b`).test(expression))
 }
 
-export function filterInputOf(record: ShownRecord, names: readonly string[]): FilterInput {
+export function filterInputOf(record: ShownRecord, names: readonly string[], expression: string): FilterInput {
   const { topic, partition, offset } = record
-  return { topic, partition, offset, json: JSON.stringify(names.map((name) => variables[name]!(record))) }
+  const avroBranches = record.avroBranches?.filter((name) => expression.includes(name))
+  return { topic, partition, offset, avroBranches, json: JSON.stringify(names.map((name) => variables[name]!(record))) }
 }

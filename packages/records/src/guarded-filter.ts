@@ -29,6 +29,7 @@ const COSTLY_PORTION_MS = 25
 export class GuardedFilter {
   failures: FilterFailures = { failedCount: 0, firstFailure: undefined }
   readonly #options: GuardedFilterOptions
+  readonly #expression: string
   readonly #names: readonly string[]
   readonly #thread: ReturnType<typeof startModuleThread>
   readonly #answers: AsyncIterator<unknown[]>
@@ -55,6 +56,7 @@ export class GuardedFilter {
     const { limits, label, signal } = options
     const data: FilterThreadData = { expression, limits, label }
     this.#options = options
+    this.#expression = expression
     this.#names = variablesIn(expression)
     this.#thread = startModuleThread(url, { data, expected: 'the program of a filter', execArgv: [] })
     this.#answers = on(this.#thread, 'message', { signal: this.#ended.signal })
@@ -92,7 +94,7 @@ export class GuardedFilter {
     let characters = 0
     for (const record of records.slice(start, start + this.#portionRecords)) {
       if (characters >= PORTION_CHARACTERS) break
-      const input = filterInputOf(record, this.#names)
+      const input = filterInputOf(record, this.#names, this.#expression)
       inputs.push(input)
       characters += input.json.length
     }

@@ -5,6 +5,7 @@ import {
   type QuickJSContext,
   type QuickJSHandle,
 } from 'quickjs-emscripten-core'
+import { AVRO_ADAPTER, STORED_NUMBER, withStoredNumbers } from './avro-filter.ts'
 import { type FilterInput, filterInputOf, VARIABLE_NAMES, variablesIn } from './filter-input.ts'
 import type { ShownRecord } from './shown-record.ts'
 import { InputError, UsageError } from './user-errors.ts'
@@ -28,14 +29,24 @@ const COPIES_OF_RECORD = 4
 declare const WebAssembly: { Memory: new (limits: { initial: number; maximum: number }) => never }
 
 /** Runs in the engine. Only objects and arrays are parsed, so that the key `42` stays the text that it is. */
-const COMPILE = `(names, expression) => {
-  const test = new Function(...names, '"use strict"; return (' + expression + '\\n)')
+const COMPILE = `(names, expression, avroExpression) => {
+  const compile = (source) => new Function(...names, '${STORED_NUMBER}', '"use strict"; return (' + source + '\\n)')
+  const test = compile(expression)
+  // The rewriting does not parse the expression. If it broke the syntax, as it can in a regular expression, it is not used.
+  let avroTest
+  try { avroTest = compile(avroExpression) } catch { avroTest = test }
+  const avro = ${AVRO_ADAPTER}
   const parsed = (text) => {
     if (text === null || !/^\\s*[[{]/.test(text)) return text
     try { return JSON.parse(text) } catch (error) { if (error instanceof SyntaxError) return text; throw error }
   }
   const isParsed = names.map((name) => name === 'key' || name === 'value')
-  return (json) => (test(...JSON.parse(json).map((one, index) => (isParsed[index] ? parsed(one) : one))) ? 1 : 0)
+  return (json) => {
+    const [avroBranches, given] = JSON.parse(json)
+    const values = given.map((one, index) => (isParsed[index] ? parsed(one) : one))
+    avro.select(avroBranches ?? [], avroBranches === null ? [] : given.filter((_, index) => isParsed[index]))
+    return (avroBranches === null ? test : avroTest)(...values, avro.storedNumber) ? 1 : 0
+  }
 }`
 
 /** A JavaScript expression about a record, run in QuickJS in WebAssembly: it reaches no file, network or process. */
@@ -46,6 +57,7 @@ export class ScriptFilter {
   readonly #context: QuickJSContext
   readonly #limits: FilterLimits
   readonly #label: string
+  readonly #expression: string
   readonly #names: readonly string[]
   readonly #test: QuickJSHandle
   #started: { readonly cpuMs: number; readonly wallMs: number } | undefined
@@ -62,10 +74,12 @@ export class ScriptFilter {
     this.#label = label
     this.#context = context
     this.#limits = limits
+    this.#expression = expression
     this.#names = variablesIn(expression)
     context.runtime.setMaxStackSize(STACK_BYTES)
     context.runtime.setInterruptHandler(() => this.#isOverTime())
-    const compiled = context.evalCode(`(${COMPILE})(${JSON.stringify(this.#names)}, ${JSON.stringify(expression)})`)
+    const sources = JSON.stringify([this.#names, expression, withStoredNumbers(expression)])
+    const compiled = context.evalCode(`(${COMPILE})(...${sources})`)
     if (compiled.error) {
       throw new UsageError(
         `${this.#label} is not a valid JavaScript expression: ${this.#errorOf(compiled.error).message}`,
@@ -76,13 +90,13 @@ export class ScriptFilter {
 
   /** Throws a `UsageError` where the expression names an unknown variable, and an `InputError` beyond a limit. */
   matches(record: ShownRecord): boolean {
-    return this.matchesInput(filterInputOf(record, this.#names))
+    return this.matchesInput(filterInputOf(record, this.#names, this.#expression))
   }
 
   matchesInput(record: FilterInput): boolean {
     const { json } = record
     if (json.length * COPIES_OF_RECORD > this.#limits.memoryBytes) throw this.#outOfMemory(record)
-    const argument = this.#context.newString(json)
+    const argument = this.#context.newString(`[${JSON.stringify(record.avroBranches ?? null)},${json}]`)
     this.#started = undefined
     const result = this.#context.callFunction(this.#test, this.#context.undefined, argument)
     argument.dispose()

@@ -4,6 +4,8 @@ import type { ConsumedRecord } from '@ottla/client'
 export interface JsonTexts {
   readonly keyJson?: string | undefined
   readonly valueJson?: string | undefined
+  /** Set if the JSON is Avro in its readable form: the union branches that it shows without their wrapper. Only filters use it. */
+  readonly avroBranches?: readonly string[] | undefined
 }
 
 /** The big-endian formats of Java's IntegerSerializer, LongSerializer, FloatSerializer and DoubleSerializer, and a UUID as 16 bytes. */

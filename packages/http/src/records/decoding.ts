@@ -33,7 +33,10 @@ export function bySchema(
   reader: JsonRecords,
   record: ConsumedRecord,
   part: 'key' | 'value',
+  isReadable: boolean,
 ): string | undefined | Promise<string | undefined> {
   const bytes = record[part]
-  return bytes === null ? undefined : reader.read(bytes, { topic: record.topic, part }, record.headers)
+  return bytes === null
+    ? undefined
+    : reader.read(bytes, { topic: record.topic, part }, record.headers, isReadable ? 'readable' : 'standard')
 }

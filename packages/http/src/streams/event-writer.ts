@@ -42,11 +42,11 @@ export class EventWriter {
   /** The positions move past each record, also past those that are filtered out. */
   async records(records: readonly ConsumedRecord[]): Promise<void> {
     const { positions, query, signal } = this.#options
-    const shown = await this.#withSchemas(records.filter((record) => this.hasWantedKey(record)))
+    const shown = await this.#select(records.filter((record) => this.hasWantedKey(record)))
     const hasAllIds = positions.length <= PARTITIONS_WITH_ALL_IDS
     let events: StreamEvent[] = []
     let characters = 0
-    for (const record of await this.#matching(shown)) {
+    for (const record of shown) {
       positions.set(record.partition, record.offset + 1)
       const data = eventTextOf(record, query.format)
       events.push({ name: 'record', id: hasAllIds ? positions.id : undefined, data })
@@ -83,31 +83,47 @@ export class EventWriter {
     this.#sentMs = services.clock.monotonicMs()
   }
 
+  /** A filter always sees readable Avro, so its matches may have to be decoded again for the client. */
+  async #select(records: readonly ConsumedRecord[]): Promise<readonly ShownRecord[]> {
+    const { filter, query } = this.#options
+    const isReadable = query.readable === true
+    if (filter === undefined) return this.#withSchemas(records, isReadable)
+    const matching = await this.#matching(filter, await this.#withSchemas(records, true))
+    return isReadable || matching.every(({ avroBranches }) => avroBranches === undefined)
+      ? matching
+      : this.#withSchemas(matching, false)
+  }
+
   /** A client that keeps a table has to hear of deletions, which a filter on values would drop. */
-  async #matching(records: readonly ShownRecord[]): Promise<readonly ShownRecord[]> {
-    const { filter, query, signal } = this.#options
-    if (filter === undefined) return records
+  async #matching(filter: GuardedFilter, records: readonly ShownRecord[]): Promise<readonly ShownRecord[]> {
+    const { query, signal } = this.#options
     const verdicts = await filter.test(records, signal)
     return records.filter(({ value }, index) => verdicts[index] || (query.snapshot === true && value === null))
   }
 
-  async #withSchemas(records: readonly ConsumedRecord[]): Promise<readonly ShownRecord[]> {
+  async #withSchemas(records: readonly ConsumedRecord[], isReadable: boolean): Promise<readonly ShownRecord[]> {
     const { query, services } = this.#options
     if (services.schemas.reader === undefined || query.format === 'binary' || query.format === 'string') return records
     const shown: ShownRecord[] = []
     for (const record of records) {
-      const key = this.#schemaText(record, 'key')
+      const key = this.#schemaText(record, 'key', isReadable)
       const keyJson = key instanceof Promise ? await key : key
-      const value = this.#schemaText(record, 'value')
+      const value = this.#schemaText(record, 'value', isReadable)
       const valueJson = value instanceof Promise ? await value : value
-      shown.push(keyJson === undefined && valueJson === undefined ? record : { ...record, keyJson, valueJson })
+      if (keyJson === undefined && valueJson === undefined) shown.push(record)
+      else {
+        const avroBranches = isReadable
+          ? services.schemas.reader.avroBranchesOf(record, { keyJson, valueJson })
+          : undefined
+        shown.push({ ...record, keyJson, valueJson, avroBranches })
+      }
     }
     return shown
   }
 
-  #schemaText(record: ConsumedRecord, part: 'key' | 'value'): ReturnType<typeof bySchema> {
+  #schemaText(record: ConsumedRecord, part: 'key' | 'value', isReadable: boolean): ReturnType<typeof bySchema> {
     try {
-      const text = bySchema(this.#options.services.schemas.reader!, record, part)
+      const text = bySchema(this.#options.services.schemas.reader!, record, part, isReadable)
       return text instanceof Promise ? text.catch(asPlainBytes) : text
     } catch (error) {
       return asPlainBytes(error)

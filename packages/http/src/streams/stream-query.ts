@@ -24,6 +24,9 @@ export const streamQuery = z.strictObject({
     .optional()
     .describe('At most one record for each key in so many milliseconds: the latest'),
   format: z.enum(['auto', 'json', 'string', 'binary']).default('auto'),
+  readable: flag
+    .optional()
+    .describe('Avro with decimals as numbers, times in ISO 8601, and nullable values without a wrapper'),
   isolation: z.enum(['read_committed', 'read_uncommitted']).default('read_committed'),
   last_event_id: z.string().optional().describe('Resume after this event, as with the header Last-Event-ID'),
   credit: count.optional().describe('For a WebSocket: send so many records, and more for each message {"credit": N}'),

@@ -19,6 +19,9 @@ export const instanceRequest = z
     name: name.max(255).nullish(),
     id: name.max(255).nullish().describe('The older word for name'),
     format: format.nullish(),
+    readable: flag
+      .nullish()
+      .describe('Avro with decimals as numbers, times in ISO 8601, and nullable values without a wrapper'),
     'auto.offset.reset': z.string().nullish(),
     'auto.commit.enable': flag.nullish(),
     'enable.auto.commit': flag.nullish(),
@@ -49,7 +52,7 @@ export function instanceSettingsOf(
   }
   return {
     format,
-    recordText: recordTextFor(format, schemas.reader),
+    recordText: recordTextFor(format, schemas.reader, given.readable ?? false),
     isAutoCommit:
       given['auto.commit.enable'] ?? given['enable.auto.commit'] ?? String(defaults['enable.auto.commit']) !== 'false',
     autoCommitMs: Number(defaults['auto.commit.interval.ms'] ?? 5_000),

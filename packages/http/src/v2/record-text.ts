@@ -12,7 +12,7 @@ type Part = 'key' | 'value'
 const plainDecoders = { binary: asBase64, json: asJson, text: asString }
 
 /** Writes records as a consumer instance of this format gives them. The function throws for a record of another format. */
-export function recordTextFor(format: Format, reader: JsonRecords | undefined): RecordText {
+export function recordTextFor(format: Format, reader: JsonRecords | undefined, isReadable = false): RecordText {
   if (format === 'binary' || format === 'json' || format === 'text') {
     const decode = plainDecoders[format]
     const textOf = (record: ConsumedRecord, part: Part) => {
@@ -22,14 +22,22 @@ export function recordTextFor(format: Format, reader: JsonRecords | undefined): 
     return (record) => objectOf(record, textOf(record, 'key'), textOf(record, 'value'))
   }
   return (record) => {
-    const [key, value] = [schemaTextOf(reader!, record, 'key'), () => schemaTextOf(reader!, record, 'value')]
+    const [key, value] = [
+      schemaTextOf(reader!, record, 'key', isReadable),
+      () => schemaTextOf(reader!, record, 'value', isReadable),
+    ]
     if (key instanceof Promise) return key.then(async (text) => objectOf(record, text, await value()))
     const known = value()
     return known instanceof Promise ? known.then((text) => objectOf(record, key, text)) : objectOf(record, key, known)
   }
 }
 
-function schemaTextOf(reader: JsonRecords, record: ConsumedRecord, part: Part): string | Promise<string> {
+function schemaTextOf(
+  reader: JsonRecords,
+  record: ConsumedRecord,
+  part: Part,
+  isReadable: boolean,
+): string | Promise<string> {
   const bytes = record[part]
   if (bytes === null) return 'null'
   // Many topics have schemas for their values and plain text as keys.
@@ -43,7 +51,7 @@ function schemaTextOf(reader: JsonRecords, record: ConsumedRecord, part: Part): 
   }
   let text: ReturnType<typeof bySchema>
   try {
-    text = bySchema(reader, record, part)
+    text = bySchema(reader, record, part, isReadable)
   } catch (error) {
     return onError(error)
   }

@@ -28,10 +28,13 @@ interface JsonCodec {
   unwrappedBranches?(): readonly string[]
 }
 
-interface DecodedRecord {
+interface RecordBytes {
   readonly key: Uint8Array | null
   readonly value: Uint8Array | null
   readonly headers: readonly RecordHeader[]
+}
+
+interface DecodedParts {
   readonly keyJson?: string | undefined
   readonly valueJson?: string | undefined
 }
@@ -85,10 +88,10 @@ export class JsonRecords {
    * For a record that `read` has decoded: the union branches that the readable style prints without their wrapper, which a filter
    * needs. `undefined` if neither the key nor the value is Avro.
    */
-  avroBranchesOf(record: DecodedRecord): readonly string[] | undefined {
+  avroBranchesOf(record: RecordBytes, decoded: DecodedParts): readonly string[] | undefined {
     const branchesOf = (part: SerdeContext['part']) => {
       const bytes = record[part]
-      if (bytes === null || record[`${part}Json`] === undefined) return undefined
+      if (bytes === null || decoded[`${part}Json`] === undefined) return undefined
       const header = schemaHeaderIn(record.headers, part)
       // The JSON may come from another decoder, such as that of internal topics.
       if (header === undefined && (bytes.length < PREFIX_BYTES || bytes[0] !== 0)) return undefined

@@ -1,0 +1,87 @@
+import { expect, it } from 'vitest'
+import { ScriptFilter } from './script-filter.ts'
+import type { ShownRecord } from './shown-record.ts'
+
+const value = {
+  amount: 150.25,
+  note: 'gift',
+  missing: null,
+  count: 3,
+  at: '2023-11-14T22:13:20.000Z',
+  micros: '2023-11-14T22:13:20.000001Z',
+  day: '2023-11-14',
+  address: { city: 'Oslo', zip: '0150' },
+  tags: ['a'],
+  counts: { a: 1 },
+  lines: [{ at: '2023-11-14T22:13:20.000Z' }],
+  event: { 'shop.Paid': { id: 1 } },
+}
+const plain: ShownRecord = {
+  topic: 't',
+  partition: 0,
+  offset: 0,
+  timestampMs: 1_700_000_005_000,
+  timestampType: 'create',
+  key: Buffer.of(0),
+  keyJson: '"k1"',
+  value: Buffer.of(0),
+  valueJson: JSON.stringify(value),
+  headers: [],
+}
+const avro = { ...plain, avroBranches: ['string', 'int', 'long', 'array', 'map', 'shop.Address'] }
+
+it.each([
+  [
+    'the readable form',
+    [
+      'value.amount > 100',
+      'value.note === "gift"',
+      'value.at > "2023-11-01"',
+      'value.address.city == "Oslo"',
+      'value.at < new Date().toISOString()',
+      'value.at.length > 20',
+    ],
+  ],
+  [
+    'wrappers',
+    [
+      'value.note.string === "gift"',
+      'value.count.int === 3',
+      'value.missing?.string === undefined',
+      'value.address["shop.Address"].city == "Oslo"',
+      'value.tags.array[0] == "a"',
+      'value.counts.map.a == 1',
+      'key.string === "k1"',
+      'value.tags.map((tag) => tag).length == 1',
+    ],
+  ],
+  [
+    'no wrapper of another branch',
+    ['value.event["shop.Paid"].id == 1', '!value.event["shop.Address"]', '!value.event.string'],
+  ],
+  [
+    'times as their stored numbers',
+    [
+      'value.at > 1699999999999',
+      'value.at.long === 1700000000000',
+      'value.micros === 1700000000000001',
+      '19675 == value.day',
+      'value.day.int == 19675',
+      'timestamp - value.at === 5000',
+      'value.at < Date.now()',
+      'value.lines.some((line) => line.at >= 1.7e12)',
+      'value.lines[0].at > 0',
+      '"value.at > 1".length == 12',
+    ],
+  ],
+])('finds Avro by %s', async (_name, expressions) => {
+  const filter = await ScriptFilter.compile(
+    `[${expressions.join(',')}].every((result, index) => result || value.missing[index])`,
+  )
+  expect([filter.matches(avro), filter.firstFailure]).toEqual([true, undefined])
+})
+
+it('leaves records that are not Avro as they are, also after one that is', async () => {
+  const filter = await ScriptFilter.compile('value.note.string === "gift" || value.at > 0')
+  expect([filter.matches(avro), filter.matches(plain)]).toEqual([true, false])
+})

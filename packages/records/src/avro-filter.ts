@@ -1,0 +1,74 @@
+/**
+ * Filters see Avro in its readable form. These two adapters let a filter that was written for Avro's JSON encoding find the same
+ * records: `value.note.string` names a wrapper that is not there, and `value.at > 1700000000000` compares a time with a number.
+ */
+
+/** The function that `withStoredNumbers` inserts into an expression. */
+export const STORED_NUMBER = '$storedNumber'
+
+const STRING = /"(?:[^"\\]|\\.)*"|'(?:[^'\\]|\\.)*'|`(?:[^`\\]|\\.)*`/.source
+const NAME = String.raw`[\p{L}_$][\p{L}\d_$]*`
+const PATH = String.raw`${NAME}(?:\??\.${NAME}|(?:\?\.)?\[(?:${STRING}|\w+)\])`
+const COMPARISON = '(?:[<>]=?|[=!]==?)'
+
+/** Wraps each member path that the expression compares with a number or uses in arithmetic in a call of `STORED_NUMBER`. */
+export function withStoredNumbers(expression: string): string {
+  // A Date that is turned into a string is meant to be compared with the readable form.
+  const date = /toISOString|toJSON/.test(expression) ? '' : String.raw`|Date\.|new Date`
+  const numberAfter = new RegExp(
+    String.raw`^\s*(?:${COMPARISON}\s*(?:-?\d|timestamp\b${date})|[-*%](?![-=])|[+/]\s*\d)`,
+  )
+  const numberBefore = new RegExp(
+    String.raw`(?:(?:\b\d[\d_.e]*|\btimestamp|Date\.now\(\))\s*${COMPARISON}|(?<!-)-|\*)\s*$`,
+  )
+  const tokens = new RegExp(String.raw`${STRING}|(?<![\p{L}\d_$.])(${PATH}+)`, 'gu')
+  return expression.replace(tokens, (token, path: string | undefined, at: number) => {
+    const [before, after] = [expression.slice(Math.max(0, at - 60), at), expression.slice(at + token.length)]
+    if (path === undefined || /^\s*(?:[([.]|\?\.)/.test(after)) return token
+    return numberAfter.test(after) || numberBefore.test(before) ? `${STORED_NUMBER}(${path})` : token
+  })
+}
+
+/**
+ * Runs in the engine, and returns `storedNumber` and `select`. `select(names, texts)` turns the branch names of the next record into
+ * members that return the value itself. They are inherited from `Object.prototype`, so strings and numbers have them too and
+ * `===` still works.
+ */
+export const AVRO_ADAPTER = String.raw`(() => {
+  "use strict"
+  let branches = [], wholeTexts = []
+  const isScalarName = (name) => /^(string|bytes|int|long|float|double|boolean)$/.test(name)
+  const storedNumber = (value) => {
+    const [, date, time, fraction] = (typeof value === 'string' &&
+      /^(\d{4}-\d\d-\d\d)?T?(?:(\d\d:\d\d:\d\d)\.(\d{3}|\d{6}|\d{9}))?Z?$/.exec(value)) || []
+    const ms = date || time ? Date.parse((date ?? '1970-01-01') + 'T' + (time ?? '00:00:00') + 'Z') : NaN
+    if (Number.isNaN(ms)) return value
+    return time ? Number(BigInt(ms / 1000) * 10n ** BigInt(fraction.length) + BigInt(fraction)) : ms / 86400000
+  }
+  const parsedOrSame = (text) => {
+    try { return JSON.parse(text) } catch (error) { if (error instanceof SyntaxError) return text; throw error }
+  }
+  const unwrap = (name, value) => {
+    if (typeof value === 'object') {
+      // A union of several types keeps its wrapper, and has no member for its other branches.
+      const [key = '', another] = Object.keys(value)
+      const isWrapper = another === undefined && (isScalarName(key) || key === 'array' || (name !== 'map' && /\.|^map$/.test(key)))
+      return isWrapper || isScalarName(name) ? undefined : value
+    }
+    // A key or value that is not an object or an array arrives as its JSON text.
+    const plain = wholeTexts.includes(value) ? parsedOrSame(value) : value
+    return name === 'int' || name === 'long' ? storedNumber(plain) : plain
+  }
+  const select = (names, texts) => {
+    branches = names
+    wholeTexts = texts
+    for (const name of names) {
+      if (name in Object.prototype || /^(get|set|value)$/.test(name)) continue
+      Object.defineProperty(Object.prototype, name, {
+        get() { return branches.includes(name) ? unwrap(name, this) : undefined },
+        set(value) { Object.defineProperty(this, name, { value, writable: true, enumerable: true, configurable: true }) },
+      })
+    }
+  }
+  return { storedNumber, select }
+})()`
