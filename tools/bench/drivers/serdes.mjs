@@ -10,7 +10,7 @@ import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 
 const [library, format, work, seconds, url] = process.argv.slice(2)
-const own = createRequire(join(import.meta.dirname, '../../../packages/schema-registry/package.json'))
+const own = createRequire(join(import.meta.dirname, '../../../packages/serdes/package.json'))
 const foreign = createRequire(join(process.cwd(), 'package.json'))
 const load = (require, name) => import(pathToFileURL(require.resolve(name)))
 
@@ -76,7 +76,7 @@ const protoFile = {
 /** Each gives what writes the value, and what reads the bytes of that. */
 const libraries = {
   async ottla() {
-    const { avro, jsonSchema, protobuf, RegistryClient } = await load(own, '@ottla/schema-registry/serde')
+    const { avro, jsonSchema, protobuf, RegistryClient } = await load(own, '@ottla/serdes')
     const registry = new RegistryClient({ urls: url })
     const context = { topic: `ottla-${format}`, part: 'value' }
     const message = format === 'Protobuf' ? await protobufMessage(own) : undefined

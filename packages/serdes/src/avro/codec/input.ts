@@ -1,12 +1,9 @@
 import { DEPTH_MAX, TOO_DEEP, VALUES_FREE, VALUES_PER_BYTE } from './limits.ts'
+import { shortAscii } from './short-ascii.ts'
 
-/** Up to this length, building an ASCII string in JavaScript is faster than a call into Node. */
-const SHORT_STRING_BYTES = 24
 /** The first four bytes of a varint hold the sign and 27 bits of the magnitude. */
 const LOW_FACTOR = 2 ** 27
 const SAFE_HIGH = 2 ** 26
-
-const fromCharCode = String.fromCharCode
 
 /** Reads one value in Avro's binary encoding. Every length and count is checked against the input and the limits. */
 export class AvroInput {
@@ -66,8 +63,7 @@ export class AvroInput {
   string(): string {
     const size = this.#size()
     const start = this.#take(size)
-    const ascii = size <= SHORT_STRING_BYTES ? asciiString(this.#bytes, start, start + size) : undefined
-    return ascii ?? this.#bytes.toString('utf8', start, start + size)
+    return shortAscii(this.#bytes, start, size) ?? this.#bytes.toString('utf8', start, start + size)
   }
 
   /** Returns a view of the input. Pass the size for a `fixed`. */
@@ -183,24 +179,4 @@ export class AvroInput {
   #truncated(): Error {
     return this.error(`truncated value: the data end after ${this.#sizeBytes} bytes, in the middle of a value`)
   }
-}
-
-/** Returns `undefined` if a byte is not ASCII. */
-function asciiString(bytes: Buffer, start: number, end: number): string | undefined {
-  let text = ''
-  let at = start
-  for (; at + 4 <= end; at += 4) {
-    const a = bytes[at]!
-    const b = bytes[at + 1]!
-    const c = bytes[at + 2]!
-    const d = bytes[at + 3]!
-    if ((a | b | c | d) > 0x7f) return undefined
-    text += fromCharCode(a, b, c, d)
-  }
-  for (; at < end; at++) {
-    const byte = bytes[at]!
-    if (byte > 0x7f) return undefined
-    text += fromCharCode(byte)
-  }
-  return text
 }

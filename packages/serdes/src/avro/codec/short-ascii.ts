@@ -1,0 +1,24 @@
+import { Program } from './program.ts'
+
+type ReadAscii = (bytes: Uint8Array, start: number) => string | undefined
+
+/** Up to this size, one call of `String.fromCharCode` is faster than a call into Node's UTF-8 decoder. */
+const SIZE_MAX = 48
+
+/** By size, compiled on first use. A fixed number of arguments lets the engine create the string in one step. */
+const readers = Array.from<ReadAscii | undefined>({ length: SIZE_MAX + 1 })
+
+/** Returns `undefined` if the string is long, or if a byte is not ASCII. */
+export function shortAscii(bytes: Uint8Array, start: number, size: number): string | undefined {
+  if (size > SIZE_MAX) return undefined
+  readers[size] ??= compileReader(size)
+  return readers[size](bytes, start)
+}
+
+function compileReader(size: number): ReadAscii {
+  const names = Array.from({ length: size }, (_, index) => `b${index}`)
+  const loads = names.map((name, index) => `const ${name} = bytes[start + ${index}];`)
+  const result = `(${[0, ...names].join(' | ')}) > 0x7f ? undefined : String.fromCharCode(${names.join(', ')})`
+  const program = new Program()
+  return program.compile(program.declare('bytes, start', () => `${loads.join('\n')}\nreturn ${result};`))
+}
