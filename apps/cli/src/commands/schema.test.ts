@@ -193,6 +193,22 @@ it('writes records with schemas, and reads them, byte for byte the same JSON', a
   }
 })
 
+it('prints readable Avro on request, and filters by it in any case', async () => {
+  const schema = record(
+    'Payment',
+    { name: 'amount', type: { type: 'bytes', logicalType: 'decimal', precision: 9, scale: 2 } },
+    { name: 'at', type: ['null', { type: 'long', logicalType: 'timestamp-millis' }] },
+  )
+  const readable = '{"amount":249.30,"at":"2023-11-14T22:13:20.000Z"}\n'
+  const topic = ['-b', kafka.bootstrap, 'payments']
+  const [file, lines] = [save('payment.avsc', schema), save('lines', `{"amount":9.99,"at":null}\n${readable}`)]
+  await ottla('produce', ...topic, '-f', lines, '--value-schema', file)
+  const find = ['consume', ...topic, '-e', '--filter', 'value.amount > 100 && value.at.long == 1700000000000']
+  expect((await ottla(...find)).out).toBe('{"amount":"ab","at":{"long":1700000000000}}\n')
+  expect((await ottla(...find, '--readable')).out).toBe(readable)
+  expect((await run('types', file, '--logical-types')).out).toContain('amount: string\n  at: null | Date')
+})
+
 it('writes the Protobuf message type that --value-message names', async () => {
   const topic = ['-b', kafka.bootstrap, 'events']
   const proto =

@@ -58,6 +58,24 @@ it.each([
   expect((await stream.recordsUntil('end'))[0]!.text).toContain(`"value":${value},"value_type":"JSON"`)
 })
 
+it('returns readable Avro on request, and filters by it in any case', async () => {
+  const amount = { name: 'amount', type: { type: 'bytes', logicalType: 'decimal', precision: 9, scale: 2 } }
+  const schema = JSON.stringify({ type: 'record', name: 'Payment', fields: [amount, fields[1]] })
+  const records = [9.99, 249.3].map((one) => ({ value: { amount: one, note: 'gift' } }))
+  await proxy.ask('POST /topics/payments', { body: { value_schema: schema, records }, headers: ofFormat('avro') })
+  const streamed = async (query: Record<string, string>) => {
+    const stream = await EventReader.open(`${proxy.url}/topics/payments/stream?until=end&${new URLSearchParams(query)}`)
+    return (await stream.recordsUntil('end')).map(({ text }) => /"value":(.*),"value_type"/.exec(text)![1])
+  }
+  const [filter, readable] = ['value.amount > 100 && value.note.string == "gift"', '{"amount":249.30,"note":"gift"}']
+  expect(await streamed({ filter })).toEqual(['{"amount":"ab","note":{"string":"gift"}}'])
+  expect(await streamed({ filter, readable: 'true' })).toEqual([readable])
+  const body = { format: 'avro', readable: true, 'auto.offset.reset': 'earliest' }
+  const { base_uri: uri } = (await proxy.ask('POST /consumers/readable', { body })).json
+  await proxy.ask(`POST ${uri}/assignments`, { body: { partitions: [{ topic: 'payments', partition: 0 }] } })
+  expect((await proxy.ask(`GET ${uri}/records?timeout=60000`)).text).toContain('{"amount":9.99,"note":"gift"}')
+})
+
 it('finds the schema of a v3 record by text, id, version or as the latest', async () => {
   const {
     data: [{ metadata }],
