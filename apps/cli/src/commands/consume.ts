@@ -67,7 +67,11 @@ export function consumeCommand(): Command {
       ),
     )
     .addOption(new Option('--value-type <type>', 'decode binary values of this type').choices(primitiveTypes))
-    .option('--readable', 'decode the records of internal topics; the default on a terminal, with -o value or table')
+    .option(
+      '--readable',
+      'show Avro decimals, times and nullable fields as people read them, and decode the records of internal topics; ' +
+        'the default on a terminal, with -o value or table',
+    )
     .option('--no-readable', 'print records on a terminal as in a pipe')
     .addHelpText(
       'after',

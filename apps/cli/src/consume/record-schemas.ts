@@ -1,6 +1,6 @@
 import type { ConsumedRecord } from '@ottla/client'
 import { type RegistryClient, RegistryClientError } from '@ottla/serdes'
-import { JsonRecords } from '@ottla/serdes/schemas'
+import { JsonRecords, type JsonStyle } from '@ottla/serdes/schemas'
 import { tell } from '../output/status-line.ts'
 import type { ShownRecord } from './record-text.ts'
 
@@ -13,26 +13,32 @@ export class RecordSchemas {
     this.#json = new JsonRecords(registry)
   }
 
-  async read(records: readonly ShownRecord[]): Promise<readonly ShownRecord[]> {
+  async read(records: readonly ShownRecord[], avroStyle: JsonStyle): Promise<readonly ShownRecord[]> {
     const read: ShownRecord[] = []
     for (const record of records) {
       // Most need no promise.
       let [keyJson, valueJson] = [
-        record.keyJson ?? this.#textOf(record, 'key'),
-        record.valueJson ?? this.#textOf(record, 'value'),
+        record.keyJson ?? this.#textOf(record, 'key', avroStyle),
+        record.valueJson ?? this.#textOf(record, 'value', avroStyle),
       ]
       if (keyJson instanceof Promise) keyJson = await keyJson
       if (valueJson instanceof Promise) valueJson = await valueJson
-      read.push({ ...record, keyJson, valueJson })
+      const avroBranches =
+        avroStyle === 'readable' ? this.#json.avroBranchesOf(record, { keyJson, valueJson }) : undefined
+      read.push({ ...record, keyJson, valueJson, avroBranches })
     }
     return read
   }
 
-  #textOf(record: ConsumedRecord, part: 'key' | 'value'): string | undefined | Promise<string | undefined> {
+  #textOf(
+    record: ConsumedRecord,
+    part: 'key' | 'value',
+    avroStyle: JsonStyle,
+  ): string | undefined | Promise<string | undefined> {
     const bytes = record[part]
     if (bytes === null || record.isControl) return undefined
     try {
-      const text = this.#json.read(bytes, { topic: record.topic, part }, record.headers)
+      const text = this.#json.read(bytes, { topic: record.topic, part }, record.headers, avroStyle)
       return text instanceof Promise ? text.catch((error: unknown) => this.#warn(record, part, error)) : text
     } catch (error) {
       return this.#warn(record, part, error)

@@ -30,11 +30,12 @@ export async function withSelection<T>(options: SelectionOptions, work: (select:
   const isTypedKey = key && keyType && matchPrimitive(String(key), keyType)
   const filter = expression === undefined ? undefined : await compiled(expression)
   if (expression !== undefined && seemsToAssign(expression)) tell('--filter: a single = assigns; == compares')
-  const matches = (record: ShownRecord) =>
+  const matches = (record: ShownRecord, filtered: ShownRecord) =>
     (key === undefined || (isTypedKey ? isTypedKey(record.key) : hasKey(record, key))) &&
     (grep === undefined || contains(record, grep)) &&
-    (filter === undefined || filter.matches(record))
-  const chosen = (records: readonly ShownRecord[]) => (isSelective(options) ? records.filter(matches) : records)
+    (filter === undefined || filter.matches(filtered))
+  const chosen = (records: readonly ShownRecord[], filtered = records) =>
+    isSelective(options) ? records.filter((record, index) => matches(record, filtered[index]!)) : records
   try {
     if (registry === undefined) return await work(async (records) => chosen(records.map(decode)))
     const [{ withRegistry }, { RecordSchemas }] = await Promise.all([
@@ -43,7 +44,12 @@ export async function withSelection<T>(options: SelectionOptions, work: (select:
     ])
     return await withRegistry({ ...options, registry }, (client) => {
       const schemas = new RecordSchemas(client)
-      return work(async (records) => chosen(await schemas.read(records.map(decode))))
+      return work(async (raw) => {
+        const records = raw.map(decode)
+        const shown = await schemas.read(records, readable ? 'readable' : 'standard')
+        // A filter always sees readable Avro, so that it finds the same records on a terminal and in a pipe.
+        return chosen(shown, readable || filter === undefined ? shown : await schemas.read(records, 'readable'))
+      })
     })
   } finally {
     if (filter?.firstFailure !== undefined) {

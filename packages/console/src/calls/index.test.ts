@@ -266,3 +266,24 @@ it('decodes the records of __consumer_offsets', async () => {
     ['invoices', 0],
   ])
 })
+
+it('shows, filters and rewrites Avro in its readable form, and exports its JSON encoding', async () => {
+  await create('charges')
+  const fields = [
+    { name: 'amount', type: { type: 'bytes', logicalType: 'decimal', precision: 9, scale: 2 } },
+    { name: 'at', type: { type: 'long', logicalType: 'timestamp-millis' } },
+    { name: 'note', type: ['null', 'string'] },
+  ]
+  const schema = JSON.stringify({ type: 'record', name: 'Charge', fields })
+  await served.ask('/api/register-schema', { subject: 'charges-value', schemaType: 'AVRO', schema, references: [] })
+  const standard = '{"amount":"ab","at":1700000000000,"note":{"string":"gift"}}'
+  const readable = '{"amount":249.30,"at":"2023-11-14T22:13:20.000Z","note":"gift"}'
+  for (const text of [standard, readable, '{"amount":9.99,"at":0,"note":null}']) {
+    const parts = { key: { format: 'null', text: '' }, value: { format: 'schema', text } }
+    await change('write-message', { topic: 'charges', ...parts, headers: [] }, { topic: 'charges' })
+  }
+  const query = { topic: 'charges', filter: 'value.amount > 100 && value.note.string == "gift"' }
+  expect((await served.search(query)).messages.map(({ value }) => value!.text)).toEqual([readable, readable])
+  const { text } = await served.ask(`/api/export?${new URLSearchParams({ ...query, format: 'ndjson' })}`)
+  expect(text.match(/(?<="valueJson":).*(?=}$)/gm)).toEqual([standard, standard])
+})

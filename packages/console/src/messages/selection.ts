@@ -11,7 +11,7 @@ import {
 } from '@ottla/records'
 import { GuardedFilter } from '@ottla/records/guarded-filter'
 import { type RegistryClient, RegistryClientError } from '@ottla/serdes'
-import { JsonRecords } from '@ottla/serdes/schemas'
+import { JsonRecords, type JsonStyle } from '@ottla/serdes/schemas'
 import { z } from 'zod'
 import { type MaskedRecord, type Masks, masked } from './masks.ts'
 
@@ -110,16 +110,9 @@ export class Selection {
     for (const raw of records) {
       this.scanned += 1
       if (raw.isControl && !this.#query.control) continue
-      const record = this.#decodeBuiltIn(raw)
       // Most need no promise.
-      let [keyJson, valueJson] = [
-        record.keyJson ?? this.#decoded(record, 'key'),
-        record.valueJson ?? this.#decoded(record, 'value'),
-      ]
-      if (keyJson instanceof Promise) keyJson = await keyJson
-      if (valueJson instanceof Promise) valueJson = await valueJson
-      const decoded = keyJson === undefined && valueJson === undefined ? record : { ...record, keyJson, valueJson }
-      const shown = masked(decoded, this.#fields)
+      const pending = this.#show(raw, 'readable')
+      const shown = pending instanceof Promise ? await pending : pending
       if (this.#matches(shown)) chosen.push(shown)
       if (clock.monotonicMs() - turnMs > TURN_MS) {
         await clock.sleep(0, signal)
@@ -130,10 +123,36 @@ export class Selection {
     return verdicts === undefined ? chosen : chosen.filter((_, index) => verdicts[index])
   }
 
+  /** Selects the same records of one partition as `select`, but returns Avro in its JSON encoding, as `ottla export` does. */
+  async selectForExport(records: readonly ConsumedRecord[], signal: AbortSignal): Promise<MaskedRecord[]> {
+    const byOffset = new Map(records.map((record) => [record.offset, record]))
+    const exported: MaskedRecord[] = []
+    for (const shown of await this.select(records, signal)) {
+      const pending = shown.avroBranches === undefined ? shown : this.#show(byOffset.get(shown.offset)!, 'standard')
+      exported.push(pending instanceof Promise ? await pending : pending)
+    }
+    return exported
+  }
+
   /** The Protobuf message type of a part of a record that `select` has returned. */
   messageTypeOf(record: ShownRecord, part: 'key' | 'value'): string | undefined {
     if (record[`${part}Json`] === undefined || record[`${part}Format`] !== undefined) return undefined
     return this.#json?.messageTypeOf(record[part]!, { topic: record.topic, part }, record.headers)
+  }
+
+  #show(raw: ConsumedRecord, avroStyle: JsonStyle): MaskedRecord | Promise<MaskedRecord> {
+    const record = this.#decodeBuiltIn(raw)
+    const key = record.keyJson ?? this.#decoded(record, 'key', avroStyle)
+    const value = record.valueJson ?? this.#decoded(record, 'value', avroStyle)
+    const mask = ([keyJson, valueJson]: readonly (string | undefined)[]) => {
+      if (keyJson === undefined && valueJson === undefined) return masked(record, this.#fields)
+      const avroBranches =
+        avroStyle === 'readable' ? this.#json?.avroBranchesOf(record, { keyJson, valueJson }) : undefined
+      return masked({ ...record, keyJson, valueJson, avroBranches }, this.#fields)
+    }
+    return key instanceof Promise || value instanceof Promise
+      ? Promise.all([key, value]).then(mask)
+      : mask([key, value])
   }
 
   #matches(record: ShownRecord): boolean {
@@ -151,7 +170,11 @@ export class Selection {
     return true
   }
 
-  #decoded(record: ConsumedRecord, part: 'key' | 'value'): string | undefined | Promise<string | undefined> {
+  #decoded(
+    record: ConsumedRecord,
+    part: 'key' | 'value',
+    avroStyle: JsonStyle,
+  ): string | undefined | Promise<string | undefined> {
     const bytes = record[part]
     if (bytes === null || record.isControl) return undefined
     const showBytes = (error: unknown) => {
@@ -162,7 +185,7 @@ export class Selection {
       return undefined
     }
     try {
-      const json = this.#json?.read(bytes, { topic: record.topic, part }, record.headers)
+      const json = this.#json?.read(bytes, { topic: record.topic, part }, record.headers, avroStyle)
       return json instanceof Promise ? json.catch(showBytes) : json
     } catch (error) {
       return showBytes(error)

@@ -32,7 +32,7 @@ export async function* exportText(
   if (format === 'csv') yield csvLine(CSV_COLUMNS, ',')
   for (const range of ranges) {
     for await (const records of readRange(client, query, range, signal)) {
-      const chosen = await selection.select(records, signal)
+      const chosen = await selection.selectForExport(records, signal)
       const lines =
         format === 'csv'
           ? chosen.filter((one) => !one.isControl).map((one) => exportRow(one, ','))

@@ -93,7 +93,7 @@ export class JsonRecords {
       const bytes = record[part]
       if (bytes === null || decoded[`${part}Json`] === undefined) return undefined
       const header = schemaHeaderIn(record.headers, part)
-      // The JSON may come from another decoder, such as that of internal topics.
+      // The JSON may come from another decoder, such as that of binary keys.
       if (header === undefined && (bytes.length < PREFIX_BYTES || bytes[0] !== 0)) return undefined
       const codec = this.#codecs.known(header === undefined ? schemaIdOf(bytes) : guidOf(header))
       return codec === 'none' ? undefined : codec?.unwrappedBranches?.()
