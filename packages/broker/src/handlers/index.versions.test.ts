@@ -93,6 +93,46 @@ beforeAll(async () => {
   })
 })
 
+it('serves consumers from a follower from Fetch version 11 on, without a replica selector', async () => {
+  const outcomes = await world.run(async () => {
+    const leader = await cluster.connect(1)
+    const topics = [{ name: 'near', assignments: [{ brokerIds: [1, 3] }], numPartitions: -1, replicationFactor: -1 }]
+    await leader.send(messages.createTopicsApi, { topics })
+    const topicData = [{ name: 'near', partitionData: [{ records: batchOf(1) }] }]
+    const produce = { acks: -1, timeoutMs: 5_000, topicData }
+    await cluster.until('the leader takes records', async () => {
+      const { responses } = await leader.send(messages.produceApi, produce, { versionMax: 12 })
+      return responses[0]!.partitionResponses[0]!.errorCode === errorCodes.NONE
+    })
+    await world.sleep(2_000)
+    const follower = await cluster.connect(3)
+    const request = { topics: [{ topic: 'near', partitions: [{ partitionMaxBytes: 1_000 }] }] }
+    const responses = await Promise.all(
+      [10, 11].map((versionMax) => follower.send(messages.fetchApi, request, { versionMax })),
+    )
+    return responses.map(({ responses: [topic] }) => topic!.partitions[0]!)
+  })
+  expect(outcomes.map(({ errorCode, records }) => [errorNameOf(errorCode), records!.length > 0])).toEqual([
+    ['NOT_LEADER_OR_FOLLOWER', false],
+    ['NONE', true],
+  ])
+})
+
+it('describes producers on a follower, and lists its offsets for the debugging replica id', async () => {
+  const codes = await world.run(async () => {
+    const follower = await cluster.connect(3)
+    const described = await follower.send(messages.describeProducersApi, {
+      topics: [{ name: 'near', partitionIndexes: [0] }],
+    })
+    const topics = [{ name: 'near', partitions: [{ timestamp: -1 }] }]
+    const listed = await Promise.all(
+      [-1, -2].map((replicaId) => follower.send(messages.listOffsetsApi, { replicaId, topics })),
+    )
+    return [described, ...listed].map(({ topics: [topic] }) => errorNameOf(topic!.partitions[0]!.errorCode))
+  })
+  expect(codes).toEqual(['NONE', 'NOT_LEADER_OR_FOLLOWER', 'NONE'])
+})
+
 it('encodes the failure response of every handler at every version', async () => {
   const codes = [errorCodes.UNKNOWN_SERVER_ERROR, errorCodes.GROUP_AUTHORIZATION_FAILED, errorCodes.POLICY_VIOLATION]
   for (const { load } of [...handlers, ...quorumHandlers]) {
@@ -133,40 +173,4 @@ it.each([
     }
   })
   expect(failures).toEqual([])
-})
-
-it('serves consumers from a follower from Fetch version 11 on, without a replica selector', async () => {
-  const outcomes = await world.run(async () => {
-    const leader = await cluster.connect(1)
-    const topics = [{ name: 'near', assignments: [{ brokerIds: [1, 3] }], numPartitions: -1, replicationFactor: -1 }]
-    await leader.send(messages.createTopicsApi, { topics })
-    const topicData = [{ name: 'near', partitionData: [{ records: batchOf(1) }] }]
-    await leader.send(messages.produceApi, { acks: -1, timeoutMs: 5_000, topicData }, { versionMax: 12 })
-    await world.sleep(2_000)
-    const follower = await cluster.connect(3)
-    const request = { topics: [{ topic: 'near', partitions: [{ partitionMaxBytes: 1_000 }] }] }
-    const responses = await Promise.all(
-      [10, 11].map((versionMax) => follower.send(messages.fetchApi, request, { versionMax })),
-    )
-    return responses.map(({ responses: [topic] }) => topic!.partitions[0]!)
-  })
-  expect(outcomes.map(({ errorCode, records }) => [errorNameOf(errorCode), records!.length > 0])).toEqual([
-    ['NOT_LEADER_OR_FOLLOWER', false],
-    ['NONE', true],
-  ])
-})
-
-it('describes producers on a follower, and lists its offsets for the debugging replica id', async () => {
-  const codes = await world.run(async () => {
-    const follower = await cluster.connect(3)
-    const described = await follower.send(messages.describeProducersApi, {
-      topics: [{ name: 'near', partitionIndexes: [0] }],
-    })
-    const topics = [{ name: 'near', partitions: [{ timestamp: -1 }] }]
-    const listed = await Promise.all(
-      [-1, -2].map((replicaId) => follower.send(messages.listOffsetsApi, { replicaId, topics })),
-    )
-    return [described, ...listed].map(({ topics: [topic] }) => errorNameOf(topic!.partitions[0]!.errorCode))
-  })
-  expect(codes).toEqual(['NONE', 'NOT_LEADER_OR_FOLLOWER', 'NONE'])
 })

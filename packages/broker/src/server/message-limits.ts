@@ -20,6 +20,7 @@ const LARGE_REQUEST_APIS: ReadonlySet<string> = new Set([
   'DescribeLogDirs',
   'DescribeProducers',
   'ConsumerGroupHeartbeat',
+  'WriteTxnMarkers',
   'AlterPartition',
   'AssignReplicasToDirs',
 ])
