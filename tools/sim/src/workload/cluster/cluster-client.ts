@@ -77,7 +77,12 @@ export class ClusterClient {
       const topics = [{ topicId, partitions: [partition] }]
       const { responses } = await leader.send(fetchApi, { maxWaitMs: 100, minBytes: 1, topics })
       const { errorCode, records } = responses[0]!.partitions[0]!
-      demand(errorNameOf(errorCode) !== 'OFFSET_OUT_OF_RANGE', () => `${index}@${offset} was read, and is gone`)
+      if (errorNameOf(errorCode) === 'OFFSET_OUT_OF_RANGE') {
+        // A follower serves Fetch too, and may lag. ListOffsets succeeds only on the leader of this epoch.
+        const asked = [{ name: TOPIC, partitions: [{ partitionIndex: index, currentLeaderEpoch, timestamp: -2 }] }]
+        const listed = await leader.send(listOffsetsApi, { replicaId: -1, topics: asked })
+        demand(listed.topics[0]!.partitions[0]!.errorCode !== 0, () => `${index}@${offset} was read, and is gone`)
+      }
       if (errorCode !== 0) return undefined
       if (records === null) return offset
       let end = offset
