@@ -13,8 +13,8 @@ it.each([shareWorkload, streamsWorkload])(
   'replays a seed of $name as it ran under the test runner',
   async (workload) => {
     await runSeed(workload, 2)
-    const { traceHash } = await runSeed(workload, 1)
-    const { stdout } = await promisify(execFile)(process.execPath, [SIM, workload.name, '--seed', '1'])
+    const { traceHash } = await runSeed(workload, 0)
+    const { stdout } = await promisify(execFile)(process.execPath, [SIM, workload.name, '--seed', '0'])
     expect(stdout).toContain(`trace ${traceHash}`)
   },
 )
