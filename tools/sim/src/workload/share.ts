@@ -27,6 +27,7 @@ export const shareWorkload: Workload = {
         'share.coordinator.state.topic.prune.interval.ms': '3000',
         'share.coordinator.cold.partition.snapshot.interval.ms': '5000',
       }
-      return { ...plan, work: 'share', settings }
+      // The check after the faults runs transactions, which this workload has none of.
+      return { ...plan, work: 'share', settings, healthCheck: plan.healthCheck && 'before faults' }
     }),
 }
