@@ -311,3 +311,105 @@ it.each<[string, (library: Library) => Error]>([
   })
   expect(outcome).toHaveProperty('result.0.restart', false)
 })
+
+it('commits nothing for a run without a handler', async () => {
+  const outcome = await compare(async ({ admin, topic, consumer: create }) => {
+    const consumer = await create()
+    const batches = record(consumer, 'END_BATCH_PROCESS')
+    await commit(topic, '1')
+    await consumer.subscribe({ topic })
+    await consumer.run()
+    await until(() => expect(batches).not.toEqual([]))
+    await consumer.stop()
+    const [{ partitions }] = await admin.fetchOffsets({ groupId: topic, topics: [topic] })
+    return byPartition(partitions)[0].offset
+  })
+  expect(outcome).toEqual({ result: '1' })
+})
+
+it('joins its group when the pattern matches no topic', async () => {
+  const outcome = await compare(async ({ consumer: create }) => {
+    const consumer = await create()
+    const joins = record(consumer, 'GROUP_JOIN')
+    await consumer.subscribe({ topics: [/^no-such-topic/] })
+    await consumer.run({ eachMessage: async () => undefined })
+    return joins.map(({ payload }) => payload.memberAssignment)
+  })
+  expect(outcome).toEqual({ result: [{}] })
+})
+
+it.each(['takes back a higher offset', 'comes after the handler has returned'])(
+  'follows a resolveOffset that %s',
+  async (kind) => {
+    const outcome = await compare(async ({ topic, consumer: create }) => {
+      const consumer = await create()
+      const ends = record(consumer, 'END_BATCH_PROCESS')
+      await consumer.subscribe({ topic, fromBeginning: true })
+      const firstOffsets: string[] = []
+      let finishLater = () => {}
+      await consumer.run({
+        eachBatchAutoResolve: false,
+        async eachBatch({ batch, resolveOffset, pause }: Untyped) {
+          if (firstOffsets.push(batch.firstOffset()) > 1) resolveOffset('2')
+          else if (kind.startsWith('takes')) for (const offset of ['2', '0']) resolveOffset(offset)
+          else {
+            const resume = pause()
+            finishLater = () => {
+              resolveOffset('0')
+              resume()
+            }
+          }
+        },
+      })
+      await until(() => expect(ends).not.toEqual([]))
+      finishLater()
+      await until(() => expect(firstOffsets).toHaveLength(2))
+      return firstOffsets
+    })
+    expect(outcome).toEqual({ result: ['0', '1'] })
+  },
+)
+
+it('takes offsets that a transaction has committed out of uncommittedOffsets', async () => {
+  const outcome = await compare(async ({ kafka, topic, consumer: create }) => {
+    const [producer, consumer] = [kafka.producer({ transactionalId: topic }), await create()]
+    await producer.connect()
+    await consumer.subscribe({ topic, fromBeginning: true })
+    const { resolveOffset, uncommittedOffsets } = await new Promise<Untyped>((eachBatch) =>
+      consumer.run({ autoCommit: false, eachBatch }),
+    )
+    resolveOffset('2')
+    const transaction = await producer.transaction()
+    await transaction.sendOffsets({ consumerGroupId: topic, ...uncommittedOffsets() })
+    await transaction.commit()
+    await producer.disconnect()
+    return uncommittedOffsets()
+  })
+  expect(outcome).toEqual({ result: { topics: [] } })
+})
+
+it('accepts numbers as strings, and rejects values that are not bytes with the same errors', async () => {
+  const outcome = await compare(async ({ kafka, admin, topic }) => {
+    const producer = kafka.producer()
+    await producer.connect()
+    const send = (message: object, options = {}) =>
+      producer.send({ topic, messages: [{ partition: 1, value: 'v', ...message }], ...options })
+    const outcomes = []
+    for (const call of [
+      () => admin.createTopics({ topics: [{ topic: `${topic}-2` }], timeout: '20000' }),
+      () => send({}, { acks: '1', timeout: '20000' }),
+      () => send({ value: { total: 7 } }),
+      () => send({ key: 7 }),
+      () => send({ headers: { attempt: 1 } }),
+      () => admin.deleteTopicRecords({ topic, partitions: [{ partition: 0, offset: '99' }] }),
+      () => send({ timestamp: '2024-01-01T00:00:00Z' }).catch(() => 'rejected'),
+      () => send({}, { topic: 'a b' }),
+    ]) {
+      outcomes.push(await outcomeOf(call))
+    }
+    await producer.disconnect()
+    return outcomes
+  })
+  expect(outcome).toHaveProperty('result.2.rejected.class', 'TypeError')
+  expect(outcome).toHaveProperty('result.6.result', 'rejected')
+})

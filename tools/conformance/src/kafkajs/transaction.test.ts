@@ -9,7 +9,8 @@ const open: (Consumer | Producer)[] = []
 
 beforeAll(async () => {
   broker = await startDiskBroker({ settings: { 'group.initial.rebalance.delay.ms': '0' } })
-  kafka = new Kafka({ brokers: [broker.bootstrap], logLevel: 0, retry: { initialRetryTime: 10 } })
+  // The retries must outlast the creation of a topic on a busy machine.
+  kafka = new Kafka({ brokers: [broker.bootstrap], logLevel: 0, retry: { initialRetryTime: 10, retries: 10 } })
 })
 
 afterEach(async () => {

@@ -16,7 +16,7 @@ export function groupMethods(context: AdminContext): Pick<Admin, 'listGroups' | 
 
     async describeGroups(groupIds) {
       const describe = (groupId: string) => context.retrying((client) => describeGroup(client, groupId))
-      return { groups: await Promise.all(groupIds.map(describe)) }
+      return { groups: await Promise.all([...new Set(groupIds)].map(describe)) }
     },
 
     async deleteGroups(groupIds) {

@@ -72,8 +72,10 @@ export function offsetMethods(context: AdminContext): OffsetMethods {
 
     async fetchTopicOffsetsByTimestamp(topic, timestamp) {
       demand(typeof topic === 'string' && topic !== '', `Invalid topic ${topic}`)
+      const timestampMs = Number(timestamp ?? LATEST)
+      demand(Number.isFinite(timestampMs), `Invalid timestamp, expected milliseconds since 1970 received ${timestamp}`)
       return context.retrying(async (client) => {
-        const found = await offsetsAt(client, topic, timestamp ?? LATEST)
+        const found = await offsetsAt(client, topic, timestampMs)
         // No record is that young.
         const ends = found.some(({ offset }) => offset < 0) ? await offsetsAt(client, topic, LATEST) : found
         return found.map(({ partition, offset }, index): PartitionOffset => {

@@ -1,12 +1,15 @@
 import { createPartitionsApi, createTopicsApi, deleteRecordsApi, deleteTopicsApi } from '@ottla/protocol/messages'
+import { offsetOf } from '../consumer/offsets-to-commit.ts'
 import {
   KafkaJSAggregateError,
   KafkaJSBrokerNotFound,
   KafkaJSCreateTopicError,
   KafkaJSDeleteTopicRecordsError,
   type KafkaJSDeleteTopicRecordsErrorPartition,
+  KafkaJSNonRetriableError,
 } from '../errors.ts'
 import { partitionMetadataOf } from '../partition-metadata.ts'
+import { clampSetting } from '../setting-ranges.ts'
 import { kafkaJSErrorOf, protocolErrorOf } from '../translate-error.ts'
 import type { Admin, ITopicConfig } from '../types/admin.ts'
 import { type AdminContext, demand, demandEach, demandTopics } from './admin-context.ts'
@@ -26,6 +29,7 @@ export function topicMethods(context: AdminContext): TopicMethods {
 
     async fetchTopicMetadata(options) {
       const topics = options?.topics || []
+      demand(Array.isArray(topics), `Invalid topics array ${topics}`)
       demandEach(
         topics,
         (topic) => typeof topic === 'string' && topic !== '',
@@ -44,12 +48,15 @@ export function topicMethods(context: AdminContext): TopicMethods {
       })
     },
 
-    async createTopics({ topics, validateOnly = false, waitForLeaders = true, timeout = TIMEOUT_MS }) {
+    async createTopics({ topics, validateOnly = false, waitForLeaders = true, timeout: given = TIMEOUT_MS }) {
+      const timeout = clampSetting(given)
       demandTopics(topics)
       for (const topic of topics) demandConfigEntries(topic)
       return context.atController(async (controller, { cluster }) => {
         const request = { topics: topics.map(topicToCreate), validateOnly, timeoutMs: timeout }
-        const { topics: results } = await controller.send(createTopicsApi, request, { timeoutMs: timeout + TIMEOUT_MS })
+        const { topics: results } = await controller.send(createTopicsApi, request, {
+          timeoutMs: clampSetting(timeout + TIMEOUT_MS),
+        })
         const errors = results.flatMap(({ name, errorCode, errorMessage }) => {
           const error = protocolErrorOf(errorCode, errorMessage ?? undefined)
           return error === undefined ? [] : [new KafkaJSCreateTopicError(error, name)]
@@ -99,6 +106,7 @@ export function topicMethods(context: AdminContext): TopicMethods {
     async deleteTopicRecords({ topic, partitions }) {
       demand(typeof topic === 'string' && topic !== '', `Invalid topic "${topic}"`)
       demand(Array.isArray(partitions) && partitions.length > 0, 'Invalid partitions')
+      for (const { offset } of partitions) offsetOf(offset)
       let missing = partitions
       await context.retrying(async (client) => {
         const { partitions: known } = await client.topic(topic)
@@ -128,7 +136,8 @@ export function topicMethods(context: AdminContext): TopicMethods {
         // What is done is done, and another attempt is for the others.
         missing = errors
         client.metadata.forget(topic)
-        throw new KafkaJSDeleteTopicRecordsError({ partitions: errors })
+        const error = new KafkaJSDeleteTopicRecordsError({ partitions: errors })
+        throw error.retriable ? error : new KafkaJSNonRetriableError(error, { cause: error })
       })
     },
   }

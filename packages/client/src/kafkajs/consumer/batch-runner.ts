@@ -39,6 +39,8 @@ export interface BatchRunnerOptions {
 
 /** Without a turn of the event loop for so long, nothing that came in was looked at, and no heartbeat could leave. */
 const TURN_MS = 10
+/** Without a handler the same messages are fetched again and again, as in KafkaJS. This keeps that from spinning. */
+const UNHANDLED_WAIT_MS = 1_000
 
 /**
  * Hands batches to the program's `eachMessage` or `eachBatch`. What a handler fails at is tried again from the first message that is not
@@ -104,14 +106,14 @@ export class BatchRunner {
   }
 
   async #persist(handling: Handling): Promise<void> {
-    const { retry, random, clock, rootLogger, settings } = this.#options
+    const { retry, random, rootLogger, settings } = this.#options
     let pauses = new Pauses(retry, random)
     while (this.#mayGoOn(handling)) {
       const before = handling.nextOffset
       try {
         if (settings.eachMessage) await this.#eachMessage(handling, settings.eachMessage)
         else if (settings.eachBatch) await this.#eachBatch(handling, settings.eachBatch)
-        else handling.resolveAll()
+        else await this.#wait(handling, UNHANDLED_WAIT_MS)
         return
       } catch (cause) {
         const error = cause instanceof Error ? cause : new KafkaJSError(String(cause))
@@ -125,13 +127,19 @@ export class BatchRunner {
         if (pauses.isOver) throw pauses.exceeded(error)
         await this.#commit(handling)
         if (!this.#mayGoOn(handling)) return
-        const wait = new AbortController()
-        const pause = clock.sleep(pauses.next(), wait.signal).catch(() => undefined)
-        await Promise.race([pause, handling.woken()])
-        wait.abort()
-        handling.signMs = clock.monotonicMs()
+        await this.#wait(handling, pauses.next())
       }
     }
+  }
+
+  /** A stop, a seek or a rebalance ends the wait early. */
+  async #wait(handling: Handling, delayMs: number): Promise<void> {
+    const { clock } = this.#options
+    const woken = handling.woken()
+    const timer = clock.setTimer(delayMs, () => handling.wake(), { holdsProcess: true })
+    await woken
+    timer.cancel()
+    handling.signMs = clock.monotonicMs()
   }
 
   async #eachMessage(handling: Handling, eachMessage: EachMessageHandler): Promise<void> {
@@ -171,8 +179,9 @@ export class BatchRunner {
       batch,
       resolveOffset: (offset) => {
         // Behind the last message there may be what ends a transaction, which no handler gets to see.
-        if (String(offset) === lastOffset) handling.resolveAll()
-        else handling.resolveUpTo(offsetOf(offset) + 1)
+        const next = String(offset) === lastOffset ? handling.consumed.nextOffset : Math.max(0, offsetOf(offset) + 1)
+        if (this.#active.has(handling)) handling.moveTo(next)
+        else this.#resolveLate(handling, next)
       },
       heartbeat: () => this.#heartbeat(handling),
       pause: () => this.#pause({ topic, partition }),
@@ -186,6 +195,19 @@ export class BatchRunner {
     })
     // A handler that was told to stop has probably done so.
     if (settings.eachBatchAutoResolve !== false && !wasToldToStop) handling.resolveAll()
+  }
+
+  /** A handler may pause its partition, return, and resolve its messages when work in the background has finished. */
+  #resolveLate(handling: Handling, nextOffset: number): void {
+    const { entry } = handling
+    if (!this.#isRunning || !this.#options.book.isCurrent(entry) || nextOffset <= entry.resolved) return
+    const successor = [...this.#active].find((one) => one.entry === entry)
+    if (successor !== undefined) {
+      successor.moveTo(nextOffset)
+      return
+    }
+    handling.moveTo(nextOffset)
+    this.#giveBack(handling)
   }
 
   /** Heartbeats leave by themselves. This one says that the handler goes on, and tells it when it should not. */

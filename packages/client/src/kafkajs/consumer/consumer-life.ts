@@ -103,7 +103,7 @@ export class ConsumerLife {
       return
     }
     controls.run = run
-    this.#options.readers.add(config.groupId, run.core)
+    this.#options.readers.add(config.groupId, run.core, this.#options.book)
     this.#watch = link.watchSilence((error) => void this.#onSilence(run, kafkaJSErrorOf(error)))
     this.#watch.start()
     const consuming = run.consume().catch((error: unknown) => this.#onCrash(kafkaJSErrorOf(error), settings))

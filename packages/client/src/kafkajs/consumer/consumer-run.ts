@@ -32,6 +32,8 @@ const SILENCE_MS_MAX = 300_000
 const IDLE_COMMIT_MS = 5_000
 /** In KafkaJS an interval of 0 means "at every opportunity". The core uses timers, which must not spin. */
 const INTERVAL_MS_MIN = 50
+/** KafkaJS joins its group even without topics. The core does that only for a pattern. */
+const NO_TOPIC = /^$/
 const LOOKUP_MS = 30_000
 const LOOKUP_RETRY_MS = 1_000
 
@@ -61,16 +63,15 @@ export class ConsumerRun {
       commits,
       tracing: options.link.client.cluster.tracing,
     })
-    if (options.topics.size === 0) this.#onJoined()
   }
 
   /** Resolves when the consumer was stopped, and rejects with what it cannot go on after. */
   async consume(): Promise<void> {
     const { partitionsConsumedConcurrently: concurrency = 1 } = this.#options.settings
-    // The core rejects a consumer without topics, but KafkaJS idles until it is stopped.
-    if (this.#options.topics.size === 0) {
-      this.#options.logger.warn('consumer#run was called without a subscription that matches a topic')
-      return
+    const { topics, settings, logger } = this.#options
+    if (topics.size === 0) logger.warn('consumer#run was called without a subscription that matches a topic')
+    if (!settings.eachMessage && !settings.eachBatch) {
+      logger.warn('consumer#run was called without eachMessage or eachBatch, so no message is consumed')
     }
     await this.#core.run({
       concurrency: clampSetting(concurrency ?? 1, 1),
@@ -190,7 +191,7 @@ export class ConsumerRun {
       groupId,
       key: buffers,
       value: buffers,
-      ...(topics.size > 0 && { topics: [...topics.keys()] }),
+      topics: topics.size > 0 ? [...topics.keys()] : NO_TOPIC,
       offsetResetOf: (topic) => (topics.get(topic) === true ? 'earliest' : 'latest'),
       partitionAssignmentStrategy: assignorsOf(config.partitionAssigners, context),
       sessionTimeoutMs: clampSetting(sessionTimeout, 1),

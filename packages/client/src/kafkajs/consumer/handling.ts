@@ -8,7 +8,7 @@ export class Handling implements TopicPartition {
   readonly topic: string
   readonly partition: number
   readonly consumed: ConsumedBatch<Buffer, Buffer>
-  readonly #entry: OffsetEntry
+  readonly entry: OffsetEntry
   /** The offset of the next message to handle. */
   nextOffset: number
   /** When the handler has last shown that it goes on. */
@@ -25,7 +25,7 @@ export class Handling implements TopicPartition {
     this.topic = consumed.topic
     this.partition = consumed.partition
     this.consumed = consumed
-    this.#entry = entry
+    this.entry = entry
     this.nextOffset = consumed.firstOffset
     this.signMs = nowMs
   }
@@ -36,9 +36,13 @@ export class Handling implements TopicPartition {
 
   /** Everything before this offset is handled. */
   resolveUpTo(nextOffset: number): void {
-    if (nextOffset <= this.nextOffset) return
+    if (nextOffset > this.nextOffset) this.moveTo(nextOffset)
+  }
+
+  /** Like `resolveUpTo`, but a lower offset takes back what was resolved, so those messages come again. */
+  moveTo(nextOffset: number): void {
     this.nextOffset = nextOffset
-    this.#entry.resolved = nextOffset
+    this.entry.resolved = nextOffset
   }
 
   resolveAll(): void {

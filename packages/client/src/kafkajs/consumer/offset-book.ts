@@ -22,6 +22,11 @@ export class OffsetBook {
     return entry
   }
 
+  /** False after a seek or the loss of the partition. */
+  isCurrent(entry: OffsetEntry): boolean {
+    return this.#entries.get(placeOf(entry)) === entry
+  }
+
   /** The group has it, whichever member committed it. */
   setCommitted(partition: TopicPartition, offset: number): void {
     const entry = this.#entries.get(placeOf(partition))

@@ -1,3 +1,4 @@
+import { KafkaError } from '@ottla/protocol'
 import { compressionById } from '@ottla/protocol/compression'
 import type { Client } from '../../client.ts'
 import { isRetriableError } from '../../errors.ts'
@@ -47,11 +48,13 @@ export class MessageSender {
   }
 
   async sendBatch({
-    acks = -1,
+    acks: givenAcks = -1,
     timeout = 30_000,
     compression = 0,
     topicMessages = [],
   }: ProducerBatch): Promise<RecordMetadata[]> {
+    // Settings often come from environment variables, and KafkaJS accepts the string.
+    const acks = /^-?\d$/.test(String(givenAcks)) ? Number(givenAcks) : givenAcks
     if (topicMessages.some(({ topic }) => !topic)) throw new KafkaJSNonRetriableError('Invalid topic')
     if (this.#options.demandsAllAcks && acks !== -1) {
       throw new KafkaJSNonRetriableError(
@@ -62,7 +65,7 @@ export class MessageSender {
     const codec = compressionById[compression ?? 0]
     if (codec === undefined) throw new KafkaJSNonRetriableError(`${compression} is not a compression type`)
     const client = this.#options.client()
-    const producer = this.#options.producerFor(acks, timeout)
+    const producer = this.#options.producerFor(acks, Number(timeout))
     try {
       const sent = [...byTopic].map(async ([topic, messages]) => {
         const records = await this.#placed(client, topic, messages)
@@ -106,6 +109,10 @@ export class MessageSender {
   /** The core has tried again for as long as the settings allow. */
   #failed(cause: unknown): Error {
     const error = kafkaJSErrorOf(cause)
+    if ((error as NodeJS.ErrnoException).code === 'ERR_INVALID_ARG_TYPE') return error
+    if (cause instanceof KafkaError && cause.errorName === 'INVALID_TOPIC_EXCEPTION') {
+      return new KafkaJSNonRetriableError(error, { cause: error })
+    }
     const isRetriable = isRetriableError(cause) || (error as { readonly retriable?: boolean }).retriable === true
     return isRetriable ? exceeded(error, this.#options.retry) : asFinal(error)
   }

@@ -1,22 +1,35 @@
 import type { HeaderValue, RecordToSend } from '../../producer/queued-send.ts'
+import { KafkaJSNonRetriableError } from '../errors.ts'
 import type { IHeaders, Message } from '../types/messages.ts'
 
 /** A message in the form of the client's core. */
 export function recordToSend({ key, value, headers, timestamp }: Message, partition: number): RecordToSend {
   return {
-    key,
-    value,
+    key: checkedBytes(key),
+    value: checkedBytes(value),
     // KafkaJS also accepts a partition as a string.
     partition: Number(partition),
     headers: headers ? headersToSend(headers) : undefined,
-    timestampMs: timestamp ? Number(timestamp) : undefined,
+    timestampMs: timestamp ? checkedTimestamp(timestamp) : undefined,
   }
 }
 
 /** A list stands for several headers of that name; one without a value is left out. */
 function headersToSend(headers: IHeaders): { key: string; value: HeaderValue }[] {
   return Object.entries(headers).flatMap(([key, value]) => {
-    if (Array.isArray(value)) return value.map((one) => ({ key, value: one }))
-    return value === undefined ? [] : [{ key, value }]
+    if (Array.isArray(value)) return value.map((one) => ({ key, value: checkedBytes(one) }))
+    return value === undefined ? [] : [{ key, value: checkedBytes(value) }]
   })
+}
+
+/** KafkaJS rejects other types with the `TypeError` of `Buffer.byteLength`. */
+function checkedBytes<Value>(value: Value): Value {
+  if (value != null && typeof value !== 'string' && !ArrayBuffer.isView(value)) Buffer.byteLength(value as never)
+  return value
+}
+
+function checkedTimestamp(timestamp: string): number {
+  const timestampMs = Number(timestamp)
+  if (Number.isFinite(timestampMs)) return timestampMs
+  throw new KafkaJSNonRetriableError(`Invalid timestamp, expected milliseconds since 1970 received ${timestamp}`)
 }

@@ -1,7 +1,9 @@
 import assert from 'node:assert'
 import type { Client } from '../../client.ts'
+import type { OffsetToCommit } from '../../consumer/consumer.ts'
 import type { Producer as CoreProducer } from '../../producer/producer.ts'
 import type { GroupReaders } from '../consumer/group-readers.ts'
+import { offsetOf } from '../consumer/offsets-to-commit.ts'
 import { KafkaJSNonRetriableError } from '../errors.ts'
 import { kafkaJSErrorOf } from '../translate-error.ts'
 import type { Offsets, ProducerBatch, ProducerRecord, RecordMetadata } from '../types/messages.ts'
@@ -68,6 +70,7 @@ class OpenTransaction {
   readonly #core: CoreProducer
   readonly #sender: MessageSender
   readonly #readers: GroupReaders
+  readonly #sentOffsets: { readonly groupId: string; readonly offsets: readonly OffsetToCommit[] }[] = []
   #state: 'active' | 'ending' | 'failed' | 'ended' = 'active'
 
   constructor(core: CoreProducer, sender: MessageSender, readers: GroupReaders) {
@@ -91,7 +94,7 @@ class OpenTransaction {
       sendBatch: (batch: ProducerBatch): Promise<RecordMetadata[]> =>
         this.#whileActive(() => this.#sender.sendBatch(batch)),
       sendOffsets: (offsets) => this.#whileActive(() => this.#sendOffsets(offsets)),
-      commit: () => this.#whileActive(() => this.#end(() => this.#core.commit())),
+      commit: () => this.#whileActive(() => this.#end(() => this.#commit())),
       // After a commit that failed it is the only way on.
       abort: () => this.#whileActive(() => this.#end(() => this.#core.abort()), true),
       isActive: () => this.#state === 'active',
@@ -103,6 +106,11 @@ class OpenTransaction {
       throw new KafkaJSNonRetriableError('Cannot continue to use transaction once ended')
     }
     return act()
+  }
+
+  async #commit(): Promise<void> {
+    await this.#core.commit()
+    for (const { groupId, offsets } of this.#sentOffsets) this.#readers.setCommitted(groupId, offsets)
   }
 
   async #end(act: () => Promise<void>): Promise<void> {
@@ -120,10 +128,11 @@ class OpenTransaction {
     assert(consumerGroupId, 'Missing consumerGroupId')
     assert(topics, 'Missing offset topics')
     const offsets = topics.flatMap(({ topic, partitions }) =>
-      partitions.map(({ partition, offset }) => ({ topic, partition: Number(partition), offset: Number(offset) })),
+      partitions.map(({ partition, offset }) => ({ topic, partition: Number(partition), offset: offsetOf(offset) })),
     )
     try {
       await this.#core.sendOffsets(offsets, this.#readers.memberFor(consumerGroupId, offsets))
+      this.#sentOffsets.push({ groupId: consumerGroupId, offsets })
     } catch (error) {
       throw kafkaJSErrorOf(error)
     }
