@@ -63,7 +63,7 @@ export function jwtBearerTokens(
 /** Returns a signed assertion for one token request. */
 export async function resolveAssertion(source: AssertionSource, world: AssertionWorld): Promise<string> {
   const given = typeof source === 'function' ? await source() : source
-  return typeof given === 'string' ? given : signedAssertion(given, world)
+  return typeof given === 'string' ? given.trim() : signedAssertion(given, world)
 }
 
 /** Throws a `SecurityConfigError` where the key cannot sign. */
@@ -89,7 +89,8 @@ export function signedAssertion(
     const { privateKey: key, passphrase } = assertion
     const privateKey = createPrivateKey({ key, ...(passphrase !== undefined && { passphrase }) })
     const wanted = algorithm === 'ES256' ? 'ec' : 'rsa'
-    if (privateKey.asymmetricKeyType !== wanted) throw new Error(`it is not of the kind that ${algorithm} takes`)
+    if (privateKey.asymmetricKeyType !== wanted)
+      throw new Error(`it is not of the kind that ${algorithm} takes; check the option algorithm`)
     // Tokens have the two numbers of an elliptic signature side by side, and not in DER.
     const signature = sign('sha256', Buffer.from(content), { key: privateKey, dsaEncoding: 'ieee-p1363' })
     return `${content}.${signature.toString('base64url')}`

@@ -13,6 +13,9 @@ export type TokenProvider = () => string | AccessToken | Promise<string | Access
 
 /** OAUTHBEARER (RFC 7628, KIP-255): a token that an identity provider has signed says who the client is. */
 export function oauthBearerMechanism(token: TokenProvider, extensions: AccessToken['extensions'] = {}): SaslMechanism {
+  if (typeof extensions !== 'object' || extensions === null || Symbol.iterator in extensions) {
+    throw new SecurityConfigError("sasl.extensions must be a plain object, such as { logicalCluster: 'lkc-abc123' }")
+  }
   const invalid = findInvalidExtension(extensions)
   if (invalid !== undefined) {
     throw new SecurityConfigError(
@@ -26,7 +29,12 @@ export function oauthBearerMechanism(token: TokenProvider, extensions: AccessTok
     async authenticate({ send }) {
       const given = await token()
       const access: AccessToken = typeof given === 'string' ? { value: given } : given
-      const answer = await send(tokenMessage({ ...access, extensions: { ...extensions, ...access.extensions } }))
+      if (typeof access?.value !== 'string') {
+        throw new SecurityConfigError('the token function must return a string, or { value } with a string')
+      }
+      // A token that was read from a file ends with a line break.
+      const value = access.value.trim()
+      const answer = await send(tokenMessage({ value, extensions: { ...extensions, ...access.extensions } }))
       if (answer.length === 0) return
       // A token that is not taken is no error yet: the broker says why, and refuses once it knows that we have heard it.
       await send(Uint8Array.of(1))

@@ -51,6 +51,7 @@ export function saslMechanism(options: SaslOptions, world: SaslWorld): SaslMecha
       'GSSAPI needs the first part of the principal of the brokers: serviceName, often kafka',
     )
   }
+  warnOfUnknownOptions(name, options, world)
   if (name === 'AWS_MSK_IAM') return mskIamMechanism(options as MskIamLogin, world)
   if (name !== 'OAUTHBEARER') {
     const known = ['PLAIN', ...scramNames, 'OAUTHBEARER', 'GSSAPI', 'AWS_MSK_IAM'].join(', ')
@@ -60,8 +61,27 @@ export function saslMechanism(options: SaslOptions, world: SaslWorld): SaslMecha
     )
   }
   const { extensions } = options as OAuthBearer
-  if ('token' in options) return oauthBearerMechanism(options.token, extensions)
+  const { token } = options as { readonly token?: TokenProvider | string }
+  if (token) return oauthBearerMechanism(typeof token === 'function' ? token : () => token, extensions)
   return oauthBearerMechanism(providerTokens(options as ProviderLogin, world), extensions)
+}
+
+const tokenLoginOptions: Readonly<Record<string, readonly string[]>> = {
+  OAUTHBEARER: [
+    ...['extensions', 'token', 'tokenEndpointUrl', 'clientId', 'clientSecret', 'clientAssertion', 'assertion'],
+    ...['scope', 'isHeaderUrlEncoded', 'timeoutMs'],
+  ],
+  AWS_MSK_IAM: ['region', 'credentials', 'profile', 'roleArn', 'roleSessionName', 'timeoutMs', 'signer'],
+}
+
+/** These logins work without most of their options, so a misspelt one would change the identity unnoticed. */
+function warnOfUnknownOptions(mechanism: string, options: object, { logger }: SaslWorld): void {
+  const known = tokenLoginOptions[mechanism]
+  if (known === undefined) return
+  for (const [option, value] of Object.entries(options)) {
+    if (option === 'mechanism' || value === undefined || known.includes(option)) continue
+    logger?.warn({ mechanism, option, known }, 'ignoring an unknown option of sasl')
+  }
 }
 
 type ProviderLogin = ClientCredentials &

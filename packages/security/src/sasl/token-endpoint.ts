@@ -72,6 +72,8 @@ async function requestToken(
   const reasons = [answer.error, answer.error_description].filter((reason) => typeof reason === 'string')
   const why = `${maskUrlPasswords(url)} gives no token to ${asker}: ${[status, ...reasons].join(' ')}`
   // What the identity provider cannot do now it may do later; what it refuses it will refuse again.
+  // A success without a token or an error is the page of a proxy or of planned maintenance.
+  if (status < 300 && reasons.length === 0) throw new Error(`${why}, but the response has no access_token`)
   if (status >= 500 || status === 429 || status === 408) throw new Error(why)
   throw new KafkaError('SASL_AUTHENTICATION_FAILED', `${why}; ${advice}`)
 }
