@@ -79,3 +79,57 @@ it('gives each record of a loop its own error, cut to the limit', async () => {
     ['d', '5', 'Error: attempt 5'],
   ])
 })
+
+it('describes whatever a handler throws, without passwords', async () => {
+  const cycle = new Error('again')
+  cycle.cause = cycle
+  const thrown: Record<string, unknown> = {
+    aggregate: new AggregateError([new Error('connect ECONNREFUSED ::1:5432')], ''),
+    cycle,
+    getter: Object.defineProperty(new Error(), 'message', { get: () => JSON.parse('{') }),
+    response: { status: 503 },
+    url: new Error('cannot reach postgres://shop:hunter2@db/orders'),
+    wide: `x${'😀'.repeat(1_000)}`,
+  }
+  const letters = await work(Object.keys(thrown), (client, _, signal) =>
+    client
+      .shareConsumer({ ...options, signal })
+      .run({ eachRecord: ({ value }) => Promise.reject(thrown[String(value)]), onFailure: 'reject' }),
+  )
+  expect(letters.map(([, , error]) => error)).toEqual([
+    'AggregateError; caused by Error: connect ECONNREFUSED ::1:5432',
+    'Error: again',
+    'an error that cannot be read',
+    '503',
+    expect.stringMatching(/^Error: cannot reach postgres:(?!.*hunter2).*@db\/orders$/),
+    `x${'😀'.repeat(499)}`,
+  ])
+})
+
+it('outlasts an outage when the application calls run again after each failure', async () => {
+  const failures: unknown[] = []
+  const letters = await work(['a'], async (client, world, signal) => {
+    const worker = client.shareConsumer({ ...options, signal })
+    let isDown = true
+    void world.sleep(45_000).then(() => {
+      isDown = false
+    })
+    const eachRecord = () => (isDown ? Promise.reject(new Error('the database is down')) : undefined)
+    while (!signal.aborted) await worker.run({ eachRecord }).catch((error: unknown) => failures.push(error))
+  })
+  expect(failures).toHaveLength(4)
+  expect(letters).toEqual([])
+})
+
+it('takes a delay without an error, and rejects a misspelt one', async () => {
+  const counts: number[] = []
+  await work(['a'], async (client, _, signal) => {
+    for await (const job of client.shareConsumer({ ...options, signal })) {
+      counts.push(job.deliveryCount)
+      expect(() => job.retry('busy', { delay: 5 } as never)).toThrow('delay is not an option of retry')
+      expect(() => job.retry('busy', 5 as never)).toThrow('{ delayMs: 5000 }')
+      job.retry({ delayMs: 80_000 })
+    }
+  })
+  expect(counts).toEqual([1, 2])
+})

@@ -1,5 +1,6 @@
-import type { Random } from '@ottla/platform'
+import { maskUrlPasswords, type Random } from '@ottla/platform'
 import { backoffAfter } from '../backoff.ts'
+import { rejectUnknownOptions } from '../config/unknown-options.ts'
 import { ClientError } from '../errors.ts'
 
 /**
@@ -41,7 +42,8 @@ export function createRetryPolicy(options: ShareRetryOptions = {}, random: Rando
     ['multiplier', multiplier, 1],
     ['backoffMaxMs', backoffMaxMs, 0],
   ] as const) {
-    if (!isInRange(value, min)) throw invalid(`.${name}=${value}: expected a number from ${min} to ${DELAY_MS_MAX}`)
+    if (!isInRange(value, min))
+      throw invalid(`.${name}=${show(value)}: expected a number from ${min} to ${DELAY_MS_MAX}`)
   }
   return (deliveryCount) => {
     if (backoffMs === 0) return 0
@@ -50,9 +52,26 @@ export function createRetryPolicy(options: ShareRetryOptions = {}, random: Rando
   }
 }
 
-export function checkDelay(delayMs: number | undefined): void {
-  if (delayMs === undefined || isInRange(delayMs, 0)) return
-  throw new ClientError('invalid-argument', `delayMs=${delayMs}: expected a number from 0 to ${DELAY_MS_MAX}`)
+/** Checks the arguments of `retry` and `retryAll`. The options may be the only argument. */
+export function parseRetryArguments(error: unknown, options: unknown): { error: unknown; delayMs: number | undefined } {
+  if (options === undefined && isOnlyDelay(error)) return parseRetryArguments(undefined, error)
+  const given = options ?? {}
+  if (typeof given !== 'object') {
+    throw new ClientError('invalid-argument', `retry takes options such as { delayMs: 5000 }, not ${show(given)}`)
+  }
+  rejectUnknownOptions('retry', given, ['delayMs'])
+  const { delayMs } = given as { readonly delayMs?: number }
+  if (delayMs === undefined || isInRange(delayMs, 0)) return { error, delayMs }
+  throw new ClientError('invalid-argument', `delayMs=${show(delayMs)}: expected a number from 0 to ${DELAY_MS_MAX}`)
+}
+
+function isOnlyDelay(value: unknown): boolean {
+  if (typeof value !== 'object' || value === null || value instanceof Error) return false
+  return Object.keys(value).join() === 'delayMs'
+}
+
+function show(value: unknown): string {
+  return typeof value === 'string' ? JSON.stringify(value) : String(value)
 }
 
 function isInRange(value: unknown, min: number): boolean {
@@ -62,18 +81,34 @@ function isInRange(value: unknown, min: number): boolean {
 /** The text of an error in a dead letter. Causes are included, because `fetch failed` alone explains nothing. */
 export function describeFailure(error: unknown): string | undefined {
   if (error === undefined) return undefined
-  const parts = [describeOne(error)]
-  for (let at = error; at instanceof Error && at.cause !== undefined && parts.length <= CAUSES_MAX; at = at.cause!) {
-    parts.push(describeOne(at.cause))
+  const parts: string[] = []
+  const seen = new Set<unknown>()
+  try {
+    for (let at: unknown = error; at !== undefined && !seen.has(at) && parts.length <= CAUSES_MAX; at = causeOf(at)) {
+      seen.add(at)
+      parts.push(describeOne(at))
+    }
+  } catch {
+    // A getter of the error has thrown. The record still needs its verdict.
+    parts.push('an error that cannot be read')
   }
-  return parts.join('; caused by ').slice(0, ERROR_LENGTH_MAX)
+  // Drivers quote connection strings, and more people read dead letters than the worker's settings.
+  const masked = maskUrlPasswords(parts.join('; caused by ').slice(0, 4 * ERROR_LENGTH_MAX))
+  return masked.slice(0, ERROR_LENGTH_MAX).replace(/[\ud800-\udbff]$/, '')
+}
+
+function causeOf(error: unknown): unknown {
+  const { cause, errors } = Object(error) as { cause?: unknown; errors?: unknown }
+  return cause ?? (Array.isArray(errors) ? errors[0] : undefined)
 }
 
 /** Anything can be thrown, including objects that `String` cannot convert. */
 function describeOne(error: unknown): string {
   if (typeof error !== 'object' || error === null) return String(error)
-  const { name, message, code } = error as { name?: unknown; message?: unknown; code?: unknown }
-  // The AggregateError of a refused connection has only a code.
-  const parts = [name, message || code].filter((part) => typeof part === 'string' && part !== '')
+  const { name, message, code, status } = error as Record<string, unknown>
+  // The AggregateError of a refused connection has only a code, and a thrown HTTP response only a status.
+  const parts = [name, message || code || status].filter(
+    (part) => typeof part === 'number' || (typeof part === 'string' && part !== ''),
+  )
   return parts.length > 0 ? parts.join(': ') : 'an object without a message'
 }

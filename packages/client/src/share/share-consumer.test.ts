@@ -355,13 +355,15 @@ describe('run', () => {
       expect(told).toEqual(['accept 0-0', 'reject 1-1', 'accept 2-2', 'accept 3-5'])
     }))
 
-  it('releases the record and ends with the error where there is no onFailure', () =>
+  it('ends with the error if there is no onFailure, and releases the record after the backoff', () =>
     world.run(async () => {
       offer(0, 'a')
       const consumer = consume()
       const eachBatch = () => world.sleep(10).then(() => Promise.reject(new Error('bad')))
       await expect(consumer.run({ eachBatch, concurrency: 2 })).rejects.toThrow('bad')
       await consumer.commit()
+      expect(told).toEqual([])
+      await world.sleep(1_500)
       expect(told).toEqual(['release 0-0'])
     }))
 })

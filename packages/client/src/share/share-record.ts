@@ -1,7 +1,7 @@
 import type { RecordHeader } from '@ottla/protocol/record'
 import type { ConsumedRecord } from '../consumer/consumed-record.ts'
 import { ClientError } from '../errors.ts'
-import { checkDelay } from './retry-policy.ts'
+import { parseRetryArguments } from './retry-policy.ts'
 
 /** What the program decides about a record. */
 export type Verdict = 'accept' | 'release' | 'reject'
@@ -76,9 +76,8 @@ export class ShareRecord<K = Uint8Array, V = Uint8Array> implements ConsumedReco
    * @example
    * for await (const mail of worker) await deliver(mail.value).catch((error) => mail.retry(error))
    */
-  retry(error?: unknown, { delayMs }: RetryRecordOptions = {}): void {
-    checkDelay(delayMs)
-    this.#settle('release', { error, delayMs })
+  retry(error?: unknown, options?: RetryRecordOptions): void {
+    this.#settle('release', parseRetryArguments(error, options))
   }
 
   /** Marks the record as one that cannot be processed. The group does not get it again. The error goes into its dead letter. */
@@ -132,9 +131,8 @@ export class ShareBatch<K = Uint8Array, V = Uint8Array> implements Iterable<Shar
   }
 
   /** Releases the records that are not acknowledged yet after a backoff, like `ShareRecord.retry`. */
-  retryAll(error?: unknown, { delayMs }: RetryRecordOptions = {}): void {
-    checkDelay(delayMs)
-    this.#verdicts.settleRange(this.#start, this.#end, 'release', { error, delayMs })
+  retryAll(error?: unknown, options?: RetryRecordOptions): void {
+    this.#verdicts.settleRange(this.#start, this.#end, 'release', parseRetryArguments(error, options))
   }
 
   /** Rejects the records that are not acknowledged yet. The error goes into their dead letters. */

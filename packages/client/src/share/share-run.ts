@@ -13,7 +13,7 @@ export interface ShareRunOptions<R, B> {
   readonly concurrency?: number | undefined
   /**
    * What becomes of the unacknowledged records of a call that fails; `run` then goes on. `release` waits for the consumer's
-   * `retry` backoff. Without it they are released at once, and `run` ends with the error.
+   * `retry` backoff. Without it they are released in the same way, but `run` ends with the error.
    */
   readonly onFailure?: ShareFailurePolicy | undefined
 }
@@ -95,7 +95,8 @@ export async function runShareHandlers<Item>(
       delivery.settleRange(start, end, verdict, { error })
       reader.onFailure(error, first, verdict)
     } catch (fatal) {
-      delivery.settleRange(start, end, 'release', { error, delayMs: 0 })
+      // An application that calls `run` again in a loop must not use up the attempts at once.
+      delivery.settleRange(start, end, 'release', { error })
       failure ??= { error: fatal }
       reader.wake()
     }
