@@ -95,6 +95,16 @@ describe('FolderLock', () => {
       return { outcome: kernelLocks()!.tryLock(descriptor), close: () => closeSync(descriptor) }
     }
 
+    it('holds after someone has removed the lock file', () => {
+      const lock = FolderLock.take(folder)
+      rmSync(join(folder, '.lock'))
+      for (const _attempt of [1, 2]) {
+        expect(() => FolderLock.take(folder)).toThrow('is in use by a running process whose lock file was removed')
+      }
+      lock.release()
+      FolderLock.take(folder).release()
+    })
+
     it('takes over from a thread of this process that ended without a release', () => {
       const path = join(folder, '.lock')
       const lock = FolderLock.take(folder)

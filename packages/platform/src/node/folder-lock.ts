@@ -114,10 +114,10 @@ export class FolderLock {
 }
 
 export class FolderInUseError extends Error {
-  constructor(folder: string, pid: number) {
-    super(
-      `${folder} is in use by ${pid === UNKNOWN_HOLDER ? 'a process of another container or machine' : `process ${pid}`}`,
-    )
+  /** `holder` is a process id, or describes the process. */
+  constructor(folder: string, holder: number | string) {
+    const byId = holder === UNKNOWN_HOLDER ? 'a process of another container or machine' : `process ${holder}`
+    super(`${folder} is in use by ${typeof holder === 'string' ? holder : byId}`)
     this.name = 'FolderInUseError'
   }
 }
@@ -165,13 +165,35 @@ function takeKernelLock(path: string, kernel: KernelLocks, rules: Rules): Held |
       if (holder !== undefined) throw new FolderInUseError(rules.folder, holder)
       if (readLockFile(path)?.inode !== file.inode) continue
       writeOwner(descriptor)
+      const releaseDirectory = claimDirectory(dirname(path), kernel)
       isKept = true
-      return { fallbackReason: undefined, release: () => releaseKernelLock(path, descriptor, kernel) }
+      const release = () => {
+        releaseDirectory?.()
+        releaseKernelLock(path, descriptor, kernel)
+      }
+      if (releaseDirectory !== undefined) return { fallbackReason: undefined, release }
+      release()
+      throw new FolderInUseError(rules.folder, 'a running process whose lock file was removed')
     } finally {
       if (!isKept) closeSync(descriptor)
     }
   }
   return 'the file system has no stable inode numbers'
+}
+
+/**
+ * People delete a lock file that they take for stale, and the lock on it then excludes no one. A lock on the directory itself still
+ * does. Returns the function that releases it, or `undefined` if another process has one.
+ */
+function claimDirectory(directory: string, kernel: KernelLocks): (() => void) | undefined {
+  const descriptor = openSync(directory, 'r')
+  const release = () => {
+    kernel.unlock(descriptor)
+    closeSync(descriptor)
+  }
+  if (kernel.claimDirectory?.(descriptor) ?? true) return release
+  release()
+  return undefined
 }
 
 function releaseKernelLock(path: string, descriptor: number, kernel: KernelLocks): void {

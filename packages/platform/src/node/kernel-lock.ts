@@ -12,12 +12,19 @@ export interface KernelLocks {
   /** `unsupported` is the name of the error with which the kernel or the file system rejects locks. */
   tryLock(descriptor: number): 'locked' | 'busy' | { readonly unsupported: string }
   unlock(descriptor: number): void
+  /**
+   * Takes a shared lock on an open directory, which cannot have an exclusive one, and returns `false` if someone else has one too.
+   * Returns `true` if the file system has no locks on directories.
+   */
+  claimDirectory?(descriptor: number): boolean
 }
 
 /** A holder without a process id that is valid here, as in another container. */
 export const UNKNOWN_HOLDER = 0
 
+const F_OFD_GETLK = 36
 const F_OFD_SETLK = 37
+const F_RDLCK = 0
 const F_WRLCK = 1
 const F_UNLCK = 2
 /** `struct flock` on 64-bit Linux: the type, then zeros for "the whole file". */
@@ -28,11 +35,12 @@ export const kernelLocks = fromLibc(bind)
 
 function bind(libc: Libc): KernelLocks {
   const fcntl = libc.func('int fcntl(int, int, uint8_t *)')
-  const set = (descriptor: number, type: number) => {
+  const request = (type: number) => {
     const flock = Buffer.alloc(FLOCK_BYTES)
     flock.writeInt16LE(type)
-    return fcntl(descriptor, F_OFD_SETLK, flock) === 0
+    return flock
   }
+  const set = (descriptor: number, type: number) => fcntl(descriptor, F_OFD_SETLK, request(type)) === 0
   return {
     tryLock(descriptor) {
       if (set(descriptor, F_WRLCK)) return 'locked'
@@ -41,6 +49,11 @@ function bind(libc: Libc): KernelLocks {
     },
     // Closing is not enough: a child process that is being spawned shares the open file until its exec.
     unlock: (descriptor) => void set(descriptor, F_UNLCK),
+    claimDirectory(descriptor) {
+      const conflict = request(F_WRLCK)
+      if (!set(descriptor, F_RDLCK) || fcntl(descriptor, F_OFD_GETLK, conflict) !== 0) return true
+      return conflict.readInt16LE() === F_UNLCK
+    },
   }
 }
 
