@@ -25,7 +25,7 @@ export interface RestServerOptions {
   /** The SASL mechanisms that the brokers offer, where that is known. It saves trying each. */
   readonly saslMechanisms?: readonly string[] | undefined
   readonly registry?: RegistryClient | undefined
-  /** For a registry that knows Kafka's users: schemas are then registered with the caller's `Authorization` header. */
+  /** For a registry that knows Kafka's users: schemas are then registered and looked up with the caller's `Authorization` header. */
   readonly openRegistryAs?: ((authorization: string) => RegistryClient) | undefined
   /** With a certificate the proxy speaks HTTPS alone. */
   readonly tls?: TlsIdentity | undefined
@@ -123,7 +123,7 @@ function guardOf({ listener, allowedOrigins = [], allowedHosts = [], advertisedU
   const advertised = advertisedUrl === undefined ? [] : [new URL(advertisedUrl).host]
   return new WebGuard({
     serverName: 'the proxy',
-    originsSetting: '--allow-origin',
+    originsSetting: '--allow-origin or access.control.allow.origin',
     // A GET can consume records.
     rejectsLinks: true,
     origins: allowedOrigins,

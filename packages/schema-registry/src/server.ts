@@ -124,7 +124,7 @@ export class SchemaRegistryServer {
 function createGuard({ allowedOrigins = [], listeners, advertised }: SchemaRegistryServerOptions): WebGuard {
   return new WebGuard({
     serverName: 'the registry',
-    originsSetting: '--allow-origin',
+    originsSetting: '--allow-origin or access.control.allow.origin',
     origins: allowedOrigins,
     hosts: [...listeners, ...(advertised ? [advertised] : [])].map((endpoint) => reachable(endpoint).host),
     takesAnyHost: true,

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto'
 import { HttpError } from '@ottla/http-server'
 import type { Clock } from '@ottla/platform'
-import { type RegisteredSchema, type RegistryClient, RegistryClientError, type SchemaText } from '@ottla/serdes'
+import { type RegisteredSchema, type RegistryClient, RegistryClientError } from '@ottla/serdes'
 import {
   InvalidJsonError,
   InvalidSchemaError,
@@ -41,10 +41,15 @@ export interface SchemaWriter {
 
 export interface SchemasOptions {
   readonly registry: RegistryClient | undefined
-  /** Whether callers differ in their rights. They all share the proxy's login to the registry. */
+  /** Whether callers differ in their rights. Without `openRegistryAs`, they all share the proxy's login to the registry. */
   readonly hasLogins: boolean
   readonly openRegistryAs?: ((authorization: string) => RegistryClient) | undefined
   readonly clock: Clock
+}
+
+interface FoundSchema {
+  readonly subject: string
+  readonly schema: RegisteredSchema
 }
 
 const schemaTypes = { avro: 'AVRO', protobuf: 'PROTOBUF', jsonschema: 'JSON' } as const
@@ -100,8 +105,17 @@ export class Schemas {
     return { format, subject, id: schema.id, version: schema.version, write }
   }
 
-  async #find(caller: Caller, wanted: WantedSchema): Promise<{ subject: string; schema: RegisteredSchema }> {
-    const registry = this.requireRegistry()
+  /** Asks as the caller if the registry knows it: errors about a value name the fields of the schema, so they reveal it. */
+  async #find({ authorization }: Caller, wanted: WantedSchema): Promise<FoundSchema> {
+    const own = authorization === undefined ? undefined : this.#options.openRegistryAs?.(authorization)
+    try {
+      return await this.#findIn(own ?? this.requireRegistry(), wanted)
+    } finally {
+      own?.close()
+    }
+  }
+
+  async #findIn(registry: RegistryClient, wanted: WantedSchema): Promise<FoundSchema> {
     const { topic, part, text, id, version, format = 'avro' } = wanted
     const ownSubject = `${topic}-${part}`
     if (id !== undefined) {
@@ -116,17 +130,8 @@ export class Schemas {
     const given = { schema: text, schemaType: schemaTypes[format] }
     const subject = subjectOf(wanted, given)
     // The right to write a topic says nothing about other subjects.
-    if (subject === ownSubject || !this.#options.hasLogins) await this.#register(caller, subject, given)
+    if (subject === ownSubject || !this.#options.hasLogins) await registry.register(subject, given)
     return { subject, schema: await registry.lookUp(subject, given) }
-  }
-
-  async #register({ authorization }: Caller, subject: string, schema: SchemaText): Promise<void> {
-    const own = authorization === undefined ? undefined : this.#options.openRegistryAs?.(authorization)
-    try {
-      await (own ?? this.requireRegistry()).register(subject, schema)
-    } finally {
-      own?.close()
-    }
   }
 }
 
