@@ -1,3 +1,4 @@
+import { maskUrlPasswords } from '@ottla/platform'
 import { Command } from 'commander'
 import { exitCodesHelp } from './exit-code.ts'
 import { addProfileOption } from './profile/profile-option.ts'
@@ -28,7 +29,7 @@ ${exitCodesHelp}`,
 /** The parser's own exit code for a wrong command line is 1; ours is 2, so it throws and `report.ts` decides. */
 function throwInsteadOfExit(command: Command): void {
   command.exitOverride().showHelpAfterError('(add --help for what this command takes)')
-  command.configureOutput({ outputError: (text, write) => write(withGuess(command, text)) })
+  command.configureOutput({ outputError: (text, write) => write(maskUrlPasswords(withGuess(command, text))) })
   for (const child of command.commands) throwInsteadOfExit(child)
 }
 

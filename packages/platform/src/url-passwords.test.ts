@@ -9,6 +9,8 @@ it.each([
     'cannot reach htp://me@shop.example:p@ss/w:rd,1@[::1]:8081 now',
     'cannot reach htp://me@shop.example:[redacted]@[::1]:8081 now',
   ],
+  ['"ann:p@ss@registry:8081" is not valid', '"ann:[redacted]@registry:8081" is not valid'],
+  ['--url=ann:secret@a:8081,bob:secret@b:8081', '--url=ann:[redacted]@a:8081,bob:[redacted]@b:8081'],
   ['redis://:123456@cache', 'redis://:[redacted]@cache'],
   [
     'https://id.example/token?tenant=7&client_secret=abc&x=1',
@@ -26,13 +28,15 @@ it.each([
   'http://registry:8081/subjects/a@b/versions',
   'PLAINTEXT://kafka-1:9092,CONTROLLER://[::1]:9093',
   'ssh://git@host/repository',
+  'User:ann@EXAMPLE.COM',
+  'kafka-1:9093,2@kafka-2:9093',
   '1@kafka-1:9093,2@kafka-2:9093',
 ])('leaves %s unchanged', (text) => {
   expect(maskUrlPasswords(text)).toBe(text)
 })
 
 it('gets through a megabyte of separators', () => {
-  for (const piece of [':', '://a:', '?&']) {
+  for (const piece of [':', '://a:', '?&', ' a:@']) {
     const text = `://${piece.repeat(300_000)}`
     expect(maskUrlPasswords(text)).toHaveLength(text.length)
   }

@@ -3,6 +3,8 @@
  * next URL of a list. Digits before a slash are a port. An escape sequence is matched whole, so masked JSON stays valid.
  */
 const USER_INFO = /(:\/\/[^\s:/"[]*:)(?!\d+\/)(?:(?!:\/\/)(?:\\.|[^\s"\\])){1,4096}@/g
+/** `user:password@host:port` without a scheme. The port tells it from a principal, as in `User:ann@EXAMPLE.COM`. */
+const BARE_USER_INFO = /(?<=^|[\s"'=,])([\w.%-]{1,128}:)[^\s"'\\,/]{1,256}@(?=[\w.-]{1,253}:\d)/g
 const QUERY_SECRET =
   /([?&;][\w.-]{0,32}(?:password|pwd|secret|token|api[_-]?key|sig|signature)=)(?:\\[^nrt]|[^\s"'\\&;,]){1,4096}/gi
 
@@ -13,6 +15,7 @@ const QUERY_SECRET =
  * maskUrlPasswords('https://shop:s3cret@registry:8081') // 'https://shop:[redacted]@registry:8081'
  */
 export function maskUrlPasswords(text: string): string {
-  if (!text.includes('://')) return text
-  return text.replace(USER_INFO, '$1[redacted]@').replace(QUERY_SECRET, '$1[redacted]')
+  const masked = text.includes('@') ? text.replace(BARE_USER_INFO, '$1[redacted]@') : text
+  if (!masked.includes('://')) return masked
+  return masked.replace(USER_INFO, '$1[redacted]@').replace(QUERY_SECRET, '$1[redacted]')
 }

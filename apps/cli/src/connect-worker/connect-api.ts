@@ -1,3 +1,4 @@
+import { unescape as percentDecode } from 'node:querystring'
 import { HttpForwarder } from '@ottla/platform/node'
 import { InputError, UsageError } from '../report.ts'
 
@@ -19,7 +20,7 @@ export async function askConnect(
   const address = /^https?:\/\//i.test(url) ? url : `http://${url}`
   if (!URL.canParse(address)) throw new UsageError('--url is not a valid URL')
   const { origin, pathname, username, password } = new URL(address)
-  const credentials = user ?? (username && decodeURIComponent(`${username}:${password}`))
+  const credentials = user ?? (username && percentDecode(`${username}:${password}`))
   const headers = {
     accept: 'application/json',
     'content-type': 'application/json',

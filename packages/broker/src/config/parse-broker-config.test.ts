@@ -392,3 +392,12 @@ describe('withDynamicConfigs', () => {
     expect(problems).toEqual([{ name: 'max.connections', value: 'many', expected: 'a whole number of at least 0' }])
   })
 })
+
+it.each([
+  ['https://a.example:8081, http://ann:secret@b.example', []],
+  ['registry:8081', ['confluent.schema.registry.url']],
+  ['https://a.example,ftp://b.example', ['confluent.schema.registry.url']],
+])('warns if the registry URL %s cannot be used', (url, expected) => {
+  const { warnings } = parse({ 'confluent.schema.registry.url': url })
+  expect(warnings.flatMap(({ settings }) => settings)).toEqual(expected)
+})

@@ -65,11 +65,21 @@ function parseTexts(texts: Map<string, string>, options: ParseOptions): ParsedBr
   const open = known.allowInsecureListeners ? [] : openListeners(resolved.listeners, texts)
   if (open.length > 0 && known.allowInsecureListeners === false) lines.push(openListenersProblem(open))
   else if (open.length > 0) warnings.push({ message: OPEN_LISTENERS_WARNING, settings: open })
+  // Not a problem that stops the start, because only topics with schema validation need the registry.
+  if (known.confluentSchemaRegistryUrl?.split(',').some((url) => !isHttpUrl(url.trim()))) {
+    warnings.push({ message: REGISTRY_URL_WARNING, settings: ['confluent.schema.registry.url'] })
+  }
   if (lines.length === 0) {
     const layers: ConfigLayers = { static: texts, dynamicDefault: new Map(), dynamicBroker: new Map() }
     return { config: assemble(settings, resolved, layers), problems: [], warnings }
   }
   return { config: undefined, problems: lines, warnings }
+}
+
+const REGISTRY_URL_WARNING = 'not a list of http:// or https:// URLs; topics with schema validation accept no records'
+
+function isHttpUrl(text: string): boolean {
+  return /^https?:\/\//i.test(text) && URL.canParse(text)
 }
 
 /**

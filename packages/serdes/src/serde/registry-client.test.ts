@@ -58,6 +58,8 @@ it('says which node failed, once it has asked often enough, and keeps the failur
 })
 
 it('refuses what is not an address of a registry', () => {
+  expect(() => new RegistryClient({ urls: 'ann:secret@registry' })).toThrow('"ann:[redacted]@registry" is not a valid')
+  expect(() => new RegistryClient({ urls: 'http://ann:100%@registry' }).close()).not.toThrow()
   expect(() => new RegistryClient({ urls: 'localhost:8081' })).toThrow('"localhost:8081" is not a valid address')
   expect(() => new RegistryClient({ urls: [] })).toThrow('names no node')
 })

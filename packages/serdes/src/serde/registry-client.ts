@@ -1,3 +1,4 @@
+import { unescape as percentDecode } from 'node:querystring'
 import type { Clock, TlsClientOptions } from '@ottla/platform'
 import { maskUrlPasswords } from '@ottla/platform'
 import { ForwardingError, HttpForwarder, NodeClock, NodeRandom } from '@ottla/platform/node'
@@ -128,7 +129,7 @@ export class RegistryClient {
         ? `${username}:${password}`
         : urlUser === ''
           ? undefined
-          : `${decodeURIComponent(urlUser)}:${decodeURIComponent(urlPassword)}`
+          : `${percentDecode(urlUser)}:${percentDecode(urlPassword)}`
     this.#login = login === undefined ? undefined : `Basic ${Buffer.from(login).toString('base64')}`
     this.#http = new HttpForwarder({
       timeoutMs,
@@ -285,8 +286,9 @@ function queryOf(options: LookUpOptions): string {
 function nodeAt(text: string): URL {
   const url = URL.canParse(text.trim()) ? new URL(text.trim()) : undefined
   if (url?.protocol === 'http:' || url?.protocol === 'https:') return url
+  const shown = text.includes('://') ? maskUrlPasswords(text) : text.replace(/:.*@/s, ':[redacted]@')
   throw new TypeError(
-    `${JSON.stringify(maskUrlPasswords(text))} is not a valid address of a registry; it begins with http:// or https://`,
+    `${JSON.stringify(shown)} is not a valid address of a registry; it begins with http:// or https://`,
   )
 }
 
