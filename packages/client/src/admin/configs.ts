@@ -11,6 +11,7 @@ import { ConnectionError } from '../connection/connection-error.ts'
 import type { Router } from '../routing.ts'
 import { askEach, type Place } from './ask-each.ts'
 import { Codes, type WordOf } from './codes.ts'
+import { indexBy } from './index-by.ts'
 import { type Outcome, outcomesOf } from './outcome.ts'
 import { throwIfFailed } from './throw-if-failed.ts'
 import type { CheckOptions } from './topics.ts'
@@ -110,8 +111,9 @@ export class ConfigAdmin {
         const unknownTags = includeTimes && hasTags ? asExtension(settingTimeQuery, {}) : []
         const request = { resources: wanted, includeSynonyms, includeDocumentation, unknownTags }
         const { results } = await connection.send(describeConfigsApi, request)
+        const byResource = indexBy(results, resourceKey)
         return asked.map((resource) => {
-          const result = results.find(isOf(resource))
+          const result = byResource.get(resourceKey(configRequestOf(resource)))
           return result && (errorOf(result, resource) ?? { settings: result.configs.map(settingOf) })
         })
       },
@@ -159,8 +161,9 @@ export class ConfigAdmin {
           })),
         }))
         const { responses } = await connection.send(incrementalAlterConfigsApi, { resources, validateOnly })
+        const byResource = indexBy(responses, resourceKey)
         return asked.map(({ resource }) => {
-          const result = responses.find(isOf(resource))
+          const result = byResource.get(resourceKey(configRequestOf(resource)))
           return result && (errorOf(result, resource) ?? {})
         })
       },
@@ -207,8 +210,8 @@ export function configRequestOf({ type, name }: ConfigResource): Named {
   return { resourceType: resourceTypes.codeOf(type), resourceName: name }
 }
 
-function isOf({ type, name }: ConfigResource): (result: Named) => boolean {
-  return (result) => result.resourceName === name && result.resourceType === resourceTypes.codeOf(type)
+function resourceKey({ resourceType, resourceName }: Named): string {
+  return `${resourceType} ${resourceName}`
 }
 
 function errorOf(

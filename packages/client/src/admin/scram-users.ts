@@ -5,6 +5,7 @@ import type { Router } from '../routing.ts'
 import { askEach, atAny, atController } from './ask-each.ts'
 import { Codes } from './codes.ts'
 import { inRounds } from './in-rounds.ts'
+import { indexBy } from './index-by.ts'
 import { type Outcome, outcomesOf } from './outcome.ts'
 import { throwIfFailed } from './throw-if-failed.ts'
 
@@ -96,8 +97,9 @@ export class ScramUserAdmin {
           ({ name }) => name,
           async (chosen) => {
             const response = await connection.send(alterUserScramCredentialsApi, requestOf(chosen))
+            const byUser = indexBy(response.results, ({ user }) => user)
             return chosen.map(({ name }) => {
-              const result = response.results.find(({ user }) => user === name)
+              const result = byUser.get(name)
               return result && (KafkaError.fromCode(result.errorCode, result.errorMessage ?? name) ?? {})
             })
           },

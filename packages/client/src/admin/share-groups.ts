@@ -10,6 +10,7 @@ import type { Router } from '../routing.ts'
 import { askEach, atCoordinators } from './ask-each.ts'
 import { partitionsOf } from './group-descriptions.ts'
 import type { WantedOffsets } from './group-offsets.ts'
+import { indexBy } from './index-by.ts'
 import { type Outcome, outcomesOf } from './outcome.ts'
 import { byPartition, errorAt, nameOf } from './partition-results.ts'
 
@@ -53,8 +54,9 @@ export class ShareGroupAdmin {
       place: atCoordinators(this.#router, 'group', (groupId) => groupId),
       ask: async (connection, asked, place) => {
         const { groups } = await connection.send(shareGroupDescribeApi, { groupIds: [...asked] })
+        const byId = indexBy(groups, (group) => group.groupId)
         return asked.map((groupId) => {
-          const group = groups.find((one) => one.groupId === groupId)
+          const group = byId.get(groupId)
           if (group === undefined) return undefined
           const { groupState: state, assignorName: assignor, groupEpoch: epoch, assignmentEpoch } = group
           const members = group.members.map((member) => ({
@@ -94,8 +96,9 @@ export class ShareGroupAdmin {
                 })),
         }))
         const { groups } = await connection.send(describeShareGroupOffsetsApi, { groups: requested })
+        const byId = indexBy(groups, (group) => group.groupId)
         return asked.map(({ groupId }) => {
-          const group = groups.find((one) => one.groupId === groupId)
+          const group = byId.get(groupId)
           if (group === undefined) return undefined
           const offsets = group.topics.flatMap(({ topicName: topic, partitions }) =>
             partitions.map((result): Outcome<TopicPartition, ShareOffset> => {
@@ -153,8 +156,9 @@ export class ShareGroupAdmin {
         const request = { groupId, topics: topics.map((topicName) => ({ topicName })) }
         const response = await connection.send(deleteShareGroupOffsetsApi, request)
         const whole = KafkaError.fromCode(response.errorCode, response.errorMessage ?? `group ${groupId}`)
+        const byTopic = indexBy(response.responses, ({ topicName }) => topicName)
         const errors = topics.map((topic) => {
-          const result = response.responses.find(({ topicName }) => topicName === topic)
+          const result = byTopic.get(topic)
           return KafkaError.fromCode(result?.errorCode ?? -1, result?.errorMessage ?? topic)
         })
         return [whole ?? { errors }]

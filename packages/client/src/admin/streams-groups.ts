@@ -2,6 +2,7 @@ import { KafkaError } from '@ottla/protocol'
 import { type StreamsGroupDescribeResponse, streamsGroupDescribeApi } from '@ottla/protocol/messages'
 import type { Router } from '../routing.ts'
 import { askEach, atCoordinators } from './ask-each.ts'
+import { indexBy } from './index-by.ts'
 import { type Outcome, outcomesOf } from './outcome.ts'
 
 export interface StreamsGroupDescription {
@@ -61,8 +62,9 @@ export async function describeStreamsGroups(
     place: atCoordinators(router, 'group', (groupId) => groupId),
     ask: async (connection, asked, place) => {
       const { groups } = await connection.send(streamsGroupDescribeApi, { groupIds: [...asked] })
+      const byId = indexBy(groups, (group) => group.groupId)
       return asked.map((groupId) => {
-        const group = groups.find((one) => one.groupId === groupId)
+        const group = byId.get(groupId)
         if (group === undefined) return undefined
         const error = KafkaError.fromCode(group.errorCode, group.errorMessage ?? `group ${groupId}`)
         return error ?? descriptionOf(group, Number(place))

@@ -10,6 +10,7 @@ import { byTopic, placeOf, type TopicPartition } from '../consumer/offsets/topic
 import type { TopicMetadata } from '../metadata.ts'
 import type { Router } from '../routing.ts'
 import { askEach, atController, atLeaders } from './ask-each.ts'
+import { indexBy } from './index-by.ts'
 import { type Outcome, outcomesOf } from './outcome.ts'
 import { type DescribeTopicsOptions, describeTopics, type TopicDescription } from './topic-descriptions.ts'
 
@@ -106,9 +107,11 @@ export class TopicAdmin {
           // Older versions know names only, and are not used where there is an id.
           ...(names.length === asked.length && { topicNames: names }),
         })
+        const byName = indexBy(response.responses, (one) => one.name)
+        const byId = indexBy(response.responses, (one) => one.topicId)
         return asked.map((topic) => {
           const [name, id] = typeof topic === 'string' ? [topic] : [undefined, topic.id]
-          const result = response.responses.find((one) => (id === undefined ? one.name === name : one.topicId === id))
+          const result = id === undefined ? byName.get(name ?? null) : byId.get(id)
           const detail = result?.errorMessage ?? name ?? `topic id ${id}`
           return result && (KafkaError.fromCode(result.errorCode, detail) ?? {})
         })
