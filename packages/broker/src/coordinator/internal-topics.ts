@@ -1,11 +1,11 @@
-import type { Clock } from '@ottla/platform'
+import { type Clock, type Logger, rateLimited } from '@ottla/platform'
 import { coordinatorPartition, errorNameOf, KafkaError } from '@ottla/protocol'
 import { createTopicsRequest } from '@ottla/protocol/messages'
 import type { BrokerConfig } from '../config/index.ts'
 import type { Controller } from '../controller/controller.ts'
 import type { MetadataImage } from '../metadata/image.ts'
 import { imageWhere } from '../metadata/image-wait.ts'
-import { CONSUMER_OFFSETS, SHARE_GROUP_STATE, type TRANSACTION_STATE } from '../metadata/internal-topic.ts'
+import { CONSUMER_OFFSETS, SHARE_GROUP_STATE, TRANSACTION_STATE } from '../metadata/internal-topic.ts'
 import type { MetadataPublisher } from '../metadata/publisher.ts'
 
 export type CoordinatorTopic = typeof CONSUMER_OFFSETS | typeof TRANSACTION_STATE | typeof SHARE_GROUP_STATE
@@ -20,9 +20,18 @@ export interface CoordinatorPlace {
 /** How long the controller may take to create a topic that a request needs. */
 const CREATE_TIMEOUT_MS = 30_000
 const CREATE_VERSION = 7
+/** Clients ask for their coordinator several times a second. */
+const LOG_INTERVAL_MS = 60_000
+
+const replicationSettings: Readonly<Record<CoordinatorTopic, string>> = {
+  [CONSUMER_OFFSETS]: 'offsets.topic.replication.factor',
+  [TRANSACTION_STATE]: 'transaction.state.log.replication.factor',
+  [SHARE_GROUP_STATE]: 'share.coordinator.state.topic.replication.factor',
+}
 
 export interface InternalTopicsOptions {
   readonly clock: Clock
+  readonly logger: Logger
   readonly controller: Controller
   readonly metadata: MetadataPublisher
   readonly config: () => BrokerConfig
@@ -34,6 +43,8 @@ export interface InternalTopicsOptions {
  */
 export class InternalTopics {
   readonly #clock: Clock
+  readonly #logger: Logger
+  readonly #limitedLoggers = new Map<CoordinatorTopic, Logger>()
   readonly #controller: Controller
   readonly #metadata: MetadataPublisher
   readonly #config: () => BrokerConfig
@@ -41,6 +52,7 @@ export class InternalTopics {
 
   constructor(options: InternalTopicsOptions) {
     this.#clock = options.clock
+    this.#logger = options.logger
     this.#controller = options.controller
     this.#metadata = options.metadata
     this.#config = options.config
@@ -48,10 +60,21 @@ export class InternalTopics {
 
   /** Rejects with the `KafkaError` that kept the topic from being made. */
   async placeOf(topic: CoordinatorTopic, key: string): Promise<CoordinatorPlace> {
-    const image = await this.#ensure(topic)
+    const image = await this.#ensure(topic).catch((error: unknown) => {
+      if (error instanceof KafkaError) this.#logFailure(topic, error)
+      throw error
+    })
     const { partitions } = image.topicsByName.get(topic)!
     const partition = coordinatorPartition(key, partitions.length)
     return { partition, brokerId: partitions[partition]!.leader }
+  }
+
+  #logFailure(topic: CoordinatorTopic, { errorName, message }: KafkaError): void {
+    const logger = this.#limitedLoggers.get(topic) ?? rateLimited(this.#logger, this.#clock, LOG_INTERVAL_MS)
+    this.#limitedLoggers.set(topic, logger)
+    const setting = `${replicationSettings[topic]}=${topicFor(topic, this.#config()).replicationFactor}`
+    const advice = errorName === 'INVALID_REPLICATION_FACTOR' && { remedy: `start more brokers, or lower ${setting}` }
+    logger.warn({ topic, errorName, reason: message, ...advice }, 'creating the topic of a coordinator failed')
   }
 
   async #ensure(topic: CoordinatorTopic): Promise<MetadataImage> {

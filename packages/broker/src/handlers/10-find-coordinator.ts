@@ -60,7 +60,7 @@ async function find(key: string, keyType: number, { access, broker, connection, 
     return { errorCode: errorCodes.NONE, errorMessage, nodeId: brokerId, host, port }
   } catch (error) {
     if (!(error instanceof KafkaError)) throw error
-    broker.logger.warn({ keyType, error }, 'creating the topic of a coordinator failed')
+    // `InternalTopics` has logged the reason.
     return nowhere('COORDINATOR_NOT_AVAILABLE')
   }
 }

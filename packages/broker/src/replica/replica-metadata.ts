@@ -1,4 +1,4 @@
-import type { Clock, Logger } from '@ottla/platform'
+import { type Clock, type Logger, rateLimited } from '@ottla/platform'
 import { METADATA_TOPIC_ID, type Uuid, ZERO_UUID } from '@ottla/protocol'
 import { type LogManager, StorageError } from '@ottla/storage'
 import type { BrokerConfig, TopicConfig } from '../config/index.ts'
@@ -8,6 +8,8 @@ import type { Followers } from './followers.ts'
 import type { LocalReplicas } from './local-replicas.ts'
 import { logConfigOf, topicConfigIn } from './log-config.ts'
 import { type InSyncReplicas, Partition } from './partition.ts'
+
+const RETRY_LOG_INTERVAL_MS = 60_000
 
 export interface ReplicaMetadataOptions {
   readonly replicas: LocalReplicas
@@ -27,6 +29,8 @@ export interface ReplicaMetadataOptions {
  */
 export class ReplicaMetadata {
   readonly #options: ReplicaMetadataOptions
+  /** For errors that pass, such as a full disk: each partition tries again every `RETRY_MS`. */
+  readonly #retryLogger: Logger
   #image: MetadataImage | undefined
   /** Replicas that were made before this start and whose logs have not been found. */
   readonly #known = new Set<string>()
@@ -36,6 +40,7 @@ export class ReplicaMetadata {
 
   constructor(options: ReplicaMetadataOptions) {
     this.#options = options
+    this.#retryLogger = rateLimited(options.logger, options.clock, RETRY_LOG_INTERVAL_MS)
   }
 
   /** At a start, when the logs in the folders are open: the whole image at once. */
@@ -145,7 +150,9 @@ export class ReplicaMetadata {
       if (this.#isStopped) return
       this.#resignWithoutLog(topic, number, image, config)
       if (error.isPassing) logs.later(RETRY_MS, () => this.#tryAgain(topic.id, number))
-      logger.error({ topic: topic.name, partition: number, error }, 'log cannot be opened')
+      const fields = { topic: topic.name, partition: number, error }
+      if (error.isPassing) this.#retryLogger.error(fields, 'log cannot be opened')
+      else logger.error(fields, 'log cannot be opened')
     }
   }
 
