@@ -104,9 +104,14 @@ export async function runBroker(args: readonly string[], options: StartOptions =
     if (broker === undefined) return
     if (monitoring !== undefined) monitoring.broker = broker
     const companionLines = await companions.bannerLines().catch(async (error: unknown) => {
+      if (stop.signal.aborted) {
+        logger.warn({ error }, 'a program beside the broker did not start before the stop')
+        return undefined
+      }
       await broker.stop()
       throw error
     })
+    if (companionLines === undefined || stop.signal.aborted) return
     // In a terminal the banner says the same in the next line.
     if (!(process.stdout.isTTY && process.stderr.isTTY)) logger.info(factsOf(broker), 'started')
     process.stdout.write(bannerOf(broker, config, monitoring, companionLines))

@@ -1,3 +1,4 @@
+import { setTimeout } from 'node:timers/promises'
 import type { Broker, BrokerConfig } from '@ottla/broker'
 import { type Endpoint, isLoopback, NetworkError, type Platform } from '@ottla/platform'
 import { type BrokerArguments, BrokerArgumentsError } from '../broker-arguments.ts'
@@ -16,6 +17,9 @@ export interface CompanionsOptions {
 
 const OPEN_WARNING =
   'INSECURE: anyone who can reach this program acts with the permissions of the --with-config user; add --with-auth to require a login'
+
+/** How long a stop waits for programs that are still starting. They may be waiting for a cluster that never becomes ready. */
+const START_GRACE_MS = 3_000
 
 /** The programs that `--with` names. They start when the broker has, and stop before it. */
 export class Companions {
@@ -57,9 +61,16 @@ export class Companions {
     return Promise.all([...this.#starting.keys()].map(lineOf))
   }
 
+  /** A program that has not started within the grace period is left to end with the process. */
   async stop(): Promise<void> {
-    for (const companion of [...this.#starting.values()].reverse()) {
-      await (await companion.catch(() => undefined))?.stop()
+    const graceEnded = setTimeout(START_GRACE_MS, 'starting' as const, { ref: false })
+    for (const [program, starting] of [...this.#starting].reverse()) {
+      // `bannerLines` reports a failed start.
+      const [outcome] = await Promise.allSettled([Promise.race([starting, graceEnded])])
+      if (outcome.status === 'rejected') continue
+      if (outcome.value !== 'starting') await outcome.value?.stop()
+      else
+        this.#options.platform.logger.warn({ program }, 'stopping without waiting for a program that is still starting')
     }
   }
 

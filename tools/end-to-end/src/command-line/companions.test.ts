@@ -120,6 +120,16 @@ test('with --with-auth, callers of the registry and Connect log in as users of t
   const record = { value_schema: '"long"', records: [{ value: 7 }] }
   const produced = await send('shop:p:1', `${rest}/topics/orders`, record, 'application/vnd.kafka.avro.v2+json')
   expect(await produced.json()).toMatchObject({ offsets: [{ offset: 0 }] })
+
+  // The proxy shows a caller no schema that the registry would hide from it.
+  const salary = { type: 'record', name: 'Salary', fields: [{ name: 'bonus', type: 'int' }] }
+  const hidden = await send('node:n', `${registry}/subjects/bonuses-value/versions`, { schema: JSON.stringify(salary) })
+  const byId = { value_schema_id: ((await hidden.json()) as { id: number }).id, records: [{ value: {} }] }
+  const rejected = await send('shop:p:1', `${rest}/topics/orders`, byId, 'application/vnd.kafka.avro.v2+json')
+  expect(await rejected.json()).toMatchObject({ message: expect.stringContaining('not found') })
+  const bySubject = { value: { subject: 'bonuses-value', data: {} } }
+  const records = await send('shop:p:1', `${cluster}/topics/orders/records`, bySubject)
+  expect(await records.text()).toContain("Subject 'bonuses-value' not found")
   expect(await (await send('shop:p:1', `${registry}/subjects`)).json()).toEqual(['orders-key', 'orders-value'])
   expect(await (await send('guest:g', `${registry}/subjects`)).json()).toEqual([])
   expect(await statusOf('guest:g', `${registry}/schemas/ids/1`)).toBe(404)
@@ -139,4 +149,15 @@ test('a program that needs a login and has none stops the start and names the op
   expect(stderr).toContain(
     '--with schema-registry has to log in, because the listener has SASL_PLAINTEXT; --with-config',
   )
+})
+
+test('SIGTERM stops a broker whose programs wait for a coordinator that cannot be created', async () => {
+  const program = withArguments('--with', 'schema-registry=127.0.0.1:0', '--with', 'connect=127.0.0.1:0')
+  const broker = await BrokerProcess.launch(program, { settings: { 'offsets.topic.replication.factor': '3' } })
+  onTestFinished(() => broker.dispose())
+  await vi.waitFor(() => expect(broker.output).toContain('offsets.topic.replication.factor=3'), 120_000)
+  await broker.stop()
+  expect(broker.output).toContain('stopping without waiting for a program that is still starting')
+  expect(broker.output).not.toContain('ready in')
+  expect(broker.output.match(/creating the topic of a coordinator failed/g)).toHaveLength(1)
 })
