@@ -28,7 +28,13 @@ const plain: ShownRecord = {
   valueJson: JSON.stringify(value),
   headers: [],
 }
-const avro = { ...plain, avroBranches: ['string', 'int', 'long', 'array', 'map', 'shop.Address'] }
+const avro: ShownRecord = {
+  ...plain,
+  avro: {
+    branches: ['string', 'int', 'long', 'array', 'map', 'shop.Address'],
+    standardJson: (part) => (part === 'key' ? '{"string":"k1"}' : '{"at":1700000000000}'),
+  },
+}
 
 it.each([
   [
@@ -55,6 +61,7 @@ it.each([
       'value.tags.map((tag) => tag).length == 1',
     ],
   ],
+  ['its JSON encoding as text', ['JSON.parse(keyText).string == "k1"', 'valueText.includes("1700000000000")']],
   [
     'no wrapper of another branch',
     ['value.event["shop.Paid"].id == 1', '!value.event["shop.Address"]', '!value.event.string'],
@@ -69,6 +76,9 @@ it.each([
       'value.day.int == 19675',
       'timestamp - value.at === 5000',
       'value.at < Date.now()',
+      'value.at < (Date.now() - 1000)',
+      'Date.parse("2023-01-01") < value.at',
+      'new Date("2023-01-01").getTime() < value.at',
       'value.lines.some((line) => line.at >= 1.7e12)',
       'value.lines[0].at > 0',
       '"value.at > 1".length == 12',
@@ -84,4 +94,18 @@ it.each([
 it('leaves records that are not Avro as they are, also after one that is', async () => {
   const filter = await ScriptFilter.compile('value.note.string === "gift" || value.at > 0')
   expect([filter.matches(avro), filter.matches(plain)]).toEqual([true, false])
+})
+
+it.each([
+  ['"abc"', `key === "abc" && keyText === '"abc"'`],
+  ['"{\\"a\\":1}"', 'typeof key == "string" && key.length == 7'],
+  ['"abc"', `key == '"abc"'`],
+  ['"abc"', String.raw`"\"abc\"" == key`],
+  ['"abc"', 'JSON.parse(key) == "abc"'],
+  ['9007199254740993', 'key === "9007199254740993"'],
+  ['"2023-11-14T22:13:20.000Z"', 'key == 1700000000000 && key > "2023-11"'],
+])('finds the decoded key %s by %s', async (keyJson, expression) => {
+  const standardJson = () => undefined
+  const filter = await ScriptFilter.compile(expression)
+  expect(filter.matches({ ...plain, keyJson, avro: { branches: [], standardJson } })).toBe(true)
 })

@@ -11,19 +11,20 @@ const NAME = String.raw`[\p{L}_$][\p{L}\d_$]*`
 const PATH = String.raw`${NAME}(?:\??\.${NAME}|(?:\?\.)?\[(?:${STRING}|\w+)\])`
 const COMPARISON = '(?:[<>]=?|[=!]==?)'
 
-/** Wraps each member path that the expression compares with a number or uses in arithmetic in a call of `STORED_NUMBER`. */
+/** Wraps each member path, `key` or `value` that the expression compares with a number or uses in arithmetic in a call of `STORED_NUMBER`. */
 export function withStoredNumbers(expression: string): string {
   // A Date that is turned into a string is meant to be compared with the readable form.
   const date = /toISOString|toJSON/.test(expression) ? '' : String.raw`|Date\.|new Date`
   const numberAfter = new RegExp(
-    String.raw`^\s*(?:${COMPARISON}\s*(?:-?\d|timestamp\b${date})|[-*%](?![-=])|[+/]\s*\d)`,
+    String.raw`^\s*(?:${COMPARISON}[\s(+]*(?:-?\d|timestamp\b${date})|[-*%](?![-=])|[+/]\s*\d)`,
   )
+  const dateCall = date && String.raw`|(?:new Date|Date\.\w+)\([^()]*\)(?:\.getTime\(\))?`
   const numberBefore = new RegExp(
-    String.raw`(?:(?:\b\d[\d_.e]*|\btimestamp|Date\.now\(\))\s*${COMPARISON}|(?<!-)-|\*)\s*$`,
+    String.raw`(?:(?:\b\d[\d_.e]*|\btimestamp|Date\.now\(\)${dateCall})[\s)]*${COMPARISON}|(?<!-)-|\*)\s*$`,
   )
-  const tokens = new RegExp(String.raw`${STRING}|(?<![\p{L}\d_$.])(${PATH}+)`, 'gu')
+  const tokens = new RegExp(String.raw`${STRING}|(?<![\p{L}\d_$.])(${PATH}+|(?:key|value)(?![\p{L}\d_$]))`, 'gu')
   return expression.replace(tokens, (token, path: string | undefined, at: number) => {
-    const [before, after] = [expression.slice(Math.max(0, at - 60), at), expression.slice(at + token.length)]
+    const [before, after] = [expression.slice(Math.max(0, at - 100), at), expression.slice(at + token.length)]
     if (path === undefined || /^\s*(?:[([.]|\?\.)/.test(after)) return token
     return numberAfter.test(after) || numberBefore.test(before) ? `${STORED_NUMBER}(${path})` : token
   })
@@ -55,8 +56,8 @@ export const AVRO_ADAPTER = String.raw`(() => {
       const isWrapper = another === undefined && (isScalarName(key) || key === 'array' || (name !== 'map' && /\.|^map$/.test(key)))
       return isWrapper || isScalarName(name) ? undefined : value
     }
-    // A key or value that is not an object or an array arrives as its JSON text.
-    const plain = wholeTexts.includes(value) ? parsedOrSame(value) : value
+    // A key or value that is a number or a boolean arrives as its JSON text.
+    const plain = name !== 'string' && wholeTexts.includes(value) ? parsedOrSame(value) : value
     return name === 'int' || name === 'long' ? storedNumber(plain) : plain
   }
   const select = (names, texts) => {

@@ -3,12 +3,33 @@ import { bufferOf, type ShownRecord } from './shown-record.ts'
 const textOf = (bytes: Uint8Array | null) => (bytes === null ? null : bufferOf(bytes).toString())
 const hexOf = (bytes: Uint8Array | null) => (bytes === null ? null : bufferOf(bytes).toString('hex'))
 
+/** The JSON encoding of Avro, so that a text search does not depend on how the record is shown. */
+const unparsed = (record: ShownRecord, part: 'key' | 'value') =>
+  record.avro?.standardJson(part) ?? record[`${part}Json`] ?? textOf(record[part])
+
+/** A decoded string is passed in an array, which tells the engine not to parse it again. */
+function parsable(record: ShownRecord, part: 'key' | 'value', expression: string): string | null | [string] {
+  const json = record[`${part}Json`]
+  if (json === undefined) return textOf(record[part])
+  return json.startsWith('"') && !EXPECTS_QUOTES[part].test(expression) ? [JSON.parse(json)] : json
+}
+
+/** Matches `key == '"abc"'`, `key.startsWith('"a')` and `JSON.parse(key)`, which are about the JSON text of a string. */
+function expectsQuotes(name: string): RegExp {
+  const variable = String.raw`(?<![\w$.])${name}\b`
+  const before = String.raw`${variable}\s*(?:[=!]==?|\??\.startsWith\()\s*(?:['\x60]"|"\\"|JSON\.stringify)`
+  const after = String.raw`(?:"['\x60]|\\"")\s*[=!]==?\s*${variable}(?![.[?])`
+  return new RegExp(String.raw`${before}|${after}|JSON\.parse\(\s*${name}\s*\)`)
+}
+
+const EXPECTS_QUOTES = { key: expectsQuotes('key'), value: expectsQuotes('value') }
+
 /** What an expression can name. `key` and `value` are parsed in the engine, where they are JSON. */
-const variables: Readonly<Record<string, (record: ShownRecord) => unknown>> = {
-  key: (record) => record.keyJson ?? textOf(record.key),
-  value: (record) => record.valueJson ?? textOf(record.value),
-  keyText: (record) => record.keyJson ?? textOf(record.key),
-  valueText: (record) => record.valueJson ?? textOf(record.value),
+const variables: Readonly<Record<string, (record: ShownRecord, expression: string) => unknown>> = {
+  key: (record, expression) => parsable(record, 'key', expression),
+  value: (record, expression) => parsable(record, 'value', expression),
+  keyText: (record) => unparsed(record, 'key'),
+  valueText: (record) => unparsed(record, 'value'),
   keyHex: (record) => hexOf(record.key),
   valueHex: (record) => hexOf(record.value),
   headers: (record) => Object.fromEntries(record.headers.map(({ key, value }) => [key, textOf(value)])),
@@ -24,7 +45,7 @@ export const VARIABLE_NAMES: readonly string[] = Object.keys(variables)
 export interface FilterInput extends Pick<ShownRecord, 'topic' | 'partition' | 'offset'> {
   /** An array with the value of each variable that the expression names. */
   readonly json: string
-  /** For readable Avro: those of the record's `avroBranches` that the expression mentions. */
+  /** For readable Avro: those of the record's unwrapped branches that the expression mentions. */
   readonly avroBranches?: readonly string[] | undefined
 }
 
@@ -34,6 +55,12 @@ export function variablesIn(expression: string): string[] {
 
 export function filterInputOf(record: ShownRecord, names: readonly string[], expression: string): FilterInput {
   const { topic, partition, offset } = record
-  const avroBranches = record.avroBranches?.filter((name) => expression.includes(name))
-  return { topic, partition, offset, avroBranches, json: JSON.stringify(names.map((name) => variables[name]!(record))) }
+  const avroBranches = record.avro?.branches.filter((name) => expression.includes(name))
+  return {
+    topic,
+    partition,
+    offset,
+    avroBranches,
+    json: JSON.stringify(names.map((name) => variables[name]!(record, expression))),
+  }
 }

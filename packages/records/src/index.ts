@@ -8,6 +8,14 @@ export { compactOf, elementsOf, endOfString, type JsonMember, membersOf } from '
 export { encodePrimitive, matchPrimitive } from './primitive-types.ts'
 export { controlTypeOf, exportLine, exportRow, headersJson, jsonLine, shownBytes } from './record-lines.ts'
 export { atLine, type Entry, isExport, type RowOptions, rowRecords } from './row-records.ts'
-export { bufferOf, type JsonTexts, type PrimitiveType, primitiveTypes, type ShownRecord } from './shown-record.ts'
+export {
+  bufferOf,
+  type JsonTexts,
+  type PrimitiveType,
+  primitiveTypes,
+  type ReadableAvro,
+  type ShownRecord,
+  someJson,
+} from './shown-record.ts'
 export { InputError, UsageError } from './user-errors.ts'
 export { isoTime, utcTimeMs } from './utc-time.ts'

@@ -37,6 +37,7 @@ const COMPILE = `(names, expression, avroExpression) => {
   try { avroTest = compile(avroExpression) } catch { avroTest = test }
   const avro = ${AVRO_ADAPTER}
   const parsed = (text) => {
+    if (Array.isArray(text)) return text[0]
     if (text === null || !/^\\s*[[{]/.test(text)) return text
     try { return JSON.parse(text) } catch (error) { if (error instanceof SyntaxError) return text; throw error }
   }

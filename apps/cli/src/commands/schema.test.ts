@@ -206,6 +206,14 @@ it('prints readable Avro on request, and filters by it in any case', async () =>
   const find = ['consume', ...topic, '-e', '--filter', 'value.amount > 100 && value.at.long == 1700000000000']
   expect((await ottla(...find)).out).toBe('{"amount":"ab","at":{"long":1700000000000}}\n')
   expect((await ottla(...find, '--readable')).out).toBe(readable)
+  for (const search of [
+    ['--grep', '249.30'],
+    ['--grep', '1700000000000'],
+    ['--filter', `valueText.includes('{"long":17')`],
+  ]) {
+    expect((await ottla('consume', ...topic, '-e', ...search)).out).toContain('"amount":"ab"')
+    expect((await ottla('consume', ...topic, '-e', ...search, '--readable')).out).toBe(readable)
+  }
   expect((await run('types', file, '--logical-types')).out).toContain('amount: string\n  at: null | Date')
 })
 

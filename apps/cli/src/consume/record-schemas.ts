@@ -23,9 +23,8 @@ export class RecordSchemas {
       ]
       if (keyJson instanceof Promise) keyJson = await keyJson
       if (valueJson instanceof Promise) valueJson = await valueJson
-      const avroBranches =
-        avroStyle === 'readable' ? this.#json.avroBranchesOf(record, { keyJson, valueJson }) : undefined
-      read.push({ ...record, keyJson, valueJson, avroBranches })
+      const avro = avroStyle === 'readable' ? this.#json.readableAvroOf(record, { keyJson, valueJson }) : undefined
+      read.push({ ...record, keyJson, valueJson, avro })
     }
     return read
   }

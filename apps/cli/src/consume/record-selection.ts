@@ -1,5 +1,5 @@
 import type { ConsumedRecord } from '@ottla/client'
-import { createBuiltInDecoder, matchPrimitive, type PrimitiveType } from '@ottla/records'
+import { createBuiltInDecoder, matchPrimitive, type PrimitiveType, someJson } from '@ottla/records'
 import type { ClusterAccess } from '../connect.ts'
 import { counted } from '../output/amounts.ts'
 import { printable } from '../output/printable.ts'
@@ -30,12 +30,11 @@ export async function withSelection<T>(options: SelectionOptions, work: (select:
   const isTypedKey = key && keyType && matchPrimitive(String(key), keyType)
   const filter = expression === undefined ? undefined : await compiled(expression)
   if (expression !== undefined && seemsToAssign(expression)) tell('--filter: a single = assigns; == compares')
-  const matches = (record: ShownRecord, filtered: ShownRecord) =>
+  const matches = (record: ShownRecord) =>
     (key === undefined || (isTypedKey ? isTypedKey(record.key) : hasKey(record, key))) &&
     (grep === undefined || contains(record, grep)) &&
-    (filter === undefined || filter.matches(filtered))
-  const chosen = (records: readonly ShownRecord[], filtered = records) =>
-    isSelective(options) ? records.filter((record, index) => matches(record, filtered[index]!)) : records
+    (filter === undefined || filter.matches(record))
+  const chosen = (records: readonly ShownRecord[]) => (isSelective(options) ? records.filter(matches) : records)
   try {
     if (registry === undefined) return await work(async (records) => chosen(records.map(decode)))
     const [{ withRegistry }, { RecordSchemas }] = await Promise.all([
@@ -46,9 +45,15 @@ export async function withSelection<T>(options: SelectionOptions, work: (select:
       const schemas = new RecordSchemas(client)
       return work(async (raw) => {
         const records = raw.map(decode)
-        const shown = await schemas.read(records, readable ? 'readable' : 'standard')
-        // A filter always sees readable Avro, so that it finds the same records on a terminal and in a pipe.
-        return chosen(shown, readable || filter === undefined ? shown : await schemas.read(records, 'readable'))
+        if (readable) return chosen(await schemas.read(records, 'readable'))
+        if (!isSelective(options)) return schemas.read(records, 'standard')
+        // A search always sees readable Avro, so that it finds the same records on a terminal and in a pipe.
+        const searched = await schemas.read(records, 'readable')
+        const found = records.flatMap((record, index) => {
+          const shown = searched[index]!
+          return matches(shown) ? [shown.avro === undefined ? shown : record] : []
+        })
+        return schemas.read(found, 'standard')
       })
     })
   } finally {
@@ -70,15 +75,16 @@ export function isSelective({ key, grep, filter }: SelectionOptions): boolean {
   return key !== undefined || grep !== undefined || filter !== undefined
 }
 
-function hasKey({ key, keyJson }: ShownRecord, wanted: Buffer): boolean {
-  if (key !== null && wanted.equals(key)) return true
-  return keyJson !== undefined && (keyJson === String(wanted) || keyJson === JSON.stringify(String(wanted)))
+function hasKey(record: ShownRecord, wanted: Buffer): boolean {
+  if (record.key !== null && wanted.equals(record.key)) return true
+  return someJson(record, 'key', (json) => json === String(wanted) || json === JSON.stringify(String(wanted)))
 }
 
-function contains({ key, value, keyJson, valueJson, headers }: ShownRecord, wanted: Buffer): boolean {
+function contains(record: ShownRecord, wanted: Buffer): boolean {
   const isIn = (bytes: Uint8Array | null) => bytes !== null && bufferOf(bytes).includes(wanted)
-  if (isIn(value) || isIn(key) || headers.some((header) => isIn(header.value))) return true
-  return [keyJson, valueJson].some((json) => json?.includes(String(wanted)))
+  if (isIn(record.value) || isIn(record.key) || record.headers.some((header) => isIn(header.value))) return true
+  const isInJson = (json: string) => json.includes(String(wanted))
+  return someJson(record, 'key', isInJson) || someJson(record, 'value', isInJson)
 }
 
 /** `value.id = 7` is valid JavaScript, and true for every record. Functions may assign on purpose. */

@@ -8,6 +8,8 @@ import { restoreLineEnds } from './line-ends.ts'
 import { primitiveChoices } from './part-types.ts'
 
 const FILE_BYTES_MAX = 24 * 1024 * 1024
+/** The format that keeps the schema of an edited message, which may be older than the latest. */
+const OWN_SCHEMA = 'own-schema'
 
 export function writtenText({ partition, offset }: ResultOf<'write-message'>): string {
   return `Written to partition ${partition} at offset ${offset}`
@@ -20,13 +22,16 @@ type Samples = ResultOf<'topic-schemas'>[Part]
 export function WriteMessage({ topic, like }: { topic: string; like?: Message }) {
   const write = async (values: Values) => {
     const part = (name: Part) => {
-      const format = values[`${name}Format`]
+      const chosen = values[`${name}Format`]
+      const format = chosen === OWN_SCHEMA ? 'schema' : chosen
       // FormData of some browsers has CRLF for each line end of a text area.
       const text = restoreLineEnds((values[name] ?? '').replaceAll('\r\n', '\n'), like?.[name]?.text ?? '')
       const isNoKey = name === 'key' && text === '' && like?.key?.text !== ''
       const messageType =
         format === 'schema' && !isNoKey ? (values[`${name}Type`] ?? like?.[name]?.messageType) : undefined
-      return { format: isNoKey ? 'null' : format, text, messageType } as InputOf<'write-message'>['key']
+      const schemaFrom =
+        like && chosen === OWN_SCHEMA && !isNoKey ? { partition: like.partition, offset: like.offset } : undefined
+      return { format: isNoKey ? 'null' : format, text, messageType, schemaFrom } as InputOf<'write-message'>['key']
     }
     if (values.valueFormat === undefined) throw new Error("The topic's schemas are still loading; try again")
     const headers = pairsOf(values.headers).map(([key, value]) => ({ key, value }))
@@ -70,15 +75,20 @@ function Formats({ like, schemas }: { like: Message | undefined; schemas?: Resul
     ['hex', 'Hex'],
     ...primitiveChoices,
   ]
-  if (state.session?.hasRegistry) formats.push(['schema', 'JSON, encoded by the latest schema'])
-  const initialOf = (part: Part) => like?.[part]?.format ?? (schemas?.[part] ? 'schema' : 'text')
+  if (state.session?.hasRegistry) formats.push(['schema', 'Latest schema'])
+  const formatsOf = (part: Part) => {
+    const id = like?.[part]?.schemaId
+    return id === undefined ? formats : [...formats, [OWN_SCHEMA, `Same schema (${id})`] as const]
+  }
+  const initialOf = (part: Part) =>
+    like?.[part]?.schemaId !== undefined ? OWN_SCHEMA : (like?.[part]?.format ?? (schemas?.[part] ? 'schema' : 'text'))
   return (
     <div class="row">
-      <Choice label="Key format" name="keyFormat" of={formats} initial={initialOf('key')} />
+      <Choice label="Key format" name="keyFormat" of={formatsOf('key')} initial={initialOf('key')} />
       <Choice
         label="Value format"
         name="valueFormat"
-        of={[...formats, ['null', 'Tombstone']]}
+        of={[...formatsOf('value'), ['null', 'Tombstone']]}
         initial={like?.value === null ? 'null' : initialOf('value')}
       />
       <Field label="Partition" name="partition" type="number" min={0} placeholder="by key" />
@@ -96,7 +106,10 @@ function SchemaTools({ part, samples, like }: { part: Part; samples: Samples; li
     const chosen = valuesOf(form)[`${part}Type`]
     const area = form.elements.namedItem(part) as HTMLTextAreaElement
     area.value = (samples.find(({ messageType }) => messageType === chosen) ?? samples[0]!).text
+    area.setSelectionRange(0, 0)
     area.focus()
+    const format = form.elements.namedItem(`${part}Format`) as HTMLSelectElement
+    format.value = 'schema'
   }
   const label = `${part === 'key' ? 'Key' : 'Value'} message type`
   return (

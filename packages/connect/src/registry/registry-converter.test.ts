@@ -302,6 +302,23 @@ it('keeps apart the branches of a union that have the same short name', async ()
   expect(await serde.deserialize(copy!, context, [])).toEqual({ 'users.Created': { id: 1 } })
 })
 
+it('reads a field of type null, and rejects an int16 that is out of range', async () => {
+  const fields = [
+    { name: 'unused', type: 'null' },
+    { name: 'count', type: { type: 'int', 'connect.type': 'int16' } },
+  ]
+  const serde = avro({ registry, schema: { type: 'record', name: 'Stock', fields } })
+  const write = async (count: number) =>
+    (await serde.serialize({ unused: null, count }, { topic: 'stock', part: 'value' }, [])) as Uint8Array
+  const converter = converterWith({ 'auto.register.schemas': 'false', 'use.latest.version': 'true' })
+  const bytes = await write(-32768)
+  const { schema, value: stock } = await converter.toConnectData('stock', bytes)
+  expect(stock).toEqual({ unused: null, count: -32768 })
+  expect([...(await converter.fromConnectData('stock', schema, stock))!]).toEqual([...bytes])
+  const tooLarge = async () => converter.toConnectData('stock', await write(40_000))
+  await expect(tooLarge()).rejects.toThrow('40000 is out of range')
+})
+
 describe('what it refuses', () => {
   const dataError = { javaClass: 'org.apache.kafka.connect.errors.DataException' }
 

@@ -287,3 +287,30 @@ it('shows, filters and rewrites Avro in its readable form, and exports its JSON 
   const { text } = await served.ask(`/api/export?${new URLSearchParams({ ...query, format: 'ndjson' })}`)
   expect(text.match(/(?<="valueJson":).*(?=}$)/gm)).toEqual([standard, standard])
 })
+
+it('writes an edited message with its own schema, and searches both forms of Avro', async () => {
+  const topic = 'refunds'
+  await create(topic)
+  const register = (...fields: object[]) => {
+    const schema = JSON.stringify({ type: 'record', name: 'Refund', fields })
+    return served.ask('/api/register-schema', { subject: `${topic}-value`, schemaType: 'AVRO', schema, references: [] })
+  }
+  const write = (schemaFrom?: { partition: number; offset: number }) => {
+    const value = { format: 'schema', text: '{"at":1700000000000,"note":"gift"}', schemaFrom }
+    const message = { topic, partition: 0, key: { format: 'null', text: '' }, value, headers: [] }
+    return served.ask('/api/write-message', message)
+  }
+  const at = { name: 'at', type: { type: 'long', logicalType: 'timestamp-millis' } }
+  await register(at, { name: 'note', type: ['null', 'string'] })
+  await write()
+  await register(at)
+  await write({ partition: 0, offset: 0 })
+  for (const search of [
+    { text: '1700000000000' },
+    { text: '2023-11-14' },
+    { filter: 'valueText.includes("string")' },
+  ]) {
+    const { messages } = await served.search({ topic, ...search })
+    expect(messages.map(({ value }) => value)).toEqual([messages[0]?.value, messages[0]?.value])
+  }
+})

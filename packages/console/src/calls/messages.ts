@@ -4,7 +4,7 @@ import { RegistryClientError } from '@ottla/serdes'
 import { createSamples, JsonRecords, JsonValueError, MessageTypeError } from '@ottla/serdes/schemas'
 import { z } from 'zod'
 import type { MaskedRecord } from '../messages/masks.ts'
-import { type Content, messageOf, WHOLE } from '../messages/message.ts'
+import { type Content, messageOf, ROW, WHOLE } from '../messages/message.ts'
 import { readRange } from '../messages/ranges.ts'
 import { messageQuery, partTypes, Selection } from '../messages/selection.ts'
 import { recordsOfFile, writeRecords } from '../messages/transfer.ts'
@@ -65,12 +65,30 @@ const content = z.object({
   format: z.enum(['text', 'json', 'hex', 'schema', 'null', ...primitiveTypes]),
   text: z.string(),
   messageType: z.string().optional(),
+  /** The message of the topic whose schema is used instead of the latest. An id would let errors quote any schema. */
+  schemaFrom: z.object({ partition: whole, offset: whole }).optional(),
 })
 
-async function bytesOf(context: CallContext, topic: string, part: string, given: z.output<typeof content>) {
-  const { format, text, messageType } = given
+type Part = 'key' | 'value'
+
+async function findSchema(
+  context: CallContext,
+  topic: string,
+  part: Part,
+  from: z.output<typeof content>['schemaFrom'],
+) {
+  const [registry, subject] = [registryOf(context), `${topic}-${part}`]
+  if (from === undefined) return registry.latest(subject)
+  const id = messageOf((await recordAt(context, { topic, ...from })).record, ROW)[part]?.schemaId
+  if (id === undefined) throw new UsageError(`of the message at offset ${from.offset} has no schema id`)
+  return { ...(await registry.schemaOf(id, subject)), id }
+}
+
+async function bytesOf(context: CallContext, topic: string, part: Part, given: z.output<typeof content>) {
+  const { format, text, messageType, schemaFrom } = given
   const invalid = (problem: string) => new HttpError(400, `The ${part} ${problem}`)
   if (messageType !== undefined && format !== 'schema') throw invalid(`has a message type, but its format is ${format}`)
+  if (schemaFrom !== undefined && format !== 'schema') throw invalid(`names a schema, but its format is ${format}`)
   if (format === 'null') return null
   if (format === 'hex') {
     const digits = text.replace(/\s/g, '')
@@ -84,7 +102,8 @@ async function bytesOf(context: CallContext, topic: string, part: string, given:
     const registry = registryOf(context)
     // Errors quote the schema.
     await requireReadable(context.client, [`${topic}-${part}`])
-    return (await new JsonRecords(registry).writer(await registry.latest(`${topic}-${part}`), messageType))(text)
+    const schema = await findSchema(context, topic, part, schemaFrom)
+    return (await new JsonRecords(registry).writer(schema, messageType))(text)
   } catch (error) {
     if (error instanceof UsageError) throw invalid(error.message)
     if (error instanceof MessageTypeError) throw invalid(`cannot be written as ${messageType}: ${error.message}`)

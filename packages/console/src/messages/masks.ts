@@ -1,5 +1,5 @@
 import { isUtf8 } from 'node:buffer'
-import { bufferOf, endOfString, type ShownRecord, UsageError } from '@ottla/records'
+import { bufferOf, endOfString, type ReadableAvro, type ShownRecord, UsageError } from '@ottla/records'
 
 export type MaskedRecord = ShownRecord & { readonly isMasked?: true }
 
@@ -48,8 +48,20 @@ export function masked(record: ShownRecord, fields: ReadonlySet<string>): Masked
     ...record,
     ...(key && { key, keyJson: undefined }),
     ...(value && { value, valueJson: undefined }),
+    ...(record.avro && { avro: maskedAvro(record, record.avro, fields) }),
     headers,
     isMasked: true,
+  }
+}
+
+/** Searches also see Avro's JSON encoding, which has to hide the same fields. */
+function maskedAvro(record: ShownRecord, avro: ReadableAvro, fields: ReadonlySet<string>): ReadableAvro {
+  return {
+    branches: avro.branches,
+    standardJson(part) {
+      const json = avro.standardJson(part)
+      return json && (maskedPart(record[part], json, fields)?.toString() ?? json)
+    },
   }
 }
 

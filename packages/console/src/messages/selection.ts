@@ -7,6 +7,7 @@ import {
   primitiveTypes,
   type ShownRecord,
   shownBytes,
+  someJson,
   UsageError,
 } from '@ottla/records'
 import { GuardedFilter } from '@ottla/records/guarded-filter'
@@ -128,7 +129,7 @@ export class Selection {
     const byOffset = new Map(records.map((record) => [record.offset, record]))
     const exported: MaskedRecord[] = []
     for (const shown of await this.select(records, signal)) {
-      const pending = shown.avroBranches === undefined ? shown : this.#show(byOffset.get(shown.offset)!, 'standard')
+      const pending = shown.avro === undefined ? shown : this.#show(byOffset.get(shown.offset)!, 'standard')
       exported.push(pending instanceof Promise ? await pending : pending)
     }
     return exported
@@ -146,9 +147,8 @@ export class Selection {
     const value = record.valueJson ?? this.#decoded(record, 'value', avroStyle)
     const mask = ([keyJson, valueJson]: readonly (string | undefined)[]) => {
       if (keyJson === undefined && valueJson === undefined) return masked(record, this.#fields)
-      const avroBranches =
-        avroStyle === 'readable' ? this.#json?.avroBranchesOf(record, { keyJson, valueJson }) : undefined
-      return masked({ ...record, keyJson, valueJson, avroBranches }, this.#fields)
+      const avro = avroStyle === 'readable' ? this.#json?.readableAvroOf(record, { keyJson, valueJson }) : undefined
+      return masked({ ...record, keyJson, valueJson, avro }, this.#fields)
     }
     return key instanceof Promise || value instanceof Promise
       ? Promise.all([key, value]).then(mask)
@@ -159,13 +159,15 @@ export class Selection {
     const { key } = this.#query
     const textOf = (bytes: Uint8Array | null) => (bytes === null ? '' : bufferOf(bytes).toString())
     const keyText = () => textOf(shownBytes(record.key, record.keyJson))
+    const isKey = (json: string) => json === key || json === JSON.stringify(key)
     if (this.#isTypedKey !== undefined) {
       if (!this.#isTypedKey(record.key)) return false
-    } else if (key && keyText() !== key && record.keyJson !== JSON.stringify(key)) return false
+    } else if (key && keyText() !== key && !someJson(record, 'key', isKey)) return false
     if (this.#text !== undefined) {
       const headers = record.headers.flatMap((header) => [header.key, textOf(header.value)])
-      const parts = [record.valueJson ?? textOf(record.value), keyText(), ...headers]
-      if (!parts.some((part) => this.#text!.test(part))) return false
+      const hasText = (part: string) => this.#text!.test(part)
+      const parts = [record.valueJson === undefined ? textOf(record.value) : '', keyText(), ...headers]
+      return parts.some(hasText) || someJson(record, 'value', hasText) || someJson(record, 'key', hasText)
     }
     return true
   }

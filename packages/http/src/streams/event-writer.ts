@@ -89,7 +89,7 @@ export class EventWriter {
     const isReadable = query.readable === true
     if (filter === undefined) return this.#withSchemas(records, isReadable)
     const matching = await this.#matching(filter, await this.#withSchemas(records, true))
-    return isReadable || matching.every(({ avroBranches }) => avroBranches === undefined)
+    return isReadable || matching.every(({ avro }) => avro === undefined)
       ? matching
       : this.#withSchemas(matching, false)
   }
@@ -112,10 +112,8 @@ export class EventWriter {
       const valueJson = value instanceof Promise ? await value : value
       if (keyJson === undefined && valueJson === undefined) shown.push(record)
       else {
-        const avroBranches = isReadable
-          ? services.schemas.reader.avroBranchesOf(record, { keyJson, valueJson })
-          : undefined
-        shown.push({ ...record, keyJson, valueJson, avroBranches })
+        const avro = isReadable ? services.schemas.reader.readableAvroOf(record, { keyJson, valueJson }) : undefined
+        shown.push({ ...record, keyJson, valueJson, avro })
       }
     }
     return shown

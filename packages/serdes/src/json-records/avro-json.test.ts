@@ -83,3 +83,13 @@ it('rejects deeply nested unions without trying every combination of branches', 
   const text = `${'{"r":'.repeat(100)}1${'}'.repeat(100)}`
   expect(() => reprint(record({ name: 'r', type: ['a.R', inner] }), text)).toThrow('is not one of a.R, a.B')
 })
+
+it('rejects a decimal in quotes, unless the value is valid in the standard encoding', () => {
+  const schema = record({ name: 'sum', type: money }, { name: 'at', type: ['null', time], default: null })
+  const problem = 'the decimal "19.99" would be read as bytes; write it without quotes'
+  for (const rest of ['', ',"at":5', ',"at":{"long":"2023-11-14T22:13:20Z"}']) {
+    expect(() => reprint(schema, `{"sum":"19.99"${rest}}`)).toThrow(problem)
+  }
+  expect(() => reprint({ ...money, precision: 10 }, '"19.99"')).toThrow(problem)
+  expect(reprint(schema, '{"sum":"1.5","at":{"long":5}}', 'readable')).toContain('"sum":32230.93')
+})

@@ -28,7 +28,7 @@ interface JsonCodec {
   unwrappedBranches?(): readonly string[]
 }
 
-interface RecordBytes {
+interface RecordBytes extends DecodedParts {
   readonly key: Uint8Array | null
   readonly value: Uint8Array | null
   readonly headers: readonly RecordHeader[]
@@ -37,6 +37,14 @@ interface RecordBytes {
 interface DecodedParts {
   readonly keyJson?: string | undefined
   readonly valueJson?: string | undefined
+}
+
+/** What searches need to know about a record that is shown as readable Avro. */
+export interface ReadableAvro {
+  /** The union branches that are printed without their wrapper. */
+  readonly branches: readonly string[]
+  /** Returns a part in Avro's JSON encoding, or `undefined` if that part is not Avro. */
+  standardJson(part: SerdeContext['part']): string | undefined
 }
 
 const SCHEMAS_MAX = 1000
@@ -85,21 +93,25 @@ export class JsonRecords {
   }
 
   /**
-   * For a record that `read` has decoded: the union branches that the readable style prints without their wrapper, which a filter
-   * needs. `undefined` if neither the key nor the value is Avro.
+   * `decoded` is what `read` has returned for the record. JSON that the record itself has comes from another decoder, such as that
+   * of binary keys. Returns `undefined` if neither the key nor the value is Avro.
    */
-  avroBranchesOf(record: RecordBytes, decoded: DecodedParts): readonly string[] | undefined {
-    const branchesOf = (part: SerdeContext['part']) => {
+  readableAvroOf(record: RecordBytes, decoded: DecodedParts): ReadableAvro | undefined {
+    const avroOf = (part: SerdeContext['part']) => {
       const bytes = record[part]
-      if (bytes === null || decoded[`${part}Json`] === undefined) return undefined
+      if (bytes === null || decoded[`${part}Json`] === undefined || record[`${part}Json`] !== undefined)
+        return undefined
       const header = schemaHeaderIn(record.headers, part)
-      // The JSON may come from another decoder, such as that of binary keys.
-      if (header === undefined && (bytes.length < PREFIX_BYTES || bytes[0] !== 0)) return undefined
       const codec = this.#codecs.known(header === undefined ? schemaIdOf(bytes) : guidOf(header))
-      return codec === 'none' ? undefined : codec?.unwrappedBranches?.()
+      if (codec === 'none' || codec?.unwrappedBranches === undefined) return undefined
+      return { branches: codec.unwrappedBranches(), standardJson: () => textOf(bytes, header, codec, 'standard') }
     }
-    const [key, value] = [branchesOf('key'), branchesOf('value')]
-    return key !== undefined && value !== undefined ? [...key, ...value] : (key ?? value)
+    const parts = { key: avroOf('key'), value: avroOf('value') }
+    if (parts.key === undefined && parts.value === undefined) return undefined
+    return {
+      branches: [...(parts.key?.branches ?? []), ...(parts.value?.branches ?? [])],
+      standardJson: (part) => parts[part]?.standardJson(),
+    }
   }
 
   /**

@@ -1,5 +1,7 @@
 import type { AvroType, RecordType } from '@ottla/serdes/formats'
+import { DataError } from '../../errors.ts'
 import { dateOfNumber, decimalOfBytes } from '../../values/logical-value.ts'
+import { numberCheck } from '../../values/number-check.ts'
 import { StructCompiler } from '../../values/recursion.ts'
 import { type ConnectSchema, fieldOf, logicalTypeOf } from '../../values/schema.ts'
 import { type ConnectValue, setOwn } from '../../values/value.ts'
@@ -23,11 +25,7 @@ export function avroReader(type: AvroType, schema: ConnectSchema | null): ReadAv
   if (logical !== undefined) return (input) => dateOfNumber(logical, input.long())
   switch (type.kind) {
     case 'int':
-      return schema.type === 'int8'
-        ? (input) => (input.int() << 24) >> 24
-        : schema.type === 'int16'
-          ? (input) => (input.int() << 16) >> 16
-          : (input) => input.int()
+      return schema.type === 'int8' || schema.type === 'int16' ? smallIntReader(schema.type) : (input) => input.int()
     case 'long':
       return (input) => input.long()
     case 'float':
@@ -51,6 +49,16 @@ export function avroReader(type: AvroType, schema: ConnectSchema | null): ReadAv
       return structs.compile(type, schema, () => structReader(type, schema))
     case 'null':
       return () => null
+  }
+}
+
+/** Avro has no range for `connect.type`, so another producer can write any int. */
+function smallIntReader(type: 'int8' | 'int16'): ReadAvro {
+  const check = numberCheck(type)!
+  return (input) => {
+    const value = input.int()
+    if (check(value) === undefined) throw new DataError(`${value} is out of range for "connect.type": "${type}"`)
+    return value
   }
 }
 

@@ -79,7 +79,7 @@ function schemaOf(type: AvroType, context: Context, place: Place): ConnectSchema
   return {
     ...schema,
     ...(value !== null && { default: value }),
-    ...(place.optional && { optional: true }),
+    ...((place.optional || type.kind === 'null') && { optional: true }),
   }
 }
 
@@ -118,7 +118,8 @@ function baseOf(type: Exclude<AvroType, { kind: 'union' }>, context: Context): C
     case 'record':
       return recordOf(type, context)
     case 'null':
-      throw new DataError('a schema that allows nothing but null has no meaning in Connect')
+      // Connect has no null type, and every sink can store an optional string.
+      return { type: 'string' }
   }
 }
 

@@ -20,6 +20,7 @@ const structs = new StructCompiler<WriteAvro>()
 /** What writes values of Connect's schema as data of an Avro schema, which may be an older or newer one than its own. */
 export function avroWriter(type: AvroType, schema: ConnectSchema | null): WriteAvro {
   if (schema === null || isAnything(type)) return writeAnything
+  if (type.kind === 'null') return writeNull
   if (type.kind === 'union')
     return schema.name === UNION ? unionWriter(type.branches, schema) : optionalWriter(type.branches, schema)
   const write = requiredWriter(type, schema)
@@ -28,6 +29,10 @@ export function avroWriter(type: AvroType, schema: ConnectSchema | null): WriteA
     if (given === null) throw new DataError(`null is not a valid ${schema.type}: the schema is not optional`)
     write(given, output)
   }
+}
+
+function writeNull(value: ConnectValue): void {
+  if ((value ?? null) !== null) throw new DataError(`${described(value)} cannot be written as the Avro type null`)
 }
 
 function optionalWriter(branches: readonly AvroType[], schema: ConnectSchema): WriteAvro {

@@ -1,7 +1,9 @@
 import { isObject, type Json, type JsonObject, jsonText } from '../../json.ts'
 import type { AvroType, Field, RecordType, UnionType } from '../type.ts'
+import { formatDecimal } from './decimal.ts'
 import {
   describeExpected,
+  type ScalarType,
   type WriteScalar,
   writeDefault,
   writeLenientDefault,
@@ -9,6 +11,7 @@ import {
   writeStandard,
 } from './json-scalar.ts'
 import { DEFAULT_BYTES_MAX, DEPTH_MAX, TOO_DEEP } from './limits.ts'
+import { logicalTypeOf } from './logical-type.ts'
 import { AvroOutput } from './output.ts'
 import { branchName } from './value-form.ts'
 
@@ -22,8 +25,9 @@ type Mismatch = { readonly step: string | number; readonly inner: Mismatch } | {
  * Returns `undefined` on success, and otherwise the problem with its JSON path. The output is then incomplete.
  */
 export function writeJson(type: AvroType, json: Json, output: AvroOutput): string | undefined {
-  const mismatch = new JsonWriter(output, false).write(type, json, 0)
-  return mismatch && describeMismatch(mismatch)
+  const writer = new JsonWriter(output, false)
+  const mismatch = writer.write(type, json, 0)
+  return mismatch ? describeMismatch(mismatch) : writer.quotedDecimalProblem()
 }
 
 /** The binary encoding of a field's default. Throws if it is invalid, which does not matter until the default is needed. */
@@ -59,11 +63,23 @@ class JsonWriter {
   readonly #scalarWriters: readonly WriteScalar[]
   /** Without this, nested unions would try their branches an exponential number of times. */
   #mismatches: Map<Json, Map<AvroType, Mismatch>> | undefined
+  /** Whether the JSON so far is the standard encoding, as a program would print it. */
+  #isStandard = true
+  #quotedDecimal: string | undefined
 
   constructor(output: AvroOutput, isDefault: boolean) {
     this.#output = output
     this.#isDefault = isDefault
     this.#scalarWriters = isDefault ? [writeDefault, writeLenientDefault] : [writeStandard, writeReadable]
+  }
+
+  /**
+   * The standard encoding reads `"19.99"` as five bytes, which are the decimal 2114127281.21. That is almost never meant, so it is
+   * accepted only if the whole value is in that encoding and the bytes are within the precision.
+   */
+  quotedDecimalProblem(): string | undefined {
+    if (this.#isStandard || this.#quotedDecimal === undefined) return undefined
+    return `the decimal "${this.#quotedDecimal}" would be read as bytes; write it without quotes`
   }
 
   write(type: AvroType, json: Json, depth: number): Mismatch | undefined {
@@ -82,8 +98,21 @@ class JsonWriter {
       case 'map':
         return isObject(json) ? this.#items(type.values, json, depth + 1) : unexpected(json, type)
       default:
-        return this.#scalarWriters.some((write) => write(type, json, this.#output)) ? undefined : unexpected(json, type)
+        return this.#scalarWriters.some((write) => this.#scalar(write, type, json)) ? undefined : unexpected(json, type)
     }
+  }
+
+  #scalar(write: WriteScalar, type: ScalarType, json: Json): boolean {
+    if (!write(type, json, this.#output)) return false
+    if (write === writeReadable) this.#isStandard = false
+    if ((type.kind === 'bytes' || type.kind === 'fixed') && typeof json === 'string' && /^-?\d+\.\d+$/.test(json)) {
+      const logical = logicalTypeOf(type)
+      if (logical?.kind !== 'decimal') return true
+      this.#quotedDecimal ??= json.slice(0, 50)
+      const digits = formatDecimal(Buffer.from(json, 'latin1'), 0)?.length ?? Number.POSITIVE_INFINITY
+      if (digits > logical.precision) this.#isStandard = false
+    }
+    return true
   }
 
   #items(type: AvroType, json: readonly Json[] | JsonObject, depth: number): Mismatch | undefined {
@@ -116,6 +145,7 @@ class JsonWriter {
     if (!(result instanceof Uint8Array)) return result
     if (this.#isDefault && this.#output.length + result.length > DEFAULT_BYTES_MAX) return TOO_LARGE
     this.#output.raw(result)
+    this.#isStandard = false
     return undefined
   }
 
@@ -125,6 +155,7 @@ class JsonWriter {
     const named = step === undefined ? -1 : branches.findIndex((branch) => branchName(branch) === step)
     const wrapped = named < 0 ? undefined : this.#branch(union, named, inner!, depth)
     if (named >= 0 && wrapped === undefined) return undefined
+    if (json !== null) this.#isStandard = false
     const mismatches: Mismatch[] = []
     if (isObject(json) || Array.isArray(json)) {
       for (const [index, { kind }] of branches.entries()) {
@@ -161,7 +192,7 @@ class JsonWriter {
       for (const [index, type] of branches.entries()) {
         if (type.kind === 'record' || type.kind === 'array' || type.kind === 'map' || type.kind === 'union') continue
         this.#output.int(index)
-        if (write(type, json, this.#output)) return true
+        if (this.#scalar(write, type, json)) return true
         this.#output.truncate(length)
       }
     }
