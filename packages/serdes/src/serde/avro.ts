@@ -1,6 +1,7 @@
 import type { Serde } from '@ottla/client'
 import { compileAvroDecoder, compileAvroEncoder } from '../avro/codec/index.ts'
 import { AvroOutput } from '../avro/codec/output.ts'
+import type { ReadForm } from '../avro/codec/reader.ts'
 import { convertedTypeOf, type ValueForm } from '../avro/codec/value-form.ts'
 import { type AvroType, fullName, isNamed } from '../avro/type.ts'
 import { avroFields } from './avro-fields.ts'
@@ -91,7 +92,7 @@ class AvroFormat implements Format {
     return { ...encoder, forRules }
   }
 
-  #decoder(types: ReadTypes, form: ValueForm): Decoder {
+  #decoder(types: ReadTypes, form: ReadForm): Decoder {
     const { written, wanted, migrated } = types
     const decoder: Decoder = {
       recordName: recordNameOf(written),
@@ -101,7 +102,7 @@ class AvroFormat implements Format {
     }
     if (!form.logicalTypes) return decoder
     const forRules = cached(() => ({
-      decoder: this.#decoder(types, this.#ruleForm),
+      decoder: this.#decoder(types, { ...this.#ruleForm, rejectsOtherUnits: true }),
       convert: converter({ type: wanted, form: this.#ruleForm }, { type: wanted, form }),
     }))
     return { ...decoder, forRules }
@@ -124,8 +125,9 @@ function recordNameOf(type: AvroType): string | undefined {
   return isNamed(type) ? fullName(type) : undefined
 }
 
-function payloadDecoder(written: AvroType, reader: AvroType, form: ValueForm): Decoder['decode'] {
-  if (written.kind === 'bytes' && reader.kind === 'bytes' && convertedTypeOf(reader, form) === undefined) {
+function payloadDecoder(written: AvroType, reader: AvroType, form: ReadForm): Decoder['decode'] {
+  const isPlain = convertedTypeOf(reader, form) === undefined && !form.rejectsOtherUnits
+  if (written.kind === 'bytes' && reader.kind === 'bytes' && isPlain) {
     return (bytes, start) => Buffer.from(bytes.buffer, bytes.byteOffset + start, bytes.length - start)
   }
   const decode = compileAvroDecoder(written, { ...form, reader })

@@ -243,3 +243,16 @@ describe('limits', () => {
     expect(read(types, '020a')).toEqual({ R1: { a: { a: 5 } } })
   })
 })
+
+it.each([
+  ['19.99', money, { ...money, scale: 4 }],
+  ['-0.0125', { ...money, scale: 4 }, money],
+  [new Date(1_700_000_000_123), logical('long', 'timestamp-millis'), logical('long', 'timestamp-micros')],
+  [new Date('2024-05-02'), logical('int', 'date'), logical('long', 'timestamp-millis')],
+])('keeps the value %s if the reader has another scale or unit', (value, writer, reader) => {
+  const bytes = compileAvroEncoder(parse(writer), { logicalTypes: true })(value)
+  const decode = (form: object) =>
+    compileAvroDecoder(parse(writer), { ...form, reader: parse(['null', reader]) })(bytes)
+  expect(decode({ logicalTypes: true })).toEqual(value)
+  expect(() => decode({ rejectsOtherUnits: true })).toThrow('another scale or time unit')
+})

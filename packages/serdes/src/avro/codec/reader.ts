@@ -3,7 +3,7 @@ import { formatDecimal } from './decimal.ts'
 import { defaultBytes } from './from-json.ts'
 import { AvroInput } from './input.ts'
 import { DECIMAL_BYTES_MAX } from './limits.ts'
-import { formatUuid, type LogicalType } from './logical-type.ts'
+import { formatUuid, type LogicalType, logicalTypeOf } from './logical-type.ts'
 import { literal, Program, propertyKey } from './program.ts'
 import { branchMatcher, canResolve, longToFloat, matchFields } from './resolution.ts'
 import { skipValue } from './skip.ts'
@@ -12,21 +12,26 @@ import { branchName, convertedTypeOf, isWrapped, type ValueForm } from './value-
 
 export type ReadValue = (input: AvroInput, depth: number) => unknown
 
+export interface ReadForm extends ValueForm {
+  /** For underlying values that are converted later by the reader's logical type: fails those of another scale or unit. */
+  readonly rejectsOtherUnits?: boolean
+}
+
 /**
  * Compiles a function that reads data of the `writer` schema as values of the `reader` schema. It never fails for schemas
  * that do not match: a mismatch fails the values that run into it, and no others.
  */
-export function compileReader(writer: AvroType, reader: AvroType, form: ValueForm = {}): ReadValue {
+export function compileReader(writer: AvroType, reader: AvroType, form: ReadForm = {}): ReadValue {
   return new ReaderCompiler(form).compile(writer, reader)
 }
 
 /** Most methods return an expression over the variables `input` and `depth`. `place` names the field, for errors. */
 class ReaderCompiler {
   readonly #program = new Program()
-  readonly #form: ValueForm
+  readonly #form: ReadForm
   readonly #records = new Map<RecordType, Map<RecordType, string>>()
 
-  constructor(form: ValueForm) {
+  constructor(form: ReadForm) {
     this.#form = form
   }
 
@@ -77,6 +82,9 @@ class ReaderCompiler {
         if (key === "__proto__") ${this.#program.constant(defineOwn)}(result, key, item); else result[key] = item;`,
       )
     }
+    if (this.#form.rejectsOtherUnits && hasOtherUnit(writer, reader)) {
+      return this.#fail(`${place} was written with another scale or time unit; read it with the writer's schema`)
+    }
     return this.#scalar(writer, reader)
   }
 
@@ -85,8 +93,11 @@ class ReaderCompiler {
     const bytes = reader.kind === 'fixed' ? `input.bytes(${reader.size})` : 'input.bytes()'
     const number = `input.${writer.kind}()`
     const logical = convertedTypeOf(reader, this.#form)
-    if (logical !== undefined)
-      return call(converterFor(logical), writer.kind === 'int' || writer.kind === 'long' ? number : bytes)
+    if (logical !== undefined) {
+      // The stored number has the writer's scale or unit, whatever the reader's is.
+      const convert = converterFor(hasOtherUnit(writer, reader) ? logicalTypeOf(writer)! : logical)
+      return call(convert, writer.kind === 'int' || writer.kind === 'long' ? number : bytes)
+    }
     switch (reader.kind) {
       case 'null':
         return 'null'
@@ -183,6 +194,14 @@ function defaultReader(field: Field): (read: ReadValue) => unknown {
     if (value === null || typeof value !== 'object') primitive = value
     return value
   }
+}
+
+/** Whether both are decimals of different scales, or instants of different units. */
+function hasOtherUnit(writer: AvroType, reader: AvroType): boolean {
+  const [written, wanted] = [writer, reader].map((type) => convertedTypeOf(type, { logicalTypes: true }))
+  if (written === undefined || wanted === undefined) return false
+  if (written.kind === 'decimal' && wanted.kind === 'decimal') return written.scale !== wanted.scale
+  return 'digits' in written && 'digits' in wanted && written.digits !== wanted.digits
 }
 
 function converterFor(logical: LogicalType): (value: never) => unknown {
