@@ -310,7 +310,11 @@ it('reads a field of type null, and rejects an int16 that is out of range', asyn
   const serde = avro({ registry, schema: { type: 'record', name: 'Stock', fields } })
   const write = async (count: number) =>
     (await serde.serialize({ unused: null, count }, { topic: 'stock', part: 'value' }, [])) as Uint8Array
-  const converter = converterWith({ 'auto.register.schemas': 'false', 'use.latest.version': 'true' })
+  const converter = converterWith({
+    'auto.register.schemas': 'false',
+    'use.latest.version': 'true',
+    'latest.compatibility.strict': 'false',
+  })
   const bytes = await write(-32768)
   const { schema, value: stock } = await converter.toConnectData('stock', bytes)
   expect(stock).toEqual({ unused: null, count: -32768 })
