@@ -34,3 +34,11 @@ it('keeps none of the bytes of a value that a schema has decoded', () => {
 it('refuses a rule that it cannot read', () => {
   expect(() => new Masks(['a:b:c'])).toThrow('neither FIELD nor TOPIC:FIELD')
 })
+
+it("hides the same fields in Avro's JSON encoding, which searches see", () => {
+  const place = { topic: 't', partition: 0, offset: 0, timestampMs: 0, timestampType: 'create' } as const
+  const avro = { branches: ['string'], standardJson: () => '{"email":{"string":"a@b.example"},"id":1}' }
+  const parts = { key: null, value: Buffer.of(0), valueJson: '{"email":"a@b.example","id":1}', headers: [] }
+  const shown = masked({ ...place, ...parts, avro }, new Set(['email']))
+  expect(shown.avro?.standardJson('value')).toBe('{"email":"****","id":1}')
+})
