@@ -19,6 +19,8 @@ export interface TransactionEnd extends TransactionalProducer {
 interface KnownProducer extends LoggedProducer {
   /** How many transactions had ended here with its last one; 0 where none has in this life. */
   readonly endCount: number
+  /** The same for its last marker that is known not to have raised the epoch. */
+  readonly unraisedEndCount?: number | undefined
 }
 
 /** As many as a log remembers. */
@@ -64,9 +66,9 @@ export class TransactionalProducers {
     if (guard === undefined) return undefined
     // The log was read again since: which ends came in between is not known.
     if (guard.owner !== this) return 'COORDINATOR_LOAD_IN_PROGRESS'
-    // The epoch check above detects the end of such a transaction. Any other marker since the guard ended the previous one.
-    if (guard.raisesEpoch === true && known !== undefined) return undefined
-    return (known?.endCount ?? this.#forgottenEndCount) > guard.endCount ? 'TRANSACTION_ABORTABLE' : undefined
+    // The epoch check above detects a marker that ends the guarded transaction by raising the epoch.
+    const endCount = guard.raisesEpoch === true && known !== undefined ? (known.unraisedEndCount ?? 0) : known?.endCount
+    return (endCount ?? this.#forgottenEndCount) > guard.endCount ? 'TRANSACTION_ABORTABLE' : undefined
   }
 
   refusalOfEnd({ producerId, producerEpoch, coordinatorEpoch, raisesEpoch }: TransactionEnd): ErrorName | undefined {
@@ -79,13 +81,25 @@ export class TransactionalProducers {
   }
 
   noteRecords({ producerId, producerEpoch }: TransactionalProducer): void {
-    const { coordinatorEpoch = -1, endCount = this.#forgottenEndCount } = this.#byId.get(producerId) ?? {}
-    this.#set({ producerId, producerEpoch, coordinatorEpoch, isOpen: true, endCount })
+    const {
+      coordinatorEpoch = -1,
+      endCount = this.#forgottenEndCount,
+      unraisedEndCount,
+    } = this.#byId.get(producerId) ?? {}
+    this.#set({ producerId, producerEpoch, coordinatorEpoch, isOpen: true, endCount, unraisedEndCount })
   }
 
-  noteEnd({ producerId, producerEpoch, coordinatorEpoch }: TransactionEnd): void {
+  noteEnd({ producerId, producerEpoch, coordinatorEpoch, raisesEpoch }: TransactionEnd): void {
     this.#endCount += 1
-    this.#set({ producerId, producerEpoch, coordinatorEpoch, isOpen: false, endCount: this.#endCount })
+    const unraisedEndCount = raisesEpoch === false ? this.#endCount : this.#byId.get(producerId)?.unraisedEndCount
+    this.#set({
+      producerId,
+      producerEpoch,
+      coordinatorEpoch,
+      isOpen: false,
+      endCount: this.#endCount,
+      unraisedEndCount,
+    })
   }
 
   #set(producer: KnownProducer): void {

@@ -14,7 +14,7 @@ export interface AppendOptions {
   readonly leaderEpoch: number
   readonly origin: AppendOrigin
   /** The markers in it bear an epoch that the producer goes on with (KIP-890, transaction version 2). */
-  readonly raisesEpoch?: boolean
+  readonly raisesEpoch?: boolean | undefined
   /** From `beginVerification`, for a client's batch of a transaction; absent where transactions are not verified. */
   readonly guard?: number | undefined
   /**

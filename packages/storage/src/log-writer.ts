@@ -127,7 +127,7 @@ export class LogWriter {
   }
 
   /** `undefined` where nothing speaks against these batches. */
-  #verdictOn(view: BatchView, { origin, guard, raisesEpoch = false }: AppendOptions): ProducerVerdict | undefined {
+  #verdictOn(view: BatchView, { origin, guard, raisesEpoch }: AppendOptions): ProducerVerdict | undefined {
     const { producers } = this.#state
     // A client's is a single batch.
     if (origin === 'client') return view.producerId >= 0 ? producers.check(view, guard) : undefined
@@ -140,8 +140,9 @@ export class LogWriter {
       const verdict =
         marker === undefined
           ? producers.checkEpoch(view)
-          : producers.checkMarker({ producerId, producerEpoch, ...marker }, raisesEpoch)
+          : producers.checkMarker({ producerId, producerEpoch, ...marker }, raisesEpoch === true)
       if (verdict.kind === 'refused') return verdict
+      if (marker !== undefined && raisesEpoch === false) producers.noteUnraisedMarker(producerId, producerEpoch)
     }
     view.position = 0
     return undefined

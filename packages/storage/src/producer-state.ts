@@ -188,6 +188,14 @@ export class ProducerState {
     return { kind: 'refused', errorName: 'TRANSACTION_COORDINATOR_FENCED', detail }
   }
 
+  /**
+   * A marker that is known not to raise the epoch ends the guarded transaction of that epoch. A client that mixes the two protocols
+   * causes one, and its late batch would otherwise open a transaction that never ends.
+   */
+  noteUnraisedMarker(producerId: number, producerEpoch: number): void {
+    this.#guards.noteBatch(producerId, producerEpoch)
+  }
+
   /** Whether a transaction of this producer is open in this very epoch. */
   hasOpenTransaction(producerId: number, producerEpoch: number): boolean {
     const entry = this.#producers.get(producerId)

@@ -13,7 +13,7 @@ export interface TransactionMarker {
   readonly coordinatorEpoch: number
   readonly result: 'COMMIT' | 'ABORT'
   /** It bears an epoch that no record of the transaction bears (KIP-890). */
-  readonly raisesEpoch: boolean
+  readonly raisesEpoch?: boolean
 }
 
 export interface TransactionMarkersOptions {

@@ -20,11 +20,14 @@ type Outcomes = Map<string, Map<number, number>>
 export const handler = defineHandler<WriteTxnMarkersRequest, WriteTxnMarkersResponse>({
   api: writeTxnMarkersApi,
 
-  async handle({ markers }, { access }) {
+  async handle({ markers }, { access, apiVersion }) {
     const { transactions } = access.cluster('ALTER', 'CLUSTER_ACTION')
     const written = await mapInChunks(
       markers,
-      async (marker): Promise<[number, Outcomes]> => [marker.producerId, await write(marker, transactions.markers)],
+      async (marker): Promise<[number, Outcomes]> => [
+        marker.producerId,
+        await write(marker, transactions.markers, apiVersion),
+      ],
     )
     return { markers: answerByProducer(written) }
   },
@@ -34,7 +37,7 @@ export const handler = defineHandler<WriteTxnMarkersRequest, WriteTxnMarkersResp
   }),
 })
 
-async function write(marker: Marker, to: TransactionMarkers): Promise<Outcomes> {
+async function write(marker: Marker, to: TransactionMarkers, apiVersion: number): Promise<Outcomes> {
   const { producerId, producerEpoch, coordinatorEpoch, transactionVersion, transactionResult } = marker
   // A marker without a producer ends no transaction, and would make the log unreadable.
   if (producerId < 0 || producerEpoch < 0) return outcomesOf(marker, () => errorCodes.UNKNOWN_SERVER_ERROR)
@@ -45,7 +48,8 @@ async function write(marker: Marker, to: TransactionMarkers): Promise<Outcomes> 
     producerEpoch,
     coordinatorEpoch,
     result: transactionResult ? 'COMMIT' : 'ABORT',
-    raisesEpoch: transactionVersion >= RAISING_VERSION,
+    // Earlier versions of the request do not have the field.
+    ...(apiVersion >= 2 && { raisesEpoch: transactionVersion >= RAISING_VERSION }),
   }
   const errors = await to.write(end, topics)
   for (const [index, { topic, partitions }] of topics.entries()) {

@@ -183,7 +183,7 @@ export class Partition {
       leaderEpoch?: number
     },
   ): Promise<ProduceResult> {
-    const { acks, timeoutMs, memory, guard, origin = 'client', raisesEpoch = false } = options
+    const { acks, timeoutMs, memory, guard, origin = 'client', raisesEpoch } = options
     const { leaderEpoch: expectedEpoch = -1 } = options
     const refusal =
       this.refusalOf(expectedEpoch) ?? (acks === -1 && !this.#hasEnoughReplicas ? 'NOT_ENOUGH_REPLICAS' : undefined)

@@ -59,7 +59,7 @@ export interface ProduceToReplicas {
   /** Who writes: a client, unless a coordinator of this broker does, whose markers and internal records are trusted. */
   readonly origin?: 'client' | 'coordinator'
   /** The markers in it bear an epoch that the producer goes on with (KIP-890, transaction version 2). */
-  readonly raisesEpoch?: boolean
+  readonly raisesEpoch?: boolean | undefined
 }
 
 /** Results stand in the order of the partitions in the request. */
