@@ -40,7 +40,15 @@ it('cover every version of every message of Kafka', () => {
     }
   }
   // Kafka has no samples of Ottla's own extensions.
-  expect(missing).toEqual(['LagHistoryAnswer 0', 'LagHistoryQuery 0', 'SettingTime 0', 'SettingTimeQuery 0'])
+  expect(missing).toEqual([
+    'DeliveryFailure 0',
+    'DeliveryLimit 0',
+    'DeliveryLimitQuery 0',
+    'LagHistoryAnswer 0',
+    'LagHistoryQuery 0',
+    'SettingTime 0',
+    'SettingTimeQuery 0',
+  ])
 })
 
 describe('a line that is wrong', () => {
