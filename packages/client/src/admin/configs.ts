@@ -15,6 +15,7 @@ import { indexBy } from './index-by.ts'
 import { type Outcome, outcomesOf } from './outcome.ts'
 import { throwIfFailed } from './throw-if-failed.ts'
 import type { CheckOptions } from './topics.ts'
+import { readValidateOnly } from './validate-only.ts'
 
 /** From here on, more than client metrics can be listed. */
 const TYPES_FROM = 1
@@ -147,8 +148,9 @@ export class ConfigAdmin {
   /** Changes single settings; others stay as they are. What is changed for one resource is changed at once, or not at all. */
   async alter(
     changes: readonly ConfigChanges[],
-    { validateOnly = false }: CheckOptions = {},
+    options: CheckOptions = {},
   ): Promise<Outcome<{ resource: ConfigResource }>[]> {
+    const validateOnly = readValidateOnly(options)
     const altered = await askEach<ConfigChanges, object>(this.#router, changes, {
       place: async (items) => placesOf(items.map(({ resource }) => resource)),
       ask: async (connection, asked) => {

@@ -1,6 +1,7 @@
 import { KafkaError } from '@ottla/protocol'
 import { apiVersionsApi, updateFeaturesApi } from '@ottla/protocol/messages'
 import type { Router } from '../routing.ts'
+import { readValidateOnly } from './validate-only.ts'
 
 export interface FeatureDescription {
   readonly name: string
@@ -77,7 +78,7 @@ export class FeatureAdmin {
         maxVersionLevel: level,
         upgradeType: upgradeTypes[type],
       })),
-      validateOnly: options.validateOnly ?? false,
+      validateOnly: readValidateOnly(options),
     })
     const whole = KafkaError.fromCode(response.errorCode, response.errorMessage ?? undefined)
     const own = new Map(response.results.map((result) => [result.feature, result]))

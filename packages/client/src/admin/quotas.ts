@@ -4,6 +4,7 @@ import type { Router } from '../routing.ts'
 import { askEach, atAny, atController } from './ask-each.ts'
 import { type Outcome, outcomesOf } from './outcome.ts'
 import type { CheckOptions } from './topics.ts'
+import { readValidateOnly } from './validate-only.ts'
 
 /**
  * Whom a quota is for: a user, a client id, both together, or an address. `null` stands for all that have none of their own.
@@ -68,8 +69,9 @@ export class QuotaAdmin {
 
   async alter(
     changes: readonly QuotaChange[],
-    { validateOnly = false }: CheckOptions = {},
+    options: CheckOptions = {},
   ): Promise<Outcome<{ entity: QuotaEntity }>[]> {
+    const validateOnly = readValidateOnly(options)
     const altered = await askEach<QuotaChange, object>(this.#router, changes, {
       place: atController(this.#router),
       ask: async (connection, asked) => {

@@ -13,6 +13,7 @@ import { askEach, atController, atLeaders } from './ask-each.ts'
 import { indexBy } from './index-by.ts'
 import { type Outcome, outcomesOf } from './outcome.ts'
 import { type DescribeTopicsOptions, describeTopics, type TopicDescription } from './topic-descriptions.ts'
+import { readValidateOnly } from './validate-only.ts'
 
 export interface TopicToCreate {
   readonly name: string
@@ -76,8 +77,9 @@ export class TopicAdmin {
 
   async create(
     topics: readonly TopicToCreate[],
-    { validateOnly = false }: CheckOptions = {},
+    options: CheckOptions = {},
   ): Promise<Outcome<{ topic: string }, CreatedTopic>[]> {
+    const validateOnly = readValidateOnly(options)
     const created = await askEach<TopicToCreate, CreatedTopic>(this.#router, topics, {
       place: atController(this.#router),
       ask: async (connection, asked) => {
@@ -130,8 +132,9 @@ export class TopicAdmin {
   /** Adds partitions. Keys may get to others from then on. */
   async createPartitions(
     topics: readonly MorePartitions[],
-    { validateOnly = false }: CheckOptions = {},
+    options: CheckOptions = {},
   ): Promise<Outcome<{ topic: string }>[]> {
+    const validateOnly = readValidateOnly(options)
     const created = await askEach<MorePartitions, object>(this.#router, topics, {
       place: atController(this.#router),
       ask: async (connection, asked) => {

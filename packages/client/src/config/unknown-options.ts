@@ -27,7 +27,8 @@ export function warnOfUnknownOptions(
   if (problem !== undefined) logger?.warn({ problem }, 'ignoring an unknown option')
 }
 
-function describeUnknownOptions(owner: string, options: object, known: readonly string[]): string | undefined {
+/** Returns one line for each option that `owner` does not have, or undefined if there is none. */
+export function describeUnknownOptions(owner: string, options: object, known: readonly string[]): string | undefined {
   let problems: string | undefined
   for (const name in options) {
     if (known.includes(name) || (options as Record<string, unknown>)[name] === undefined) continue

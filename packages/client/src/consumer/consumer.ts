@@ -247,6 +247,7 @@ export class Consumer<R extends ConsumedRecord<unknown, unknown> = ConsumedRecor
    * consumer.pause([{ topic: 'orders', partition: 3 }], { isSticky: true })
    */
   pause(partitions?: readonly TopicPartition[], options: PauseOptions = {}): void {
+    warnOfUnknownOptions(this.#cluster.logger, 'pause', options, ['isSticky'])
     this.#parts.assignment.pause(partitions, options)
   }
 
