@@ -83,3 +83,10 @@ test('without a topology it keeps input, output and the topics of an application
   await resetApplication(client, { applicationId: 'shop', to: 'none' })
   expect(await resetApplication(client, { applicationId: 'shop', dryRun: true })).toMatchObject({ hadGroup: false })
 })
+
+test('a misspelt option is rejected before anything is deleted', async () => {
+  await client.produce('typo-sums-changelog', [{ key: 'k', value: 'v' }])
+  const options = { applicationId: 'typo', dryrun: true }
+  await expect(resetApplication(client, options)).rejects.toThrow('did you mean dryRun?')
+  expect(await topicNames('typo')).toEqual(['typo-sums-changelog'])
+})

@@ -1,4 +1,5 @@
 import { type Client, succeeded, type TopicPartition } from '@ottla/client'
+import { describeUnknownOptions } from '@ottla/client/parts'
 import { KafkaError } from '@ottla/protocol'
 import { StreamsError } from '../errors.ts'
 import { matchesWhole, type Topology } from '../topology/topology.ts'
@@ -32,6 +33,8 @@ export interface ResetResult {
   readonly hadGroup: boolean
 }
 
+const OPTION_NAMES = ['applicationId', 'topology', 'inputTopics', 'to', 'dryRun', 'force']
+
 /** What follows the application id in the name of an internal topic. */
 const INTERNAL_NAME =
   /^(.+-(changelog|repartition|subscription-(registration|response)-topic)|KTABLE-FK-JOIN-SUBSCRIPTION-(REGISTRATION|RESPONSE)-\d+-topic)$/
@@ -46,6 +49,9 @@ const INTERNAL_NAME =
 export async function resetApplication(client: Client, options: ApplicationResetOptions): Promise<ResetResult> {
   const { applicationId, to = 'earliest', dryRun = false, force = false } = options
   const { groups, topics } = client.admin
+  // A misspelt `dryRun` would delete the application's state.
+  const problems = describeUnknownOptions('a reset', options, OPTION_NAMES)
+  if (problems !== undefined) throw new StreamsError('config', problems)
   if (typeof applicationId !== 'string' || applicationId === '') {
     throw new StreamsError('config', 'a reset needs an applicationId')
   }

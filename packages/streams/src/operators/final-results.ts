@@ -1,12 +1,19 @@
-import { inOrder, type MaybePromise } from '../maybe-promise.ts'
+import { inOrder, type MaybePromise, whenReady } from '../maybe-promise.ts'
 import { type Change, StreamRecord } from '../record.ts'
 import type { Windowed } from '../windowed.ts'
-import type { OperatorContext } from './operator.ts'
+import type { OperatorContext, StreamClock } from './operator.ts'
 
 export interface FinalResult<K, A> {
   readonly key: Windowed<K>
   readonly value: A
   readonly timestamp: number
+}
+
+interface Expiry {
+  readonly store: { expiresSegment(fromMs: number, toMs: number): boolean }
+  readonly clock: StreamClock
+  /** The stream time minus this is the close time. */
+  readonly closeDelayMs: number
 }
 
 /** Sends on the results of windows that have closed, each once. */
@@ -43,6 +50,27 @@ export class FinalResults<K, A> {
     const now = this.#context.currentSystemTimeMs
     if (now < this.#nextLookMs) return
     this.#nextLookMs = now + this.#intervalMs
+    return this.#emitUntil(closeTime, headers)
+  }
+
+  /**
+   * Wraps an operator's function so that no result expires while `emit` waits for the wall clock. A task that works
+   * through a backlog passes hours of stream time in one interval.
+   */
+  beforeExpiry<V>(
+    process: (record: StreamRecord<K, V>) => MaybePromise<void>,
+    { store, clock, closeDelayMs }: Expiry,
+  ): (record: StreamRecord<K, V>) => MaybePromise<void> {
+    if (this.#intervalMs === 0) return process
+    return (record) => {
+      if (!store.expiresSegment(clock.time, record.timestamp)) return process(record)
+      // The segment may also hold windows that only this record closes, so its own `emit` must not wait either.
+      this.#nextLookMs = 0
+      return whenReady(this.#emitUntil(clock.time - closeDelayMs, record.headers), () => process(record))
+    }
+  }
+
+  #emitUntil(closeTime: number, headers: StreamRecord<K, A>['headers']): MaybePromise<void> {
     const lookedUntil = this.#progress.get(this.#store) ?? -1
     if (closeTime <= lookedUntil) return
     const closed = [...this.#closedBetween(lookedUntil, closeTime)]

@@ -1,6 +1,6 @@
 import { inOrder, type MaybePromise, whenReady } from '../maybe-promise.ts'
 import type { Processor } from '../processor.ts'
-import type { Change } from '../record.ts'
+import type { Change, StreamRecord } from '../record.ts'
 import type { SerdeSessionStore } from '../state/session-store.ts'
 import { Windowed } from '../windowed.ts'
 import type { SessionWindows } from '../windows.ts'
@@ -56,7 +56,7 @@ export class SessionAggregate<K, V, A> implements TableOperator<Windowed<K>, A> 
           yield { key, value, timestamp: key.window.endMs }
       })
       const clock = context.streamClock(context.name, store.latestTime)
-      return (record) => {
+      const process = (record: StreamRecord<K, V>) => {
         const { key, value, timestamp } = record
         if (key === null) return
         clock.time = Math.max(clock.time, timestamp)
@@ -91,6 +91,7 @@ export class SessionAggregate<K, V, A> implements TableOperator<Windowed<K>, A> 
           isFinalOnly ? results.emit(closeTime, record.headers) : undefined,
         )
       }
+      return isFinalOnly ? results.beforeExpiry(process, { store, clock, closeDelayMs: graceMs + gapMs }) : process
     })
   }
 }

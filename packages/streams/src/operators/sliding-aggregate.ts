@@ -35,6 +35,10 @@ export class SlidingAggregate<K, V, A> extends WindowAggregate<K, V, A> {
     this.#windows = windows
   }
 
+  protected override get graceMs(): number {
+    return this.#windows.graceMs
+  }
+
   protected override work(
     updates: WindowUpdates<K, V, A>,
     results: FinalResults<K, A> | undefined,
@@ -52,10 +56,15 @@ export class SlidingAggregate<K, V, A> extends WindowAggregate<K, V, A> {
     }
   }
 
-  protected override *closed(store: SerdeWindowStore<K, Entry<A>>, after: number, until: number) {
+  protected override *closed(
+    store: SerdeWindowStore<K, Entry<A>>,
+    after: number,
+    until: number,
+    includesExpired: boolean,
+  ) {
     const { differenceMs } = this.#windows
     const from = Math.max(0, after - differenceMs)
-    for (const [key, entry] of store.byTime(from, until - differenceMs - 1)) yield { key, ...entry }
+    for (const [key, entry] of store.byTime(from, until - differenceMs - 1, includesExpired)) yield { key, ...entry }
   }
 
   #add(updates: WindowUpdates<K, V, A>, record: StreamRecord<K, V>, closeTime: number): MaybePromise<void> {

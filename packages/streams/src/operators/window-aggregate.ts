@@ -60,11 +60,22 @@ export abstract class WindowAggregate<K, V, A> implements TableOperator<Windowed
             headers,
           }),
         )
-      const results = new FinalResults<K, A>(context, store.name, (after, until) => this.closed(store, after, until))
+      // A window that expired while its result waited for the emit interval is still due.
+      const includesExpired = context.emitIntervalMs > 0
+      const results = new FinalResults<K, A>(context, store.name, (after, until) =>
+        this.closed(store, after, until, includesExpired),
+      )
       const clock = context.streamClock(context.name, store.latestTime)
-      return this.work(new WindowUpdates(store, forwarder, this.options), isFinalOnly ? results : undefined, clock)
+      const process = this.work(
+        new WindowUpdates(store, forwarder, this.options),
+        isFinalOnly ? results : undefined,
+        clock,
+      )
+      return isFinalOnly ? results.beforeExpiry(process, { store, clock, closeDelayMs: this.graceMs }) : process
     })
   }
+
+  protected abstract get graceMs(): number
 
   protected abstract work(
     updates: WindowUpdates<K, V, A>,
@@ -77,6 +88,7 @@ export abstract class WindowAggregate<K, V, A> implements TableOperator<Windowed
     store: AggregateStore<K, A>,
     after: number,
     until: number,
+    includesExpired: boolean,
   ): Iterable<{ key: Windowed<K>; value: A; timestamp: number }>
 }
 
@@ -124,6 +136,10 @@ export class FixedWindowAggregate<K, V, A> extends WindowAggregate<K, V, A> {
     this.#windows = windows
   }
 
+  protected override get graceMs(): number {
+    return this.#windows.graceMs
+  }
+
   protected override work(
     updates: WindowUpdates<K, V, A>,
     results: FinalResults<K, A> | undefined,
@@ -142,11 +158,11 @@ export class FixedWindowAggregate<K, V, A> extends WindowAggregate<K, V, A> {
     }
   }
 
-  protected override *closed(store: AggregateStore<K, A>, after: number, until: number) {
+  protected override *closed(store: AggregateStore<K, A>, after: number, until: number, includesExpired: boolean) {
     const windows = this.#windows
     const [fromMs, toMs] = [Math.max(0, after - windows.sizeMs + 1), until - windows.sizeMs]
     // A scan reads whole segments, so skip it when no window starts in the range.
     if (windows instanceof TimeWindows && Math.ceil(fromMs / windows.advanceMs) * windows.advanceMs > toMs) return
-    for (const [key, entry] of store.byTime(fromMs, toMs)) yield { key, ...entry }
+    for (const [key, entry] of store.byTime(fromMs, toMs, includesExpired)) yield { key, ...entry }
   }
 }

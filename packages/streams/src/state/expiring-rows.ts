@@ -110,6 +110,13 @@ export class ExpiringRows implements Rows {
     return this.#latest - this.#options.retentionMs
   }
 
+  /** Whether a segment expires when the stream time moves from `fromMs` to `toMs`. */
+  expiresSegment(fromMs: number, toMs: number): boolean {
+    const firstKept = (time: number) => this.#segmentOf(time - this.#options.retentionMs + 1)
+    // A sliding window starts a millisecond after its record.
+    return toMs > fromMs && firstKept(toMs + 1) > firstKept(fromMs)
+  }
+
   close(): void {
     for (const rows of this.#segments.values()) rows.close()
     this.#segments.clear()

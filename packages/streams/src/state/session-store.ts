@@ -56,6 +56,10 @@ export class SerdeSessionStore<K, E> extends SerdeStore<K, Windowed<K>, E> imple
     return this.#times.latest
   }
 
+  expiresSegment(fromMs: number, toMs: number): boolean {
+    return this.#times.expiresSegment(fromMs, toMs)
+  }
+
   put({ key, window }: Windowed<K>, entry: E | null): void {
     this.putRow(sessionRowKey(this.rowKeyOf(key), window.startMs, window.endMs), entry)
   }

@@ -55,6 +55,10 @@ export class SerdeWindowStore<K, E> extends SerdeStore<K, Windowed<K>, E> implem
     return this.#parts.times.latest
   }
 
+  expiresSegment(fromMs: number, toMs: number): boolean {
+    return this.#parts.times.expiresSegment(fromMs, toMs)
+  }
+
   put(key: K, entry: E | null, startMs: number): void {
     const { hasDuplicates, times } = this.#parts
     const bytes = this.rowKeyOf(key)
@@ -113,10 +117,10 @@ export class SerdeWindowStore<K, E> extends SerdeStore<K, Windowed<K>, E> implem
   }
 
   /** Those whose windows start from `fromMs` to `toMs`, the earliest first, those of one time by their keys. */
-  *byTime(fromMs: number, toMs: number): Iterable<readonly [Windowed<K>, E]> {
+  *byTime(fromMs: number, toMs: number, includesExpired = false): Iterable<readonly [Windowed<K>, E]> {
     const { times } = this.#parts
     this.rows.stage()
-    for (const [rowKey, row] of times.byTime(Math.max(fromMs, times.expiredBefore), toMs)) {
+    for (const [rowKey, row] of times.byTime(includesExpired ? fromMs : Math.max(fromMs, times.expiredBefore), toMs)) {
       yield [this.placeOf(rowKey), this.entryOf(row)]
     }
   }
