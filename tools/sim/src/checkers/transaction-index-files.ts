@@ -26,6 +26,7 @@ export function checkTransactionIndexes(segments: readonly IndexedSegment[]): vo
   const open = new Map<number, number>()
   const committed = new Map<number, number>()
   let earlier: Entry[] = []
+  const startOffset = segments.find(({ batches }) => batches.length > 0)?.batches[0]?.baseOffset ?? 0
   for (const { path, bytes, batches } of segments) {
     const entries = entriesIn(path, bytes)
     for (const view of batches) {
@@ -49,8 +50,8 @@ export function checkTransactionIndexes(segments: readonly IndexedSegment[]): vo
       })
     }
     for (const entry of entries) {
-      // A reader stops at the first entry that says so.
-      const hiding = earlier.find((each) => each.lastStableOffset > entry.firstOffset)
+      // A reader stops at the first entry that says so. Deleted records cannot be hidden: a copy of the log may have begun after them.
+      const hiding = earlier.find((each) => each.lastStableOffset > Math.max(entry.firstOffset, startOffset))
       demand(hiding === undefined, () => `${path}: ${JSON.stringify(entry)} is hidden by ${JSON.stringify(hiding)}`)
       earlier = [...earlier, entry]
     }
