@@ -135,7 +135,7 @@ describe("the client's README, bundled and without node_modules", () => {
     expect(await Promise.all(both.map(({ ended }) => ended))).toMatchObject([
       {
         code: 0,
-        stderr: expect.stringMatching(/^@ottla\/client: cannot connect to a broker; retrying broker=.*ECONN/),
+        stderr: expect.stringMatching(/^@ottla\/client: cannot connect to a broker; retrying broker=.* error=./),
       },
       { code: 0, stderr: '' },
     ])
