@@ -11,6 +11,7 @@ it.each([
   ],
   ['"ann:p@ss@registry:8081" is not valid', '"ann:[redacted]@registry:8081" is not valid'],
   ['--url=ann:secret@a:8081,bob:secret@b:8081', '--url=ann:[redacted]@a:8081,bob:[redacted]@b:8081'],
+  ['https://shop:open sesame@registry', 'https://shop:[redacted]@registry'],
   ['redis://:123456@cache', 'redis://:[redacted]@cache'],
   [
     'https://id.example/token?tenant=7&client_secret=abc&x=1',
@@ -28,6 +29,7 @@ it.each([
   'http://registry:8081/subjects/a@b/versions',
   'PLAINTEXT://kafka-1:9092,CONTROLLER://[::1]:9093',
   'ssh://git@host/repository',
+  'http://registry:8081 rejects ops@shop.example',
   'User:ann@EXAMPLE.COM',
   'kafka-1:9093,2@kafka-2:9093',
   '1@kafka-1:9093,2@kafka-2:9093',

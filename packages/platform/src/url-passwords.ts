@@ -3,6 +3,8 @@
  * next URL of a list. Digits before a slash are a port. An escape sequence is matched whole, so masked JSON stays valid.
  */
 const USER_INFO = /(:\/\/[^\s:/"[]*:)(?!\d+\/)(?:(?!:\/\/)(?:\\.|[^\s"\\])){1,4096}@/g
+/** A password with spaces, which the URL parser accepts. It must not start like a port, or the prose after a URL would be masked. */
+const SPACED_USER_INFO = /(:\/\/[^\s:/"[]+:)(?![\d\s[])(?:(?!:\/\/)[^\n"\\@]){1,128}@/g
 /** `user:password@host:port` without a scheme. The port tells it from a principal, as in `User:ann@EXAMPLE.COM`. */
 const BARE_USER_INFO = /(?<=^|[\s"'=,])([\w.%-]{1,128}:)[^\s"'\\,/]{1,256}@(?=[\w.-]{1,253}:\d)/g
 const QUERY_SECRET =
@@ -17,5 +19,8 @@ const QUERY_SECRET =
 export function maskUrlPasswords(text: string): string {
   const masked = text.includes('@') ? text.replace(BARE_USER_INFO, '$1[redacted]@') : text
   if (!masked.includes('://')) return masked
-  return masked.replace(USER_INFO, '$1[redacted]@').replace(QUERY_SECRET, '$1[redacted]')
+  return masked
+    .replace(SPACED_USER_INFO, '$1[redacted]@')
+    .replace(USER_INFO, '$1[redacted]@')
+    .replace(QUERY_SECRET, '$1[redacted]')
 }
