@@ -31,7 +31,7 @@ import {
 export interface FolderLockOptions {
   /** A lock of this process counts too. Otherwise the two callers share it until both have released it. */
   readonly excludesSelf?: boolean
-  /** Without a kernel lock: the lease could not be renewed, or another process took the folder while this one was paused. */
+  /** Without a kernel lock: the lock file was removed, or another process took the folder while this one was paused. */
   readonly onLost?: (error: Error) => void
   /** For tests: `null` does without kernel locks. */
   readonly kernel?: KernelLocks | null
@@ -238,16 +238,24 @@ function takeLease(path: string, rules: Rules, fallbackReason: string, onLost: F
     rmSync(mine, { force: true })
   }
   const isMine = () => readLockFile(path)?.content === content
+  let hasWarned = false
   const timer = setInterval(() => {
     try {
-      if (!isMine()) throw new Error('another process has taken it, or its lock file was removed')
-      utimesSync(path, new Date(), new Date())
+      // First, because it needs no file descriptor, and a flood of connections may have used them all.
+      if (existsSync(path)) utimesSync(path, new Date(), new Date())
+      if (isMine()) return
     } catch (cause) {
-      clearInterval(timer)
-      const error = new Error(`the lock of ${rules.folder} is lost: ${(cause as Error).message}`, { cause })
-      if (onLost === undefined) process.emitWarning(error)
-      else onLost(error)
+      // The lease is not lost until another process takes it, which a later renewal detects.
+      if (!hasWarned) process.emitWarning(`the lock of ${rules.folder} cannot be renewed: ${(cause as Error).message}`)
+      hasWarned = true
+      return
     }
+    clearInterval(timer)
+    const error = new Error(
+      `the lock of ${rules.folder} is lost: another process has taken it, or its lock file was removed`,
+    )
+    if (onLost === undefined) process.emitWarning(error)
+    else onLost(error)
   }, rules.leaseMs / RENEWALS_PER_LEASE).unref()
   const release = () => {
     clearInterval(timer)
