@@ -38,3 +38,20 @@ it.each(['working', 'stopped'] as const)(
     })
   },
 )
+
+it('starts the other partitions at their end after a reset of one partition of a new topic', async () => {
+  const world = new World('partial reset')
+  const cluster = await SimulatedCluster.prepare(world, { controllerIds: [1], brokerIds: [1], settings })
+  await world.run(async () => {
+    await cluster.start()
+    const client = new Client({ bootstrapServers: 'node-1:9092', platform: world.node('client').platform })
+    await client.admin.createTopic({ name: 'jobs', partitions: 2, replicationFactor: 1 })
+    const producer = client.producer()
+    for (const partition of [0, 1]) await producer.send('jobs', { partition, value: 'before the group' })
+    await client.admin.groups.share.setOffsets('workers', [{ topic: 'jobs', partition: 0, startOffset: 0 }])
+    const worker = client.shareConsumer({ groupId: 'workers', topics: ['jobs'] })
+    const records = [...(await worker.poll({ timeoutMs: 30_000 })), ...(await worker.poll({ timeoutMs: 20_000 }))]
+    expect(records.map(({ partition }) => partition)).toEqual([0])
+    await client.close()
+  })
+})

@@ -52,7 +52,9 @@ export class ShareGroupAdmin {
   ): Promise<(KafkaError | undefined)[]> {
     const { states } = this.#context
     const patience = this.#patience()
-    const stateEpoch = await this.#run(groupId, (shard) => shard.share.states.beginAltering(groupId, byTopic(offsets)))
+    const others = await this.#restOfNewTopics(groupId, byTopic(offsets))
+    const all = byTopic([...offsets, ...others])
+    const stateEpoch = await this.#run(groupId, (shard) => shard.share.states.beginAltering(groupId, all))
     const outcomes = await forEach(offsets, async ({ topicId, partition, startOffset }) => {
       const id = { groupId, topicId, partition }
       // An existing state survives being initialized without an offset.
@@ -60,9 +62,29 @@ export class ShareGroupAdmin {
       await states.initialize(id, stateEpoch, startOffset, patience)
       return undefined
     })
-    const initialized = byTopic(offsets.filter((_offset, index) => outcomes[index] === undefined))
+    const ofOthers = await forEach(others, (id) => states.initialize({ groupId, ...id }, stateEpoch, -1, patience))
+    const initialized = byTopic([
+      ...offsets.filter((_offset, index) => outcomes[index] === undefined),
+      ...others.filter((_id, index) => ofOthers[index] === undefined),
+    ])
     await this.#run(groupId, (shard) => shard.share.states.endChange(groupId, { initialized }))
     return outcomes
+  }
+
+  /**
+   * The partitions that a reset leaves out of topics that the group has never read. Without a state they would later count as added
+   * partitions, and start at offset 0 whatever `share.auto.offset.reset` says.
+   */
+  async #restOfNewTopics(groupId: string, reset: ReadonlyMap<Uuid, ReadonlySet<number>>): Promise<PartitionId[]> {
+    const known = await this.partitionsOf(groupId)
+    const { topicsById } = this.#context.parts.image()
+    return [...reset]
+      .filter(([topicId]) => !known.has(topicId))
+      .flatMap(([topicId, partitions]) =>
+        [...(topicsById.get(topicId)?.partitions.keys() ?? [])]
+          .filter((partition) => !partitions.has(partition))
+          .map((partition) => ({ topicId, partition })),
+      )
   }
 
   /** Answers for the topics of which the group had state. */
