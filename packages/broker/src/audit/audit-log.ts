@@ -124,9 +124,10 @@ export class AuditLog implements DecisionLog, RequestAudit {
     const { apiKey } = request
     const isChange = adminApis.has(apiKey) || adminTests.get(apiKey)?.(body as never, request)
     if (!isChange || (body as { validateOnly?: boolean }).validateOnly) return
-    if (apiKey === offsetCommitApi.key && this.#isRepeatedCommit(request, body as OffsetCommitRequest)) return
     const unspecified = { resourceType: undefined, resourceName: '', errorCode: request.errorCode }
-    this.#addChanges(request, changesByApi.get(apiKey)?.(body as never, response as never) ?? [unspecified])
+    const changes = changesByApi.get(apiKey)?.(body as never, response as never) ?? [unspecified]
+    if (apiKey === offsetCommitApi.key && this.#isRepeatedCommit(request, body as OffsetCommitRequest, changes)) return
+    this.#addChanges(request, changes)
   }
 
   onTopicsCreated(request: Request, body: unknown, response: unknown): void {
@@ -138,9 +139,18 @@ export class AuditLog implements DecisionLog, RequestAudit {
     )
   }
 
-  /** A consumer without group membership commits like an admin tool, every few seconds. One commit stands for its connection. */
-  #isRepeatedCommit({ connection }: Request, { groupId }: OffsetCommitRequest): boolean {
-    const key = `${connection.id} ${boundedName(groupId)}`
+  /**
+   * A consumer without group membership commits like an admin tool, every few seconds. One commit stands for those of its
+   * connection with the same topics and outcomes.
+   */
+  #isRepeatedCommit(
+    { connection }: Request,
+    { groupId, topics }: OffsetCommitRequest,
+    changes: readonly Change[],
+  ): boolean {
+    const names = topics.map(({ name, topicId }) => name || topicId).sort()
+    const outcomes = [...new Set(changes.map(({ errorCode }) => errorCode))].sort()
+    const key = `${connection.id} ${boundedName(`${groupId} ${outcomes} ${names}`)}`
     const nowMs = this.#platform.clock.monotonicMs()
     const lastMs = this.#recordedMs.get(key, nowMs)
     if (lastMs !== undefined && nowMs - lastMs < this.#config.auditLogRepeatIntervalMs) return true
