@@ -81,7 +81,7 @@ export class FetchSessions {
     if (session.usesTopicIds !== usesTopicIds) return 'FETCH_SESSION_TOPIC_ID_ERROR'
     const countBefore = session.partitions.size
     session.update(claim.targets, claim.forgotten)
-    if (session.partitions.size > countBefore && this.partitionCount > PARTITIONS_MAX) {
+    if (session.partitions.size > countBefore && this.partitionCount > partitionLimit(session.isFollower)) {
       // The client goes on with full fetches.
       this.#sessions.delete(sessionId)
       this.evictionCount += 1
@@ -101,7 +101,7 @@ export class FetchSessions {
   /** The id of a new session, or 0 where there is no room for it. */
   #open(claim: FetchSessionClaim, partitions: ReadonlyMap<string, SessionPartition>): number {
     const nowMs = this.#clock.monotonicMs()
-    if (!this.#makeRoomForPartitions(partitions.size, nowMs)) return NO_SESSION
+    if (!this.#makeRoomForPartitions(claim.isFollower, partitions.size, nowMs)) return NO_SESSION
     if (!this.#makeRoom(claim.isFollower, partitions.size, nowMs)) return NO_SESSION
     let id = NO_SESSION
     while (id === NO_SESSION || this.#sessions.has(id)) id = this.#random.integer(2 ** 31)
@@ -118,8 +118,8 @@ export class FetchSessions {
   }
 
   /** Evicts abandoned sessions, and sessions that are far larger than the new one. */
-  #makeRoomForPartitions(count: number, nowMs: number): boolean {
-    let excess = this.partitionCount + count - PARTITIONS_MAX
+  #makeRoomForPartitions(isFollower: boolean, count: number, nowMs: number): boolean {
+    let excess = this.partitionCount + count - partitionLimit(isFollower)
     for (const { id, partitions, lastUsedMs } of this.#sessions.values()) {
       if (excess <= 0) break
       if (nowMs - lastUsedMs <= EVICTION_MS && partitions.size <= Math.max(2 * count, PARTITIONS_MAX / 10)) continue
@@ -215,3 +215,8 @@ const EPOCH_MAX = 0x7fffffff
 /** In all sessions together. A session also keeps partitions that do not exist, and reports them in every response. */
 const PARTITIONS_MAX = 500_000
 const EVICTION_MS = 120_000
+
+/** Followers may go beyond the limit, so that consumers cannot force replication to full fetches. */
+function partitionLimit(isFollower: boolean): number {
+  return isFollower ? 2 * PARTITIONS_MAX : PARTITIONS_MAX
+}
