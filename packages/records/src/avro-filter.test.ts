@@ -10,6 +10,8 @@ const value = {
   at: '2023-11-14T22:13:20.000Z',
   micros: '2023-11-14T22:13:20.000001Z',
   day: '2023-11-14',
+  end: '2023-11-14T22:13:30.000Z',
+  email: 'key-7@my-shop.com',
   address: { city: 'Oslo', zip: '0150' },
   tags: ['a'],
   counts: { a: 1 },
@@ -82,6 +84,28 @@ it.each([
       'value.lines.some((line) => line.at >= 1.7e12)',
       'value.lines[0].at > 0',
       '"value.at > 1".length == 12',
+    ],
+  ],
+  [
+    'regular expressions',
+    [
+      '/@my-shop.com/.test(value.email)',
+      String.raw`/key-\d+/.test(value.email)`,
+      'value.email.match(/[/"]|my-shop.com/) && value.at > 0',
+      'value.at / 1000 > 0 && value.end / 1000 > 0',
+    ],
+  ],
+  [
+    'times that are compared with a calculation',
+    [
+      'value.end > value.at + 5000',
+      'value.end > 5000 + value.at',
+      'value.at + 5000 < value.end',
+      'value.end > value.at + value.count',
+      'value.count + value.at < value.end',
+      'Date.parse(value.end) > value.at + 5000',
+      'value.at == value.day + "T22:13:20.000Z"',
+      '"on " + value.day + value.note == "on 2023-11-14gift"',
     ],
   ],
 ])('finds Avro by %s', async (_name, expressions) => {

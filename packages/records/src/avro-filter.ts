@@ -10,6 +10,19 @@ const STRING = /"(?:[^"\\]|\\.)*"|'(?:[^'\\]|\\.)*'|`(?:[^`\\]|\\.)*`/.source
 const NAME = String.raw`[\p{L}_$][\p{L}\d_$]*`
 const PATH = String.raw`${NAME}(?:\??\.${NAME}|(?:\?\.)?\[(?:${STRING}|\w+)\])`
 const COMPARISON = '(?:[<>]=?|[=!]==?)'
+/** A slash after an operand divides. Anywhere else it starts a regular expression. */
+const REGEX = String.raw`(?=/)(?<=(?:^|[-+*%=<>!&|?:;,([{]|\breturn)\s*)/(?:[^/\\[]|\\.|\[(?:[^\]\\]|\\.)*\])+/`
+const OPERAND = `(?:${PATH}+|${NAME})`
+const ARITHMETIC = String.raw`\s*[-+*/%][\s(]*`
+/** The other side of a comparison is a calculation, as in `value.end > value.start + 5000`. */
+const CALCULATION_AFTER = new RegExp(String.raw`^\s*(?:${COMPARISON}[\s(]*${OPERAND})?${ARITHMETIC}[\p{L}\d_$]`, 'u')
+const CALCULATION_BEFORE = new RegExp(
+  String.raw`[\p{L}\d_$)\]]${ARITHMETIC}(?:${OPERAND}[\s)]*${COMPARISON}\s*)?$`,
+  'u',
+)
+/** A sum that includes a string literal concatenates. */
+const STRING_AFTER = new RegExp(String.raw`^(?:\s*(?:\+|${COMPARISON})\s*${OPERAND})*\s*\+\s*["'\x60]`, 'u')
+const STRING_BEFORE = new RegExp(String.raw`["'\x60]\s*\+\s*(?:${OPERAND}\s*(?:\+|${COMPARISON})\s*)*$`, 'u')
 
 /** Wraps each member path, `key` or `value` that the expression compares with a number or uses in arithmetic in a call of `STORED_NUMBER`. */
 export function withStoredNumbers(expression: string): string {
@@ -22,11 +35,16 @@ export function withStoredNumbers(expression: string): string {
   const numberBefore = new RegExp(
     String.raw`(?:(?:\b\d[\d_.e]*|\btimestamp|Date\.now\(\)${dateCall})[\s)]*${COMPARISON}|(?<!-)-|\*)\s*$`,
   )
-  const tokens = new RegExp(String.raw`${STRING}|(?<![\p{L}\d_$.])(${PATH}+|(?:key|value)(?![\p{L}\d_$]))`, 'gu')
+  const tokens = new RegExp(
+    String.raw`${STRING}|${REGEX}|(?<![\p{L}\d_$.])(${PATH}+|(?:key|value)(?![\p{L}\d_$]))`,
+    'gu',
+  )
   return expression.replace(tokens, (token, path: string | undefined, at: number) => {
     const [before, after] = [expression.slice(Math.max(0, at - 100), at), expression.slice(at + token.length)]
     if (path === undefined || /^\s*(?:[([.]|\?\.)/.test(after)) return token
-    return numberAfter.test(after) || numberBefore.test(before) ? `${STORED_NUMBER}(${path})` : token
+    const isConcatenated = STRING_AFTER.test(after) || STRING_BEFORE.test(before)
+    const isCalculated = !isConcatenated && (CALCULATION_AFTER.test(after) || CALCULATION_BEFORE.test(before))
+    return isCalculated || numberAfter.test(after) || numberBefore.test(before) ? `${STORED_NUMBER}(${path})` : token
   })
 }
 

@@ -32,7 +32,7 @@ declare const WebAssembly: { Memory: new (limits: { initial: number; maximum: nu
 const COMPILE = `(names, expression, avroExpression) => {
   const compile = (source) => new Function(...names, '${STORED_NUMBER}', '"use strict"; return (' + source + '\\n)')
   const test = compile(expression)
-  // The rewriting does not parse the expression. If it broke the syntax, as it can in a regular expression, it is not used.
+  // The rewriting does not parse the expression. If it broke the syntax, it is not used.
   let avroTest
   try { avroTest = compile(avroExpression) } catch { avroTest = test }
   const avro = ${AVRO_ADAPTER}
