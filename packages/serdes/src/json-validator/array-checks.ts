@@ -30,6 +30,7 @@ function itemsCheck(site: Site): Check {
     for (let index = 0; index < value.length; index++) {
       const check = index < prefix.length ? prefix[index] : checkRest
       if (check === undefined) break
+      run.spend(1)
       if (!check(value[index], run, undefined)) return run.failIn(index)
       evaluated?.add(index)
     }
@@ -43,6 +44,7 @@ function containsCheck(site: Site, check: Check): Check {
   const marksItems = site.draft >= 2020
   return (value, run, evaluated) => {
     if (!Array.isArray(value)) return true
+    run.spend(value.length)
     let count = 0
     for (const [index, item] of value.entries()) {
       if (!check(item, run, undefined)) continue
@@ -57,6 +59,6 @@ function containsCheck(site: Site, check: Check): Check {
 const uniqueCheck: Check = (value, run) => {
   if (!Array.isArray(value) || value.length < 2) return true
   const seen = new ValueSet()
-  const repeated = value.findIndex((item) => !seen.add(item))
+  const repeated = run.scan(value).findIndex((item) => !seen.add(item))
   return repeated < 0 || run.fail(`must NOT have duplicate items, but item ${repeated} repeats an earlier one`)
 }

@@ -1,6 +1,11 @@
 import type { Json, JsonObject } from '../json.ts'
 import type { Draft } from '../json-schema/documents.ts'
 
+/** One validation may take `STEPS_FREE + STEPS_PER_UNIT * sizeOf(value)` steps. */
+const STEPS_FREE = 10_000_000
+const STEPS_PER_UNIT = 200
+const CHARACTERS_PER_STEP = 16
+
 /** The state of one validation. */
 export class Run {
   /** The latest failure, and the JSON pointer of its value, which grows as the checks return. */
@@ -10,6 +15,32 @@ export class Run {
   references = 0
   /** The addresses of the schema resources that have been entered, for `$dynamicRef`. */
   readonly scope: string[] = []
+
+  readonly #root: unknown
+  #steps = 0
+  #stepsMax: number | undefined
+
+  constructor(root: unknown) {
+    this.#root = root
+  }
+
+  /** Counts visits of items and properties, which references can repeat far more often than the size of the value explains. */
+  spend(steps: number): void {
+    this.#steps += steps
+    if (this.#steps <= STEPS_FREE) return
+    this.#stepsMax ??= STEPS_FREE + STEPS_PER_UNIT * sizeOf(this.#root)
+    if (this.#steps > this.#stepsMax) {
+      throw new RangeError(
+        `validating the value takes more than ${this.#stepsMax} steps; the schema checks the same data too often`,
+      )
+    }
+  }
+
+  /** Counts a check that reads all of a value, and returns the value. */
+  scan<T>(value: T): T {
+    this.spend(typeof value === 'object' ? sizeOf(value) : scalarSize(value))
+    return value
+  }
 
   fail(message: string): false {
     this.message = message
@@ -22,6 +53,21 @@ export class Run {
     this.path = `/${String(key).replaceAll('~', '~0').replaceAll('/', '~1')}${this.path}`
     return false
   }
+}
+
+function scalarSize(value: unknown): number {
+  return typeof value === 'string' ? 1 + Math.floor(value.length / CHARACTERS_PER_STEP) : 1
+}
+
+/** The steps that it takes to read a value once. */
+function sizeOf(root: unknown): number {
+  let size = 0
+  for (const pending = [root]; pending.length > 0; ) {
+    const value = pending.pop()
+    size += scalarSize(value)
+    if (typeof value === 'object' && value !== null) for (const member of Object.values(value)) pending.push(member)
+  }
+  return size
 }
 
 /** The keys or indexes of the current value that a schema has looked at. Only collected under `unevaluated…` keywords. */

@@ -66,6 +66,7 @@ export function withUnevaluated(site: Site, others: Check): Check {
     const own: Evaluated = new Set()
     if (!others(value, run, own)) return false
     for (const [key, member] of Array.isArray(value) ? value.entries() : Object.entries(value as object)) {
+      run.spend(1)
       if (!own.has(key) && !check(member, run, undefined)) return run.failIn(key)
       evaluated?.add(key)
     }

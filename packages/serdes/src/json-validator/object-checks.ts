@@ -1,5 +1,5 @@
 import { isObject, type Json } from '../json.ts'
-import { type Check, isRecord, listOf, type Site } from './check.ts'
+import { type Check, isRecord, type JsonRecord, listOf, type Run, type Site } from './check.ts'
 import { Pattern } from './pattern.ts'
 
 /** The checks of the keywords for objects. They look at own properties only. */
@@ -7,11 +7,11 @@ export function* objectChecks(site: Site): Generator<Check> {
   const [max, min] = [site.number('maxProperties'), site.number('minProperties')]
   if (max !== undefined) {
     yield (value, run) =>
-      !isRecord(value) || Object.keys(value).length <= max || run.fail(`must NOT have more than ${max} properties`)
+      !isRecord(value) || keysOf(value, run).length <= max || run.fail(`must NOT have more than ${max} properties`)
   }
   if (min !== undefined) {
     yield (value, run) =>
-      !isRecord(value) || Object.keys(value).length >= min || run.fail(`must NOT have fewer than ${min} properties`)
+      !isRecord(value) || keysOf(value, run).length >= min || run.fail(`must NOT have fewer than ${min} properties`)
   }
   const names = site.get('propertyNames', 6)
   if (names !== undefined) yield namesCheck(site.compile(names))
@@ -42,7 +42,7 @@ function requiredCheck(list: readonly Json[], messageOf: (name: string) => strin
 function namesCheck(check: Check): Check {
   return (value, run) => {
     if (!isRecord(value)) return true
-    const invalid = Object.keys(value).find((name) => !check(name, run, undefined))
+    const invalid = keysOf(value, run).find((name) => !check(name, run, undefined))
     return invalid === undefined || run.fail(`has the property name '${invalid}', which ${run.message}`)
   }
 }
@@ -67,6 +67,7 @@ function membersCheck(site: Site): Check {
     let requiredCount = 0
     // Values come from JSON.parse or have been found to be plain, so they inherit nothing enumerable.
     for (const key in value) {
+      run.spend(1)
       const property = named.get(key)
       let isDeclared = property !== undefined
       if (property !== undefined) {
@@ -97,6 +98,12 @@ function dependencyCheck(site: Site, name: string, dependent: Json): Check {
       ? site.compile(dependent)
       : requiredCheck(names, (other) => `must have property '${other}' when property '${name}' is present`)
   return (value, run, evaluated) => !isRecord(value) || !Object.hasOwn(value, name) || check(value, run, evaluated)
+}
+
+function keysOf(value: JsonRecord, run: Run): string[] {
+  const keys = Object.keys(value)
+  run.spend(keys.length)
+  return keys
 }
 
 function entriesOf(json: Json | undefined): [string, Json][] {

@@ -28,7 +28,9 @@ export function* scalarChecks(site: Site, formats: Formats | undefined): Generat
   yield* stringChecks(site)
   const format = site.get('format')
   const test = typeof format === 'string' ? formats?.(format) : undefined
-  if (test !== undefined) yield (value, run) => test(value) || run.fail(`must match format "${format}"`)
+  if (test !== undefined)
+    yield (value, run) =>
+      test(typeof value === 'string' ? run.scan(value) : value) || run.fail(`must match format "${format}"`)
 }
 
 function typeCheck(site: Site, declared: readonly unknown[]): Check {
@@ -60,6 +62,9 @@ function typeCheck(site: Site, declared: readonly unknown[]): Check {
 function memberCheck(values: readonly unknown[], message: string): Check {
   const allowed = new ValueSet()
   for (const value of values) allowed.add(value)
+  if (values.some((value) => typeof value === 'object' && value !== null)) {
+    return (value, run) => allowed.has(run.scan(value)) || run.fail(message)
+  }
   return (value, run) => allowed.has(value) || run.fail(message)
 }
 
@@ -108,19 +113,20 @@ function* stringChecks(site: Site): Generator<Check> {
     yield (value, run) =>
       typeof value !== 'string' ||
       value.length <= max ||
-      countCodePoints(value) <= max ||
+      countCodePoints(run.scan(value)) <= max ||
       run.fail(`must NOT have more than ${max} characters`)
   }
   if (min !== undefined) {
     yield (value, run) =>
       typeof value !== 'string' ||
       value.length >= 2 * min ||
-      countCodePoints(value) >= min ||
+      countCodePoints(run.scan(value)) >= min ||
       run.fail(`must NOT have fewer than ${min} characters`)
   }
   if (typeof source === 'string') {
     const pattern = new Pattern(source)
-    yield (value, run) => typeof value !== 'string' || pattern.test(value) || run.fail(`must match pattern "${source}"`)
+    yield (value, run) =>
+      typeof value !== 'string' || pattern.test(run.scan(value)) || run.fail(`must match pattern "${source}"`)
   }
 }
 

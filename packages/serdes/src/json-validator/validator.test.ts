@@ -182,3 +182,18 @@ it('stops at values that are too deep', () => {
 it('stops at references that double the work on each level', () => {
   expect(() => compile(chain(60, (next) => ({ allOf: [next, next] })))('a')).toThrow('more than 10000000 references')
 })
+
+it.each([
+  [{ items: integer }, Array(10_000).fill(1)],
+  [{ contains: integer }, Array(10_000).fill(1)],
+  [{ maxLength: 9_000 }, '😀'.repeat(8_000)],
+])('stops at references that repeat %j on a large value', (last, value) => {
+  const $defs: Record<string, object> = { d22: last }
+  for (let level = 0; level < 22; level++)
+    $defs[`d${level}`] = { allOf: Array(2).fill({ $ref: `#/$defs/d${level + 1}` }) }
+  expect(() => compile({ $defs, $ref: '#/$defs/d0' })(value)).toThrow('checks the same data too often')
+})
+
+it('allows more steps for a larger value', () => {
+  expect(compile({ allOf: Array(30).fill({ items: integer }) })(Array(400_000).fill(1))).toBeUndefined()
+})

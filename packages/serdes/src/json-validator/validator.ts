@@ -45,7 +45,7 @@ export class Validator {
   compile(target: Target): Validate {
     const link = this.#compileNow(target)
     return (value) => {
-      const run = new Run()
+      const run = new Run(value)
       run.scope.push(link.base)
       return link.check(value, run, undefined) ? undefined : `${run.path || 'the value'} ${run.message}`
     }

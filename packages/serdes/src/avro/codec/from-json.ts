@@ -10,7 +10,7 @@ import {
   writeReadable,
   writeStandard,
 } from './json-scalar.ts'
-import { DEFAULT_BYTES_MAX, DEPTH_MAX, TOO_DEEP } from './limits.ts'
+import { DEFAULT_BYTES_MAX, DEPTH_MAX, FILLED_BYTES_MAX, TOO_DEEP } from './limits.ts'
 import { logicalTypeOf } from './logical-type.ts'
 import { AvroOutput } from './output.ts'
 import { branchName } from './value-form.ts'
@@ -27,6 +27,7 @@ type Mismatch = { readonly step: string | number; readonly inner: Mismatch } | {
 export function writeJson(type: AvroType, json: Json, output: AvroOutput): string | undefined {
   const writer = new JsonWriter(output, false)
   const mismatch = writer.write(type, json, 0)
+  if (writer.isOverfilled) return describeMismatch(OVERFILLED)
   return mismatch ? describeMismatch(mismatch) : writer.quotedDecimalProblem()
 }
 
@@ -38,6 +39,9 @@ export function defaultBytes(field: Field): Uint8Array {
 }
 
 const TOO_LARGE: Mismatch = { describe: () => `it takes more than ${DEFAULT_BYTES_MAX} bytes` }
+const OVERFILLED: Mismatch = {
+  describe: () => `with the defaults of its omitted fields, the value takes more than ${FILLED_BYTES_MAX} bytes`,
+}
 const defaults = new WeakMap<Field, Uint8Array | Mismatch>()
 
 function encodeDefault(field: Field, depth: number): Uint8Array | Mismatch {
@@ -56,6 +60,8 @@ function encodeDefault(field: Field, depth: number): Uint8Array | Mismatch {
 }
 
 class JsonWriter {
+  /** Ends the whole write, so that a union does not go on to another branch. */
+  isOverfilled = false
   readonly #output: AvroOutput
   /** A default never names the branch of a union, and may have unknown fields. */
   readonly #isDefault: boolean
@@ -83,6 +89,7 @@ class JsonWriter {
   }
 
   write(type: AvroType, json: Json, depth: number): Mismatch | undefined {
+    if (this.isOverfilled) return OVERFILLED
     if (depth > DEPTH_MAX) return { describe: () => TOO_DEEP }
     if (this.#isDefault && this.#output.length > DEFAULT_BYTES_MAX) return TOO_LARGE
     // Older Avro versions allowed null as the default of an array or a map, and Java reads it as an empty one.
@@ -144,6 +151,8 @@ class JsonWriter {
     const result = encodeDefault(field, this.#isDefault ? depth : 0)
     if (!(result instanceof Uint8Array)) return result
     if (this.#isDefault && this.#output.length + result.length > DEFAULT_BYTES_MAX) return TOO_LARGE
+    this.isOverfilled = this.#output.length + result.length > FILLED_BYTES_MAX
+    if (this.isOverfilled) return OVERFILLED
     this.#output.raw(result)
     this.#isStandard = false
     return undefined

@@ -1,8 +1,11 @@
 import { runInNewContext } from 'node:vm'
 import { describe, expect, it } from 'vitest'
+import { parseJson } from '../../json.ts'
 import { parseAvro } from '../parser.ts'
 import { varint } from '../testing/random-value.ts'
+import { writeJson } from './from-json.ts'
 import { compileAvroDecoder, compileAvroEncoder } from './index.ts'
+import { AvroOutput } from './output.ts'
 import { PreciseDate } from './temporal.ts'
 import type { ValueForm } from './value-form.ts'
 
@@ -255,4 +258,13 @@ it.each([
     compileAvroDecoder(parse(writer), { ...form, reader: parse(['null', reader]) })(bytes)
   expect(decode({ logicalTypes: true })).toEqual(value)
   expect(() => decode({ rejectsOtherUnits: true })).toThrow('another scale or time unit')
+})
+
+it('rejects JSON whose omitted fields fill more than 64 MiB, without trying another branch', () => {
+  const padded = record('Padded', field('text', 'string', { default: 'x'.repeat(500_000) }))
+  const type = parse(array([padded, map('int')]))
+  const problemOf = (count: number) =>
+    writeJson(type, parseJson(JSON.stringify(Array(count).fill({}))), new AvroOutput())
+  expect(problemOf(10)).toBeUndefined()
+  expect(problemOf(200)).toContain('takes more than 67108864 bytes')
 })
