@@ -23,6 +23,7 @@ it.each([
   ['<card>4111</card>', '"****"'],
   [Buffer.from([0, 0, 0, 0, 1, 52, 49]), '****'],
   ['{"lastName":"x"}', '{"lastName":"****"}'],
+  ['{"[shop.last_name]":"x","[card.id]":1}', '{"[shop.last_name]":"****","[card.id]":1}'],
   ['plain text', 'plain text'],
 ])('shows %s as %s', (value, expected) => expect(shown(value)).toBe(expected))
 

@@ -103,7 +103,7 @@ function maskedJson(text: string, fields: ReadonlySet<string>): string {
         result += text.slice(copied, start) + MASK
         copied = end
       }
-    } else if (string === ANY_BYTES || fields.has(plainName(JSON.parse(string)))) {
+    } else if (string === ANY_BYTES || isHiddenMember(JSON.parse(string), fields)) {
       result += text.slice(copied, colon.lastIndex) + MASK
       end = valueEnd(text, colon.lastIndex)
       copied = end
@@ -111,6 +111,15 @@ function maskedJson(text: string, fields: ReadonlySet<string>): string {
     start = text.indexOf('"', end)
   }
   return result + text.slice(copied)
+}
+
+/** A Protobuf extension is named `[shop.card_number]`. A rule may have that name, the full name or its last part. */
+function isHiddenMember(name: string, fields: ReadonlySet<string>): boolean {
+  const plain = plainName(name)
+  if (fields.has(plain)) return true
+  if (!plain.startsWith('[') || !plain.endsWith(']')) return false
+  const fullName = plain.slice(1, -1)
+  return fields.has(fullName) || fields.has(fullName.slice(fullName.lastIndexOf('.') + 1))
 }
 
 function valueEnd(text: string, start: number): number {

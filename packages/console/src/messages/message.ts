@@ -56,7 +56,12 @@ export function messageOf(record: MaskedRecord, limits: typeof ROW): Message {
 function partOf(record: MaskedRecord, part: 'key' | 'value', limit: number): Content | null {
   const [json, format] = [record[`${part}Json`], record[`${part}Format`]]
   const content = contentOf(record[part], json, limit)
-  if (content === null || json === undefined || format === undefined) return content
+  if (content === null || json === undefined) return content
+  if (format === undefined) {
+    // If a header names the schema, the data have no prefix, even if they start with 0.
+    const hasSchemaHeader = record.headers.some(({ key }) => key === `__${part}_schema_id`)
+    return hasSchemaHeader ? { ...content, schemaId: undefined } : content
+  }
   const text = format === 'json' ? content.text : content.text.replaceAll('"', '')
   return { ...content, format, text, schemaId: undefined }
 }

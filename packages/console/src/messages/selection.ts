@@ -183,7 +183,10 @@ export class Selection {
       // Otherwise each record would wait for a registry that is away.
       if (error instanceof RegistryClientError) this.#json = undefined
       const place = `partition ${record.partition}, offset ${record.offset}`
-      this.#schemaProblem ??= `The ${part} at ${place} could not be decoded: ${(error as Error).message}`
+      // Decoding errors quote the data, which may belong to a masked field.
+      const isSafe = this.#fields.size === 0 || error instanceof RegistryClientError
+      const reason = isSafe ? (error as Error).message : 'the reason is hidden, because the topic has masked fields'
+      this.#schemaProblem ??= `The ${part} at ${place} could not be decoded: ${reason}`
       return undefined
     }
     try {
