@@ -1,10 +1,10 @@
 import { type Clock, type LogFields, type Logger, maskUrlPasswords, rateLimited } from '@ottla/platform'
 import { printLine } from '@ottla/platform/node'
 import { completeLogger } from './client-logger.ts'
+import { describeFailure } from './share/retry-policy.ts'
 
 /** An outage makes every partition and every retry log the same message. */
 const REPEAT_INTERVAL_MS = 10_000
-const CAUSES_MAX = 5
 
 /** The default logger of `connect`: one line on stderr for each warning or error. */
 export function createStderrLogger(clock: Clock): Logger {
@@ -20,17 +20,23 @@ function formatLine(message: string, fields: LogFields): string {
   // Fields may quote records or a peer, and JSON keeps their control characters out of the terminal.
   const pairs = Object.entries(fields)
     .filter(([, value]) => value !== undefined)
-    .map(([name, value]) => `${name}=${JSON.stringify(value, toPrintable)}`)
+    .map(([name, value]) => `${name}=${formatField(name, value)}`)
   return ['@ottla/client:', message, ...pairs].join(' ')
 }
 
-function toPrintable(_key: string, value: unknown): unknown {
-  if (typeof value === 'bigint') return String(value)
-  if (!(value instanceof Error)) return value
-  let text = value.message
-  let { cause } = value
-  for (let depth = 0; depth < CAUSES_MAX && cause instanceof Error; depth += 1, { cause } = cause) {
-    if (!text.includes(cause.message)) text += `: ${cause.message}`
+/** Never throws: the caller is often handling another failure. */
+function formatField(name: string, value: unknown): string {
+  try {
+    // A handler can throw anything, and the properties of what it throws may hold credentials.
+    return JSON.stringify(name === 'error' ? describeFailure(value) : value, toPrintable)
+  } catch {
+    return '"a value that cannot be printed"'
   }
-  return text
+}
+
+function toPrintable(this: Record<string, unknown>, key: string, value: unknown): unknown {
+  // `value` is the result of `toJSON`, which for the errors of HTTP clients includes the request headers.
+  const original = this[key]
+  if (original instanceof Error) return describeFailure(original)
+  return typeof value === 'bigint' ? String(value) : value
 }
