@@ -60,6 +60,22 @@ async function committedOf(topic: string): Promise<number[]> {
 }
 
 describe('eachMessage', () => {
+  it('commits no unhandled message if it stops while a seek looks up its offset', async () => {
+    const topic = await topicOf(['a', 'b', 'c', 'd'])
+    const consumer = await consumerOf(topic)
+    let stopping: Promise<void> | undefined
+    await consumer.run({
+      eachMessage: async ({ message }) => {
+        if (message.offset !== '1') return
+        consumer.seek({ topic, partition: 0, offset: '-2' })
+        stopping = consumer.stop()
+      },
+    })
+    await until(() => expect(stopping).toBeDefined())
+    await stopping
+    expect(await committedOf(topic)).toEqual([1])
+  })
+
   it('gets every message once, with all that KafkaJS tells, and commits what is handled', async () => {
     const topic = await topicOf(['a', 'b', 'c'])
     const consumer = await consumerOf(topic)

@@ -104,14 +104,19 @@ export class ConsumerRun {
     const { controls, book, logger } = this.#options
     const seek = controls.seeks.get(partition)
     if (seek === undefined || !this.#has(partition)) return
-    for (const handling of this.#handlingsOf([partition])) handling.seek()
+    const warn = (error: Error) => logger.warn(`Could not seek: ${error.message}`, { ...partition, ...seek })
+    for (const handling of this.#handlingsOf([partition])) {
+      // The core's position is after the batch. A stop or a rebalance during the lookup would commit unhandled messages.
+      if (seek.offset < 0 && !handling.isSought && !handling.isLost) {
+        this.#core.seek(partition, handling.nextOffset).catch(warn)
+      }
+      handling.seek()
+    }
     book.forget([partition])
     if (seek.offset < 0) void this.#resolveSeek(partition, seek)
     else {
       controls.seeks.delete(partition)
-      this.#core.seek(partition, seek.offset).catch((error: Error) => {
-        logger.warn(`Could not seek: ${error.message}`, { ...partition, ...seek })
-      })
+      this.#core.seek(partition, seek.offset).catch(warn)
     }
     this.applyPauses([partition])
   }
