@@ -230,9 +230,10 @@ export class Consumer<R extends ConsumedRecord<unknown, unknown> = ConsumedRecor
       }
       assigned.moveTo(position)
     } else {
-      const { version } = assigned
+      // Only another move overrides this seek. `version` also changes when a record is fetched again.
+      const { progress } = assigned
       const offset = await this.#withinApiTimeout('seek', this.#offsetAt(partition, position))
-      if (assigned.version !== version) return
+      if (assigned.progress !== progress) return
       assigned.moveTo(offset)
     }
     fetcher.pump()

@@ -53,6 +53,8 @@ export class AssignedPartition {
   failureCount = 0
   /** The record whose deserializer fails for a transient reason, and the number of attempts. */
   stall: { readonly offset: number; readonly attemptCount: number } | undefined
+  /** Undecodable records after `position` that were already handled, so that a retry of their batch skips them. */
+  skippedOffsets = new Set<number>()
   /** The last offset that was committed from here. */
   committedOffset: number | undefined
 
@@ -78,6 +80,7 @@ export class AssignedPartition {
     this.fetchedEpoch = leaderEpoch
     this.fetchedTopicId = undefined
     this.progress = new Progress()
+    this.skippedOffsets = new Set()
     this.version += 1
     this.failureCount = 0
     this.retryAtMs = 0

@@ -1,4 +1,4 @@
-import { MemoryPool, SharedMemory } from '@ottla/platform'
+import { MemoryPool, SharedMemory, TransientError } from '@ottla/platform'
 import { RecordBatchBuilder } from '@ottla/protocol/record'
 import { expect, it } from 'vitest'
 import { bytes } from '../../serde/index.ts'
@@ -60,4 +60,36 @@ it('leaves memory to the collector of garbage where a record was taken by itself
   for (const batch of [nextBatch(), nextBatch()]) batch.release()
   expect(pool.freeBytes).toBe(0)
   expect(Buffer.from(item.value).toString()).toBe('a')
+})
+
+it('handles an undecodable record once if its batch is retried, and again after a seek', async () => {
+  let isDown = true
+  const deserialize = (data: Uint8Array) => {
+    const value = Buffer.from(data).toString()
+    if (value === 'bad') throw new Error('malformed')
+    if (isDown) throw new TransientError('the registry is down')
+    return value
+  }
+  const deadLetters: number[] = []
+  const undecodable = ({ offset }: { offset: number }) => void deadLetters.push(offset)
+  const decoder = new RecordDecoder('t', { key: bytes(), value: { deserialize }, undecodable })
+  const ignore = () => undefined
+  const source = new RecordSource({ decoderOf: () => decoder, turnRecords: 500, onRoom: ignore, onUnavailable: ignore })
+  const assigned = new AssignedPartition('t', 0)
+  assigned.moveTo(0)
+  source.add(assigned)
+  const fetchAndTake = async () => {
+    const builder = new RecordBatchBuilder()
+    for (const value of ['bad', 'good']) builder.append(1, null, Buffer.from(value))
+    const options = { topic: 't', partition: 0, offset: 0, aborted: undefined, isCrcChecked: true }
+    assigned.add(new FetchedChunk(builder.buildSync(), options))
+    return (await source.takeBatch())?.item.records.map(({ value }) => value)
+  }
+  expect(await fetchAndTake()).toBeUndefined()
+  isDown = false
+  expect(await fetchAndTake()).toEqual(['good'])
+  expect(deadLetters).toEqual([0])
+  assigned.moveTo(0)
+  await fetchAndTake()
+  expect(deadLetters).toEqual([0, 0])
 })

@@ -222,6 +222,8 @@ export class RecordSource<K, V> {
     const hand = (decoded: readonly ConsumedRecord<K, V>[] | undefined): Taken<ConsumedBatch<K, V>> => {
       partition.reading = undefined
       partition.position = nextOffset
+      // A batch that was fetched again may end earlier than the first time.
+      for (const offset of partition.skippedOffsets) if (offset < nextOffset) partition.skippedOffsets.delete(offset)
       partition.positionEpoch = last!.leaderEpoch
       const batch = new ConsumedBatch({ ...options, opened, decoder, decoded, memory: chunk.memory })
       const taken = this.#taken(partition, firstOffset, batch)
@@ -236,7 +238,7 @@ export class RecordSource<K, V> {
       return this.takeBatch()
     }
     if (decoder.isImmediate) return hand(undefined)
-    return this.#guarded(partition, () => decodeAll(decoder, { ...options, opened }), hand)
+    return this.#guarded(partition, () => decodeAll(decoder, { ...options, opened }, partition.skippedOffsets), hand)
   }
 
   /**
@@ -275,16 +277,18 @@ export class RecordSource<K, V> {
 async function decodeAll<K, V>(
   decoder: RecordDecoder<K, V>,
   batch: { readonly partition: number; readonly firstOffset: number; readonly opened: readonly OpenBatch[] },
+  skippedOffsets: Set<number>,
 ): Promise<ConsumedRecord<K, V>[]> {
   const records: ConsumedRecord<K, V>[] = []
   for (const { read, timestampType } of batch.opened) {
     const origin = { partition: batch.partition, timestampType }
     const cursor = read()
     while (cursor.moveNext()) {
-      if (cursor.offset < batch.firstOffset) continue
+      if (cursor.offset < batch.firstOffset || skippedOffsets.has(cursor.offset)) continue
       const record = decoder.decode(cursor, origin)
       const decoded = isPromise(record) ? await record : record
-      if (decoded !== undefined) records.push(decoded)
+      if (decoded === undefined) skippedOffsets.add(cursor.offset)
+      else records.push(decoded)
     }
   }
   return records

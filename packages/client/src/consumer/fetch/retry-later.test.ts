@@ -66,3 +66,21 @@ it('does not commit a record that is still being handled when a later record fai
     await running
   })
 })
+
+it('applies a seek to the end if a record is fetched again during the lookup', () => {
+  const { world, stub, consumer } = setUp({ value: flaky({ isDown: true }, false) })
+  return world.run(async () => {
+    const place = { topic: 'orders', partition: 0 }
+    stub.append('orders', 0, ['new', 'last'])
+    const running = consumer.run({ eachRecord: () => undefined })
+    await world.sleep(5_000)
+    const { cluster } = stub
+    const retrying = cluster.retrying.bind(cluster)
+    cluster.retrying = (...args) => world.sleep(30_000).then(() => retrying(...args))
+    await consumer.seek(place, 'latest')
+    cluster.retrying = retrying
+    expect(await consumer.position(place)).toBe(2)
+    await consumer.close()
+    await running
+  })
+})
