@@ -66,7 +66,7 @@ export class Step implements OperatorContext<unknown, unknown> {
   }
 
   get currentTimestampMs(): number {
-    return this.task.record.timestamp
+    return this.task.recordWithoutSource.timestamp
   }
 
   get currentStreamTimeMs(): number {

@@ -15,6 +15,7 @@ export interface TaskWork {
   /** The record that the step works on that has its turn. */
   current: StreamRecord<unknown, unknown> | undefined
   readonly record: RecordContext
+  readonly recordWithoutSource: RecordContext
   readonly metadata: RecordMetadata | undefined
   readonly streamTime: number
   /** The input record with its bytes; undefined in punctuations. */

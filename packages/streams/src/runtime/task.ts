@@ -268,6 +268,11 @@ export class Task implements StoreContext, TaskWork {
     return fullName.startsWith(prefix) && this.#topology.internalTopics.has(fullName.slice(prefix.length))
   }
 
+  get recordWithoutSource(): RecordContext {
+    const { current, metadata } = this
+    return current === undefined ? noContext : { timestamp: current.timestamp, headers: current.headers, metadata }
+  }
+
   get record(): RecordContext {
     const { current } = this
     if (current === undefined) return noContext

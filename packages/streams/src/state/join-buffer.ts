@@ -69,7 +69,8 @@ export class JoinBuffer<K, V> implements StateStore {
     const bytes = serializeNow(this.#options.value, value, { topic: this.#topic, part: 'value' }) ?? new Uint8Array()
     const size = Buffer.alloc(4)
     size.writeInt32BE(bytes.length)
-    const row = Buffer.concat([writeRecordContext(this.#context!.record), NONE, size, bytes, Buffer.alloc(TIME_SIZE)])
+    const recordContext = this.#context!.recordWithoutSource ?? this.#context!.record
+    const row = Buffer.concat([writeRecordContext(recordContext), NONE, size, bytes, Buffer.alloc(TIME_SIZE)])
     const rowKey = rowKeyOf(this.#options.key, key, this.#topic)
     // The time comes first, so that the oldest record does.
     this.#rows.put(PREFIX + timeBytes(timestamp) + rowKey + int32Bytes(nextSequence(this.#marks)), row)

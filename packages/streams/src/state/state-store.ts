@@ -15,6 +15,8 @@ export interface RecordContext {
 /** What a store learns from its task. */
 export interface StoreContext {
   readonly record: RecordContext
+  /** Like `record`, but does not copy `sourceBytes`. For callers that do not keep the context. */
+  readonly recordWithoutSource?: RecordContext
   /** The name of the topic for the changes of a store, which its serdes are told as well. */
   changelogTopic(store: string): string
   /** Writes to that topic. */

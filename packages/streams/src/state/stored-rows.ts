@@ -195,7 +195,8 @@ export class StoredRows {
     if (this.watchers.size > 0) for (const watcher of this.watchers) watcher(key, row)
     const { name, isLogged, toLogged } = this.#options
     if (!isLogged) return
-    const { value, timestamp, headers } = toLogged(row, this.#context!.record)
-    this.#context!.log(name, { key: fromRowKey(key), value, timestamp, headers })
+    const context = this.#context!
+    const { value, timestamp, headers } = toLogged(row, context.recordWithoutSource ?? context.record)
+    context.log(name, { key: fromRowKey(key), value, timestamp, headers })
   }
 }
