@@ -12,17 +12,7 @@ const KEYS = 12
  * that was acknowledged of each key, or one that came later.
  */
 export class CompactionWork implements ClusterWork {
-  readonly topics = [
-    {
-      name: COMPACTED_TOPIC,
-      configs: {
-        'cleanup.policy': 'compact',
-        'segment.ms': '1000',
-        'min.cleanable.dirty.ratio': '0.01',
-        'delete.retention.ms': '10000',
-      },
-    },
-  ]
+  readonly topics: ClusterWork['topics']
   readonly #stage: ClusterStage
   /** By key: where its newest acknowledged value stands, which no other writer changes. */
   readonly #acknowledged = new Map<
@@ -34,6 +24,15 @@ export class CompactionWork implements ClusterWork {
 
   constructor(stage: ClusterStage) {
     this.#stage = stage
+    // As in Kafka, a replica that is down for longer than tombstones are kept never learns of those deletions.
+    const hasOutage = stage.plan.turns.some(({ outage }) => outage !== undefined)
+    const configs = {
+      'cleanup.policy': 'compact',
+      'segment.ms': '1000',
+      'min.cleanable.dirty.ratio': '0.01',
+      'delete.retention.ms': hasOutage ? '3600000' : '10000',
+    }
+    this.topics = [{ name: COMPACTED_TOPIC, configs }]
   }
 
   async run(): Promise<void> {
