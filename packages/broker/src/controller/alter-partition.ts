@@ -24,7 +24,7 @@ export const RESIGNATION_TAG = 10_000
 /**
  * The leader of partitions says which replicas are in sync (KIP-497). It speaks of the partition as it was in one partition epoch:
  * where the controller has changed it since, the leader has to hear of that first. A replica may join only in the life of
- * its broker in which the leader saw it fetch (KIP-903), not on its way out (KIP-841), and not from an offline directory.
+ * its broker in which the leader saw it fetch (KIP-903), not shutting down (KIP-841), and not from an offline directory.
  */
 export function alterPartition(
   state: ControllerState,

@@ -37,7 +37,7 @@ export async function compileJsonSchema(
   const documents = new Map<string, unknown>()
   const add = async ({ references = [] }: SchemaText, from: string | undefined): Promise<void> => {
     for (const reference of references) {
-      // A `$ref` is relative to the id of the schema that it stands in.
+      // A `$ref` is relative to the id of the schema that contains it.
       const address =
         from !== undefined && URL.canParse(reference.name, from) ? new URL(reference.name, from).href : reference.name
       if (documents.has(address)) continue
