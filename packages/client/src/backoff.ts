@@ -17,3 +17,6 @@ export function backoffAfter(failureCount: number, options: BackoffOptions = {})
   const spread = random === undefined ? 1 : 1 - JITTER + 2 * JITTER * random.float()
   return Math.min(backoffMs * 2 ** (failureCount - 1) * spread, Math.max(backoffMaxMs, backoffMs))
 }
+
+/** For a record whose deserializer is waiting for an outage to end, such as that of a schema registry. */
+export const OUTAGE_BACKOFF: BackoffOptions = { backoffMs: 100, backoffMaxMs: 5_000 }

@@ -2,7 +2,8 @@
  * The parts of a consumer, for Ottla's own libraries that run a group protocol themselves. They are not a stable API:
  * use the same version of both packages.
  */
-export { backoffAfter } from './backoff.ts'
+export { backoffAfter, OUTAGE_BACKOFF } from './backoff.ts'
+export { silentLogger } from './client-logger.ts'
 export { isWithoutEffect } from './config/client-settings.ts'
 export type { ConfigOf, OptionsOf } from './config/parse-settings.ts'
 export { parseSettings } from './config/parse-settings.ts'

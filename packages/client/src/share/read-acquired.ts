@@ -1,5 +1,5 @@
 import type { RecordIterator } from '@ottla/protocol/record'
-import { backoffAfter } from '../backoff.ts'
+import { backoffAfter, OUTAGE_BACKOFF } from '../backoff.ts'
 import type { Cluster } from '../cluster.ts'
 import type { ConsumedRecord } from '../consumer/consumed-record.ts'
 import { FetchedChunk } from '../consumer/fetch/fetched-chunk.ts'
@@ -32,8 +32,6 @@ export interface ReadOptions {
   readonly codecs: OwnCodecs | undefined
   readonly cluster: Pick<Cluster, 'clock' | 'random' | 'logger'>
 }
-
-const UNAVAILABLE_BACKOFF = { backoffMs: 100, backoffMaxMs: 5_000 }
 
 /**
  * Fills a delivery with its records, and acknowledges every acquired offset that the program will not see. Offsets without a
@@ -82,7 +80,7 @@ async function outlastsLock(delivery: Delivery, error: Error, failureCount: numb
   const { topic, partition } = delivery.partition
   if (failureCount === 1) logger?.warn({ topic, partition, error }, 'a deserializer is unavailable; waiting for it')
   delivery.touchedMs = clock.monotonicMs()
-  const delayMs = backoffAfter(failureCount, { ...UNAVAILABLE_BACKOFF, random })
+  const delayMs = backoffAfter(failureCount, { ...OUTAGE_BACKOFF, random })
   await new Promise<void>((resolve) => clock.setTimer(delayMs, resolve))
   const isLost = delivery.lossAt(clock.monotonicMs()) !== undefined
   if (isLost) delivery.isDecoding = false

@@ -1,19 +1,10 @@
 /** Contexts for running a connector without a worker, as its tests do. What the caller leaves out does nothing. */
+import { silentLogger } from '@ottla/client/parts'
 import { type Logger, MetricRegistry, type Platform } from '@ottla/platform'
 import { nodePlatform } from '@ottla/platform/node'
 import type { ConnectorContext, SinkContext, SourceContext } from './connector.ts'
 
 const ignore = () => {}
-
-const silentLogger: Logger = {
-  error: ignore,
-  warn: ignore,
-  info: ignore,
-  debug: ignore,
-  trace: ignore,
-  isEnabled: () => false,
-  child: () => silentLogger,
-}
 
 /** The real clock, disk and network, with metrics of its own. */
 export function defaultPlatform(logger: Logger = silentLogger): Platform {

@@ -1,9 +1,7 @@
-import { backoffAfter } from '../../backoff.ts'
+import { backoffAfter, OUTAGE_BACKOFF } from '../../backoff.ts'
 import type { Cluster } from '../../cluster.ts'
 import type { DeserializerUnavailableError } from '../record-decoder.ts'
 import type { AssignedPartition } from './assigned-partition.ts'
-
-const BACKOFF = { backoffMs: 100, backoffMaxMs: 5_000 }
 
 /** Delays the next fetch of a partition whose deserializer is waiting for an outage to end. Other partitions continue. */
 export function retryLater(
@@ -15,6 +13,6 @@ export function retryLater(
   const { offset } = error
   const attemptCount = stall?.offset === offset ? stall.attemptCount + 1 : 1
   assigned.stall = { offset, attemptCount }
-  assigned.retryAtMs = clock.monotonicMs() + backoffAfter(attemptCount, { ...BACKOFF, random })
+  assigned.retryAtMs = clock.monotonicMs() + backoffAfter(attemptCount, { ...OUTAGE_BACKOFF, random })
   logger?.warn({ topic, partition, offset, attemptCount, error }, 'a deserializer is unavailable; retrying the record')
 }

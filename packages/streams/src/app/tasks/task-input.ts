@@ -1,4 +1,4 @@
-import { backoffAfter, type PartitionFeeds } from '@ottla/client/parts'
+import { backoffAfter, OUTAGE_BACKOFF, type PartitionFeeds } from '@ottla/client/parts'
 import type { Clock } from '@ottla/platform'
 import { isPromise, type MaybePromise } from '../../maybe-promise.ts'
 import type { Task } from '../../runtime/task.ts'
@@ -129,7 +129,7 @@ export class TaskInput {
   #waitOut(partition: InputPartition): 'drained' {
     if (this.#retryAtMs === undefined) {
       this.#outageCount++
-      this.#retryAtMs = this.#nowMs + backoffAfter(this.#outageCount, { backoffMs: 100, backoffMaxMs: 5_000 })
+      this.#retryAtMs = this.#nowMs + backoffAfter(this.#outageCount, OUTAGE_BACKOFF)
       this.#task.host.warn('a deserializer is unavailable; retrying the record', partition.outage)
     } else if (this.#nowMs >= this.#retryAtMs) {
       this.#retryAtMs = undefined
