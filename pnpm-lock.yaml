@@ -370,10 +370,7 @@ importers:
         version: link:../../packages/console
       '@ottla/console-page':
         specifier: workspace:*
-        version: link:../console
-      '@ottla/http':
-        specifier: workspace:*
-        version: link:../../packages/http
+        version: link:../../packages/console-page
       '@ottla/http-server':
         specifier: workspace:*
         version: link:../../packages/http-server
@@ -383,9 +380,12 @@ importers:
       '@ottla/protocol':
         specifier: workspace:*
         version: link:../../packages/protocol
-      '@ottla/records':
+      '@ottla/record-io':
         specifier: workspace:*
-        version: link:../../packages/records
+        version: link:../../packages/record-io
+      '@ottla/rest-proxy':
+        specifier: workspace:*
+        version: link:../../packages/rest-proxy
       '@ottla/schema-registry':
         specifier: workspace:*
         version: link:../../packages/schema-registry
@@ -441,28 +441,6 @@ importers:
       libsql:
         specifier: 'catalog:'
         version: 0.5.29
-
-  apps/console:
-    dependencies:
-      diff:
-        specifier: 'catalog:'
-        version: 9.0.0
-      preact:
-        specifier: 'catalog:'
-        version: 11.3.0
-      uplot:
-        specifier: 'catalog:'
-        version: 1.6.32
-    devDependencies:
-      '@ottla/console':
-        specifier: workspace:*
-        version: link:../../packages/console
-      esbuild:
-        specifier: 'catalog:'
-        version: 0.28.2
-      vitest:
-        specifier: 'catalog:'
-        version: 4.1.12(@opentelemetry/api@1.10.0)(@types/node@20.19.43)(vite@8.3.8(@types/node@20.19.43)(esbuild@0.28.2)(yaml@2.9.1))
 
   examples/first-minute:
     dependencies:
@@ -796,9 +774,9 @@ importers:
       '@ottla/protocol':
         specifier: workspace:*
         version: link:../protocol
-      '@ottla/records':
+      '@ottla/record-io':
         specifier: workspace:*
-        version: link:../records
+        version: link:../record-io
       '@ottla/serdes':
         specifier: workspace:*
         version: link:../serdes
@@ -821,6 +799,28 @@ importers:
       '@types/ws':
         specifier: 'catalog:'
         version: 8.18.2
+      vitest:
+        specifier: 'catalog:'
+        version: 4.1.12(@opentelemetry/api@1.10.0)(@types/node@20.19.43)(vite@8.3.8(@types/node@20.19.43)(esbuild@0.28.2)(yaml@2.9.1))
+
+  packages/console-page:
+    dependencies:
+      diff:
+        specifier: 'catalog:'
+        version: 9.0.0
+      preact:
+        specifier: 'catalog:'
+        version: 11.3.0
+      uplot:
+        specifier: 'catalog:'
+        version: 1.6.32
+    devDependencies:
+      '@ottla/console':
+        specifier: workspace:*
+        version: link:../console
+      esbuild:
+        specifier: 'catalog:'
+        version: 0.28.2
       vitest:
         specifier: 'catalog:'
         version: 4.1.12(@opentelemetry/api@1.10.0)(@types/node@20.19.43)(vite@8.3.8(@types/node@20.19.43)(esbuild@0.28.2)(yaml@2.9.1))
@@ -840,61 +840,6 @@ importers:
       fast-check:
         specifier: 'catalog:'
         version: 4.10.2
-      vitest:
-        specifier: 'catalog:'
-        version: 4.1.12(@opentelemetry/api@1.10.0)(@types/node@20.19.43)(vite@8.3.8(@types/node@20.19.43)(esbuild@0.28.2)(yaml@2.9.1))
-
-  packages/http:
-    dependencies:
-      '@bufbuild/cel':
-        specifier: 'catalog:'
-        version: 0.6.2(@bufbuild/protobuf@2.17.0)
-      '@bufbuild/protobuf':
-        specifier: 'catalog:'
-        version: 2.17.0
-      '@noble/ciphers':
-        specifier: 'catalog:'
-        version: 2.5.0
-      '@ottla/client':
-        specifier: workspace:*
-        version: link:../client
-      '@ottla/coordinator':
-        specifier: workspace:*
-        version: link:../coordinator
-      '@ottla/http-server':
-        specifier: workspace:*
-        version: link:../http-server
-      '@ottla/platform':
-        specifier: workspace:*
-        version: link:../platform
-      '@ottla/protocol':
-        specifier: workspace:*
-        version: link:../protocol
-      '@ottla/records':
-        specifier: workspace:*
-        version: link:../records
-      '@ottla/serdes':
-        specifier: workspace:*
-        version: link:../serdes
-      jsonata:
-        specifier: 'catalog:'
-        version: 2.3.0
-      ws:
-        specifier: 'catalog:'
-        version: 8.23.4
-      zod:
-        specifier: 'catalog:'
-        version: 4.6.7
-    devDependencies:
-      '@ottla/broker':
-        specifier: workspace:*
-        version: link:../broker
-      '@ottla/schema-registry':
-        specifier: workspace:*
-        version: link:../schema-registry
-      '@types/ws':
-        specifier: 'catalog:'
-        version: 8.18.2
       vitest:
         specifier: 'catalog:'
         version: 4.1.12(@opentelemetry/api@1.10.0)(@types/node@20.19.43)(vite@8.3.8(@types/node@20.19.43)(esbuild@0.28.2)(yaml@2.9.1))
@@ -1000,7 +945,7 @@ importers:
         specifier: 'catalog:'
         version: 4.1.12(@opentelemetry/api@1.10.0)(@types/node@20.19.43)(vite@8.3.8(@types/node@20.19.43)(esbuild@0.28.2)(yaml@2.9.1))
 
-  packages/records:
+  packages/record-io:
     dependencies:
       '@jitl/quickjs-singlefile-mjs-release-sync':
         specifier: 'catalog:'
@@ -1021,6 +966,61 @@ importers:
         specifier: 'catalog:'
         version: 0.32.0
     devDependencies:
+      vitest:
+        specifier: 'catalog:'
+        version: 4.1.12(@opentelemetry/api@1.10.0)(@types/node@20.19.43)(vite@8.3.8(@types/node@20.19.43)(esbuild@0.28.2)(yaml@2.9.1))
+
+  packages/rest-proxy:
+    dependencies:
+      '@bufbuild/cel':
+        specifier: 'catalog:'
+        version: 0.6.2(@bufbuild/protobuf@2.17.0)
+      '@bufbuild/protobuf':
+        specifier: 'catalog:'
+        version: 2.17.0
+      '@noble/ciphers':
+        specifier: 'catalog:'
+        version: 2.5.0
+      '@ottla/client':
+        specifier: workspace:*
+        version: link:../client
+      '@ottla/coordinator':
+        specifier: workspace:*
+        version: link:../coordinator
+      '@ottla/http-server':
+        specifier: workspace:*
+        version: link:../http-server
+      '@ottla/platform':
+        specifier: workspace:*
+        version: link:../platform
+      '@ottla/protocol':
+        specifier: workspace:*
+        version: link:../protocol
+      '@ottla/record-io':
+        specifier: workspace:*
+        version: link:../record-io
+      '@ottla/serdes':
+        specifier: workspace:*
+        version: link:../serdes
+      jsonata:
+        specifier: 'catalog:'
+        version: 2.3.0
+      ws:
+        specifier: 'catalog:'
+        version: 8.23.4
+      zod:
+        specifier: 'catalog:'
+        version: 4.6.7
+    devDependencies:
+      '@ottla/broker':
+        specifier: workspace:*
+        version: link:../broker
+      '@ottla/schema-registry':
+        specifier: workspace:*
+        version: link:../schema-registry
+      '@types/ws':
+        specifier: 'catalog:'
+        version: 8.18.2
       vitest:
         specifier: 'catalog:'
         version: 4.1.12(@opentelemetry/api@1.10.0)(@types/node@20.19.43)(vite@8.3.8(@types/node@20.19.43)(esbuild@0.28.2)(yaml@2.9.1))

@@ -8,7 +8,7 @@ import { defineConfig, type Plugin } from 'vitest/config'
 const filterThread: Plugin = {
   name: 'filter thread',
   async transform(code, id) {
-    if (!id.endsWith('/records/src/filter-thread.ts')) return undefined
+    if (!id.endsWith('/record-io/src/filter-thread.ts')) return undefined
     const outfile = join(id, '../../node_modules/.cache', `filter-thread-${process.pid}.mjs`)
     await build({ entryPoints: [id], outfile, bundle: true, packages: 'external', platform: 'node', format: 'esm' })
     process.once('exit', () => rmSync(outfile, { force: true }))

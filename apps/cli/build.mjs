@@ -44,7 +44,7 @@ const connectThreads = {
   'ottla/console-beside': 'src/console-beside-main.ts',
 }
 
-const { bundlePage } = await import(new URL('../console/bundle.mjs', import.meta.url).href)
+const { bundlePage } = await import(new URL('../../packages/console-page/bundle.mjs', import.meta.url).href)
 const page = await bundlePage()
 const withPage = { define: { OTTLA_CONSOLE_FILES: JSON.stringify(JSON.stringify(page.files)) } }
 

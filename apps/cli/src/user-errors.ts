@@ -1,1 +1,1 @@
-export { InputError, UsageError } from '@ottla/records'
+export { InputError, UsageError } from '@ottla/record-io'

@@ -2,7 +2,7 @@ import { ClientError } from '@ottla/client'
 import { ConnectionError } from '@ottla/client/connection'
 import { HttpError } from '@ottla/http-server'
 import { errorText, KafkaError } from '@ottla/protocol'
-import { InputError, UsageError } from '@ottla/records'
+import { InputError, UsageError } from '@ottla/record-io'
 import { RegistryClientError } from '@ottla/serdes'
 import { ZodError } from 'zod'
 

@@ -17,6 +17,7 @@ export interface Member {
 
 export interface Manifest {
   name: string
+  private?: boolean
   scripts?: Record<string, string>
   dependencies?: Record<string, string>
   devDependencies?: Record<string, string>

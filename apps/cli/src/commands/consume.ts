@@ -1,4 +1,4 @@
-import { primitiveTypes } from '@ottla/records'
+import { primitiveTypes } from '@ottla/record-io'
 import { Command, Option } from 'commander'
 import { accessOptions } from '../connect.ts'
 import { readOptions } from '../consume/read-options.ts'

@@ -1,4 +1,4 @@
-import { isoTime, utcTimeMs } from '@ottla/records'
+import { isoTime, utcTimeMs } from '@ottla/record-io'
 import { Command } from 'commander'
 import { askingFirst, confirmOptions } from '../confirm.ts'
 import { accessOptions, withClient } from '../connect.ts'

@@ -1,9 +1,9 @@
 import { createHash } from 'node:crypto'
 import { type Client, type ClientOptions, connect, settingsByOwner } from '@ottla/client'
-import { loginsOf, passwordMechanisms } from '@ottla/http'
 import { HttpError } from '@ottla/http-server'
 import type { Clock } from '@ottla/platform'
 import { KafkaError } from '@ottla/protocol'
+import { loginsOf, passwordMechanisms } from '@ottla/rest-proxy'
 import type { BrokerAccess } from './companion.ts'
 
 /** How long a changed password or a deleted user may go unnoticed. */

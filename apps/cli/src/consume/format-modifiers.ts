@@ -1,4 +1,4 @@
-import { isoTime } from '@ottla/records'
+import { isoTime } from '@ottla/record-io'
 import { printable } from '../output/printable.ts'
 import { goLayout, strftimeLayout } from './time-layouts.ts'
 

@@ -1,5 +1,5 @@
 import { compressionById } from '@ottla/protocol/compression'
-import { controlTypeOf, shownBytes } from '@ottla/records'
+import { controlTypeOf, shownBytes } from '@ottla/record-io'
 import { bufferOf, forTerminal } from '../output/terminal-text.ts'
 import { UsageError } from '../report.ts'
 import { bytesModifier, numberModifier, timeModifier } from './format-modifiers.ts'

@@ -1,5 +1,5 @@
 import type { ConsumedRecord } from '@ottla/client'
-import { createBuiltInDecoder, matchPrimitive, type PrimitiveType, someJson } from '@ottla/records'
+import { createBuiltInDecoder, matchPrimitive, type PrimitiveType, someJson } from '@ottla/record-io'
 import type { ClusterAccess } from '../connect.ts'
 import { counted } from '../output/amounts.ts'
 import { printable } from '../output/printable.ts'
@@ -66,7 +66,7 @@ export async function withSelection<T>(options: SelectionOptions, work: (select:
 }
 
 async function compiled(expression: string) {
-  const { FILTER_LIMITS, ScriptFilter } = await import('@ottla/records/filter')
+  const { FILTER_LIMITS, ScriptFilter } = await import('@ottla/record-io/filter')
   return ScriptFilter.compile(expression, FILTER_LIMITS, '--filter')
 }
 

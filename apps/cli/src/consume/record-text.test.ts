@@ -1,5 +1,5 @@
 import type { ConsumedRecord } from '@ottla/client'
-import { recordOfJson } from '@ottla/records'
+import { recordOfJson } from '@ottla/record-io'
 import { beforeAll, describe, expect, it } from 'vitest'
 import { loadYaml } from '../output/lazy-yaml.ts'
 import { printedRecords } from './record-text.ts'

@@ -8,7 +8,7 @@ import {
   jsonLine,
   type ShownRecord,
   shownBytes,
-} from '@ottla/records'
+} from '@ottla/record-io'
 import { counted } from '../output/amounts.ts'
 import { render } from '../output/format.ts'
 import { yaml } from '../output/lazy-yaml.ts'

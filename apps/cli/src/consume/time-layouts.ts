@@ -1,4 +1,4 @@
-import { isoTime } from '@ottla/records'
+import { isoTime } from '@ottla/record-io'
 
 type Field = (time: Date, iso: string) => string
 

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto'
 import type { ConsumedRecord } from '@ottla/client'
-import { headersJson } from '@ottla/records'
+import { headersJson } from '@ottla/record-io'
 
 /**
  * The records of an interrupted write that did not arrive, in their order. Each record of the target stands for at most

@@ -1,7 +1,7 @@
 import { DecodeError, type MessageCodec, Reader } from '@ottla/protocol'
 import { type Json, recordToJson } from '@ottla/protocol/record-json'
 import * as records from '@ottla/protocol/records'
-import { isUndecodable, offsetsRecords, shareStateRecords, transactionRecords } from '@ottla/records/internal-topics'
+import { isUndecodable, offsetsRecords, shareStateRecords, transactionRecords } from '@ottla/record-io/internal-topics'
 import { coordinatorDecoder } from './coordinator-decoder.ts'
 import { kafkaTextOf } from './kafka-text.ts'
 import type { RecordDecoder, Shown } from './shown.ts'

@@ -8,7 +8,7 @@ import {
   sequenceAfter,
 } from '@ottla/protocol/record'
 import type { Json } from '@ottla/protocol/record-json'
-import { isUndecodable } from '@ottla/records/internal-topics'
+import { isUndecodable } from '@ottla/record-io/internal-topics'
 import { type ByteSource, batchFrames, int64At, maxTimestampOf } from '@ottla/storage/inspect'
 import { controlContent } from './control-records.ts'
 import { type DumpOptions, MAX_BYTES_UNLIMITED } from './dump-options.ts'

@@ -1,4 +1,4 @@
-import { headersJson, shownBytes } from '@ottla/records'
+import { headersJson, shownBytes } from '@ottla/record-io'
 import { ByteWriter, ParquetWriter } from 'hyparquet-writer'
 import type { ShownRecord } from '../consume/record-text.ts'
 

@@ -1,4 +1,4 @@
-import { CSV_COLUMNS, csvLine, exportRow, type ShownRecord } from '@ottla/records'
+import { CSV_COLUMNS, csvLine, exportRow, type ShownRecord } from '@ottla/record-io'
 import { printedRecords } from '../consume/record-text.ts'
 import type { FileFormat } from './file-format.ts'
 

@@ -1,4 +1,4 @@
-import { utcTimeMs } from '@ottla/records'
+import { utcTimeMs } from '@ottla/record-io'
 import { UsageError } from '../report.ts'
 
 const MS = { day: 86_400_000, hour: 3_600_000, minute: 60_000, second: 1_000 } as const

@@ -1,7 +1,7 @@
 import { brotliDecompressSync, gunzipSync } from 'node:zlib'
 import type { RecordToProduce } from '@ottla/client'
 import { decompressSync, loadSyncCodecs } from '@ottla/protocol/compression'
-import { atLine, headersOfText, isExport, type RowOptions, rowRecords } from '@ottla/records'
+import { atLine, headersOfText, isExport, type RowOptions, rowRecords } from '@ottla/record-io'
 import { asyncBufferFromFile, parquetMetadataAsync, parquetReadObjects, parquetSchema } from 'hyparquet'
 import type { Entries } from '../produce/entry-flow.ts'
 import { InputError, UsageError } from '../user-errors.ts'

@@ -1,8 +1,8 @@
 import { statSync } from 'node:fs'
 import type { Readable } from 'node:stream'
 import type { Client } from '@ottla/client'
-import { jsonLineReader } from '@ottla/records'
-import type { CsvOptions } from '@ottla/records/csv'
+import { jsonLineReader } from '@ottla/record-io'
+import type { CsvOptions } from '@ottla/record-io/csv'
 import { findTopic } from '../copy/target-topic.ts'
 import { exitCode } from '../exit-code.ts'
 import { type FileFormat, fileFormatOf } from '../export/file-format.ts'
@@ -78,7 +78,7 @@ class ImportedFile {
         this.#fraction = () => fraction
       })
     }
-    const csv = this.#format === 'csv' ? await import('@ottla/records/csv') : undefined
+    const csv = this.#format === 'csv' ? await import('@ottla/record-io/csv') : undefined
     const input = await this.#input()
     return (
       csv?.csvEntries(chunksOf(input, end), this.#options) ??

@@ -2,7 +2,7 @@ import type { ConsumedRecord } from '@ottla/client'
 import { type MessageCodec, Reader } from '@ottla/protocol'
 import { recordToJson } from '@ottla/protocol/record-json'
 import * as records from '@ottla/protocol/records'
-import { isUndecodable } from '@ottla/records/internal-topics'
+import { isUndecodable } from '@ottla/record-io/internal-topics'
 import { InputError } from '../report.ts'
 
 // biome-ignore lint/suspicious/noExplicitAny: what a codec reads goes back into the same codec

@@ -7,4 +7,4 @@ export function forTerminal(bytes: Buffer): Buffer {
   return Buffer.from(bytes.toString('latin1').replace(/[^ -~]/g, escaped))
 }
 
-export { bufferOf } from '@ottla/records'
+export { bufferOf } from '@ottla/record-io'

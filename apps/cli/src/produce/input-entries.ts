@@ -1,6 +1,6 @@
 import type { Readable } from 'node:stream'
 import type { RecordToProduce } from '@ottla/client'
-import { ByteOrderMark, InputLines } from '@ottla/records'
+import { ByteOrderMark, InputLines } from '@ottla/record-io'
 import { tell } from '../output/status-line.ts'
 import { UsageError } from '../report.ts'
 import type { Entry } from './record-writer.ts'

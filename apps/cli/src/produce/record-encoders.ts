@@ -1,5 +1,5 @@
 import { existsSync } from 'node:fs'
-import type { Encode, Encoders } from '@ottla/records'
+import type { Encode, Encoders } from '@ottla/record-io'
 import type { RegistryClient } from '@ottla/serdes'
 import { InvalidJsonError, JsonRecords, JsonValueError, MessageTypeError } from '@ottla/serdes/schemas'
 import { InputError, UsageError } from '../report.ts'

@@ -1,6 +1,6 @@
 import type { RecordToProduce } from '@ottla/client'
-import type { Encode, Encoders } from '@ottla/records'
-import { isBlank, recordOfJson } from '@ottla/records'
+import type { Encode, Encoders } from '@ottla/record-io'
+import { isBlank, recordOfJson } from '@ottla/record-io'
 import { UsageError } from '../report.ts'
 
 export interface LineOptions {

@@ -1,7 +1,7 @@
 import { type Client, PartialSendError, type Producer, type ProducerOptions, type RecordToProduce } from '@ottla/client'
 import { ConnectionError } from '@ottla/client/connection'
 import { KafkaError } from '@ottla/protocol'
-import type { Entry } from '@ottla/records'
+import type { Entry } from '@ottla/record-io'
 import type { LastWarning } from '../last-warning.ts'
 import type { Outage } from '../outage.ts'
 import { UsageError } from '../report.ts'

@@ -1,6 +1,6 @@
-import { RestServer } from '@ottla/http'
 import type { TlsIdentity } from '@ottla/platform'
 import { createLogger, NodeClock, NodeDisk, NodeNetwork, NodeRandom } from '@ottla/platform/node'
+import { RestServer } from '@ottla/rest-proxy'
 import { TlsSource } from '@ottla/security'
 import { type RegistryClient, serdeOptions } from '@ottla/serdes'
 import type { Companion } from '../companions/companion.ts'

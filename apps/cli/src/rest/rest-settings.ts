@@ -1,6 +1,6 @@
 import { settingsByOwner } from '@ottla/client'
-import { defaultLimits, type RestLimits, type RestServerOptions } from '@ottla/http'
 import type { Endpoint } from '@ottla/platform'
+import { defaultLimits, type RestLimits, type RestServerOptions } from '@ottla/rest-proxy'
 import { ORIGINS_SETTING, parseOrigins } from '../allowed-origins.ts'
 import { type ClusterAccess, LOCAL_BROKER } from '../connect.ts'
 import { parseListenAddress } from '../listen-address.ts'

@@ -1,5 +1,5 @@
 import { HttpError } from '@ottla/http-server'
-import { encodePrimitive, primitiveTypes, UsageError } from '@ottla/records'
+import { encodePrimitive, primitiveTypes, UsageError } from '@ottla/record-io'
 import { RegistryClientError } from '@ottla/serdes'
 import { createSamples, JsonRecords, JsonValueError, MessageTypeError } from '@ottla/serdes/schemas'
 import { z } from 'zod'

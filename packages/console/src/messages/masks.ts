@@ -1,5 +1,5 @@
 import { isUtf8 } from 'node:buffer'
-import { bufferOf, endOfString, type ReadableAvro, type ShownRecord, UsageError } from '@ottla/records'
+import { bufferOf, endOfString, type ReadableAvro, type ShownRecord, UsageError } from '@ottla/record-io'
 
 export type MaskedRecord = ShownRecord & { readonly isMasked?: true }
 

@@ -1,5 +1,5 @@
 import { isUtf8 } from 'node:buffer'
-import { bufferOf, controlTypeOf, type PrimitiveType } from '@ottla/records'
+import { bufferOf, controlTypeOf, type PrimitiveType } from '@ottla/record-io'
 import { isJson, type MaskedRecord } from './masks.ts'
 
 /** A key, a value or a header as the page shows it. */

@@ -9,8 +9,8 @@ import {
   shownBytes,
   someJson,
   UsageError,
-} from '@ottla/records'
-import { GuardedFilter } from '@ottla/records/guarded-filter'
+} from '@ottla/record-io'
+import { GuardedFilter } from '@ottla/record-io/guarded-filter'
 import { type RegistryClient, RegistryClientError } from '@ottla/serdes'
 import { JsonRecords, type JsonStyle } from '@ottla/serdes/schemas'
 import { z } from 'zod'

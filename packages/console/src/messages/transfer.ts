@@ -9,8 +9,8 @@ import {
   exportRow,
   InputLines,
   jsonLineReader,
-} from '@ottla/records'
-import { csvEntries } from '@ottla/records/csv'
+} from '@ottla/record-io'
+import { csvEntries } from '@ottla/record-io/csv'
 import { type Range, readRange } from './ranges.ts'
 import type { Search } from './search.ts'
 

@@ -22,7 +22,8 @@ function checkMember(tree: Tree, member: Member): Finding[] {
       findings.push({ file: `${member.path}/package.json`, message: `has no script '${script}'` })
     }
   }
-  if (member.path.startsWith('packages/') && member.manifest.scripts?.prepack !== PREPACK) {
+  const isPublished = member.path.startsWith('packages/') && member.manifest.private !== true
+  if (isPublished && member.manifest.scripts?.prepack !== PREPACK) {
     findings.push({ file: `${member.path}/package.json`, message: `has no script 'prepack': '${PREPACK}'` })
   }
   const turbo = tree.read(`${member.path}/turbo.json`)

@@ -25,6 +25,8 @@ export const outsideWorld: Check = {
       if (/^packages\/(platform\/src\/node|connect\/src\/(connectors|node)|[^/]+\/src\/testing)\//.test(file.path))
         continue
       if (/^packages\/(connectors|connect-databases|testing)\//.test(file.path)) continue
+      // This runs in the browser.
+      if (file.path.startsWith('packages/console-page/')) continue
       // fastify listens by Node's own server, whose classes a WebSocket needs.
       if (file.path === 'packages/http-server/src/websockets.ts') continue
       for (const { specifier, line, isType } of importsOf(file)) {

@@ -1,4 +1,4 @@
-import { bufferOf, type ShownRecord } from '@ottla/records'
+import { bufferOf, type ShownRecord } from '@ottla/record-io'
 import { z } from 'zod'
 import { asBase64, asJson, asString } from '../records/decoding.ts'
 import type { StreamQuery } from './stream-query.ts'

@@ -1,5 +1,5 @@
 import { HttpError } from '@ottla/http-server'
-import { membersOf } from '@ottla/records'
+import { membersOf } from '@ottla/record-io'
 import { z } from 'zod'
 import { bytesOf, type Encoding, memberText } from '../records/encoding.ts'
 import { type NewRecord, requireFit, withPartition, writableTopic, writeRecords } from '../records/writing.ts'

@@ -1,5 +1,5 @@
 import { HttpError } from '@ottla/http-server'
-import { compactOf, type JsonMember } from '@ottla/records'
+import { compactOf, type JsonMember } from '@ottla/record-io'
 import { JsonValueError } from '@ottla/serdes/schemas'
 import { refusal } from '../refusals.ts'
 import { base64Bytes } from '../routing/input.ts'

@@ -1,6 +1,6 @@
 import type { ConsumedRecord } from '@ottla/client'
-import { bufferOf, type ShownRecord } from '@ottla/records'
-import type { GuardedFilter } from '@ottla/records/guarded-filter'
+import { bufferOf, type ShownRecord } from '@ottla/record-io'
+import type { GuardedFilter } from '@ottla/record-io/guarded-filter'
 import { RegistryClientError } from '@ottla/serdes'
 import { bySchema } from '../records/decoding.ts'
 import type { Services } from '../services.ts'

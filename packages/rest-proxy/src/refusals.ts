@@ -2,7 +2,7 @@ import { ClientError, recoveryOf } from '@ottla/client'
 import { ConnectionError } from '@ottla/client/connection'
 import { HttpError } from '@ottla/http-server'
 import { type ErrorName, errorText, KafkaError } from '@ottla/protocol'
-import { InputError, UsageError } from '@ottla/records'
+import { InputError, UsageError } from '@ottla/record-io'
 import { RegistryClientError } from '@ottla/serdes'
 
 /** The `error_code`s of Confluent's proxy. The first three digits are the status. */

@@ -1,6 +1,6 @@
 import { isUtf8 } from 'node:buffer'
 import type { ConsumedRecord } from '@ottla/client'
-import { bufferOf } from '@ottla/records'
+import { bufferOf } from '@ottla/record-io'
 import type { JsonRecords } from '@ottla/serdes/schemas'
 
 /** Keys and values as JSON text for an answer. Each gives `undefined` for bytes that are not of its kind. */

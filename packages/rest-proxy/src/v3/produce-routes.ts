@@ -1,5 +1,5 @@
 import { HttpError } from '@ottla/http-server'
-import { elementsOf, membersOf } from '@ottla/records'
+import { elementsOf, membersOf } from '@ottla/record-io'
 import { z } from 'zod'
 import { memberText } from '../records/encoding.ts'
 import { writableTopic } from '../records/writing.ts'

@@ -1,6 +1,6 @@
 import type { TopicDescription } from '@ottla/client'
 import { HttpError, wantsWebSocket } from '@ottla/http-server'
-import { GuardedFilter } from '@ottla/records/guarded-filter'
+import { GuardedFilter } from '@ottla/record-io/guarded-filter'
 import { errorBodyOf, explained } from '../routing/answers.ts'
 import { type Call, route } from '../routing/route.ts'
 import { existingTopic, partitionIn, requireRight } from '../topics.ts'

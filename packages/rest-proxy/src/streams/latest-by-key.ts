@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto'
 import type { ConsumedRecord } from '@ottla/client'
-import { bufferOf } from '@ottla/records'
+import { bufferOf } from '@ottla/record-io'
 import type { Quota } from '../quota.ts'
 
 const PLAIN_KEY_BYTES_MAX = 40
