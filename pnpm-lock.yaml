@@ -525,6 +525,18 @@ importers:
 
   examples/test-broker: {}
 
+  packages/aliases/http:
+    dependencies:
+      '@ottla/rest-proxy':
+        specifier: workspace:*
+        version: link:../../rest-proxy
+
+  packages/aliases/records:
+    dependencies:
+      '@ottla/record-io':
+        specifier: workspace:*
+        version: link:../../record-io
+
   packages/broker:
     dependencies:
       '@ottla/client':

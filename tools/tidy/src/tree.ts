@@ -32,7 +32,9 @@ export class Tree {
 
   constructor(root: string) {
     this.root = root
-    this.members = ['packages', 'apps', 'tools', 'examples'].flatMap((group) => this.#membersOf(group))
+    this.members = ['packages', 'packages/aliases', 'apps', 'tools', 'examples'].flatMap((group) =>
+      this.#membersOf(group),
+    )
     for (const member of this.members) this.#readFolder(posix.join(member.path, 'src'))
   }
 
