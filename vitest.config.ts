@@ -4,11 +4,18 @@ import { pathToFileURL } from 'node:url'
 import { build } from 'esbuild'
 import { defineConfig, type Plugin } from 'vitest/config'
 
+const FILTER_THREAD = '/record-io/src/filter-thread.ts'
+const moduleCache = process.env.VITEST_MODULE_CACHE
+
 /** The thread of a filter loads the module that names itself by `import.meta.url`, and Node 20 does not load TypeScript. */
 const filterThread: Plugin = {
   name: 'filter thread',
+  // The result names a file that is removed when this process ends.
+  configureVitest({ experimental_defineCacheKeyGenerator }) {
+    experimental_defineCacheKeyGenerator(({ id }) => (id.endsWith(FILTER_THREAD) ? false : undefined))
+  },
   async transform(code, id) {
-    if (!id.endsWith('/record-io/src/filter-thread.ts')) return undefined
+    if (!id.endsWith(FILTER_THREAD)) return undefined
     const outfile = join(id, '../../node_modules/.cache', `filter-thread-${process.pid}.mjs`)
     await build({ entryPoints: [id], outfile, bundle: true, packages: 'external', platform: 'node', format: 'esm' })
     process.once('exit', () => rmSync(outfile, { force: true }))
@@ -24,6 +31,7 @@ export default defineConfig({
     include: [
       'packages/*/src/**/*.test.ts',
       'packages/*/codegen/**/*.test.ts',
+      'packages/aliases/*/src/**/*.test.ts',
       'apps/*/src/**/*.test.ts',
       'apps/*/codegen/**/*.test.ts',
       'tools/*/src/**/*.test.ts',
@@ -31,6 +39,8 @@ export default defineConfig({
     ],
     // Tests stop brokers on purpose, and clients without a logger then warn on stderr.
     onConsoleLog: (line) => !line.startsWith('@ottla/client:'),
+    // `npm test` runs vitest once for each member, and most of them import the same sources.
+    ...(moduleCache !== undefined && { experimental: { fsModuleCache: true, fsModuleCachePath: moduleCache } }),
     pool: 'forks',
     // Files share processes: starting one, and loading the broker into it anew, costs more than most files take.
     isolate: false,

@@ -1,59 +1,73 @@
 /**
- * `npm test`, `pnpm verify` and CI: install, build, and every check, in this order. All of them run even
- * after one has failed, so that one run tells everything. The last line counts the tests.
+ * `npm test`, `pnpm verify` and CI: install, build, check and test. Every step runs even if an earlier one failed, so that
+ * one run reports all problems. turbo skips the members that have not changed since they last passed. The last line counts
+ * the tests.
+ *
+ * With arguments, it builds and passes them to vitest.
  */
-import { mkdirSync, readFileSync, rmSync } from 'node:fs'
-import { join } from 'node:path'
-import { buildProgram, install, requireNode, root, run } from './workspace.mjs'
+import { existsSync, readdirSync, rmSync } from 'node:fs'
+import { delimiter, join } from 'node:path'
+import { TestSummary } from './test-summary.mjs'
+import { buildProgram, hashOf, install, pnpmCommand, requireNode, root, run, runQuietly } from './workspace.mjs'
 
 requireNode()
 process.env.TURBO_TELEMETRY_DISABLED = '1'
+process.env.TURBO_NO_UPDATE_NOTIFIER = '1'
 process.env.DO_NOT_TRACK = '1'
 process.env.NX_DAEMON = 'false'
 
 const bin = (name) => join(root, 'node_modules', '.bin', name)
-const report = join(root, 'node_modules', '.cache', 'ottla', 'vitest.json')
-const only = process.argv.slice(2)
-
-const steps =
-  only.length > 0
-    ? []
-    : [
-        ['types', bin('tsc'), ['-b']],
-        ['lint', bin('biome'), ['check', '--diagnostic-level=warn', '.']],
-        ['layers', bin('turbo'), ['boundaries', '--no-color']],
-        ['tidy', process.execPath, [join('tools', 'tidy', 'bin', 'tidy.js')]],
-      ]
+const vitestArguments = process.argv.slice(2)
 
 await install()
 await buildProgram()
-mkdirSync(join(root, 'node_modules', '.cache', 'ottla'), { recursive: true })
-rmSync(report, { force: true })
+if (vitestArguments.length > 0) process.exit(await run(bin('vitest'), ['run', ...vitestArguments]))
 
-const failures = []
-for (const [name, command, args] of steps) {
-  const started = process.hrtime.bigint()
-  const code = await run(command, args)
-  const seconds = Number(process.hrtime.bigint() - started) / 1e9
-  console.log(`${code === 0 ? 'ok' : 'FAILED'}  ${name} (${seconds.toFixed(1)} s)`)
-  if (code !== 0) failures.push(name)
+// turbo runs scripts with the pnpm on the PATH, and `pnpm exec` puts it there.
+const [pnpm, ...pnpmArguments] = pnpmCommand()
+const turbo = (task) => [
+  ...pnpmArguments,
+  ...['exec', 'turbo', 'run', task, '--continue=always', '--output-logs=errors-only', '--log-order=grouped'],
+]
+const failedSteps = []
+
+await step('types', pnpm, turbo('check'))
+await step('lint', bin('biome'), ['check', '--diagnostic-level=warn', '.'])
+await step('layers', bin('turbo'), ['boundaries', '--no-color'])
+await step('tidy', process.execPath, [join('tools', 'tidy', 'bin', 'tidy.js')])
+
+// The cache holds resolved import paths, which would be stale in a later run if files had moved.
+const moduleCache = join(root, 'node_modules', '.cache', 'ottla', 'vitest-modules')
+rmSync(moduleCache, { recursive: true, force: true })
+
+const summary = new TestSummary()
+const timer = setInterval(() => summary.printNewReports(), 500)
+const testCode = await runQuietly(pnpm, turbo('test'), {
+  env: { ...process.env, OTTLA_TEST_MACHINE: describeMachine(), VITEST_MODULE_CACHE: moduleCache },
+})
+clearInterval(timer)
+summary.printNewReports()
+for (const member of summary.pending) failedSteps.push(`${member} (no test report)`)
+if (testCode !== 0 && summary.total.failed === 0 && summary.pending.size === 0) failedSteps.push('tests')
+
+const { passed, failed, skipped } = summary.total
+if (failedSteps.length > 0) console.log(`failed: ${failedSteps.join(', ')}`)
+// A failed step counts as one failure, so that the closing line never looks better than the run was.
+console.log(`${passed} passed, ${failed + failedSteps.length} failed, ${skipped} skipped`)
+process.exitCode = failed + failedSteps.length > 0 ? 1 : 0
+
+async function step(name, command, args) {
+  const startedMs = performance.now()
+  const code = await runQuietly(command, args)
+  console.log(`${code === 0 ? 'ok' : 'FAILED'}  ${name} (${((performance.now() - startedMs) / 1000).toFixed(0)} s)`)
+  if (code !== 0) failedSteps.push(name)
 }
 
-const code = await run(bin('vitest'), [
-  'run',
-  '--reporter=default',
-  '--reporter=json',
-  `--outputFile.json=${report}`,
-  ...only,
-])
-if (code !== 0) failures.push('tests')
-
-const result = JSON.parse(readFileSync(report, 'utf8'))
-if (failures.length > 0) console.log(`failed: ${failures.join(', ')}`)
-// A step that is not a test counts as one failure, so that the closing line never reads better than the run was.
-const failed = result.numFailedTests + failures.filter((name) => name !== 'tests').length
-const unreported = failures.includes('tests') && result.numFailedTests === 0 ? 1 : 0
-console.log(
-  `${result.numPassedTests} passed, ${failed + unreported} failed, ${result.numPendingTests + result.numTodoTests} skipped`,
-)
-process.exitCode = failures.length > 0 ? 1 : 0
+/** Part of the cache key of tests: they run again with another Node, and when a program that they skipped without is installed. */
+function describeMachine() {
+  const folders = [...(process.env.PATH ?? '').split(delimiter), '/usr/sbin', '/usr/lib/python3/dist-packages']
+  const programs = folders
+    .filter((folder) => !folder.includes('node_modules') && existsSync(folder))
+    .flatMap((folder) => readdirSync(folder))
+  return hashOf([[process.version, [...new Set(programs)].sort().join()]])
+}

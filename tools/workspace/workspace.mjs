@@ -6,7 +6,17 @@
  */
 import { spawn, spawnSync } from 'node:child_process'
 import { createHash } from 'node:crypto'
-import { existsSync, mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs'
+import {
+  closeSync,
+  existsSync,
+  mkdirSync,
+  openSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs'
 import { constants } from 'node:os'
 import { dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
@@ -64,6 +74,26 @@ export function run(command, args, options = {}) {
   })
 }
 
+/** Like `run`, but prints the command's output only if it fails. Ends this process if a signal ended the command. */
+export async function runQuietly(command, args, options = {}) {
+  mkdirSync(stateFolder, { recursive: true })
+  const file = join(stateFolder, `output-${process.pid}.log`)
+  const descriptor = openSync(file, 'w')
+  try {
+    const code = await run(command, args, { stdio: ['ignore', descriptor, descriptor], ...options })
+    if (code !== 0) process.stdout.write(readFileSync(file))
+    if (isInterrupted(code)) process.exit(code)
+    return code
+  } finally {
+    closeSync(descriptor)
+    rmSync(file, { force: true })
+  }
+}
+
+function isInterrupted(code) {
+  return FORWARDED.some((signal) => code === SIGNALLED + constants.signals[signal])
+}
+
 /** Installs from the lock file, unless the last install was from these very files and npm has not taken the tools away. */
 export async function install() {
   const files = ['pnpm-lock.yaml', 'pnpm-workspace.yaml', 'package.json', ...memberFiles('package.json')]
@@ -104,7 +134,7 @@ export async function buildProgram() {
 
 /** What failed has said why; a stack of ours would push that out of sight. The sender of a signal knows why. */
 function giveUp(code, message) {
-  if (!FORWARDED.some((signal) => code === SIGNALLED + constants.signals[signal])) console.error(message)
+  if (!isInterrupted(code)) console.error(message)
   process.exit(code)
 }
 
@@ -127,9 +157,10 @@ function sourceStamp() {
   )
 }
 
-function memberFiles(name) {
+/** The file of this name in each member that has one. */
+export function memberFiles(name) {
   const found = []
-  for (const group of ['packages', 'apps', 'tools', 'examples']) {
+  for (const group of ['packages', join('packages', 'aliases'), 'apps', 'tools', 'examples']) {
     for (const member of folders(join(root, group))) {
       if (existsSync(join(root, group, member, name))) found.push(join(group, member, name))
     }
@@ -154,7 +185,7 @@ function walk(folder, into) {
   }
 }
 
-function hashOf(entries) {
+export function hashOf(entries) {
   const hash = createHash('sha256')
   for (const [name, content] of entries) hash.update(name).update('\0').update(content).update('\0')
   return hash.digest('hex')

@@ -20,7 +20,6 @@ describe('the package generator', () => {
     await generatePackage(tree, { name: 'raft', layer: 'L1', purpose: 'The quorum.' })
     expect([...tree.map.keys()].sort()).toEqual([
       'packages/raft/README.md',
-      'packages/raft/bench/index.mjs',
       'packages/raft/package.json',
       'packages/raft/src/index.ts',
       'packages/raft/tsconfig.json',

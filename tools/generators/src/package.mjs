@@ -22,8 +22,7 @@ export default async function generatePackage(tree, { name, layer, purpose }) {
     scripts: {
       build: 'tsc -b',
       check: 'tsc -b',
-      test: `vitest run --root ../.. ${folder}`,
-      bench: 'node bench/index.mjs',
+      test: 'node ../../tools/workspace/test-package.mjs',
       prepack: 'node ../../tools/workspace/library.mjs',
     },
     dependencies: {},
@@ -41,7 +40,6 @@ export default async function generatePackage(tree, { name, layer, purpose }) {
     json({ extends: ['//'], tags: [layer], tasks: { build: { outputs: ['dist/**'] } } }),
   )
   tree.write(`${folder}/src/index.ts`, 'export {}\n')
-  tree.write(`${folder}/bench/index.mjs`, "console.log('nothing is measured here yet')\n")
   tree.write(
     `${folder}/README.md`,
     `# @ottla/${name}\n\n${purpose}\n\n## File map\n\n| file | what it holds |\n|---|---|\n| \`index.ts\` | the public list |\n\n## Invariants\n`,

@@ -19,7 +19,12 @@ function treeOf(files: Record<string, string>): Tree {
   const all: Record<string, string> = {
     'packages/storage/package.json': JSON.stringify({
       name: '@ottla/storage',
-      scripts: { build: '', check: '', test: '', bench: '', prepack: 'node ../../tools/workspace/library.mjs' },
+      scripts: {
+        build: '',
+        check: '',
+        test: 'node ../../tools/workspace/test-package.mjs',
+        prepack: 'node ../../tools/workspace/library.mjs',
+      },
       exports: { '.': { source: './src/index.ts' } },
     }),
     'packages/storage/turbo.json': JSON.stringify({ tags: ['L1'], tasks: { build: { outputs: ['dist/**'] } } }),
@@ -110,7 +115,7 @@ describe('tidy', () => {
         'pnpm-lock.yaml': 'resolution: {tarball: x}\n',
       }),
     )
-    expect(found['members look alike']).toHaveLength(5)
+    expect(found['members look alike']).toHaveLength(3)
     expect(found['no host in the lock file']).toHaveLength(1)
   })
 
@@ -119,7 +124,7 @@ describe('tidy', () => {
       name: '@ottla/cli',
       version: '2.0.0',
       files: ['bin'],
-      scripts: { build: '', check: '', test: '', bench: '' },
+      scripts: { build: '', check: '' },
       dependencies: { snappy: 'catalog:' },
       devDependencies: { '@ottla/storage': 'workspace:*', yaml: 'catalog:', vitest: 'catalog:' },
     }

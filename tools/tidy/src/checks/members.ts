@@ -1,5 +1,6 @@
+import { posix } from 'node:path'
 import type { Check, Finding } from '../finding.ts'
-import type { Member, Tree } from '../tree.ts'
+import { isTest, type Member, type Tree } from '../tree.ts'
 
 /** Every member looks alike: scripts, references equal to workspace dependencies, a layer tag, outputs. */
 export const members: Check = {
@@ -13,18 +14,25 @@ export const members: Check = {
 }
 
 /** Makes what is published of a library. */
-const PREPACK = 'node ../../tools/workspace/library.mjs'
+const PREPACK = 'tools/workspace/library.mjs'
 
 function checkMember(tree: Tree, member: Member): Finding[] {
   const findings: Finding[] = []
-  for (const script of ['build', 'check', 'test', 'bench']) {
+  for (const script of ['build', 'check']) {
     if (member.manifest.scripts?.[script] === undefined) {
       findings.push({ file: `${member.path}/package.json`, message: `has no script '${script}'` })
     }
   }
+  // `npm test` runs the tests of a member through this script, and would otherwise leave them out.
+  const testScript = `node ${posix.relative(member.path, 'tools/workspace/test-package.mjs')}`
+  const hasTests = [...tree.sources.keys()].some((path) => path.startsWith(`${member.path}/`) && isTest(path))
+  if (hasTests && member.manifest.scripts?.test !== testScript) {
+    findings.push({ file: `${member.path}/package.json`, message: `has no script 'test': '${testScript}'` })
+  }
   const isPublished = member.path.startsWith('packages/') && member.manifest.private !== true
-  if (isPublished && member.manifest.scripts?.prepack !== PREPACK) {
-    findings.push({ file: `${member.path}/package.json`, message: `has no script 'prepack': '${PREPACK}'` })
+  const prepack = `node ${posix.relative(member.path, PREPACK)}`
+  if (isPublished && member.manifest.scripts?.prepack !== prepack) {
+    findings.push({ file: `${member.path}/package.json`, message: `has no script 'prepack': '${prepack}'` })
   }
   const turbo = tree.read(`${member.path}/turbo.json`)
   if (turbo === undefined) findings.push({ file: `${member.path}/turbo.json`, message: 'is missing' })
