@@ -1,7 +1,6 @@
-import type { Clock, Logger, Random, Timer } from '@ottla/platform'
+import type { BackoffOptions, Clock, Logger, Random, Timer } from '@ottla/platform'
 import { KafkaError } from '@ottla/protocol'
 import { abortable } from './abortable.ts'
-import type { BackoffOptions } from './backoff.ts'
 import type { Connection } from './connection/connection.ts'
 import { ConnectionError } from './connection/connection-error.ts'
 import type { ConnectionPool, ConnectionPurpose } from './connection/pool.ts'
@@ -75,7 +74,7 @@ export class Cluster {
     this.logger = options.logger
     this.backoff = {
       backoffMs: options.retryBackoffMs,
-      backoffMaxMs: options.retryBackoffMaxMs,
+      backoffMaxMs: Math.max(options.retryBackoffMaxMs, options.retryBackoffMs),
       random: options.random,
     }
     this.requestTimeoutMs = options.requestTimeoutMs ?? 30_000

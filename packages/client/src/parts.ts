@@ -2,7 +2,7 @@
  * The parts of a consumer, for Ottla's own libraries that run a group protocol themselves. They are not a stable API:
  * use the same version of both packages.
  */
-export { backoffAfter, OUTAGE_BACKOFF } from './backoff.ts'
+export { backoffAfter, OUTAGE_BACKOFF } from '@ottla/platform'
 export { silentLogger } from './client-logger.ts'
 export { isWithoutEffect } from './config/client-settings.ts'
 export type { ConfigOf, OptionsOf } from './config/parse-settings.ts'

@@ -1,6 +1,5 @@
-import type { Clock } from '@ottla/platform'
+import { type BackoffOptions, backoffAfter, type Clock } from '@ottla/platform'
 import { KafkaError } from '@ottla/protocol'
-import { type BackoffOptions, backoffAfter } from './backoff.ts'
 import { isRetriableError } from './errors.ts'
 import type { Router } from './routing.ts'
 

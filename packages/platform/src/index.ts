@@ -1,4 +1,5 @@
 export { AssertionError, assert, unreachable } from './assert.ts'
+export { type BackoffOptions, backoffAfter, OUTAGE_BACKOFF } from './backoff.ts'
 export type { Clock, Timer } from './clock.ts'
 export type { ProviderSources, ResolvedTexts, SettingsOrigin } from './config-providers.ts'
 export { ConfigProviderError, ConfigProviders } from './config-providers.ts'

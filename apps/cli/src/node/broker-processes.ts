@@ -1,4 +1,4 @@
-import type { Clock, Logger } from '@ottla/platform'
+import { backoffAfter, type Clock, type Logger } from '@ottla/platform'
 import type { Member, RunningMember } from './broker-process.ts'
 import type { BrokerFacts, Question } from './node-link.ts'
 
@@ -159,7 +159,7 @@ export class BrokerProcesses {
       logger.error(fields, wasReady ? 'a broker has ended too often, and is left alone' : 'a broker did not start')
       return
     }
-    const pauseMs = FIRST_PAUSE_MS * 2 ** (entry.endedMs.length - 1)
+    const pauseMs = backoffAfter(entry.endedMs.length, { backoffMs: FIRST_PAUSE_MS, backoffMaxMs: ENDS_WITHIN_MS })
     logger.error({ ...fields, pauseMs }, 'a broker has ended, and is started again')
     this.#change(entry, 'starting')
     const again = () => {

@@ -1,3 +1,4 @@
+import { backoffAfter } from '@ottla/platform'
 import { SecurityConfigError, TokenVerifier } from '@ottla/security'
 import { OAuthBearerAcceptor, readKeySet, unsecuredVerifier } from '@ottla/security/server'
 import type { BrokerSettings } from '../config/definitions.ts'
@@ -55,17 +56,20 @@ function signedTokens(url: string, { listener, settings, platform }: MechanismSe
     clock,
   })
   let dueMs = 0
-  let backoffMs = settings.saslOauthbearerJwksEndpointRetryBackoffMs
+  let failureCount = 0
+  const backoff = {
+    backoffMs: settings.saslOauthbearerJwksEndpointRetryBackoffMs,
+    backoffMaxMs: settings.saslOauthbearerJwksEndpointRetryBackoffMaxMs,
+  }
   const refresh = async () => {
     dueMs = Number.POSITIVE_INFINITY
     try {
       await verifier.refresh()
       dueMs = clock.monotonicMs() + settings.saslOauthbearerJwksEndpointRefreshMs
-      backoffMs = settings.saslOauthbearerJwksEndpointRetryBackoffMs
+      failureCount = 0
     } catch (error) {
       logger.warn({ listener: listener.name, url, error }, 'cannot load the keys of the identity provider')
-      dueMs = clock.monotonicMs() + backoffMs
-      backoffMs = Math.min(2 * backoffMs, settings.saslOauthbearerJwksEndpointRetryBackoffMaxMs)
+      dueMs = clock.monotonicMs() + backoffAfter(++failureCount, backoff)
     }
   }
   return {

@@ -1,5 +1,5 @@
 import { type Connection, ConnectionError } from '@ottla/client/connection'
-import { type Clock, type Logger, rateLimited } from '@ottla/platform'
+import { backoffAfter, type Clock, type Logger, rateLimited } from '@ottla/platform'
 import { type ErrorName, errorNameOf, KafkaError } from '@ottla/protocol'
 import { type FetchResponse, fetchApi, listOffsetsApi } from '@ottla/protocol/messages'
 import { BatchView, CorruptBatchError } from '@ottla/protocol/record'
@@ -327,9 +327,9 @@ export class ReplicaFetcher {
     const facts = { topic, partition, leaderId: followed.leaderId, errorName, detail }
     if (isPassing) this.#options.logger.debug(facts, 'the leader does not serve a follower yet')
     else this.#troubleLogger.warn(facts, 'a partition cannot be followed; retrying')
-    const backoffMs = config.replicaFetchBackoffMs
-    const delayMs = isPassing ? Math.min(backoffMs, PASSING_RETRY_MS * 2 ** followed.failureCount) : backoffMs
     followed.failureCount += 1
+    const backoff = { backoffMs: PASSING_RETRY_MS, backoffMaxMs: config.replicaFetchBackoffMs }
+    const delayMs = isPassing ? backoffAfter(followed.failureCount, backoff) : backoff.backoffMaxMs
     this.#session.remove(followed)
     followed.retry = clock.setTimer(delayMs, () => this.#begin(followed))
   }

@@ -1,8 +1,7 @@
-import type { Clock } from '@ottla/platform'
+import { backoffAfter, type Clock, sleepOn } from '@ottla/platform'
 import { KafkaError } from '@ottla/protocol'
 
-const FIRST_PAUSE_MS = 20
-const PAUSE_MS_MAX = 1_000
+const BACKOFF = { backoffMs: 20, backoffMaxMs: 1_000 }
 
 /** Repeats an attempt, with growing pauses, for as long as `isRetried` says so of its `KafkaError`. */
 export async function retrying<Result>(
@@ -16,7 +15,6 @@ export async function retrying<Result>(
     } catch (error) {
       if (!(error instanceof KafkaError && isRetried(error, failureCount))) throw error
     }
-    const pauseMs = Math.min(PAUSE_MS_MAX, FIRST_PAUSE_MS * 2 ** (failureCount - 1))
-    await new Promise<void>((resolve) => clock.setTimer(pauseMs, resolve))
+    await sleepOn(clock, backoffAfter(failureCount, BACKOFF))
   }
 }

@@ -1,5 +1,4 @@
-import type { Logger, Random, Timer } from '@ottla/platform'
-import { backoffAfter } from '../backoff.ts'
+import { backoffAfter, type Logger, type Random, type Timer } from '@ottla/platform'
 import { Connection, type ConnectionOptions, type ExchangeObserver } from './connection.ts'
 
 /**
@@ -144,7 +143,10 @@ export class ConnectionPool {
       return connection
     } catch (error) {
       const failureCount = (address?.failureCount ?? 0) + 1
-      const backoff = { backoffMs: reconnectBackoffMs, backoffMaxMs: reconnectBackoffMaxMs }
+      const backoff = {
+        backoffMs: reconnectBackoffMs,
+        backoffMaxMs: Math.max(reconnectBackoffMaxMs, reconnectBackoffMs),
+      }
       const pauseMs = backoffAfter(failureCount, random === undefined ? backoff : { ...backoff, random })
       this.#addresses.set(name, { failureCount, retryAtMs: clock.monotonicMs() + pauseMs })
       if (failureCount >= WARN_AFTER_FAILURES) this.#warn(name, 'cannot connect to a broker; retrying', error)

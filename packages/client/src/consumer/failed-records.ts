@@ -1,6 +1,5 @@
-import type { Clock } from '@ottla/platform'
+import { backoffAfter, type Clock } from '@ottla/platform'
 import type { RecordHeader } from '@ottla/protocol/record'
-import { backoffAfter } from '../backoff.ts'
 import { rejectUnknownOptions } from '../config/unknown-options.ts'
 import { ClientError } from '../errors.ts'
 import type { ConsumedRecord, RecordBytes } from './consumed-record.ts'
@@ -114,7 +113,7 @@ export class FailedRecords {
           await this.#sendOn(record, bytes, error)
           return
         }
-        await this.#clock.sleep(backoffAfter(failureCount, { backoffMs, backoffMaxMs: 60_000 }))
+        await this.#clock.sleep(backoffAfter(failureCount, { backoffMs, backoffMaxMs: Math.max(60_000, backoffMs) }))
         // Another member may have the partition by now.
         if (isOver()) throw error
       }

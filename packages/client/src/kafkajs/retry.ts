@@ -1,4 +1,4 @@
-import type { Clock, Random } from '@ottla/platform'
+import { backoffAfter, type Clock, type Random } from '@ottla/platform'
 import {
   KafkaJSAggregateError,
   KafkaJSError,
@@ -109,7 +109,7 @@ export function asFinal(error: Error): Error {
 
 /** What a caller gets where the client's core has tried for as long as the settings allow. */
 export function exceeded(error: Error, { initialRetryTime, multiplier, maxRetryTime, retries }: RetrySettings): Error {
-  const retryTime = Math.min(initialRetryTime * multiplier ** retries, maxRetryTime)
+  const retryTime = backoffAfter(retries + 1, { backoffMs: initialRetryTime, backoffMaxMs: maxRetryTime, multiplier })
   return new KafkaJSNumberOfRetriesExceeded(error, { retryCount: retries, retryTime })
 }
 

@@ -1,11 +1,10 @@
-import type { Clock } from '@ottla/platform'
+import { backoffAfter, type Clock } from '@ottla/platform'
 import { KafkaError } from '@ottla/protocol'
 import {
   type ProduceResponse,
   type ProduceResponsePartitionProduceResponse,
   produceApi,
 } from '@ottla/protocol/messages'
-import { backoffAfter } from '../backoff.ts'
 import type { Cluster } from '../cluster.ts'
 import type { Connection } from '../connection/connection.ts'
 import { ConnectionError } from '../connection/connection-error.ts'
@@ -316,7 +315,8 @@ export class Sender {
     if (lane.failed.length === 0 && backoffMs > 0) {
       lane.failureCount += 1
       const { random, logger } = this.#cluster
-      const { retryBackoffMaxMs: backoffMaxMs, retryBackoffMs } = this.#options.config
+      const { retryBackoffMaxMs, retryBackoffMs } = this.#options.config
+      const backoffMaxMs = Math.max(retryBackoffMaxMs, backoffMs)
       const delayMs = backoffAfter(lane.failureCount, { backoffMs, backoffMaxMs, random })
       // A shorter pause is for what ends by itself, as a transaction does.
       if (backoffMs >= retryBackoffMs) {

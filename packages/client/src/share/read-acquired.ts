@@ -1,5 +1,5 @@
+import { backoffAfter, OUTAGE_BACKOFF } from '@ottla/platform'
 import type { RecordIterator } from '@ottla/protocol/record'
-import { backoffAfter, OUTAGE_BACKOFF } from '../backoff.ts'
 import type { Cluster } from '../cluster.ts'
 import type { ConsumedRecord } from '../consumer/consumed-record.ts'
 import { FetchedChunk } from '../consumer/fetch/fetched-chunk.ts'

@@ -1,5 +1,4 @@
-import { maskUrlPasswords, type Random } from '@ottla/platform'
-import { backoffAfter } from '../backoff.ts'
+import { backoffAfter, maskUrlPasswords, type Random } from '@ottla/platform'
 import { rejectUnknownOptions } from '../config/unknown-options.ts'
 import { ClientError } from '../errors.ts'
 
@@ -47,7 +46,8 @@ export function createRetryPolicy(options: ShareRetryOptions = {}, random: Rando
   }
   return (deliveryCount) => {
     if (backoffMs === 0) return 0
-    const baseMs = Math.min(backoffMs * multiplier ** (deliveryCount - 1), backoffMaxMs)
+    // Jitter is added to the limited delay, so that records that have reached the maximum are still spread out.
+    const baseMs = backoffAfter(deliveryCount, { backoffMs, backoffMaxMs, multiplier })
     return backoffAfter(1, { backoffMs: baseMs, backoffMaxMs, random })
   }
 }

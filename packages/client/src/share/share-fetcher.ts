@@ -1,6 +1,5 @@
-import type { Timer } from '@ottla/platform'
+import { backoffAfter, type Timer } from '@ottla/platform'
 import type { Uuid } from '@ottla/protocol'
-import { backoffAfter } from '../backoff.ts'
 import type { Cluster } from '../cluster.ts'
 import type { RecordDecoder } from '../consumer/record-decoder.ts'
 import { isRetriableError } from '../errors.ts'

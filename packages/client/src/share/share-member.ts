@@ -1,7 +1,6 @@
-import type { Timer } from '@ottla/platform'
+import { backoffAfter, type Timer } from '@ottla/platform'
 import { errorCodes, KafkaError } from '@ottla/protocol'
 import { type ShareGroupHeartbeatResponse, shareGroupHeartbeatApi } from '@ottla/protocol/messages'
-import { backoffAfter } from '../backoff.ts'
 import type { Cluster } from '../cluster.ts'
 import { ConnectionError } from '../connection/connection-error.ts'
 import type { CoordinatorLink } from '../consumer/group/group-protocol.ts'
@@ -124,7 +123,7 @@ export class ShareMember {
     else {
       // The coordinator assigns a partition only after it has set up its state. Asking early saves a new group seconds.
       this.#earlyBeatCount += 1
-      this.#beatIn(Math.min(intervalMs, backoffAfter(this.#earlyBeatCount, { backoffMaxMs: intervalMs })))
+      this.#beatIn(backoffAfter(this.#earlyBeatCount, { backoffMaxMs: intervalMs }))
     }
   }
 

@@ -1,5 +1,5 @@
 import { isTransientFailure } from '@ottla/client'
-import type { LogFields } from '@ottla/platform'
+import { backoffAfter, type LogFields } from '@ottla/platform'
 import { parseConfig } from '../config/config-def.ts'
 import { ConnectError, RetriableError } from '../errors.ts'
 import { type CommonConfig, commonSettings } from '../settings/connector-settings.ts'
@@ -89,7 +89,7 @@ export class Tolerance<Item> {
     const { 'errors.retry.timeout': timeoutMs, 'errors.retry.delay.max.ms': delayMaxMs } = this.#config
     const deadlineMs = timeoutMs < 0 ? Infinity : clock.monotonicMs() + timeoutMs
     let error = first
-    for (let delayMs = FIRST_RETRY_MS; ; delayMs *= 2) {
+    for (let failureCount = 1; ; failureCount++) {
       // A tolerant task would skip every valid record for as long as an outage lasts, so it waits without a limit.
       const isOutage = this.isTolerant && isTransientFailure(error)
       const leftMs = isOutage ? Infinity : deadlineMs - clock.monotonicMs()
@@ -98,6 +98,8 @@ export class Tolerance<Item> {
         const fields = { stage: this.#options.pipeline.stage.name, error }
         logger.warn(fields, 'a converter or transform is unavailable; retrying the record')
       }
+      // As in Kafka Connect, a delay above the maximum is replaced by a random one below it.
+      const delayMs = backoffAfter(failureCount, { backoffMs: FIRST_RETRY_MS, backoffMaxMs: Infinity })
       const waitMs = delayMs > delayMaxMs ? context.platform.random.float() * delayMaxMs : delayMs
       counters.add('failures')
       await pause(clock, Math.min(waitMs, Math.ceil(leftMs) + 1), signal)

@@ -1,4 +1,4 @@
-import { endsWithin } from '@ottla/platform'
+import { backoffAfter, endsWithin } from '@ottla/platform'
 import { traceOf } from '../runtime/redaction.ts'
 import { Changes, pause } from '../runtime/waiting.ts'
 import type { TargetState } from '../storage/config-record.ts'
@@ -17,8 +17,7 @@ export interface RunOptions {
   readonly retire: (name: string) => Promise<void>
 }
 
-const RETRY_MIN_MS = 250
-const RETRY_MAX_MS = 60_000
+const RETRY_BACKOFF = { backoffMs: 250, backoffMaxMs: 60_000 }
 
 /** One life of a connector or a task on this worker, with one config. Its code runs in the background and may hang. */
 export abstract class JobRun {
@@ -119,12 +118,13 @@ export abstract class JobRun {
   ): Promise<void> {
     const { clock, logger } = this.options.parts.platform
     const { signal } = this.stopping
-    for (let delayMs = RETRY_MIN_MS; !signal.aborted; delayMs = Math.min(delayMs * 2, RETRY_MAX_MS)) {
+    for (let failureCount = 1; !signal.aborted; failureCount++) {
       try {
         return await work()
       } catch (error) {
         if (signal.aborted) return
         if (!isPassing(error)) throw error
+        const delayMs = backoffAfter(failureCount, RETRY_BACKOFF)
         logger.warn({ ...this.fields, step, delayMs, trace: traceOf(error, this.secrets) }, 'a step failed; retrying')
         await pause(clock, delayMs, signal)
       }

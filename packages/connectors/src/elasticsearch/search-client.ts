@@ -1,5 +1,6 @@
 import { gzipSync } from 'node:zlib'
 import { ConnectError, type SinkContext } from '@ottla/connect'
+import { backoffAfter } from '@ottla/platform'
 import { basicAuthorization, type HttpResponse, responseText } from '../http/http-client.ts'
 import { RetryingClient, type RetryingClientOptions } from '../http/retrying-client.ts'
 import type { ElasticsearchSettings } from './settings.ts'
@@ -28,7 +29,8 @@ export class SearchClient {
       tlsPrefix: 'elastic.https.',
       retriesMax: settings['max.retries'],
       isRetried: mayPass,
-      pauseMs: (attempt) => Math.min(settings['retry.backoff.ms'] * 2 ** attempt, BACKOFF_MAX_MS),
+      pauseMs: (attempt) =>
+        backoffAfter(attempt + 1, { backoffMs: settings['retry.backoff.ms'], backoffMaxMs: BACKOFF_MAX_MS }),
       exhaustedText: (reason) => `${reason} (after ${settings['max.retries']} of max.retries)`,
     }
     return new SearchClient(await RetryingClient.open(options, context), settings, context.taskId)

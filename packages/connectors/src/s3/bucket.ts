@@ -12,6 +12,7 @@ import {
 } from '@aws-sdk/client-s3'
 import { ConnectError, RetriableError, type SinkContext } from '@ottla/connect'
 import { pause } from '@ottla/connect/formats'
+import { backoffAfter } from '@ottla/platform'
 import type { S3Settings } from './settings.ts'
 
 const CONNECT_TIMEOUT_MS = 10_000
@@ -138,7 +139,7 @@ export class S3Bucket {
         const message = `could not write s3://${bucket}/${key}: ${String(cause)}`
         if (!signal.aborted && !mayPass(cause)) throw new ConnectError(message, { cause })
         if (signal.aborted || attempt >= retries) throw new RetriableError(message, { cause })
-        await pause(platform.clock, Math.min(backoffMs * 2 ** attempt, BACKOFF_MAX_MS), signal)
+        await pause(platform.clock, backoffAfter(attempt + 1, { backoffMs, backoffMaxMs: BACKOFF_MAX_MS }), signal)
       }
     }
   }

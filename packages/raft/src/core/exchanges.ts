@@ -1,3 +1,4 @@
+import { backoffAfter } from '@ottla/platform'
 import type { Peer } from './effects.ts'
 import type { Request } from './messages.ts'
 
@@ -79,9 +80,9 @@ export class Exchanges {
     const state = this.#stateOf(number)
     if (state === undefined) return
     state.exchange = undefined
-    state.untilMs =
-      nowMs + Math.min(BACKOFF_MAX_MS, this.#limits.retryBackoffMs * 2 ** Math.min(state.failureCount, 16))
     state.failureCount += 1
+    const backoff = { backoffMs: this.#limits.retryBackoffMs, backoffMaxMs: BACKOFF_MAX_MS }
+    state.untilMs = nowMs + backoffAfter(state.failureCount, backoff)
   }
 
   /** No answer is awaited any more, and every peer can be asked. */

@@ -1,6 +1,5 @@
 import { unescape as percentDecode } from 'node:querystring'
-import type { Clock, TlsClientOptions } from '@ottla/platform'
-import { maskUrlPasswords } from '@ottla/platform'
+import { backoffAfter, type Clock, maskUrlPasswords, type TlsClientOptions } from '@ottla/platform'
 import { ForwardingError, HttpForwarder, NodeClock, NodeRandom } from '@ottla/platform/node'
 import type { Metadata, RuleSet } from '../data-contract.ts'
 import { Lookups } from './lookups.ts'
@@ -225,7 +224,7 @@ export class RegistryClient {
         if (this.#current === index) this.#current = (index + 1) % this.#nodes.length
       }
       if (round >= retries) throw failure
-      const pauseMs = Math.min(retryPauseMs * 2 ** round, retryPauseMaxMs)
+      const pauseMs = backoffAfter(round + 1, { backoffMs: retryPauseMs, backoffMaxMs: retryPauseMaxMs })
       // Programs that lost the registry at the same time should not all come back at the same time.
       await this.clock.sleep(pauseMs * (0.5 + this.#random.float() / 2))
     }

@@ -1,5 +1,6 @@
 import { type TopicPartition, TransientError } from '@ottla/client'
 import { PartitionFeeds } from '@ottla/client/parts'
+import { backoffAfter, OUTAGE_BACKOFF } from '@ottla/platform'
 import { StateFailure } from '../disk/state-failure.ts'
 import type { TaskState } from '../disk/task-state.ts'
 import { StreamsError } from '../errors.ts'
@@ -15,7 +16,6 @@ import { Wakeup } from './wakeup.ts'
 export const GLOBAL_TASK_ID = 'global_0'
 /** Records of one partition in one turn. */
 const TURN_RECORDS_MAX = 4096
-const OUTAGE_BACKOFF_MS = 2_000
 
 interface GlobalPartition extends TopicPartition, ChangelogBounds {
   readonly store: string
@@ -28,7 +28,7 @@ interface Reader extends GlobalPartition {
   /** Undefined once it has reached the end that the partition had at the start. */
   restoredCount: number | undefined
   /** Set after a deserializer was unavailable. */
-  retryAtMs?: number
+  outage?: { readonly failureCount: number; readonly retryAtMs: number } | undefined
 }
 
 /** Retention or truncation has removed the offset that a store has reached. */
@@ -180,18 +180,23 @@ export class GlobalStores {
       throw new LostPosition('state', `${topic}-${partition} no longer has offset ${cursor.offset}`)
     }
     const { client, logger } = this.#instance
-    if (reader.retryAtMs !== undefined && client.clock.monotonicMs() < reader.retryAtMs) return 0
+    if (reader.outage !== undefined && client.clock.monotonicMs() < reader.outage.retryAtMs) return 0
     let count = 0
     try {
       for (; count < TURN_RECORDS_MAX && cursor.peek() !== undefined; count++) {
         const processing = this.#opened!.task.process(cursor.peek()!)
         if (processing !== undefined) await processing
         cursor.pass()
+        reader.outage = undefined
       }
     } catch (error) {
       if (!(error instanceof TransientError)) throw error
       logger.warn({ topic, partition, error }, 'a deserializer is unavailable; retrying the record')
-      reader.retryAtMs = client.clock.monotonicMs() + OUTAGE_BACKOFF_MS
+      const failureCount = (reader.outage?.failureCount ?? 0) + 1
+      reader.outage = {
+        failureCount,
+        retryAtMs: client.clock.monotonicMs() + backoffAfter(failureCount, OUTAGE_BACKOFF),
+      }
     }
     if (reader.restoredCount === undefined) return count
     reader.restoredCount += count

@@ -20,9 +20,9 @@ export function retrying<T>(host: TaskHost, act: () => MaybePromise<T>): MaybePr
 /** Like `retrying`, after a first call has failed. */
 export async function retryAfter<T>(host: TaskHost, firstError: unknown, act: () => MaybePromise<T>): Promise<T> {
   let waitedMs = 0
-  for (let error = firstError; ; ) {
+  for (let error = firstError, failureCount = 1; ; failureCount++) {
     if (!isTransientFailure(error)) throw error
-    const backoffMs = await host.waitForRetry?.(waitedMs, error)
+    const backoffMs = await host.waitForRetry?.(waitedMs, error, failureCount)
     if (backoffMs === undefined) {
       throw new TransientError(`a serde is unavailable: ${(error as Error).message}`, { cause: error })
     }

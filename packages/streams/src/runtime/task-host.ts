@@ -57,7 +57,7 @@ export interface TaskHost extends StoreHost {
   sendResult?(record: SinkRecord): void
   partitionCount(topic: string): MaybePromise<number>
   /** Waits before the next attempt during an outage, and returns how long. Undefined means that the task must give up. */
-  waitForRetry?(waitedMs: number, error: unknown): Promise<number | undefined>
+  waitForRetry?(waitedMs: number, error: unknown, failureCount: number): Promise<number | undefined>
   /** Tells of records that were dropped or skipped, and why. */
   warn(message: string, error?: unknown): void
 }

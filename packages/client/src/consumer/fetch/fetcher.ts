@@ -1,7 +1,6 @@
-import { SharedMemory, type Timer } from '@ottla/platform'
+import { backoffAfter, SharedMemory, type Timer } from '@ottla/platform'
 import { type ErrorName, errorNameOf, KafkaError } from '@ottla/protocol'
 import { type FetchResponse, fetchApi } from '@ottla/protocol/messages'
-import { backoffAfter } from '../../backoff.ts'
 import type { Cluster } from '../../cluster.ts'
 import type { ConfigOf } from '../../config/parse-settings.ts'
 import type { ConnectionPurpose } from '../../connection/pool.ts'

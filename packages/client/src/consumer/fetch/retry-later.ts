@@ -1,4 +1,4 @@
-import { backoffAfter, OUTAGE_BACKOFF } from '../../backoff.ts'
+import { backoffAfter, OUTAGE_BACKOFF } from '@ottla/platform'
 import type { Cluster } from '../../cluster.ts'
 import type { DeserializerUnavailableError } from '../record-decoder.ts'
 import type { AssignedPartition } from './assigned-partition.ts'

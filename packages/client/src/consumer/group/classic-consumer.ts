@@ -1,4 +1,4 @@
-import type { Timer } from '@ottla/platform'
+import { backoffAfter, type Timer } from '@ottla/platform'
 import { DecodeError, type ErrorName } from '@ottla/protocol'
 import type { Cluster } from '../../cluster.ts'
 import type { MetadataSnapshot } from '../../metadata-snapshot.ts'
@@ -26,8 +26,7 @@ export interface ClassicConsumerOptions extends Omit<GroupMemberOptions, 'protoc
 }
 
 /** How long a leader waits before it looks again for topics that are not there, at first and at most. */
-const MISSING_MS = 500
-const MISSING_MS_MAX = 10_000
+const MISSING_BACKOFF = { backoffMs: 500, backoffMaxMs: 10_000 }
 
 /**
  * A consumer in a classic group. Where all of its assignors are cooperative (KIP-429) it keeps its partitions while the group
@@ -48,7 +47,7 @@ export class ClassicConsumer implements Membership, GroupProtocol {
   #ledWith = ''
   #stopListening: (() => void) | undefined
   #search: Timer | undefined
-  #searchMs = MISSING_MS
+  #searchCount = 0
 
   constructor(options: ClassicConsumerOptions) {
     this.#options = options
@@ -209,11 +208,11 @@ export class ClassicConsumer implements Membership, GroupProtocol {
     this.#search?.cancel()
     const missing = [...(this.#groupTopics ?? [])].filter((topic) => cluster.metadata.topic(topic) === undefined)
     if (missing.length === 0) {
-      this.#searchMs = MISSING_MS
+      this.#searchCount = 0
       return
     }
-    this.#search = cluster.clock.setTimer(this.#searchMs, () => {
-      this.#searchMs = Math.min(this.#searchMs * 2, MISSING_MS_MAX)
+    this.#search = cluster.clock.setTimer(backoffAfter(this.#searchCount + 1, MISSING_BACKOFF), () => {
+      this.#searchCount += 1
       cluster
         .refresh({ topics: missing })
         .catch((error: unknown) => cluster.logger?.debug({ error }, 'could not look for missing topics'))

@@ -1,7 +1,6 @@
-import type { Logger, Timer } from '@ottla/platform'
+import { backoffAfter, type Logger, type Timer } from '@ottla/platform'
 import { type ErrorName, errorNameOf, KafkaError, type Uuid, uuidFromBytes } from '@ottla/protocol'
 import { type ConsumerGroupHeartbeatResponse, consumerGroupHeartbeatApi } from '@ottla/protocol/messages'
-import { backoffAfter } from '../../backoff.ts'
 import type { Cluster } from '../../cluster.ts'
 import { ClientError, isRetriableError } from '../../errors.ts'
 import type { Committer } from '../offsets/group-offsets.ts'

@@ -1,4 +1,4 @@
-import type { Clock, Logger, Timer } from '@ottla/platform'
+import { type BackoffOptions, backoffAfter, type Clock, type Logger, type Timer } from '@ottla/platform'
 import { type ErrorName, errorNameOf, KafkaError } from '@ottla/protocol'
 import {
   heartbeatApi,
@@ -8,7 +8,6 @@ import {
   leaveGroupApi,
   syncGroupApi,
 } from '@ottla/protocol/messages'
-import { type BackoffOptions, backoffAfter } from '../../backoff.ts'
 import { ClientError, isRetriableError } from '../../errors.ts'
 import { within } from '../../within.ts'
 import type { CoordinatorLink, Generation, GroupProtocol } from './group-protocol.ts'

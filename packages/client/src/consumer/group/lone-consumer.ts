@@ -1,4 +1,4 @@
-import { backoffAfter } from '../../backoff.ts'
+import { backoffAfter } from '@ottla/platform'
 import type { Cluster } from '../../cluster.ts'
 import { isRetriableError } from '../../errors.ts'
 import { placeOf, type TopicPartition } from '../offsets/topic-partition.ts'

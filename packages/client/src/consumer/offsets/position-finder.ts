@@ -1,5 +1,5 @@
+import { backoffAfter } from '@ottla/platform'
 import { KafkaError } from '@ottla/protocol'
-import { backoffAfter } from '../../backoff.ts'
 import type { Cluster } from '../../cluster.ts'
 import { ClientError, isRetriableError } from '../../errors.ts'
 import type { AssignedPartition } from '../fetch/assigned-partition.ts'

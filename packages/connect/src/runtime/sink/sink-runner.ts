@@ -1,5 +1,5 @@
 import { type ConsumedRecord, type Consumer, type ConsumerOptions, isRetriableError } from '@ottla/client'
-import { Lane, nextTurn } from '@ottla/platform'
+import { backoffAfter, Lane, nextTurn } from '@ottla/platform'
 import { parseConfig } from '../../config/config-def.ts'
 import type { PartitionOffset, SinkContext, SinkPlugin, SinkTask, TopicPartition } from '../../define/connector.ts'
 import { RetriableError } from '../../errors.ts'
@@ -30,7 +30,7 @@ export class SinkRunner {
   #consumer!: Consumer
   /** Records that `put` has not accepted yet. */
   #batch: readonly SinkRecord[] = []
-  #retry: { readonly atMs: number; readonly backoffMs: number } | undefined
+  #retry: { readonly atMs: number; readonly failureCount: number } | undefined
   #timeoutMs: number | undefined
   #commitAtMs: number
 
@@ -161,8 +161,9 @@ export class SinkRunner {
       await this.#scope.call('put', () => this.#task.put(records))
     } catch (error) {
       if (!(error instanceof RetriableError)) throw error
-      const backoffMs = this.#retry === undefined ? RETRY_MIN_MS : Math.min(this.#retry.backoffMs * 2, RETRY_MAX_MS)
-      this.#retry = { atMs: clock.monotonicMs() + (this.#timeoutMs ?? backoffMs), backoffMs }
+      const failureCount = (this.#retry?.failureCount ?? 0) + 1
+      const backoffMs = backoffAfter(failureCount, { backoffMs: RETRY_MIN_MS, backoffMaxMs: RETRY_MAX_MS })
+      this.#retry = { atMs: clock.monotonicMs() + (this.#timeoutMs ?? backoffMs), failureCount }
       logger.warn({ error }, 'a put failed; retrying')
       return
     }

@@ -1,4 +1,4 @@
-import { nextTurn } from '@ottla/platform'
+import { backoffAfter, nextTurn } from '@ottla/platform'
 import type { SourceContext, SourcePlugin, SourceTask } from '../../define/connector.ts'
 import { RetriableError } from '../../errors.ts'
 import { exactJson } from '../../json/exact-json.ts'
@@ -53,7 +53,7 @@ async function* polls(
   delivery: Delivery,
 ): AsyncGenerator<readonly SourceRecordInput[]> {
   const { clock, signal, changes, counters } = scope
-  let idleMs = IDLE_MIN_MS
+  let idleCount = 0
   while (!signal.aborted) {
     const sinceMs = clock.monotonicMs()
     const polled = scope.isPaused ? [] : await poll(scope, task)
@@ -67,13 +67,13 @@ async function* polls(
       counters.add('read', polled.length)
       counters.record('batchSize', polled.length)
       counters.record('batchMs', tookMs)
-      idleMs = IDLE_MIN_MS
+      idleCount = 0
     }
     yield polled
     if (polled.length > 0 || tookMs >= IDLE_MAX_MS) await nextTurn(clock)
     else {
+      const idleMs = backoffAfter(++idleCount, { backoffMs: IDLE_MIN_MS, backoffMaxMs: IDLE_MAX_MS })
       await pause(clock, Math.max(1, idleMs - tookMs), signal)
-      idleMs = Math.min(idleMs * 2, IDLE_MAX_MS)
     }
   }
 }

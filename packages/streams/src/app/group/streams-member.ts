@@ -1,7 +1,7 @@
 import { isRetriableError } from '@ottla/client'
 import { ConnectionError } from '@ottla/client/connection'
-import { backoffAfter, logFailure } from '@ottla/client/parts'
-import type { Timer } from '@ottla/platform'
+import { logFailure } from '@ottla/client/parts'
+import { backoffAfter, type Timer } from '@ottla/platform'
 import { type ErrorName, errorNameOf, KafkaError, type MessageInput, uuidFromBytes } from '@ottla/protocol'
 import {
   type StreamsGroupHeartbeatRequest,

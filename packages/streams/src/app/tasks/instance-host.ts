@@ -1,3 +1,4 @@
+import { backoffAfter, OUTAGE_BACKOFF } from '@ottla/platform'
 import type { TaskState } from '../../disk/task-state.ts'
 import { ProcessingFailure } from '../../runtime/processing-failure.ts'
 import type { TaskHost } from '../../runtime/task-host.ts'
@@ -8,8 +9,8 @@ export interface TaskOutput extends Pick<TaskHost, 'send' | 'sendResult'> {
   readonly isInterrupted: () => boolean
 }
 
-const BACKOFF_MS_MIN = 100
-const BACKOFF_MS_MAX = 2000
+/** The thread cannot stop or rebalance while it sleeps, so its delays stay shorter than those of a waiting input. */
+const BLOCKING_BACKOFF = { ...OUTAGE_BACKOFF, backoffMaxMs: 2_000 }
 
 /** Connects a task to the brokers and to its state on disk. Only a task without stores has no state. */
 export function instanceHost(
@@ -21,14 +22,14 @@ export function instanceHost(
     const options = { allowAutoTopicCreation: true, timeoutMs: settings.consumer.defaultApiTimeoutMs }
     return (await client.cluster.topic(topic, options)).partitions.length
   }
-  const waitForRetry = async (waitedMs: number, error: unknown) => {
+  const waitForRetry = async (waitedMs: number, error: unknown, failureCount: number) => {
     if (isInterrupted()) return undefined
     if (waitedMs >= settings.taskTimeoutMs) {
       const text = `a serde has been unavailable for task.timeout.ms (${settings.taskTimeoutMs})`
       throw new ProcessingFailure('timeout', `${text}: ${(error as Error).message}`, { cause: error })
     }
     logger.warn({ error }, 'a serde is unavailable; retrying')
-    const backoffMs = Math.min(BACKOFF_MS_MAX, Math.max(BACKOFF_MS_MIN, waitedMs))
+    const backoffMs = backoffAfter(failureCount, BLOCKING_BACKOFF)
     await client.clock.sleep(backoffMs)
     return backoffMs
   }

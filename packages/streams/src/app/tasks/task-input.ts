@@ -1,5 +1,5 @@
-import { backoffAfter, OUTAGE_BACKOFF, type PartitionFeeds } from '@ottla/client/parts'
-import type { Clock } from '@ottla/platform'
+import type { PartitionFeeds } from '@ottla/client/parts'
+import { backoffAfter, type Clock, OUTAGE_BACKOFF } from '@ottla/platform'
 import { isPromise, type MaybePromise } from '../../maybe-promise.ts'
 import type { Task } from '../../runtime/task.ts'
 import type { InputOffset } from '../group/task-group.ts'
