@@ -24,9 +24,11 @@ export interface NewTopic extends TopicToCreate, CheckOptions {}
 export type ConfigEntry = DescribeConfigsResponse['results'][number]['configs'][number]
 
 /**
- * Administers a cluster, by subject. What takes many things gives an outcome for each, with an error of its own; `succeeded`
- * makes one of them an exception. The methods here are for one thing: they throw the `KafkaError` that the broker answered, with
- * its own words, and `ConnectionError` where no broker did.
+ * Administers a cluster, by subject. A method that takes a list returns an outcome for each item, with its own error; `succeeded`
+ * throws the first of these errors. Methods reject with a `ConnectionError` if no broker responds.
+ *
+ * @example
+ * succeeded(await client.admin.topics.create([{ name: 'orders', partitions: 3 }]))
  */
 export class Admin {
   readonly topics: TopicAdmin
@@ -61,6 +63,7 @@ export class Admin {
     this.#router = router
   }
 
+  /** @deprecated Use `admin.cluster.describe()`. */
   async describeCluster(): Promise<{
     clusterId: string
     controllerId: number
@@ -70,29 +73,36 @@ export class Admin {
     return { clusterId, controllerId, brokers: brokers.map(({ id, host, port, rack }) => ({ id, host, port, rack })) }
   }
 
-  /** All topics, internal ones too, by name. */
+  /** @deprecated Use `admin.topics.list()`. */
   listTopics(): Promise<TopicMetadata[]> {
     return this.topics.list()
   }
 
-  async describeTopics(names: readonly string[]): Promise<TopicMetadata[]> {
-    return this.#router.metadata.refresh(await this.#router.anyConnection(), names)
+  /** @deprecated Use `admin.topics.metadata(names)`. */
+  describeTopics(names: readonly string[]): Promise<TopicMetadata[]> {
+    return this.topics.metadata(names)
   }
 
+  /** @deprecated Use `succeeded(await admin.topics.create([topic], { validateOnly }))`. */
   async createTopic(topic: NewTopic): Promise<void> {
     succeeded(await this.topics.create([topic], topic))
   }
 
+  /** @deprecated Use `succeeded(await admin.topics.delete(names))`. */
   async deleteTopics(names: readonly string[]): Promise<void> {
     succeeded(await this.topics.delete(names))
   }
 
-  /** Adds partitions until there are `count`. */
+  /** @deprecated Use `succeeded(await admin.topics.createPartitions([{ topic, count }]))`. */
   async createPartitions(topic: string, count: number): Promise<void> {
     succeeded(await this.topics.createPartitions([{ topic, count }]))
   }
 
-  /** Settings as the broker tells them; `configs.describe` has them in words. */
+  /**
+   * The entries of the DescribeConfigs response with their numeric codes, which `configs.describe` does not keep.
+   *
+   * @deprecated Use `admin.configs.describe([resource], { names })`.
+   */
   async describeConfigs(resource: ConfigResource, names: readonly string[] | null = null): Promise<ConfigEntry[]> {
     const configurationKeys = names === null ? null : [...names]
     const response = await this.#router.send(describeConfigsApi, {
@@ -106,31 +116,23 @@ export class Admin {
     return result.configs
   }
 
+  /** @deprecated Use `succeeded(await admin.configs.alter([{ resource, changes }]))`. */
   async alterConfigs(resource: ConfigResource, changes: readonly ConfigChange[]): Promise<void> {
     succeeded(await this.configs.alter([{ resource, changes }]))
   }
 
-  /** First and next offset of a partition. */
-  async offsets(topic: string, partition: number): Promise<{ earliest: number; latest: number }> {
-    const [earliest, latest] = await Promise.all([
-      this.offsetAt(topic, partition, 'earliest'),
-      this.offsetAt(topic, partition, 'latest'),
-    ])
-    return { earliest, latest }
+  /** @deprecated Use `admin.partitions.bounds({ topic, partition })`. */
+  offsets(topic: string, partition: number): Promise<{ earliest: number; latest: number }> {
+    return this.partitions.bounds({ topic, partition })
   }
 
-  /**
-   * The first offset of a partition, the next one, or that of the first record from a time on (milliseconds since the epoch;
-   * -1 where there is none). For readers of committed data the next one is that of the first open transaction.
-   */
-  async offsetAt(
+  /** @deprecated Use `admin.partitions.offsetAt({ topic, partition }, at, isolation)`. */
+  offsetAt(
     topic: string,
     partition: number,
     at: WantedPlace['at'],
     isolation?: ReadOptions['isolation'],
   ): Promise<number> {
-    const wanted = [{ topic, partition, at }]
-    const [found] = succeeded(await this.partitions.offsets(wanted, isolation === undefined ? {} : { isolation }))
-    return found!.offset
+    return this.partitions.offsetAt({ topic, partition }, at, isolation)
   }
 }

@@ -88,6 +88,33 @@ export class PartitionAdmin {
     return succeeded(await this.offsets(wanted, { isolation })).map(({ offset }) => offset)
   }
 
+  /**
+   * The same for one partition. A timestamp returns -1 if no record is that recent. With `read-committed`, `latest` is the last
+   * stable offset.
+   */
+  async offsetAt(
+    { topic, partition }: TopicPartition,
+    at: WantedPlace['at'],
+    isolation: ReadOptions['isolation'] = 'read-uncommitted',
+  ): Promise<number> {
+    const [found] = succeeded(await this.offsets([{ topic, partition, at }], { isolation }))
+    return found!.offset
+  }
+
+  /**
+   * The log start offset and the high watermark of one partition.
+   *
+   * @example
+   * const { earliest, latest } = await client.admin.partitions.bounds({ topic: 'orders', partition: 0 })
+   */
+  async bounds(partition: TopicPartition): Promise<{ earliest: number; latest: number }> {
+    const [earliest, latest] = await Promise.all([
+      this.offsetAt(partition, 'earliest'),
+      this.offsetAt(partition, 'latest'),
+    ])
+    return { earliest, latest }
+  }
+
   /** Moves partitions to other brokers. It goes on after this has returned: `moves` tells what is under way. */
   async move(
     moves: readonly PartitionMove[],

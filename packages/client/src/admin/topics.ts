@@ -67,6 +67,11 @@ export class TopicAdmin {
     return topics.sort((a, b) => (a.name < b.name ? -1 : 1))
   }
 
+  /** Fresh metadata of these topics, in the form of `list`. Throws the error of the first topic that has one. */
+  async metadata(names: readonly string[]): Promise<TopicMetadata[]> {
+    return this.#router.metadata.refresh(await this.#router.anyConnection(), names)
+  }
+
   /** Topics with all that brokers tell of their partitions. */
   async describe(
     names: readonly string[],
