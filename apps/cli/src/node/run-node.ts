@@ -1,11 +1,11 @@
 import { existsSync, statSync } from 'node:fs'
-import { availableParallelism, totalmem } from 'node:os'
+import { totalmem } from 'node:os'
 import { dirname } from 'node:path'
 import type { BrokerConfig } from '@ottla/broker'
 import { formatCluster } from '@ottla/broker/format'
 import type { HttpServer } from '@ottla/http-server'
 import { type Logger, NetworkError } from '@ottla/platform'
-import { createLogger, NodeClock, NodeDisk, NodeRandom } from '@ottla/platform/node'
+import { availableCores, createLogger, NodeClock, NodeDisk, NodeRandom } from '@ottla/platform/node'
 import { isAnyFormatted, readMetaProperties } from '@ottla/storage/format'
 import { BrokerArgumentsError, loadBrokerConfig, parseBrokerArguments } from '../broker-arguments.ts'
 import { exitCode } from '../exit-code.ts'
@@ -30,7 +30,7 @@ const IN_SYNC_MS = 600_000
 export async function runNode(file: string | undefined, { override = [], brokers }: NodeOptions): Promise<void> {
   const args = [...(file === undefined ? [] : [file]), ...override.flatMap((text) => ['--override', text])]
   const config = configOf(args)
-  const shares = sharesOf(config, brokers ?? availableParallelism())
+  const shares = sharesOf(config, brokers ?? availableCores())
   const logger = createLogger({ format: process.stderr.isTTY ? 'plain' : 'json' })
   const clock = new NodeClock()
   const processes = new BrokerProcesses({

@@ -1,6 +1,7 @@
 export { NodeClock } from './clock.ts'
 export { nodeConfigProviders } from './config-providers.ts'
 export { printLine } from './console.ts'
+export { availableCores } from './cpu-quota.ts'
 export type { NodeDiskOptions } from './disk.ts'
 export { NodeDisk } from './disk.ts'
 export { environmentVariable, machineName } from './environment.ts'

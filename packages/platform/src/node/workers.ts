@@ -1,6 +1,6 @@
-import { availableParallelism } from 'node:os'
 import { Worker } from 'node:worker_threads'
 import { type TaskTable, WorkerLost, type Workers, type WorkerTasks } from '../workers.ts'
+import { availableCores } from './cpu-quota.ts'
 
 export interface NodeWorkersOptions {
   /**
@@ -26,15 +26,14 @@ export interface TaskScript {
 /** Tasks on worker threads, which start when first needed and keep the process alive only while busy. */
 export class NodeWorkers implements Workers {
   readonly #options: NodeWorkersOptions
-  readonly #threadsMax: number
+  #threadsMax: number | undefined
   readonly #threads: TaskThread[] = []
   readonly #waiting: Job[] = []
   #isClosed = false
 
   constructor(options: NodeWorkersOptions = {}) {
     this.#options = options
-    // One core stays with the event loop; more threads than a few only fight for memory bandwidth.
-    this.#threadsMax = options.threadsMax ?? Math.max(1, Math.min(4, availableParallelism() - 1))
+    this.#threadsMax = options.threadsMax
   }
 
   run<Name extends keyof WorkerTasks & string>(
@@ -67,6 +66,8 @@ export class NodeWorkers implements Workers {
   }
 
   #startThread(code: TaskCode): TaskThread | undefined {
+    // One core stays with the event loop; more threads than a few only fight for memory bandwidth.
+    this.#threadsMax ??= Math.max(1, Math.min(4, availableCores() - 1))
     if (this.#threads.length >= this.#threadsMax) return undefined
     const thread = new TaskThread(code, {
       onIdle: () => this.#dispatch(code),

@@ -1,7 +1,8 @@
 import { copyFileSync, mkdtempSync, rmSync } from 'node:fs'
-import { availableParallelism, constants, setPriority, tmpdir } from 'node:os'
+import { constants, setPriority, tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
+import { availableCores } from '@ottla/platform/node'
 import { Argument, Command, InvalidArgumentError } from 'commander'
 import { workloads } from '../workloads.ts'
 import { sweep, type WorkloadProgress } from './sweep.ts'
@@ -30,7 +31,7 @@ export function sweepCommand(onDone: (exitCode: number) => void): Command {
     .option('--for <duration>', 'stop after this time, such as 90s, 30m or 8h; Ctrl-C also stops', parseDuration)
     .option('--count <n>', 'stop after this many seeds of each workload', parseInteger(1))
     .option('--from <seed>', 'the first seed of each workload', parseInteger(0), Date.now() % 1_000_000_000)
-    .option('--jobs <n>', 'worker processes', parseInteger(1), availableParallelism())
+    .option('--jobs <n>', 'worker processes', parseInteger(1), availableCores())
     .option('--low-priority', 'use only CPU time that other programs leave')
     .action(async (chosen: string[], flags: SweepFlags) => {
       onDone(await runSweep(chosen.length > 0 ? [...new Set(chosen)] : names, flags))
