@@ -176,7 +176,7 @@ const alerts: Readonly<Record<string, Alert>> = {
   },
 }
 
-/** `docs/operating/alerts.yml`. JSON strings are valid YAML. */
+/** `deploy/monitoring/alerts.yml`. JSON strings are valid YAML. */
 export function alertRules(): string {
   const rules = Object.entries(alerts).flatMap(([name, { query, during, severity, summary }]) => [
     `      - alert: ${name}`,
@@ -204,6 +204,6 @@ export function runbooksPage(): string {
     return `## ${name}\n\n${summary}\n\n${list.join('\n')}\n`
   })
   const introduction =
-    'What to do for each alert of [alerts.yml](alerts.yml). The rules expect one Prometheus job for each cluster.\n'
+    'What to do for each alert of [alerts.yml](../../deploy/monitoring/alerts.yml). The rules expect one Prometheus job for each cluster.\n'
   return [GENERATED, '# Runbooks\n', introduction, ...sections].join('\n')
 }

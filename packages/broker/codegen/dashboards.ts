@@ -103,10 +103,10 @@ const dashboards: Readonly<Record<string, Dashboard>> = {
   },
 }
 
-/** The files of `docs/operating/grafana`, by path. */
+/** The files of `deploy/monitoring/grafana`, by path. */
 export const dashboardFiles = Object.fromEntries(
   Object.entries(dashboards).map(([name, dashboard]) => [
-    `docs/operating/grafana/${name}.json`,
+    `deploy/monitoring/grafana/${name}.json`,
     () => `${JSON.stringify(modelOf(name, dashboard), null, 2)}\n`,
   ]),
 )

@@ -8,7 +8,7 @@ import { metricsPage } from './metrics-page.ts'
 const PAGES = {
   'docs/reference/config.md': configPage,
   'docs/reference/metrics.md': metricsPage,
-  'docs/operating/alerts.yml': alertRules,
+  'deploy/monitoring/alerts.yml': alertRules,
   'docs/operating/runbooks.md': runbooksPage,
   ...dashboardFiles,
 } as const
