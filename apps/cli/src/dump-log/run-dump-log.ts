@@ -7,11 +7,11 @@ import {
   remoteLogMetadataDecoder,
   shareGroupStateDecoder,
   transactionLogDecoder,
-} from './decoders.ts'
-import { dumpFile } from './dump-file.ts'
-import { type DumpFlags, type DumpOptions, STRING_DECODER } from './dump-options.ts'
-import { Output } from './output.ts'
-import type { RecordDecoder } from './shown.ts'
+} from '@ottla/log-tools/dump'
+import { dumpFile } from '@ottla/log-tools/dump'
+import { type DumpFlags, type DumpOptions, STRING_DECODER } from '@ottla/log-tools/dump'
+import { Output } from '@ottla/log-tools/dump'
+import type { RecordDecoder } from '@ottla/log-tools/dump'
 
 /** `ottla dump-log`, once its flags are read. */
 export async function runDumpLog(flags: DumpFlags): Promise<void> {

@@ -5,11 +5,11 @@ import { exitCode } from '../exit-code.ts'
 import { type OutputFormat, printData } from '../output/format.ts'
 import { InputError } from '../report.ts'
 import { version } from '../version.ts'
-import { entryRows } from './entry-rows.ts'
-import { metadataTree } from './metadata-tree.ts'
-import { type Folder, folder, leaf } from './node.ts'
-import { MetadataShell, type Output } from './shell.ts'
-import { wordsOf } from './words.ts'
+import { entryRows } from '@ottla/log-tools/shell'
+import { metadataTree } from '@ottla/log-tools/shell'
+import { type Folder, folder, leaf } from '@ottla/log-tools/shell'
+import { MetadataShell, type Output } from '@ottla/log-tools/shell'
+import { wordsOf } from '@ottla/log-tools/shell'
 
 export interface MetadataShellFlags {
   readonly snapshot: string

@@ -7,10 +7,10 @@ import { FormatError, newUuid } from '@ottla/storage/format'
 import { exitCode } from '../exit-code.ts'
 import { type OutputFormat, printData, printOutcome } from '../output/format.ts'
 import { printFeatureDependencies, printVersionMapping } from './features.ts'
-import { formatStorage } from './format.ts'
-import { storageInfo } from './info.ts'
-import { readStorageSettings } from './settings.ts'
-import { StorageToolError } from './storage-tool-error.ts'
+import { formatStorage } from '@ottla/log-tools/storage'
+import { storageInfo } from '@ottla/log-tools/storage'
+import { readStorageSettings } from '@ottla/log-tools/storage'
+import { StorageToolError } from '@ottla/log-tools/storage'
 
 /** `ottla storage format`, as it stands on the command line. */
 export interface FormatOptions {

@@ -1,6 +1,6 @@
 import { type Json, jsonText } from '@ottla/protocol/record-json'
-import type { OutputFormat } from '../output/format.ts'
-import { yaml } from '../output/lazy-yaml.ts'
+import type { OutputFormat } from '../../../../apps/cli/src/output/format.ts'
+import { yaml } from '../../../../apps/cli/src/output/lazy-yaml.ts'
 
 export type DumpFormat = 'text' | OutputFormat
 

@@ -1,5 +1,5 @@
-import type { DumpFormat } from './output.ts'
-import type { RecordDecoder } from './shown.ts'
+import type { DumpFormat } from './dump-output.ts'
+import type { RecordDecoder } from './record-decoder.ts'
 
 /** What of the flags concerns the content of files. */
 export interface DumpOptions {

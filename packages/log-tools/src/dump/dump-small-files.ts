@@ -1,7 +1,7 @@
 import { jsonText } from '@ottla/protocol/record-json'
 import { type CheckpointLines, producerSnapshotContent } from '@ottla/storage/inspect'
 import { optionalLong } from './dump-batches.ts'
-import type { Output } from './output.ts'
+import type { Output } from './dump-output.ts'
 
 /** Dumps a `.snapshot` file: the producers of a partition. */
 export function dumpProducerSnapshot(file: string, bytes: Uint8Array, output: Output): void {

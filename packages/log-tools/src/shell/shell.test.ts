@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest'
 import { entryRows } from './entry-rows.ts'
-import { folder, leaf } from './node.ts'
+import { folder, leaf } from './tree-node.ts'
 import { MetadataShell } from './shell.ts'
-import { wordsOf } from './words.ts'
+import { wordsOf } from './split-words.ts'
 
 const topic = (id: string) => () =>
   folder([

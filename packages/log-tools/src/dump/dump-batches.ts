@@ -12,8 +12,8 @@ import { isUndecodable } from '@ottla/record-io/internal-topics'
 import { type ByteSource, batchFrames, int64At, maxTimestampOf } from '@ottla/storage/inspect'
 import { controlContent } from './control-records.ts'
 import { type DumpOptions, MAX_BYTES_UNLIMITED } from './dump-options.ts'
-import type { Output } from './output.ts'
-import { shownText } from './shown.ts'
+import type { Output } from './dump-output.ts'
+import { shownText } from './record-decoder.ts'
 
 /** Records of one batch may not take more memory than this when they are decompressed. */
 const DECOMPRESSED_BYTES_MAX = 1024 * 1024 * 1024

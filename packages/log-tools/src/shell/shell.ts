@@ -1,5 +1,5 @@
-import type { Folder, Node } from './node.ts'
-import { type Found, findNodes } from './path.ts'
+import type { Folder, Node } from './tree-node.ts'
+import { type Found, findNodes } from './find-nodes.ts'
 
 /** What a command has to say. */
 export interface Output {

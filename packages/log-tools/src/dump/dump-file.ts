@@ -4,8 +4,8 @@ import { dumpBatches } from './dump-batches.ts'
 import { dumpOffsetIndex, dumpTimeIndex, dumpTransactionIndex } from './dump-indexes.ts'
 import type { DumpOptions } from './dump-options.ts'
 import { dumpCheckpoint, dumpJsonFile, dumpProducerSnapshot, dumpProperties } from './dump-small-files.ts'
-import { FileSource, NotAFileError } from './file-source.ts'
-import type { Output } from './output.ts'
+import { FileSource, NotAFileError } from '../../../platform/src/node/read-only-file.ts'
+import type { Output } from './dump-output.ts'
 
 /** What a file is, by its name alone. */
 export type DumpedFile =

@@ -13,7 +13,7 @@ import {
 } from './decoders.ts'
 import { classifyFile, dumpFile } from './dump-file.ts'
 import { type DumpOptions, MAX_BYTES_UNLIMITED } from './dump-options.ts'
-import { type DumpFormat, Output } from './output.ts'
+import { type DumpFormat, Output } from './dump-output.ts'
 
 const data = fileURLToPath(new URL('../../testdata/dump-log/', import.meta.url))
 

@@ -4,7 +4,7 @@ import * as records from '@ottla/protocol/records'
 import { isUndecodable, offsetsRecords, shareStateRecords, transactionRecords } from '@ottla/record-io/internal-topics'
 import { coordinatorDecoder } from './coordinator-decoder.ts'
 import { kafkaTextOf } from './kafka-text.ts'
-import type { RecordDecoder, Shown } from './shown.ts'
+import type { RecordDecoder, Shown } from './record-decoder.ts'
 
 type ValueDecoder = (bytes: Uint8Array) => Json
 

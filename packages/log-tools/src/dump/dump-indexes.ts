@@ -10,7 +10,7 @@ import {
   transactionIndexEntries,
 } from '@ottla/storage/inspect'
 import type { DumpOptions } from './dump-options.ts'
-import type { Output } from './output.ts'
+import type { Output } from './dump-output.ts'
 
 /** The files of the same segment, where they are there. */
 export interface Siblings {

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { wordsOf } from './words.ts'
+import { wordsOf } from './split-words.ts'
 
 it.each([
   ['  ls  a b ', ['ls', 'a', 'b']],

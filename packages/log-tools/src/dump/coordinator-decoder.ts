@@ -2,7 +2,7 @@ import { type MessageCodec, Reader } from '@ottla/protocol'
 import type { RecordIterator } from '@ottla/protocol/record'
 import { type Json, recordToJson } from '@ottla/protocol/record-json'
 import { type CoordinatorRecord, isUndecodable } from '@ottla/record-io/internal-topics'
-import type { Shown } from './shown.ts'
+import type { Shown } from './record-decoder.ts'
 
 type AnyCodec = MessageCodec<object>
 

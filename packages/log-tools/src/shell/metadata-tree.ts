@@ -6,7 +6,7 @@ import {
   parseConfigKey,
   type TopicImage,
 } from '@ottla/broker/inspect'
-import { javaDouble } from '../dump-log/kafka-text.ts'
+import { javaDouble } from '../dump/kafka-text.ts'
 import {
   aclText,
   brokerText,
@@ -16,7 +16,7 @@ import {
   provenanceText,
   scramText,
 } from './entry-text.ts'
-import { type Folder, folder, leaf, type Node } from './node.ts'
+import { type Folder, folder, leaf, type Node } from './tree-node.ts'
 
 const METADATA_VERSION = 'metadata.version'
 

@@ -1,9 +1,9 @@
 import { hostname } from 'node:os'
 import { ConfigProviderError } from '@ottla/platform'
 import { nodeConfigProviders } from '@ottla/platform/node'
-import { withHome } from '../folder-path.ts'
-import { readSettingsFile } from '../settings-file.ts'
-import { TextFileError } from '../text-file.ts'
+import { withHome } from '../../../../apps/cli/src/folder-path.ts'
+import { readSettingsFile } from '../../../../apps/cli/src/settings-file.ts'
+import { TextFileError } from '../../../../apps/cli/src/text-file.ts'
 import { StorageToolError } from './storage-tool-error.ts'
 
 /** What formatting needs to know of a server.properties. All else is the broker's to judge when it starts. */

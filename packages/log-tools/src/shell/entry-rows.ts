@@ -1,5 +1,5 @@
-import { UsageError } from '../report.ts'
-import type { Node } from './node.ts'
+import { UsageError } from '../../../../apps/cli/src/report.ts'
+import type { Node } from './tree-node.ts'
 import type { MetadataShell, Output } from './shell.ts'
 
 /** A file or folder of the metadata, for programs. */

@@ -1,4 +1,4 @@
-import type { Folder, Node } from './node.ts'
+import type { Folder, Node } from './tree-node.ts'
 
 /** A node that a user has named, and by which name. */
 export interface Found {
