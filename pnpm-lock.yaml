@@ -374,6 +374,9 @@ importers:
       '@ottla/http-server':
         specifier: workspace:*
         version: link:../../packages/http-server
+      '@ottla/log-tools':
+        specifier: workspace:*
+        version: link:../../packages/log-tools
       '@ottla/platform':
         specifier: workspace:*
         version: link:../../packages/platform
@@ -887,6 +890,28 @@ importers:
       '@ottla/client':
         specifier: workspace:*
         version: link:../client
+    devDependencies:
+      vitest:
+        specifier: 'catalog:'
+        version: 4.1.12(@opentelemetry/api@1.10.0)(@types/node@20.19.43)(vite@8.3.8(@types/node@20.19.43)(esbuild@0.28.2)(yaml@2.9.1))
+
+  packages/log-tools:
+    dependencies:
+      '@ottla/broker':
+        specifier: workspace:*
+        version: link:../broker
+      '@ottla/platform':
+        specifier: workspace:*
+        version: link:../platform
+      '@ottla/protocol':
+        specifier: workspace:*
+        version: link:../protocol
+      '@ottla/record-io':
+        specifier: workspace:*
+        version: link:../record-io
+      '@ottla/storage':
+        specifier: workspace:*
+        version: link:../storage
     devDependencies:
       vitest:
         specifier: 'catalog:'

@@ -3,7 +3,7 @@ import { afterEach, describe, expect, it, vi } from 'vitest'
 import { explain } from '../report.ts'
 import { dumpLogCommand } from './dump-log.ts'
 
-const data = fileURLToPath(new URL('../../testdata/dump-log/', import.meta.url))
+const data = fileURLToPath(new URL('../../../../packages/log-tools/testdata/dump-log/', import.meta.url))
 
 afterEach(() => {
   vi.restoreAllMocks()

@@ -1,5 +1,5 @@
 import { Command, Option } from 'commander'
-import { type DumpFlags, MAX_BYTES_UNLIMITED, STRING_DECODER } from '@ottla/log-tools/dump'
+import { type DumpFlags, MAX_BYTES_UNLIMITED, STRING_DECODER } from '../dump-log/dump-flags.ts'
 import { wholeNumber } from '../options.ts'
 import { UsageError } from '../report.ts'
 

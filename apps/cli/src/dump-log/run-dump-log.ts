@@ -1,36 +1,41 @@
-import { exitCode } from '../exit-code.ts'
-import { printText } from '../output/print-text.ts'
 import {
   clusterMetadataDecoder,
+  type DumpFormat,
+  type DumpOptions,
+  DumpOutput,
+  dumpFile,
   offsetsDecoder,
   plainDecoder,
+  type RecordDecoder,
   remoteLogMetadataDecoder,
   shareGroupStateDecoder,
   transactionLogDecoder,
 } from '@ottla/log-tools/dump'
-import { dumpFile } from '@ottla/log-tools/dump'
-import { type DumpFlags, type DumpOptions, STRING_DECODER } from '@ottla/log-tools/dump'
-import { Output } from '@ottla/log-tools/dump'
-import type { RecordDecoder } from '@ottla/log-tools/dump'
+import { openReadOnlyFile } from '@ottla/platform/node'
+import { exitCode } from '../exit-code.ts'
+import { yaml } from '../output/lazy-yaml.ts'
+import { printText } from '../output/print-text.ts'
+import { type DumpFlags, MAX_BYTES_UNLIMITED, STRING_DECODER } from './dump-flags.ts'
+
+const formats: Record<DumpFlags['output'], DumpFormat> = {
+  text: 'text',
+  table: 'text',
+  json: 'json',
+  ndjson: 'json',
+  yaml: (row) => `---\n${yaml().stringify(row)}`,
+}
 
 /** `ottla dump-log`, once its flags are read. */
 export async function runDumpLog(flags: DumpFlags): Promise<void> {
-  const options = optionsOf(flags)
-  const output = new Output(flags.output, { out: printText, err: async (text) => void process.stderr.write(text) })
-  for (const file of flags.files) await dumpFile(file, options, output)
-  if (output.damageCount > 0) process.exitCode = exitCode.failed
-}
-
-function optionsOf(flags: DumpFlags): DumpOptions {
   const decoder = decoderOf(flags)
-  return {
-    verifyIndexOnly: flags.verifyIndexOnly ?? false,
-    indexSanityCheck: flags.indexSanityCheck ?? false,
-    isDeep: (flags.deepIteration ?? false) || decoder !== undefined,
-    decoder,
-    skipRecordMetadata: flags.skipRecordMetadata ?? false,
-    maxBytes: flags.maxBytes,
-  }
+  const maxBytes = flags.maxBytes < MAX_BYTES_UNLIMITED ? flags.maxBytes : undefined
+  const options: DumpOptions = { ...flags, decoder, maxBytes, isDeep: flags.deepIteration || decoder !== undefined }
+  const output = new DumpOutput(formats[flags.output], {
+    out: printText,
+    err: async (text) => void process.stderr.write(text),
+  })
+  for (const file of flags.files) await dumpFile(openReadOnlyFile, file, options, output)
+  if (output.damageCount > 0) process.exitCode = exitCode.failed
 }
 
 /** The first that is asked for, in the order in which Kafka's tool looks. */

@@ -1,10 +1,9 @@
+import { readDirectoryId, StorageToolError } from '@ottla/log-tools/storage'
 import { NodeDisk } from '@ottla/platform/node'
-import { readMetaProperties } from '@ottla/storage/format'
 import { type OutputFormat, printData, printOutcome } from '../output/format.ts'
 import { InputError, UsageError } from '../report.ts'
 import { readSettingsFile } from '../settings-file.ts'
-import { readStorageSettings } from '@ottla/log-tools/storage'
-import { StorageToolError } from '@ottla/log-tools/storage'
+import { readStorageSettings } from '../storage/read-settings.ts'
 import { type QuorumAccess, withQuorum } from './quorum-access.ts'
 import { endpointText, replicationRows, replicationText, statusText } from './quorum-text.ts'
 
@@ -103,12 +102,12 @@ async function controllerIn(file: string) {
         `${file}: listeners and controller.listener.names do not say where the controller is reached`,
       )
     }
-    const properties = await readMetaProperties(new NodeDisk(), metadataLogDir)
-    if (properties?.directoryId === undefined) {
+    const directoryId = await readDirectoryId(new NodeDisk(), metadataLogDir)
+    if (directoryId === undefined) {
       throw new InputError(`${metadataLogDir} has no directory id: format it with ottla storage format`)
     }
     const { listenerName: name, host, port } = controllerEndpoint
-    return { voter: { id: nodeId, directoryId: properties.directoryId }, endpoint: { name, host, port } }
+    return { voter: { id: nodeId, directoryId }, endpoint: { name, host, port } }
   } catch (error) {
     if (error instanceof StorageToolError) throw new InputError(`${file}: ${error.message}`, { cause: error })
     throw error

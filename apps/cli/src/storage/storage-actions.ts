@@ -1,4 +1,5 @@
 import { FeatureError } from '@ottla/broker/format'
+import { formatStorage, StorageToolError, storageInfo } from '@ottla/log-tools/storage'
 import { DiskError } from '@ottla/platform'
 import { FolderUnusableError } from '@ottla/platform/folder-lock'
 import { NodeDisk, NodeRandom } from '@ottla/platform/node'
@@ -7,10 +8,7 @@ import { FormatError, newUuid } from '@ottla/storage/format'
 import { exitCode } from '../exit-code.ts'
 import { type OutputFormat, printData, printOutcome } from '../output/format.ts'
 import { printFeatureDependencies, printVersionMapping } from './features.ts'
-import { formatStorage } from '@ottla/log-tools/storage'
-import { storageInfo } from '@ottla/log-tools/storage'
-import { readStorageSettings } from '@ottla/log-tools/storage'
-import { StorageToolError } from '@ottla/log-tools/storage'
+import { readStorageSettings } from './read-settings.ts'
 
 /** `ottla storage format`, as it stands on the command line. */
 export interface FormatOptions {

@@ -11,8 +11,8 @@ import type { Json } from '@ottla/protocol/record-json'
 import { isUndecodable } from '@ottla/record-io/internal-topics'
 import { type ByteSource, batchFrames, int64At, maxTimestampOf } from '@ottla/storage/inspect'
 import { controlContent } from './control-records.ts'
-import { type DumpOptions, MAX_BYTES_UNLIMITED } from './dump-options.ts'
-import type { Output } from './dump-output.ts'
+import type { DumpOptions } from './dump-options.ts'
+import type { DumpOutput } from './dump-output.ts'
 import { shownText } from './record-decoder.ts'
 
 /** Records of one batch may not take more memory than this when they are decompressed. */
@@ -26,11 +26,12 @@ export async function dumpBatches(
   file: string,
   source: ByteSource,
   options: DumpOptions,
-  output: Output,
+  output: DumpOutput,
 ): Promise<void> {
   const gaps = new OffsetGaps()
-  const isLimited = options.maxBytes < MAX_BYTES_UNLIMITED
-  const frames = batchFrames(source, isLimited ? { to: options.maxBytes } : {})
+  const { maxBytes } = options
+  const isLimited = maxBytes !== undefined
+  const frames = batchFrames(source, isLimited ? { to: maxBytes } : {})
   let step = frames.next()
   for (; step.done !== true; step = frames.next()) {
     const { batch, position, damage } = step.value
@@ -58,7 +59,7 @@ function timestampTypeOf({ magic, timestampType }: BatchView): string {
   return magic === 0 ? 'NoTimestampType' : timestampTypes[timestampType]
 }
 
-function printBatch(file: string, batch: BatchView, position: number, isValid: boolean, output: Output): void {
+function printBatch(file: string, batch: BatchView, position: number, isValid: boolean, output: DumpOutput): void {
   const { magic, baseOffset, lastOffset, sizeBytes, crc, isTransactional, isControl, lastSequence } = batch
   const { recordCount, baseSequence, producerEpoch, partitionLeaderEpoch } = batch
   const timestamp = maxTimestampOf(batch)
@@ -126,7 +127,7 @@ interface RecordsOfBatch {
   readonly batch: BatchView
   readonly position: number
   readonly options: DumpOptions
-  readonly output: Output
+  readonly output: DumpOutput
   readonly gaps: OffsetGaps
 }
 
@@ -257,7 +258,7 @@ class OffsetGaps {
     this.#last = offset
   }
 
-  report(file: string, output: Output): void {
+  report(file: string, output: DumpOutput): void {
     if (this.#pairs.length === 0) return
     output.note(`Non-consecutive offsets in ${file}`)
     for (const [last, next] of this.#pairs) output.note(`  ${last} is followed by ${next}`)

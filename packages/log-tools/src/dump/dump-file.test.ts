@@ -2,6 +2,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
+import { openReadOnlyFile } from '@ottla/platform/node'
 import { SeededRandom } from '@ottla/platform/simulated'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import {
@@ -12,19 +13,10 @@ import {
   transactionLogDecoder,
 } from './decoders.ts'
 import { classifyFile, dumpFile } from './dump-file.ts'
-import { type DumpOptions, MAX_BYTES_UNLIMITED } from './dump-options.ts'
-import { type DumpFormat, Output } from './dump-output.ts'
+import type { DumpOptions } from './dump-options.ts'
+import { type DumpFormat, DumpOutput } from './dump-output.ts'
 
 const data = fileURLToPath(new URL('../../testdata/dump-log/', import.meta.url))
-
-const defaults: DumpOptions = {
-  verifyIndexOnly: false,
-  indexSanityCheck: false,
-  isDeep: false,
-  decoder: undefined,
-  skipRecordMetadata: false,
-  maxBytes: MAX_BYTES_UNLIMITED,
-}
 
 interface Dumped {
   readonly out: string
@@ -34,12 +26,12 @@ interface Dumped {
 
 async function dump(
   files: readonly string[],
-  options: Partial<DumpOptions> = {},
+  options: DumpOptions = {},
   format: DumpFormat = 'text',
   folder = data,
 ): Promise<Dumped> {
   const texts = { out: '', err: '' }
-  const output = new Output(format, {
+  const output = new DumpOutput(format, {
     out: async (text) => {
       texts.out += text
     },
@@ -47,12 +39,12 @@ async function dump(
       texts.err += text
     },
   })
-  for (const file of files) await dumpFile(join(folder, file), { ...defaults, ...options }, output)
+  for (const file of files) await dumpFile(openReadOnlyFile, join(folder, file), options, output)
   const bare = (text: string) => text.replaceAll(folder, '')
   return { out: bare(texts.out), err: bare(texts.err), damageCount: output.damageCount }
 }
 
-const decoded = (decoder: DumpOptions['decoder'], more: Partial<DumpOptions> = {}) => ({
+const decoded = (decoder: DumpOptions['decoder'], more: DumpOptions = {}) => ({
   decoder,
   isDeep: true,
   ...more,
@@ -62,7 +54,7 @@ const LOG = 'txn-0/00000000000000000010.log'
 const INDEXES = ['txn-0/00000000000000000010.index', 'txn-0/00000000000000000010.timeindex']
 
 describe('the text is that of Kafka', () => {
-  it.each<[string, readonly string[], Partial<DumpOptions>]>([
+  it.each<[string, readonly string[], DumpOptions]>([
     ['batches', [LOG], {}],
     ['records', [LOG, 'magic-0/00000000000000000100.log'], decoded(strings, { maxBytes: 3000 })],
     ['deep', [LOG], { isDeep: true, maxBytes: 1000 }],
@@ -171,7 +163,7 @@ describe('damage', () => {
 
   const log = readFileSync(join(data, LOG))
   /** Dumps a changed file; the log, unless another is named, whose siblings stand beside it. */
-  async function damaged(change: (bytes: Buffer) => Buffer, options: Partial<DumpOptions> = {}, file = LOG) {
+  async function damaged(change: (bytes: Buffer) => Buffer, options: DumpOptions = {}, file = LOG) {
     const names = [LOG, ...INDEXES, file].map((name) => name.slice('txn-0/'.length))
     for (const name of names) writeFileSync(join(folder, name), readFileSync(join(data, 'txn-0', name)))
     const name = file.slice('txn-0/'.length)

@@ -1,11 +1,10 @@
-import { parseProperties } from '@ottla/platform'
+import { parseProperties, type ReadOnlyFile, UnreadableFileError } from '@ottla/platform'
 import { epochCheckpointLines, offsetCheckpointLines } from '@ottla/storage/inspect'
 import { dumpBatches } from './dump-batches.ts'
 import { dumpOffsetIndex, dumpTimeIndex, dumpTransactionIndex } from './dump-indexes.ts'
 import type { DumpOptions } from './dump-options.ts'
+import type { DumpOutput } from './dump-output.ts'
 import { dumpCheckpoint, dumpJsonFile, dumpProducerSnapshot, dumpProperties } from './dump-small-files.ts'
-import { FileSource, NotAFileError } from '../../../platform/src/node/read-only-file.ts'
-import type { Output } from './dump-output.ts'
 
 /** What a file is, by its name alone. */
 export type DumpedFile =
@@ -57,16 +56,25 @@ export function classifyFile(path: string): DumpedFile {
   return { type, baseOffset: /^\d{1,20}$/.test(stem) ? Number(stem) : undefined } as DumpedFile
 }
 
-/** Dumps one file. What cannot be opened is told like damage, and the next file has its turn. */
-export async function dumpFile(path: string, options: DumpOptions, output: Output): Promise<void> {
+/** Opens a file, or throws `UnreadableFileError`. */
+export type OpenFile = (path: string) => ReadOnlyFile
+
+/**
+ * Dumps one file of a log directory. A file that cannot be read is reported as damage.
+ *
+ * @example
+ * const output = new DumpOutput('json', { out: writeRows, err: writeNotes })
+ * await dumpFile(openReadOnlyFile, 'data/orders-0/00000000000000000000.log', { isDeep: true }, output)
+ */
+export async function dumpFile(open: OpenFile, path: string, options: DumpOptions, output: DumpOutput): Promise<void> {
   const file = classifyFile(path)
   announce(path, file, output)
-  let source: FileSource | undefined
+  let source: ReadOnlyFile | undefined
   try {
-    source = new FileSource(path)
-    await dumpContent(path, file, source, options, output)
+    source = open(path)
+    await dumpContent(open, path, file, source, options, output)
   } catch (error) {
-    if (!isUnreadable(error)) throw error
+    if (!(error instanceof UnreadableFileError)) throw error
     output.damage(path, undefined, `cannot be read: ${error.message}`)
   } finally {
     source?.close()
@@ -74,11 +82,7 @@ export async function dumpFile(path: string, options: DumpOptions, output: Outpu
   await output.flush()
 }
 
-function isUnreadable(error: unknown): error is Error {
-  return error instanceof NotAFileError || (error instanceof Error && 'syscall' in error)
-}
-
-function announce(path: string, file: DumpedFile, output: Output): void {
+function announce(path: string, file: DumpedFile, output: DumpOutput): void {
   if (output.isJson) {
     const { type, ...facts } = file
     const known = Object.fromEntries(Object.entries(facts).filter(([, value]) => value !== undefined))
@@ -93,11 +97,12 @@ function announce(path: string, file: DumpedFile, output: Output): void {
 }
 
 async function dumpContent(
+  open: OpenFile,
   path: string,
   file: DumpedFile,
-  source: FileSource,
+  source: ReadOnlyFile,
   options: DumpOptions,
-  output: Output,
+  output: DumpOutput,
 ): Promise<void> {
   switch (file.type) {
     case 'log':
@@ -108,7 +113,7 @@ async function dumpContent(
     case 'time-index': {
       const { baseOffset } = file
       if (baseOffset === undefined) return output.damage(path, undefined, 'the name does not begin with an offset')
-      return dumpIndex(path, { ...file, baseOffset }, source, options, output)
+      return dumpIndex(open, path, { ...file, baseOffset }, source, options, output)
     }
     case 'transaction-index':
       return dumpTransactionIndex(path, bytesOf(source), output)
@@ -130,14 +135,15 @@ async function dumpContent(
 }
 
 async function dumpIndex(
+  open: OpenFile,
   path: string,
   { type, baseOffset }: { type: 'offset-index' | 'time-index'; baseOffset: number },
-  source: FileSource,
+  source: ReadOnlyFile,
   options: DumpOptions,
-  output: Output,
+  output: DumpOutput,
 ): Promise<void> {
-  const log = sibling(path, 'log')
-  const offsetIndexFile = type === 'time-index' ? sibling(path, 'index') : undefined
+  const log = sibling(open, path, 'log')
+  const offsetIndexFile = type === 'time-index' ? sibling(open, path, 'index') : undefined
   try {
     const offsetIndex = offsetIndexFile === undefined ? undefined : bytesOf(offsetIndexFile)
     const content = { bytes: bytesOf(source), baseOffset, log, offsetIndex }
@@ -150,22 +156,22 @@ async function dumpIndex(
 }
 
 /** Another file of the same segment; undefined where there is none. */
-function sibling(path: string, ending: string): FileSource | undefined {
+function sibling(open: OpenFile, path: string, ending: string): ReadOnlyFile | undefined {
   try {
-    return new FileSource(path.replace(/\.(index|timeindex)((?:\.(?:deleted|cleaned|swap))?)$/, `.${ending}$2`))
+    return open(path.replace(/\.(index|timeindex)((?:\.(?:deleted|cleaned|swap))?)$/, `.${ending}$2`))
   } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === 'ENOENT') return undefined
+    if (error instanceof UnreadableFileError && error.isMissing) return undefined
     throw error
   }
 }
 
 /** The whole of a file that is small by its nature: an index has at most `segment.index.bytes`, 10 MiB by default. */
-function bytesOf(source: FileSource): Uint8Array {
+function bytesOf(source: ReadOnlyFile): Uint8Array {
   const bytes = new Uint8Array(source.sizeBytes())
   return bytes.subarray(0, source.read(bytes, 0))
 }
 
-function textOf(source: FileSource): string {
+function textOf(source: ReadOnlyFile): string {
   return new TextDecoder().decode(bytesOf(source))
 }
 

@@ -10,7 +10,7 @@ import {
   transactionIndexEntries,
 } from '@ottla/storage/inspect'
 import type { DumpOptions } from './dump-options.ts'
-import type { Output } from './dump-output.ts'
+import type { DumpOutput } from './dump-output.ts'
 
 /** The files of the same segment, where they are there. */
 export interface Siblings {
@@ -27,7 +27,7 @@ export async function dumpOffsetIndex(
   file: string,
   content: { bytes: Uint8Array; baseOffset: number } & Siblings,
   options: DumpOptions,
-  output: Output,
+  output: DumpOutput,
 ): Promise<void> {
   const { bytes, baseOffset, log } = content
   if (bytes.length < OFFSET_ENTRY_BYTES && !output.isJson) output.text(`${file} is empty.`)
@@ -56,7 +56,7 @@ export async function dumpOffsetIndex(
   reportTorn(file, bytes.length, tornBytes, output)
 }
 
-function printOffsetEntry(file: string, { offset, position }: OffsetEntry, output: Output): void {
+function printOffsetEntry(file: string, { offset, position }: OffsetEntry, output: DumpOutput): void {
   if (output.isJson) output.json({ kind: 'offset-entry', file, offset, position })
   else output.text(`offset: ${offset} position: ${position}`)
 }
@@ -66,7 +66,7 @@ export async function dumpTimeIndex(
   file: string,
   content: { bytes: Uint8Array; baseOffset: number } & Siblings,
   options: DumpOptions,
-  output: Output,
+  output: DumpOutput,
 ): Promise<void> {
   const { bytes, baseOffset, log, offsetIndex } = content
   if (options.indexSanityCheck) {
@@ -121,7 +121,7 @@ function batchWith(log: ByteSource, offset: number, positions: readonly OffsetEn
 const TRANSACTION_VERSION = 0
 
 /** Dumps a `.txnindex` file: the aborted transactions that end in the segment. */
-export async function dumpTransactionIndex(file: string, bytes: Uint8Array, output: Output): Promise<void> {
+export async function dumpTransactionIndex(file: string, bytes: Uint8Array, output: DumpOutput): Promise<void> {
   const { entries, tornBytes } = transactionIndexEntries(bytes)
   for (const [index, entry] of entries.entries()) {
     const { version, producerId, firstOffset, lastOffset, lastStableOffset } = entry
@@ -140,12 +140,12 @@ export async function dumpTransactionIndex(file: string, bytes: Uint8Array, outp
   reportTorn(file, bytes.length, tornBytes, output)
 }
 
-function sanity(file: string, damage: string | undefined, output: Output): void {
+function sanity(file: string, damage: string | undefined, output: DumpOutput): void {
   if (damage !== undefined) output.damage(file, undefined, damage)
   else if (output.isJson) output.json({ kind: 'index-check', file, passed: true })
   else output.text(`${file} passed sanity check.`)
 }
 
-function reportTorn(file: string, sizeBytes: number, tornBytes: number, output: Output): void {
+function reportTorn(file: string, sizeBytes: number, tornBytes: number, output: DumpOutput): void {
   if (tornBytes > 0) output.damage(file, sizeBytes - tornBytes, `${tornBytes} bytes after the last whole entry`)
 }

@@ -1,8 +1,10 @@
 import { type Json, jsonText } from '@ottla/protocol/record-json'
-import type { OutputFormat } from '../../../../apps/cli/src/output/format.ts'
-import { yaml } from '../../../../apps/cli/src/output/lazy-yaml.ts'
 
-export type DumpFormat = 'text' | OutputFormat
+/** Renders one row, with its line end. */
+export type RowFormat = (row: { readonly [name: string]: Json }) => string
+
+/** `text` is the output of kafka-dump-log, and `json` has one object on each line. */
+export type DumpFormat = 'text' | 'json' | RowFormat
 
 /** Where lines go: standard output and standard error, each waiting while its reader is slow. */
 export interface DumpStreams {
@@ -16,7 +18,7 @@ const FULL_CHARACTERS = 64 * 1024
  * What a dump says, gathered into larger pieces: rows go to standard output, damage to standard error as well, in
  * the order in which they were found.
  */
-export class Output {
+export class DumpOutput {
   readonly format: DumpFormat
   /** How often damage was found. */
   damageCount = 0
@@ -31,7 +33,7 @@ export class Output {
 
   /** Rows go out as objects, in JSON or YAML. */
   get isJson(): boolean {
-    return this.format !== 'text' && this.format !== 'table'
+    return this.format !== 'text'
   }
 
   /** Time to `flush`. */
@@ -46,7 +48,7 @@ export class Output {
 
   /** An object for programs. */
   json(row: { readonly [name: string]: Json }): void {
-    this.#add('out', this.format === 'yaml' ? `---\n${yaml().stringify(row)}` : `${jsonText(row)}\n`)
+    this.#add('out', typeof this.format === 'function' ? this.format(row) : `${jsonText(row)}\n`)
   }
 
   /** Something that people should know and that is no damage. */

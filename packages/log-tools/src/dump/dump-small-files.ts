@@ -1,10 +1,10 @@
 import { jsonText } from '@ottla/protocol/record-json'
 import { type CheckpointLines, producerSnapshotContent } from '@ottla/storage/inspect'
 import { optionalLong } from './dump-batches.ts'
-import type { Output } from './dump-output.ts'
+import type { DumpOutput } from './dump-output.ts'
 
 /** Dumps a `.snapshot` file: the producers of a partition. */
-export function dumpProducerSnapshot(file: string, bytes: Uint8Array, output: Output): void {
+export function dumpProducerSnapshot(file: string, bytes: Uint8Array, output: DumpOutput): void {
   const { producers, damage } = producerSnapshotContent(bytes)
   for (const producer of producers) {
     const { producerId, producerEpoch, coordinatorEpoch, timestamp, lastSequence, lastOffset, offsetDelta } = producer
@@ -43,7 +43,7 @@ function firstSequenceOf(lastSequence: number, delta: number): number {
 }
 
 /** Dumps a text checkpoint, a line for each entry. */
-export function dumpCheckpoint(file: string, { rows, damage }: CheckpointLines, output: Output): void {
+export function dumpCheckpoint(file: string, { rows, damage }: CheckpointLines, output: DumpOutput): void {
   for (const row of rows) {
     if (output.isJson) output.json({ kind: 'checkpoint-entry', file, ...row })
     else {
@@ -58,13 +58,13 @@ export function dumpCheckpoint(file: string, { rows, damage }: CheckpointLines, 
 }
 
 /** Dumps a file of names and values, such as `meta.properties`. */
-export function dumpProperties(file: string, entries: Iterable<readonly [string, string]>, output: Output): void {
+export function dumpProperties(file: string, entries: Iterable<readonly [string, string]>, output: DumpOutput): void {
   if (output.isJson) output.json({ kind: 'properties', file, values: Object.fromEntries(entries) })
   else for (const [name, value] of entries) output.text(`${name}: ${value}`)
 }
 
 /** Dumps a file that is JSON already: `quorum-state` and the mark of a clean stop. */
-export function dumpJsonFile(file: string, text: string, output: Output): void {
+export function dumpJsonFile(file: string, text: string, output: DumpOutput): void {
   let values: unknown
   try {
     values = JSON.parse(text)

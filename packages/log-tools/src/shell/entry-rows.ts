@@ -1,6 +1,6 @@
-import { UsageError } from '../../../../apps/cli/src/report.ts'
+import { UsageError } from '@ottla/record-io'
+import type { MetadataShell, ShellOutput } from './shell.ts'
 import type { Node } from './tree-node.ts'
-import type { MetadataShell, Output } from './shell.ts'
 
 /** A file or folder of the metadata, for programs. */
 export interface EntryRow {
@@ -17,7 +17,11 @@ const commands: ReadonlyMap<string, { readonly depth: number; readonly hasText: 
 ])
 
 /** What one command of the shell shows, as rows with whole paths. */
-export function entryRows(shell: MetadataShell, [name = '', ...paths]: readonly string[], output: Output): EntryRow[] {
+export function entryRows(
+  shell: MetadataShell,
+  [name = '', ...paths]: readonly string[],
+  output: ShellOutput,
+): EntryRow[] {
   const command = commands.get(name)
   if (command === undefined)
     throw new UsageError(`--output needs one of the commands ${[...commands.keys()].join(', ')}`)

@@ -1,7 +1,7 @@
 import type { MetadataImage } from '@ottla/broker/inspect'
 import { expect, it } from 'vitest'
-import { metadataTree } from './metadata-tree.ts'
 import { nodeAt } from './find-nodes.ts'
+import { metadataTree } from './metadata-tree.ts'
 
 const ID = 'OW30VFtoSkSrNaCtxoewqA'
 const directory = 'u7LkvQNidC8HLJaP4wt2Zg'

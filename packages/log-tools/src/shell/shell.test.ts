@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest'
 import { entryRows } from './entry-rows.ts'
-import { folder, leaf } from './tree-node.ts'
 import { MetadataShell } from './shell.ts'
-import { wordsOf } from './split-words.ts'
+import { splitWords } from './split-words.ts'
+import { folder, leaf } from './tree-node.ts'
 
 const topic = (id: string) => () =>
   folder([
@@ -29,7 +29,7 @@ function type(...lines: string[]): string[] {
   const output = { out: (text: string) => printed.push(text), error: (text: string) => printed.push(`! ${text}`) }
   for (const line of lines) {
     shell.history.push(line)
-    shell.run(wordsOf(line), output, true)
+    shell.run(splitWords(line), output, true)
   }
   return printed
 }
@@ -96,7 +96,7 @@ describe('the metadata shell', () => {
 it('gives programs what a command shows as rows', () => {
   const errors: string[] = []
   const rows = (line: string) =>
-    entryRows(new MetadataShell(root), wordsOf(line), { out() {}, error: (text) => errors.push(text) })
+    entryRows(new MetadataShell(root), splitWords(line), { out() {}, error: (text) => errors.push(text) })
   expect(rows('ls')).toEqual([
     { path: '/topics', kind: 'folder' },
     { path: '/version', kind: 'file' },

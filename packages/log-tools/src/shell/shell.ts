@@ -1,8 +1,8 @@
-import type { Folder, Node } from './tree-node.ts'
 import { type Found, findNodes } from './find-nodes.ts'
+import type { Folder, Node } from './tree-node.ts'
 
 /** What a command has to say. */
-export interface Output {
+export interface ShellOutput {
   /** One or more lines, without the last line end. */
   out(text: string): void
   /** What could not be done. */
@@ -17,7 +17,7 @@ interface ShellCommand {
   readonly words: { readonly min: number; readonly max: number }
   /** Makes sense in an open shell only. */
   readonly isInteractive: boolean
-  run(shell: MetadataShell, words: readonly string[], output: Output): void
+  run(shell: MetadataShell, words: readonly string[], output: ShellOutput): void
 }
 
 const ANY = Number.POSITIVE_INFINITY
@@ -142,7 +142,7 @@ export class MetadataShell {
   }
 
   /** One line, in words. */
-  run([name = '', ...words]: readonly string[], output: Output, isInteractive: boolean): void {
+  run([name = '', ...words]: readonly string[], output: ShellOutput, isInteractive: boolean): void {
     const command = commandOf(name, output, isInteractive)
     if (command === undefined) return
     const { min, max } = command.words
@@ -152,7 +152,7 @@ export class MetadataShell {
   }
 
   /** What the paths lead to; of one that leads nowhere it says so. */
-  find(command: string, paths: readonly string[], output: Output): Found[] {
+  find(command: string, paths: readonly string[], output: ShellOutput): Found[] {
     return paths.flatMap((path) => {
       const found = findNodes(this.root, this.folder, path)
       if (found.length === 0) output.error(`${command}: ${path}: No such file or directory.`)
@@ -175,7 +175,7 @@ export class MetadataShell {
   }
 }
 
-function commandOf(name: string, output: Output, isInteractive = true): ShellCommand | undefined {
+function commandOf(name: string, output: ShellOutput, isInteractive = true): ShellCommand | undefined {
   const choices = Object.keys(commands).filter((each) => isInteractive || !commands[each]!.isInteractive)
   if (choices.includes(name)) return commands[name]
   output.error(`invalid choice: '${name}' (choose from ${choices.map((choice) => `'${choice}'`).join(', ')})`)
@@ -187,7 +187,7 @@ function orHere(words: readonly string[]): readonly string[] {
 }
 
 /** Files first, then each folder under its name where there are several things to show. */
-function printListing(found: readonly Found[], hasNames: boolean, output: Output): void {
+function printListing(found: readonly Found[], hasNames: boolean, output: ShellOutput): void {
   const files = found.filter(({ node }) => node.kind === 'file').map(nameOf)
   const blocks = files.length === 0 ? [] : [files.join('\n')]
   for (const each of found) {
@@ -202,13 +202,13 @@ function nameOf({ path }: Found): string {
   return path.at(-1) ?? '/'
 }
 
-function printPaths(path: string, node: Node, output: Output): void {
+function printPaths(path: string, node: Node, output: ShellOutput): void {
   output.out(path)
   if (node.kind !== 'folder') return
   for (const [name, make] of node.children) printPaths(path === '/' ? `/${name}` : `${path}/${name}`, make(), output)
 }
 
-function printTree(node: Node, indent: string, output: Output): void {
+function printTree(node: Node, indent: string, output: ShellOutput): void {
   if (node.kind === 'file') {
     output.out(`${indent}${node.text}`)
     return

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { wordsOf } from './split-words.ts'
+import { splitWords } from './split-words.ts'
 
 it.each([
   ['  ls  a b ', ['ls', 'a', 'b']],
@@ -9,5 +9,5 @@ it.each([
   ['cat "open', ['cat', '"open']],
   ['', []],
 ])('%s', (line, words) => {
-  expect(wordsOf(line)).toEqual(words)
+  expect(splitWords(line)).toEqual(words)
 })

@@ -1,5 +1,5 @@
 /** The words of a line. Quotes hold blanks together; a backslash is kept, for it says that what follows is no pattern. */
-export function wordsOf(line: string): string[] {
+export function splitWords(line: string): string[] {
   const words: string[] = []
   for (const [text] of line.matchAll(/(?:\\.|"[^"]*"|'[^']*'|[^\s\\"']|["'\\])+/gs)) {
     words.push(text.replace(/\\.|"([^"]*)"|'([^']*)'/gs, (part, double, single) => escaped(part, double ?? single)))

@@ -1,23 +1,23 @@
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { NodeDisk, NodeRandom } from '@ottla/platform/node'
+import { NodeDisk, NodeRandom, openReadOnlyFile } from '@ottla/platform/node'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { clusterMetadataDecoder } from '../dump/decoders.ts'
 import { dumpFile } from '../dump/dump-file.ts'
-import { MAX_BYTES_UNLIMITED } from '../dump/dump-options.ts'
-import { Output } from '../dump/dump-output.ts'
-import { type FormatFlags, formatStorage } from './format.ts'
+import { DumpOutput } from '../dump/dump-output.ts'
+import { type FormatRequest, formatStorage } from './format.ts'
 import { storageInfo } from './info.ts'
 import { directoriesOf, storageSettings } from './settings.ts'
 
 const kafkas = (name: string) => new URL(`../../testdata/storage/${name}.checkpoint`, import.meta.url).pathname
+const parseSettings = (entries: Map<string, string>) => storageSettings(entries, { hostname: 'this-machine' })
 const CLUSTER = 'AAAAAAAAQACAAAAAAAAAAg'
 
 /** What a checkpoint says, without the times at which it was written and what follows from them. */
 async function contentOf(path: string): Promise<string[]> {
   let text = ''
-  const output = new Output('text', {
+  const output = new DumpOutput('text', {
     out: async (piece) => {
       text += piece
     },
@@ -25,8 +25,7 @@ async function contentOf(path: string): Promise<string[]> {
       text += piece
     },
   })
-  const options = { verifyIndexOnly: false, indexSanityCheck: false, isDeep: true, skipRecordMetadata: false }
-  await dumpFile(path, { ...options, decoder: clusterMetadataDecoder, maxBytes: MAX_BYTES_UNLIMITED }, output)
+  await dumpFile(openReadOnlyFile, path, { isDeep: true, decoder: clusterMetadataDecoder }, output)
   const timeless = text.replaceAll(/CreateTime: \d+|crc: \d+|"lastContainedLogTimestamp":\d+/g, '')
   return timeless.split('\n').filter((line) => /^(base|\|)/.test(line))
 }
@@ -39,7 +38,7 @@ describe('format', () => {
   afterEach(() => rmSync(folder, { recursive: true }))
 
   const settingsOf = (entries: Record<string, string> = {}) =>
-    storageSettings(
+    parseSettings(
       new Map(
         Object.entries({
           'process.roles': 'broker,controller',
@@ -54,9 +53,9 @@ describe('format', () => {
     )
   const dynamic = { 'controller.quorum.voters': '', 'controller.quorum.bootstrap.servers': '127.0.0.1:19393' }
 
-  async function format(flags: Partial<FormatFlags> = {}, entries: Record<string, string> = {}): Promise<string[]> {
+  async function format(flags: Partial<FormatRequest> = {}, entries: Record<string, string> = {}): Promise<string[]> {
     const said: string[] = []
-    const defaults: FormatFlags = {
+    const defaults: FormatRequest = {
       clusterId: CLUSTER,
       ignoreFormatted: false,
       releaseVersion: undefined,
@@ -130,7 +129,7 @@ describe('format', () => {
     expect(await format({ ignoreFormatted })).toEqual(['All of the log directories are already formatted.'])
   })
 
-  it.each<[string, Partial<FormatFlags>, Record<string, string>]>([
+  it.each<[string, Partial<FormatRequest>, Record<string, string>]>([
     ["Unknown metadata.version '9.9'. Supported metadata.version are: 3.3-IV3", { releaseVersion: '9.9' }, {}],
     ['equals sign not found', { features: ['transaction.version'] }, {}],
     ['unable to parse x as a short', { features: ['transaction.version=x'] }, {}],
@@ -175,14 +174,14 @@ describe('format', () => {
 describe('settings', () => {
   it('put the directory of the metadata log first', () => {
     const entries = { 'node.id': '3', 'log.dirs': '/a,/b', 'metadata.log.dir': '/b' }
-    const settings = storageSettings(new Map(Object.entries(entries)))
+    const settings = parseSettings(new Map(Object.entries(entries)))
     expect(directoriesOf(settings)).toEqual(['/b', '/a'])
     expect(settings).toMatchObject({ nodeId: 3, isController: false, hasStaticVoters: false })
   })
 
   it('without a node or a directory are refused', () => {
-    expect(() => storageSettings(new Map())).toThrow('node.id is missing')
-    expect(() => storageSettings(new Map([['node.id', 'x']]))).toThrow('node.id is "x"')
-    expect(() => storageSettings(new Map([['log.dirs', ',']]))).toThrow('log.dirs names no directory')
+    expect(() => parseSettings(new Map())).toThrow('node.id is missing')
+    expect(() => parseSettings(new Map([['node.id', 'x']]))).toThrow('node.id is "x"')
+    expect(() => parseSettings(new Map([['log.dirs', ',']]))).toThrow('log.dirs names no directory')
   })
 })

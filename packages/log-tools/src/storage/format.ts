@@ -13,7 +13,7 @@ import { SCRAM_LEVEL, scramRecord } from './scram-credential.ts'
 import { directoriesOf, type StorageSettings } from './settings.ts'
 import { StorageToolError } from './storage-tool-error.ts'
 
-export interface FormatFlags {
+export interface FormatRequest {
   readonly clusterId: string
   readonly ignoreFormatted: boolean
   readonly releaseVersion: string | undefined
@@ -25,7 +25,7 @@ export interface FormatFlags {
   readonly initialControllers: string | undefined
 }
 
-export interface Outside {
+export interface FormatContext {
   readonly disk: Disk
   readonly random: Random
   readonly nowMs: number
@@ -35,17 +35,17 @@ export interface Outside {
 /** `ottla storage format`: makes the directories of a node ready for its first start. */
 export async function formatStorage(
   settings: StorageSettings,
-  flags: FormatFlags,
-  outside: Outside,
+  request: FormatRequest,
+  context: FormatContext,
 ): Promise<{ release: string; formatted: readonly string[] }> {
-  const { disk, random, nowMs, say } = outside
-  const release = flags.releaseVersion === undefined ? undefined : releaseByName(flags.releaseVersion)
-  const chosen = chooseFeatures({ release, features: new Map(flags.features.map(featureOf)) })
-  if (flags.scram.length > 0 && chosen.release.level < SCRAM_LEVEL.level) {
+  const { disk, random, nowMs, say } = context
+  const release = request.releaseVersion === undefined ? undefined : releaseByName(request.releaseVersion)
+  const chosen = chooseFeatures({ release, features: new Map(request.features.map(featureOf)) })
+  if (request.scram.length > 0 && chosen.release.level < SCRAM_LEVEL.level) {
     throw new StorageToolError(`SCRAM is only supported in metadata.version ${SCRAM_LEVEL.name} or later.`)
   }
-  const records = flags.scram.map((text) => scramRecord(text, random))
-  const quorum = quorumOf(settings, flags, random)
+  const records = request.scram.map((text) => scramRecord(text, random))
+  const quorum = quorumOf(settings, request, random)
   checkKraftVersion(chosen.kraftVersion, quorum)
   const { metadataLogDir } = settings
   const formatted = await formatCluster({
@@ -54,8 +54,8 @@ export async function formatStorage(
     nowMs,
     directories: directoriesOf(settings),
     nodeId: settings.nodeId,
-    clusterId: flags.clusterId,
-    formatted: flags.ignoreFormatted ? 'skip' : 'refuse',
+    clusterId: request.clusterId,
+    formatted: request.ignoreFormatted ? 'skip' : 'refuse',
     features: chosen.levels,
     records,
     ...(quorum.voters !== undefined && { voters: quorum.voters }),
@@ -93,15 +93,15 @@ const QUORUM_IS_NOT_SAID =
   'Because controller.quorum.voters is not set on this controller, you must specify one of the following: ' +
   '--standalone, --initial-controllers, or --no-initial-controllers.'
 
-function quorumOf(settings: StorageSettings, flags: FormatFlags, random: Random): Quorum {
-  const chosen = [flags.standalone, flags.noInitialControllers, flags.initialControllers !== undefined]
+function quorumOf(settings: StorageSettings, request: FormatRequest, random: Random): Quorum {
+  const chosen = [request.standalone, request.noInitialControllers, request.initialControllers !== undefined]
   if (chosen.filter(Boolean).length > 1) {
     throw new StorageToolError(
       'only one of --standalone, --no-initial-controllers and --initial-controllers can be given',
     )
   }
   const { hasStaticVoters, isController, nodeId, controllerEndpoint } = settings
-  const namesVoters = flags.standalone || flags.initialControllers !== undefined
+  const namesVoters = request.standalone || request.initialControllers !== undefined
   if (hasStaticVoters && namesVoters) throw new StorageToolError(NOT_WITH_STATIC_VOTERS)
   if (isController && !hasStaticVoters && !chosen.includes(true)) throw new StorageToolError(QUORUM_IS_NOT_SAID)
   const isDynamic = !hasStaticVoters && chosen.includes(true)
@@ -110,8 +110,8 @@ function quorumOf(settings: StorageSettings, flags: FormatFlags, random: Random)
   if (controllerEndpoint === undefined) {
     throw new StorageToolError('listeners and controller.listener.names do not say where the controller is reached')
   }
-  if (flags.initialControllers !== undefined) {
-    const voters = initialControllers(flags.initialControllers, controllerEndpoint.listenerName)
+  if (request.initialControllers !== undefined) {
+    const voters = initialControllers(request.initialControllers, controllerEndpoint.listenerName)
     const self = voters.find((voter) => voter.nodeId === nodeId)
     return { isDynamic, voters, directoryId: self?.directoryId }
   }

@@ -42,6 +42,11 @@ export async function storageInfo(settings: StorageSettings, disk: Disk): Promis
   return { text: sections.flat().join('\n'), hasProblems: problems.length > 0, ...data }
 }
 
+/** The id by which a quorum knows a metadata log directory; `undefined` if the directory is not formatted with one. */
+export async function readDirectoryId(disk: Disk, directory: string): Promise<string | undefined> {
+  return (await readMetaProperties(disk, directory))?.directoryId
+}
+
 function mismatches(first: MetaProperties, other: MetaProperties): string[] {
   const problems: string[] = []
   if (first.clusterId !== other.clusterId) problems.push('Mismatched cluster IDs between storage directories.')

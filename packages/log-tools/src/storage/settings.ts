@@ -1,9 +1,3 @@
-import { hostname } from 'node:os'
-import { ConfigProviderError } from '@ottla/platform'
-import { nodeConfigProviders } from '@ottla/platform/node'
-import { withHome } from '../../../../apps/cli/src/folder-path.ts'
-import { readSettingsFile } from '../../../../apps/cli/src/settings-file.ts'
-import { TextFileError } from '../../../../apps/cli/src/text-file.ts'
 import { StorageToolError } from './storage-tool-error.ts'
 
 /** What formatting needs to know of a server.properties. All else is the broker's to judge when it starts. */
@@ -29,38 +23,31 @@ export interface ControllerEndpoint {
 /** Kafka's own default. */
 const DEFAULT_LOG_DIR = '/tmp/kafka-logs'
 
-export function readStorageSettings(file: string): StorageSettings {
-  try {
-    return storageSettings(withReferencesResolved(readSettingsFile(file).entries))
-  } catch (error) {
-    if (error instanceof TextFileError || error instanceof ConfigProviderError)
-      throw new StorageToolError(error.message)
-    throw error
-  }
+/** The facts of the machine that settings can refer to. */
+export interface Machine {
+  /** Stands in for a listener that has no host, or binds all addresses. */
+  readonly hostname: string
+  /** Expands a directory as written, such as `~/data`. By default it is used as it is. */
+  readonly expandPath?: (path: string) => string
 }
 
-/** Secrets of TLS and SASL may not exist yet where a folder is formatted, and formatting does not read them. */
-function withReferencesResolved(entries: ReadonlyMap<string, string>): ReadonlyMap<string, string> {
-  const needed = [...entries].filter(([name]) =>
-    /^(log\.dirs?|metadata\.log\.dir|(node|broker)\.id|process\.roles|(advertised\.)?listeners|controller\..*)$/.test(
-      name,
-    ),
+/** Extracts the storage settings from the entries of a server.properties. */
+export function storageSettings(
+  entries: ReadonlyMap<string, string>,
+  { hostname, expandPath = (path) => path }: Machine,
+): StorageSettings {
+  const logDirs = listOf(entries.get('log.dirs') ?? entries.get('log.dir') ?? DEFAULT_LOG_DIR).map((path) =>
+    expandPath(path),
   )
-  if (!needed.some(([, text]) => text.includes('${'))) return entries
-  return new Map([...entries, ...nodeConfigProviders(entries).resolve(needed, 'operator').texts])
-}
-
-export function storageSettings(entries: ReadonlyMap<string, string>): StorageSettings {
-  const logDirs = listOf(entries.get('log.dirs') ?? entries.get('log.dir') ?? DEFAULT_LOG_DIR).map(withHome)
   if (logDirs.length === 0) throw new StorageToolError('log.dirs names no directory')
   const roles = listOf(entries.get('process.roles') ?? '')
   return {
     logDirs,
-    metadataLogDir: withHome(entries.get('metadata.log.dir')?.trim() || logDirs[0]!),
+    metadataLogDir: expandPath(entries.get('metadata.log.dir')?.trim() || logDirs[0]!),
     nodeId: nodeIdOf(entries),
     isController: roles.includes('controller'),
     hasStaticVoters: listOf(entries.get('controller.quorum.voters') ?? '').length > 0,
-    controllerEndpoint: controllerEndpointOf(entries),
+    controllerEndpoint: controllerEndpointOf(entries, hostname),
   }
 }
 
@@ -77,14 +64,14 @@ function nodeIdOf(entries: ReadonlyMap<string, string>): number {
   return Number(text)
 }
 
-function controllerEndpointOf(entries: ReadonlyMap<string, string>): ControllerEndpoint | undefined {
+function controllerEndpointOf(entries: ReadonlyMap<string, string>, hostname: string): ControllerEndpoint | undefined {
   const [listenerName] = listOf(entries.get('controller.listener.names') ?? '')
   if (listenerName === undefined) return undefined
   for (const setting of ['advertised.listeners', 'listeners']) {
     for (const listener of listOf(entries.get(setting) ?? '')) {
       const match = /^([^:]+):\/\/\[?(.*?)\]?:(\d+)$/.exec(listener)
       if (match === null || match[1]!.toUpperCase() !== listenerName.toUpperCase()) continue
-      const host = match[2] === '' || match[2] === '0.0.0.0' ? hostname() : match[2]!
+      const host = match[2] === '' || match[2] === '0.0.0.0' ? hostname : match[2]!
       return { listenerName, host, port: Number(match[3]) }
     }
   }

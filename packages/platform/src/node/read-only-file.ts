@@ -1,39 +1,34 @@
 import { closeSync, fstatSync, openSync, readSync } from 'node:fs'
-import type { ByteSource } from '@ottla/storage/inspect'
+import { type ReadOnlyFile, UnreadableFileError } from '../read-only-file.ts'
 
-/** A file that is only read; a broker may be writing to it. */
-export class FileSource implements ByteSource {
-  readonly #descriptor: number
-
-  constructor(path: string) {
-    this.#descriptor = openSync(path, 'r')
-    if (fstatSync(this.#descriptor).isFile()) return
-    closeSync(this.#descriptor)
-    throw new NotAFileError(path)
+/** Opens a file for blocking reads. Throws `UnreadableFileError`, as do the methods of the file. */
+export function openReadOnlyFile(path: string): ReadOnlyFile {
+  const descriptor = systemCall(() => openSync(path, 'r'))
+  const stat = () => systemCall(() => fstatSync(descriptor))
+  if (!stat().isFile()) {
+    closeSync(descriptor)
+    throw new UnreadableFileError(`${path} is no file`)
   }
-
-  sizeBytes(): number {
-    return fstatSync(this.#descriptor).size
-  }
-
-  read(target: Uint8Array, position: number): number {
-    let filled = 0
-    while (filled < target.length) {
-      const read = readSync(this.#descriptor, target, filled, target.length - filled, position + filled)
-      if (read === 0) break
-      filled += read
-    }
-    return filled
-  }
-
-  close(): void {
-    closeSync(this.#descriptor)
+  return {
+    sizeBytes: () => stat().size,
+    read(target, position) {
+      let filled = 0
+      while (filled < target.length) {
+        const read = systemCall(() => readSync(descriptor, target, filled, target.length - filled, position + filled))
+        if (read === 0) break
+        filled += read
+      }
+      return filled
+    },
+    close: () => closeSync(descriptor),
   }
 }
 
-export class NotAFileError extends Error {
-  constructor(path: string) {
-    super(`${path} is no file`)
-    this.name = 'NotAFileError'
+function systemCall<Result>(call: () => Result): Result {
+  try {
+    return call()
+  } catch (cause) {
+    if (!(cause instanceof Error && 'syscall' in cause)) throw cause
+    throw new UnreadableFileError(cause.message, { cause, isMissing: 'code' in cause && cause.code === 'ENOENT' })
   }
 }

@@ -1,0 +1,29 @@
+import { hostname } from 'node:os'
+import { type StorageSettings, StorageToolError, storageSettings } from '@ottla/log-tools/storage'
+import { ConfigProviderError } from '@ottla/platform'
+import { nodeConfigProviders } from '@ottla/platform/node'
+import { withHome } from '../folder-path.ts'
+import { readSettingsFile } from '../settings-file.ts'
+import { TextFileError } from '../text-file.ts'
+
+export function readStorageSettings(file: string): StorageSettings {
+  try {
+    const entries = withReferencesResolved(readSettingsFile(file).entries)
+    return storageSettings(entries, { hostname: hostname(), expandPath: withHome })
+  } catch (error) {
+    if (error instanceof TextFileError || error instanceof ConfigProviderError)
+      throw new StorageToolError(error.message)
+    throw error
+  }
+}
+
+/** Secrets of TLS and SASL may not exist yet where a folder is formatted, and formatting does not read them. */
+function withReferencesResolved(entries: ReadonlyMap<string, string>): ReadonlyMap<string, string> {
+  const needed = [...entries].filter(([name]) =>
+    /^(log\.dirs?|metadata\.log\.dir|(node|broker)\.id|process\.roles|(advertised\.)?listeners|controller\..*)$/.test(
+      name,
+    ),
+  )
+  if (!needed.some(([, text]) => text.includes('${'))) return entries
+  return new Map([...entries, ...nodeConfigProviders(entries).resolve(needed, 'operator').texts])
+}

@@ -1,0 +1,5 @@
+export { type EntryRow, entryRows } from './entry-rows.ts'
+export { metadataReader } from './metadata-reader.ts'
+export { MetadataShell, type ShellOutput } from './shell.ts'
+export { splitWords } from './split-words.ts'
+export type { Folder, Leaf, Node } from './tree-node.ts'
