@@ -1,5 +1,5 @@
 import type { CompressionType } from '@ottla/protocol/compression'
-import { DEFAULT_LOG_CLEANER_CONFIG, type LogCleanerConfig } from './cleaner/cleaner-config.ts'
+import { DEFAULT_LOG_CLEANER_CONFIG, type LogCleanerConfig } from './cleaner-config.ts'
 
 /**
  * What a topic's settings mean to its logs: plain, parsed, and the same for all partitions of a topic.

@@ -1,11 +1,11 @@
 import type { Clock, Disk, Histogram, Logger, MemoryPool, Random } from '@ottla/platform'
-import type { Codecs } from './batch-validator.ts'
+import type { Codecs } from './batches/batch-validator.ts'
+import type { RecentBytes } from './batches/recent-batches.ts'
 import type { CleanableLog } from './cleaner/cleanable-log.ts'
 import type { StorageConfig } from './config.ts'
 import type { StorageError } from './errors.ts'
-import type { LoadedIndexes } from './loaded-indexes.ts'
-import type { OpenFiles } from './open-files.ts'
-import type { RecentBytes } from './recent-batches.ts'
+import type { OpenFiles } from './files/open-files.ts'
+import type { LoadedIndexes } from './indexes/loaded-indexes.ts'
 
 /** What all logs of a node share. */
 export interface LogEnvironment {

@@ -9,8 +9,8 @@ import {
   type RecordBatchOptions,
 } from '@ottla/protocol/record'
 import { beforeAll, describe, expect, test } from 'vitest'
+import type { AbortedTransaction } from '../indexes/transaction-index.ts'
 import { linkedBatch } from '../testing/linked-batch.ts'
-import type { AbortedTransaction } from '../transaction-index.ts'
 import { BatchCleaner, type CleaningRules, indexKeys, isDamage } from './batch-cleaner.ts'
 import { KeyList } from './key-list.ts'
 import { packLastRecords, UNKNOWN } from './last-records.ts'

@@ -1,6 +1,6 @@
 import { DECOMPRESSED_BYTES_MAX, DecompressionError } from '@ottla/protocol/compression'
 import { type BatchView, CorruptBatchError, RecordCursor } from '@ottla/protocol/record'
-import { compareInt64 } from '../time-index.ts'
+import { compareInt64 } from '../indexes/time-index.ts'
 import { type LegacyRecord, writeEmpty, writeKept, writeKeptWithHorizon, writeLegacy } from './batch-rewrite.ts'
 import type { KeyList } from './key-list.ts'
 import { isLastRecord } from './last-records.ts'

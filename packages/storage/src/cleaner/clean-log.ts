@@ -1,5 +1,5 @@
 import type { Clock, Disk } from '@ottla/platform'
-import type { Throttle } from '../throttle.ts'
+import type { Throttle } from '../concurrency/throttle.ts'
 import type { CleaningStats } from './batch-cleaner.ts'
 import { ChunkMemory, ChunkReader } from './chunk-reader.ts'
 import type { ChunkWork } from './chunk-work.ts'

@@ -1,4 +1,4 @@
-import type { AbortedTransaction } from '../transaction-index.ts'
+import type { AbortedTransaction } from '../indexes/transaction-index.ts'
 import type { LastRecord } from './last-records.ts'
 
 /** What of a topic's settings concerns compaction. */

@@ -1,6 +1,6 @@
 import type { Disk, DiskFile } from '@ottla/platform'
-import { OffsetIndex } from '../offset-index.ts'
-import { TIME_ENTRY_BYTES, TimeIndex } from '../time-index.ts'
+import { OffsetIndex } from '../indexes/offset-index.ts'
+import { TIME_ENTRY_BYTES, TimeIndex } from '../indexes/time-index.ts'
 import type { CleanedSegment } from './cleanable-log.ts'
 import { addTimeEntry, type IndexEntries, type IndexProgress, newIndexProgress } from './index-entries.ts'
 import { cleanedPath, removeCleaned } from './swap-files.ts'

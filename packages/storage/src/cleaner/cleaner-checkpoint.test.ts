@@ -1,6 +1,6 @@
 import { World } from '@ottla/platform/simulated'
 import { expect, test } from 'vitest'
-import { readTextFile } from '../atomic-file.ts'
+import { readTextFile } from '../files/atomic-file.ts'
 import { CleanerCheckpoint } from './cleaner-checkpoint.ts'
 
 const path = '/logs/cleaner-offset-checkpoint'

@@ -1,8 +1,8 @@
 import type { Disk, Logger } from '@ottla/platform'
-import { readTextFile } from '../atomic-file.ts'
-import { type OffsetCheckpointEntry, parseOffsetCheckpoint } from '../checkpoint.ts'
-import { CheckpointFile } from '../checkpoint-file.ts'
-import { joinPath } from '../disk-layout.ts'
+import { readTextFile } from '../files/atomic-file.ts'
+import { type OffsetCheckpointEntry, parseOffsetCheckpoint } from '../files/checkpoint.ts'
+import { CheckpointFile } from '../files/checkpoint-file.ts'
+import { joinPath } from '../files/disk-layout.ts'
 
 export const CLEANER_OFFSET_CHECKPOINT = 'cleaner-offset-checkpoint'
 

@@ -1,5 +1,5 @@
 import { type BatchView, LEGACY_TIMESTAMP_AT, MAX_TIMESTAMP_AT, readInt32 } from '@ottla/protocol/record'
-import { compareInt64 } from '../time-index.ts'
+import { compareInt64 } from '../indexes/time-index.ts'
 
 /**
  * Where the index entries of a segment are that is written chunk by chunk on another thread. Plain data that goes along

@@ -1,15 +1,15 @@
 import { type SimulatedNode, World } from '@ottla/platform/simulated'
 import { loadSyncCodecs } from '@ottla/protocol/compression'
 import { beforeAll, expect, test } from 'vitest'
-import { readTextFile } from '../atomic-file.ts'
-import { synchronousCodecs } from '../batch-validator.ts'
+import { synchronousCodecs } from '../batches/batch-validator.ts'
+import { DEFAULT_LOG_CLEANER_CONFIG, type LogCleanerConfig } from '../cleaner-config.ts'
 import { DEFAULT_STORAGE_CONFIG, type LogConfig } from '../config.ts'
-import { LogManager } from '../log-manager.ts'
-import type { PartitionLog } from '../partition-log.ts'
+import { readTextFile } from '../files/atomic-file.ts'
+import { LogManager } from '../manager/log-manager.ts'
+import type { PartitionLog } from '../partition/partition-log.ts'
 import { recordsIn } from '../testing/memory-log.ts'
 import { fromClient, readAll, testBatch, testLogConfig, testTopicId } from '../testing/test-logs.ts'
 import { compactionTasks } from './chunk-tasks.ts'
-import { DEFAULT_LOG_CLEANER_CONFIG, type LogCleanerConfig } from './cleaner-config.ts'
 
 beforeAll(loadSyncCodecs)
 

@@ -1,8 +1,8 @@
 import type { Clock, Disk, Logger, Metrics, Workers } from '@ottla/platform'
+import type { LogCleanerConfig } from '../cleaner-config.ts'
 import type { StorageError } from '../errors.ts'
 import type { CleanableLog } from './cleanable-log.ts'
 import { CleanerCheckpoint } from './cleaner-checkpoint.ts'
-import type { LogCleanerConfig } from './cleaner-config.ts'
 import { LogCleaner } from './log-cleaner.ts'
 
 export interface NodeCleanerOptions {

@@ -1,4 +1,4 @@
-import { TIME_ENTRY_BYTES } from '../time-index.ts'
+import { TIME_ENTRY_BYTES } from '../indexes/time-index.ts'
 import type { CompactionConfig } from './cleanable-log.ts'
 
 /** The largest distance of offsets in a segment: its indexes keep 32 bits of it. */

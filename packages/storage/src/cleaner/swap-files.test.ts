@@ -2,7 +2,7 @@ import { type Disk, DiskError } from '@ottla/platform'
 import { World } from '@ottla/platform/simulated'
 import { batches } from '@ottla/protocol/record'
 import { describe, expect, test } from 'vitest'
-import { segmentFileName } from '../disk-layout.ts'
+import { segmentFileName } from '../files/disk-layout.ts'
 import { testBatch } from '../testing/test-logs.ts'
 import { cleanedPath, endSwap, finishSwaps, promote, removeRetired, retire, settle } from './swap-files.ts'
 

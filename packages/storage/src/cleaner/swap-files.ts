@@ -1,12 +1,12 @@
 import type { Disk, Logger } from '@ottla/platform'
-import { scanBatches } from '../batch-scan.ts'
+import { scanBatches } from '../files/batch-scan.ts'
 import {
   joinPath,
   parseSegmentFileName,
   REMOVED_SUFFIX,
   type SegmentFileKind,
   segmentFileName,
-} from '../disk-layout.ts'
+} from '../files/disk-layout.ts'
 
 /**
  * How one segment takes the place of others so that a crash leaves the old ones or the new one.

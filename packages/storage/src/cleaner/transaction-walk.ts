@@ -1,5 +1,5 @@
 import { type BatchView, CorruptBatchError, controlRecordType } from '@ottla/protocol/record'
-import type { AbortedTransaction } from '../transaction-index.ts'
+import type { AbortedTransaction } from '../indexes/transaction-index.ts'
 
 /** Plain data, so that it can go to another thread and back with each chunk. */
 export interface TransactionWalkState {

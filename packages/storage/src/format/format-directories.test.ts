@@ -1,7 +1,7 @@
 import type { Disk } from '@ottla/platform'
 import { SeededRandom, World } from '@ottla/platform/simulated'
 import { describe, expect, it, test } from 'vitest'
-import { readMetaProperties } from '../identity-files.ts'
+import { readMetaProperties } from '../files/identity-files.ts'
 import { type FormatDirectoriesOptions, formatDirectories, isAnyFormatted } from './format-directories.ts'
 
 const bytes = (text: string) => new TextEncoder().encode(text)

@@ -1,16 +1,16 @@
 import type { Disk, Random } from '@ottla/platform'
 import type { Uuid } from '@ottla/protocol'
-import { classifyFolder, joinPath, META_PROPERTIES, parseSegmentFileName } from '../disk-layout.ts'
 import { StorageError } from '../errors.ts'
+import { classifyFolder, joinPath, META_PROPERTIES, parseSegmentFileName } from '../files/disk-layout.ts'
 import {
   LostPropertiesError,
   type MetaProperties,
   readMetaProperties,
   wayToOwn,
   writeMetaProperties,
-} from '../identity-files.ts'
-import { makeLastingDirectory } from '../log-directory.ts'
-import { newUuid } from '../new-uuid.ts'
+} from '../files/identity-files.ts'
+import { newUuid } from '../files/new-uuid.ts'
+import { makeLastingDirectory } from '../manager/log-directory.ts'
 
 /**
  * Makes log directories belong to a node of a cluster. `meta.properties` is what makes a directory a formatted one, so

@@ -3,9 +3,9 @@ import { type BatchView, batches, decodeEndTransactionMarker } from '@ottla/prot
 import type { CleanableLog, CleanableSegment, CleanedSegment, CompactionConfig } from '../cleaner/cleanable-log.ts'
 import type { LastRecord } from '../cleaner/last-records.ts'
 import { cleanedPath } from '../cleaner/swap-files.ts'
-import { noteProducer } from '../producer-note.ts'
-import { type ProducerEntry, ProducerState } from '../producer-state.ts'
-import type { AbortedTransaction } from '../transaction-index.ts'
+import type { AbortedTransaction } from '../indexes/transaction-index.ts'
+import { noteProducer } from '../producers/producer-batch.ts'
+import { type ProducerEntry, ProducerState } from '../producers/producer-state.ts'
 import { joined } from './test-logs.ts'
 
 export const testCompaction: CompactionConfig = {

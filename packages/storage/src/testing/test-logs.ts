@@ -1,15 +1,15 @@
 import { type MemoryPool, type Platform, rateLimited } from '@ottla/platform'
 import { SpoilingPool } from '@ottla/platform/testing'
 import { type BatchView, batches, RecordBatchBuilder, type RecordBatchOptions } from '@ottla/protocol/record'
-import { type Codecs, synchronousCodecs } from '../batch-validator.ts'
+import { type Codecs, synchronousCodecs } from '../batches/batch-validator.ts'
+import { RecentBytes } from '../batches/recent-batches.ts'
 import { DEFAULT_LOG_CONFIG, DEFAULT_STORAGE_CONFIG, type LogConfig, type StorageConfig } from '../config.ts'
 import type { LogEnvironment } from '../environment.ts'
 import type { StorageError } from '../errors.ts'
-import { LoadedIndexes } from '../loaded-indexes.ts'
-import { OpenFiles } from '../open-files.ts'
-import { type OpenLogOptions, PartitionLog } from '../partition-log.ts'
-import type { ReadOptions } from '../read.ts'
-import { RecentBytes } from '../recent-batches.ts'
+import { OpenFiles } from '../files/open-files.ts'
+import { LoadedIndexes } from '../indexes/loaded-indexes.ts'
+import { type OpenLogOptions, PartitionLog } from '../partition/partition-log.ts'
+import type { ReadOptions } from '../partition/read.ts'
 
 /** What the tests of logs have in common. */
 export interface TestEnvironment extends LogEnvironment {

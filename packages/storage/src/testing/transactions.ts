@@ -1,7 +1,7 @@
 import { BatchCursor, type BatchView, endTransactionBatch } from '@ottla/protocol/record'
-import type { AppendResult } from '../append.ts'
-import type { PartitionLog } from '../partition-log.ts'
-import { markerOf } from '../producer-note.ts'
+import type { AppendResult } from '../batches/append.ts'
+import type { PartitionLog } from '../partition/partition-log.ts'
+import { markerOf } from '../producers/producer-batch.ts'
 import { testTimestampMs } from './test-logs.ts'
 
 /** A marker as a transaction coordinator writes it. */

@@ -1,0 +1,162 @@
+import type { Disk } from '@ottla/platform'
+import type { Uuid } from '@ottla/protocol'
+import { StorageError } from '../errors.ts'
+import { readTextFile, replaceFile, writeUnsynced } from './atomic-file.ts'
+import { CLEAN_SHUTDOWN_MARK, joinPath, META_PROPERTIES, PARTITION_METADATA } from './disk-layout.ts'
+
+/**
+ * The small files that say whose a folder is: docs/formats/meta-properties.md, partition-metadata.md, and
+ * the mark of a clean stop in checkpoint-files.md.
+ */
+export interface MetaProperties {
+  readonly clusterId: string
+  readonly nodeId: number
+  /** Missing in folders from before directory ids. */
+  readonly directoryId: Uuid | undefined
+  /** Keys that we do not know, kept as they are. */
+  readonly others: ReadonlyMap<string, string>
+}
+
+/** A file that has lost what stood in it; one of another version does not count. */
+export class LostPropertiesError extends StorageError {
+  constructor(path: string, detail: string) {
+    super('corrupt', `${path}: ${detail}`)
+  }
+}
+
+const UUID = /^[A-Za-z0-9_-]{22}$/
+
+export async function readMetaProperties(disk: Disk, directory: string): Promise<MetaProperties | undefined> {
+  const text = await readTextFile(disk, joinPath(directory, META_PROPERTIES))
+  if (text === undefined) return undefined
+  return parseMetaProperties(text, joinPath(directory, META_PROPERTIES))
+}
+
+export async function writeMetaProperties(disk: Disk, directory: string, properties: MetaProperties): Promise<void> {
+  await replaceFile(disk, directory, META_PROPERTIES, formatMetaProperties(properties))
+}
+
+export function formatMetaProperties(properties: MetaProperties): string {
+  const entries = new Map(properties.others)
+  entries.set('cluster.id', properties.clusterId)
+  if (properties.directoryId !== undefined) entries.set('directory.id', properties.directoryId)
+  entries.set('node.id', String(properties.nodeId))
+  entries.set('version', '1')
+  let text = ''
+  for (const [key, value] of entries) text += `${escapeProperty(key, true)}=${escapeProperty(value, false)}\n`
+  return text
+}
+
+/** Tells the operator how to mend a directory whose owner is unknown. */
+export function wayToOwn(owner: { readonly nodeId: number; readonly clusterId: string | undefined }): string {
+  const cluster = owner.clusterId ?? 'ID, where ID is that of the other nodes; a single node may have any'
+  return (
+    `Put ${META_PROPERTIES} back from a copy, or write it with the lines version=1, node.id=${owner.nodeId} and ` +
+    `cluster.id=${cluster}`
+  )
+}
+
+/** `path` is only for the error. */
+export function parseMetaProperties(text: string, path: string): MetaProperties {
+  const entries = parseProperties(text)
+  const version = take(entries, 'version')
+  if (version === undefined) throw new LostPropertiesError(path, 'version is missing')
+  if (version !== '1') throw corrupt(path, `version is ${version}`)
+  const clusterId = take(entries, 'cluster.id')
+  if (clusterId === undefined || clusterId === '') throw new LostPropertiesError(path, 'cluster.id is missing')
+  const nodeText = take(entries, 'node.id')
+  if (nodeText === undefined || !/^\d{1,10}$/.test(nodeText)) {
+    throw new LostPropertiesError(path, `node.id is ${nodeText ?? 'missing'}`)
+  }
+  const directoryId = take(entries, 'directory.id')
+  if (directoryId !== undefined && !UUID.test(directoryId)) {
+    throw new LostPropertiesError(path, `directory.id is ${directoryId}`)
+  }
+  return { clusterId, nodeId: Number(nodeText), directoryId, others: entries }
+}
+
+/** `undefined` where there is no such file, or one that a loss of power or rot has left without what stood in it. */
+export async function readPartitionMetadata(disk: Disk, folder: string): Promise<Uuid | undefined> {
+  const path = joinPath(folder, PARTITION_METADATA)
+  const text = await readTextFile(disk, path)
+  if (text === undefined) return undefined
+  const match = /^version:\s*0\s*\n\s*topic_id:\s*([A-Za-z0-9_-]{22})\s*$/.exec(text)
+  if (match !== null) return match[1]!
+  const version = /^version:\s*(\d+)\s*\n/.exec(text)?.[1] ?? '0'
+  if (version !== '0') throw corrupt(path, `version is ${version}`)
+  return undefined
+}
+
+export async function writePartitionMetadata(disk: Disk, folder: string, topicId: Uuid): Promise<void> {
+  await replaceFile(disk, folder, PARTITION_METADATA, partitionMetadataOf(topicId))
+}
+
+/** For a new folder. `writePartitionMetadata` must follow before the folder gets records. */
+export async function draftPartitionMetadata(disk: Disk, folder: string, topicId: Uuid): Promise<void> {
+  await writeUnsynced(disk, joinPath(folder, PARTITION_METADATA), partitionMetadataOf(topicId))
+}
+
+function partitionMetadataOf(topicId: Uuid): string {
+  return `version: 0\ntopic_id: ${topicId}`
+}
+
+/**
+ * Takes the mark of a clean stop away and answers with the broker epoch in it; `undefined` where there is no
+ * mark. It goes before anything is written to the directory, so that a crash from here on is seen as one.
+ */
+export async function takeCleanShutdownMark(
+  disk: Disk,
+  directory: string,
+): Promise<{ brokerEpoch: number } | undefined> {
+  const path = joinPath(directory, CLEAN_SHUTDOWN_MARK)
+  const text = await readTextFile(disk, path)
+  if (text !== undefined) await disk.remove(path)
+  // Also without a mark: the previous start may have removed it and been killed before this sync. A power loss would
+  // then bring the mark back, and logs with torn writes would not be recovered.
+  await disk.syncDirectory(directory)
+  if (text === undefined) return undefined
+  // Brokers from before broker epochs leave an empty file.
+  if (text.trim() === '') return { brokerEpoch: -1 }
+  const match = /"brokerEpoch"\s*:\s*(-?\d+)\s*[,}]/.exec(text)
+  // Where the mark is damaged other files may be.
+  return match === null ? undefined : { brokerEpoch: Number(match[1]) }
+}
+
+export async function writeCleanShutdownMark(disk: Disk, directory: string, brokerEpoch: number): Promise<void> {
+  await replaceFile(disk, directory, CLEAN_SHUTDOWN_MARK, `{"version":0,"brokerEpoch":${brokerEpoch}}`)
+}
+
+function corrupt(path: string, detail: string): StorageError {
+  return new StorageError('corrupt', `${path}: ${detail}`)
+}
+
+function take(entries: Map<string, string>, key: string): string | undefined {
+  const value = entries.get(key)
+  entries.delete(key)
+  return value
+}
+
+/** As much of Java's property format as a program writes: one pair a line, comments, backslash escapes. */
+function parseProperties(text: string): Map<string, string> {
+  const entries = new Map<string, string>()
+  for (const line of text.split(/\r?\n/)) {
+    const match = /^\s*((?:\\.|[^\s=:\\])+)\s*[=:]?\s*(.*)$/.exec(line)
+    if (match === null || /^\s*[#!]/.test(line)) continue
+    entries.set(unescapeProperty(match[1]!), unescapeProperty(match[2]!))
+  }
+  return entries
+}
+
+function unescapeProperty(text: string): string {
+  return text.replace(/\\(u[0-9a-fA-F]{4}|.)/g, (_, code: string) => {
+    if (code.length === 5) return String.fromCharCode(Number.parseInt(code.slice(1), 16))
+    return { t: '\t', n: '\n', r: '\r', f: '\f' }[code] ?? code
+  })
+}
+
+function escapeProperty(text: string, isKey: boolean): string {
+  const escaped = text.replace(/[\\=:#!]/g, '\\$&').replace(/[^\x20-\x7e]/g, (character) => {
+    return `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`
+  })
+  return isKey ? escaped.replace(/ /g, '\\ ') : escaped.replace(/^ /, '\\ ')
+}

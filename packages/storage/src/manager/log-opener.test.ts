@@ -1,0 +1,108 @@
+import { type SimulatedNode, World } from '@ottla/platform/simulated'
+import { damageFile, fileDamages } from '@ottla/platform/testing'
+import type { Uuid } from '@ottla/protocol'
+import { describe, expect, test } from 'vitest'
+import { synchronousCodecs } from '../batches/batch-validator.ts'
+import { DEFAULT_STORAGE_CONFIG } from '../config.ts'
+import { fromClient, readAll, testBatch, testLogConfig, testTopicId } from '../testing/test-logs.ts'
+import { LogManager } from './log-manager.ts'
+
+const folder = '/a/t-0'
+const metadata = `${folder}/partition.metadata`
+
+async function started(node: SimulatedNode, topicIdFor?: () => Uuid | undefined): Promise<LogManager> {
+  const { disk, clock, random, logger } = node.platform
+  const manager = await LogManager.open({
+    disk,
+    clock,
+    random,
+    logger,
+    directories: ['/a', '/b'],
+    nodeId: 1,
+    clusterId: undefined,
+    unformatted: 'format',
+    config: DEFAULT_STORAGE_CONFIG,
+    codecs: synchronousCodecs,
+  })
+  await manager.openMetadataLog(testLogConfig)
+  await manager.openLogs(() => testLogConfig, topicIdFor)
+  return manager
+}
+
+/** A stopped node with a log of two batches in `/a`. */
+async function withLog(body: (node: SimulatedNode, written: Uint8Array, world: World) => Promise<void>): Promise<void> {
+  const world = new World(3)
+  const node = world.node('n')
+  await world.run(
+    async () => {
+      const manager = await started(node)
+      const directoryId = manager.directories[0]!.id
+      const identity = { topic: 't', topicId: testTopicId, partition: 0, config: testLogConfig }
+      const log = await manager.createLog({ ...identity, directoryId })
+      await log.append(testBatch(2), fromClient)
+      await log.append(testBatch(2), fromClient)
+      const { bytes } = await readAll(log)
+      await manager.shutdown({ brokerEpoch: 1 })
+      await body(node, bytes, world)
+    },
+    { limitMs: 604_800_000 },
+  )
+}
+
+const linesOf = (world: World) =>
+  world.log.lines().flatMap(({ level, message, fields }) => (level === 'info' ? [] : [{ level, message, fields }]))
+
+describe.each(fileDamages)('a folder whose partition.metadata is %s', (damage) => {
+  test('gets it back as the metadata log has it, with all its records and a warning', () =>
+    withLog(async (node, written, world) => {
+      await damageFile(node.platform.disk, metadata, damage)
+      const manager = await started(node, () => testTopicId)
+      expect((await readAll(manager.get(testTopicId, 0)!)).bytes).toEqual(written)
+      const message = 'partition.metadata is missing; rebuilt from the metadata log'
+      expect(linesOf(world)).toEqual([{ level: 'warn', message, fields: { path: folder, topicId: testTopicId } }])
+      await manager.shutdown({ brokerEpoch: 1 })
+      const again = await started(node)
+      expect((await readAll(again.get(testTopicId, 0)!)).bytes).toEqual(written)
+    }))
+
+  test('is left alone where the metadata log does not know it, and named with the way out', () =>
+    withLog(async (node, _, world) => {
+      await damageFile(node.platform.disk, metadata, damage)
+      const before = node.disk.volume.content(`${folder}/00000000000000000000.log`)
+      const manager = await started(node)
+      expect(manager.get(testTopicId, 0)).toBeUndefined()
+      expect(node.disk.volume.content(`${folder}/00000000000000000000.log`)).toEqual(before)
+      const [line, ...others] = linesOf(world)
+      expect([line?.level, line?.message, others]).toEqual(['error', 'log could not be opened', []])
+      expect(String(line!.fields.error)).toContain('/a/t-0 has records, and neither its partition.metadata nor')
+    }))
+})
+
+test('a partition.metadata of a later form is not written over', () =>
+  withLog(async (node, _, world) => {
+    const file = await node.platform.disk.open(metadata, 'create')
+    await file.write([Buffer.from('version: 1')], 0)
+    await started(node, () => testTopicId)
+    expect(String(linesOf(world)[0]!.fields.error)).toContain(`${metadata}: version is 1`)
+  }))
+
+test.each(fileDamages)('the copy of a moving log whose partition.metadata is %s is made anew', (damage) =>
+  withLog(async (node, written) => {
+    const manager = await started(node)
+    const log = manager.get(testTopicId, 0)!
+    manager.setMoveRate(0)
+    await manager.moveLog(log, '/b')
+    const copies = () => [...node.disk.volume.files()].filter(({ path }) => /^\/b\/t-0.*-future\/partition/.test(path))
+    while (copies().length === 0) await node.platform.clock.sleep(1)
+    await node.platform.clock.sleep(100)
+    await manager.shutdown({ brokerEpoch: 1 })
+    await damageFile(node.platform.disk, copies()[0]!.path, damage)
+    const again = await started(node)
+    const moving = again.get(testTopicId, 0)!
+    while (moving.directory === '/a') await node.platform.clock.sleep(1)
+    expect((await readAll(moving)).bytes).toEqual(written)
+    expect(again.directories.map(({ failure }) => failure)).toEqual([undefined, undefined])
+    await again.shutdown({ brokerEpoch: 1 })
+    expect(copies()).toEqual([])
+  }),
+)

@@ -1,0 +1,128 @@
+import { SeededRandom, World } from '@ottla/platform/simulated'
+import { batches } from '@ottla/protocol/record'
+import { expect, test } from 'vitest'
+import type { LogConfig } from '../config.ts'
+import { linkedBatch } from '../testing/linked-batch.ts'
+import { fromClient, openTestLog, readAll, testBatch, testEnvironment } from '../testing/test-logs.ts'
+import { appendMarker } from '../testing/transactions.ts'
+import type { PartitionLog } from './partition-log.ts'
+import type { ReadOptions } from './read.ts'
+
+interface Stage {
+  readonly log: PartitionLog
+  readonly cache: { isWarm: boolean }
+  readonly world: World
+  reopen(): Promise<PartitionLog>
+}
+
+/** The simulated disk has no page cache; here its files say that they are cached. */
+async function withLog(config: Partial<LogConfig>, body: (stage: Stage) => Promise<void>): Promise<void> {
+  const world = new World(3)
+  const { platform } = world.node('a')
+  const cache = { isWarm: true }
+  const openFile = platform.disk.open.bind(platform.disk)
+  platform.disk.open = async (path, mode) => Object.assign(await openFile(path, mode), { isCached: () => cache.isWarm })
+  await world.run(async () => {
+    const open = () => openTestLog(testEnvironment(platform, { recentBytesMax: 0 }), { config })
+    const log = await open()
+    await body({ log, cache, world, reopen: () => log.close().then(open) })
+  })
+}
+
+const all: ReadOptions = { offset: 0, maxBytes: 1_000_000, minOneBatch: true, upTo: 'high-watermark', takesRange: true }
+
+async function fill(log: PartitionLog, batchCount: number): Promise<void> {
+  for (let count = 0; count < batchCount; count += 1) await log.append(testBatch(10, { valueBytes: 2000 }), fromClient)
+  log.advanceHighWatermark(log.logEndOffset)
+}
+
+test.each([1, 2, 3, 4])('a range has the bytes that a read gives, seed %i', (seed) => {
+  const random = new SeededRandom(seed)
+  const config = { indexIntervalBytes: [1, 4096, 4096, 30_000][seed - 1]!, segmentSizeBytes: 700_000 }
+  return withLog(config, async ({ log }) => {
+    for (let count = 0; count < 300; count += 1) {
+      const valueBytes = random.chance(0.1) ? random.integer(12_000) : random.integer(500)
+      await log.append(testBatch(1 + random.integer(9), { valueBytes }), fromClient)
+    }
+    let rangeCount = 0
+    for (let offset = 0; offset < log.logEndOffset; offset += 1 + random.integer(20)) {
+      log.advanceHighWatermark(Math.min(log.logEndOffset, offset + random.integer(400)))
+      const options = { ...all, offset, maxBytes: 20_000 + random.integer(200_000) }
+      const { range, sizeBytes, hasMore } = await log.read(options)
+      if (range === undefined) continue
+      rangeCount += 1
+      const sent = Buffer.from(await range.read(0, range.length))
+      const read = await readAll(log, { offset, upTo: 'high-watermark' })
+      expect(sent.equals(read.bytes.subarray(0, sizeBytes))).toBe(true)
+      const whole = [...batches(sent)]
+      if (whole.length > 1) expect(sizeBytes).toBeLessThanOrEqual(options.maxBytes)
+      expect(whole.reduce((sum, batch) => sum + batch.sizeBytes, 0)).toBe(sizeBytes)
+      expect(hasMore).toBe(whole.at(-1)!.lastOffset + 1 < log.highWatermark)
+    }
+    expect(rangeCount).toBeGreaterThan(50)
+  })
+})
+
+test('a range ends at the high watermark for a follower too, because what is above may be truncated', () =>
+  withLog({}, async ({ log }) => {
+    await fill(log, 5)
+    const committedBytes = log.sizeBytes
+    for (let count = 0; count < 5; count += 1) await log.append(testBatch(10, { valueBytes: 2000 }), fromClient)
+    const { range, hasMore } = await log.read({ ...all, upTo: 'log-end' })
+    expect([range?.length, hasMore]).toEqual([committedBytes, true])
+  }))
+
+test('a reader of committed records is told what was aborted in a range', () =>
+  withLog({}, async ({ log }) => {
+    const producer = { producerId: 7, producerEpoch: 0, baseSequence: 0, isTransactional: true }
+    await log.append(testBatch(10, { valueBytes: 2000, ...producer }), fromClient)
+    await appendMarker(log, 'ABORT', 7)
+    await fill(log, 3)
+    const { range, abortedTransactions } = await log.read({ ...all, upTo: 'last-stable' })
+    expect(range).toBeDefined()
+    expect(abortedTransactions).toMatchObject([{ producerId: 7, firstOffset: 0 }])
+  }))
+
+test('records that are not cached are read, so that no socket waits for the disk', () =>
+  withLog({}, async ({ log, cache }) => {
+    await fill(log, 5)
+    cache.isWarm = false
+    expect(await log.read(all)).toMatchObject({ range: undefined, sizeBytes: log.sizeBytes })
+  }))
+
+test('a range that has waited reads at once only what is still cached', () =>
+  withLog({}, async ({ log, cache, world }) => {
+    await fill(log, 5)
+    const range = (await log.read(all)).range!
+    await world.sleep(1_000)
+    cache.isWarm = false
+    expect(range.readNow(10, 100)).toBeUndefined()
+    cache.isWarm = true
+    expect(range.readNow(10, 100)).toEqual(await range.read(10, 100))
+  }))
+
+test('no range holds a batch that may have linked blocks: a copied one, or one from before the start', () =>
+  withLog({}, async ({ log, reopen }) => {
+    await log.append(linkedBatch(), { leaderEpoch: 0, origin: 'controller' })
+    const behind = log.logEndOffset + 30
+    await fill(log, 8)
+    expect((await log.read(all)).range).toBeUndefined()
+    expect((await log.read({ ...all, offset: behind })).range).toBeDefined()
+    const again = await reopen()
+    again.advanceHighWatermark(again.logEndOffset)
+    expect((await again.read({ ...all, offset: behind })).range).toBeUndefined()
+  }))
+
+test('a range gives no bytes of a log that was truncated and written again, or closed', () =>
+  withLog({}, async ({ log }) => {
+    await fill(log, 5)
+    const first = (await log.read(all)).range!
+    await log.truncateTo(0)
+    await fill(log, 5)
+    expect(first.readNow(0, 100)).toBeUndefined()
+    await expect(first.read(0, 100)).rejects.toThrow(/was replaced/)
+    const second = (await log.read(all)).range!
+    await log.close()
+    expect(second.readNow(0, 100)).toBeUndefined()
+    await expect(second.read(0, 100)).rejects.toThrow(/is closed/)
+  }))

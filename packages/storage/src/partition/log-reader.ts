@@ -1,0 +1,341 @@
+import { DiskError, SharedMemory } from '@ottla/platform'
+import type { ErrorName } from '@ottla/protocol'
+import { BatchView, batchSizeAt, CorruptBatchError } from '@ottla/protocol/record'
+import { withoutLinkedBlocks } from '../batches/lz4-linked-blocks.ts'
+import { batchesWithin, type RecentRead } from '../batches/recent-batches.ts'
+import { StorageError, storageErrorNames, storageErrorOf } from '../errors.ts'
+import type { AbortedTransaction } from '../indexes/transaction-index.ts'
+import type { Segment } from '../segment/segment.ts'
+import { AbortedSearch, NONE_ABORTED } from './aborted-transactions.ts'
+import { findRange, HEADER_START_BYTES } from './file-range.ts'
+import type { LogState } from './log-state.ts'
+import { type ReadLimit, type ReadOptions, ReadResult } from './read.ts'
+
+/** Places where a reader has stopped and may go on: enough for the consumers of one partition. */
+const RESUME_POINTS = 16
+/** Read beyond the index entry where a reader begins: most batches begin within this. */
+const SLACK_BYTES = 8 * 1024
+/** Of one answer, whatever the reader asks for; a single larger batch is still given whole. */
+const READ_BYTES_MAX = 8 * 1024 * 1024
+
+const NO_CHUNKS: readonly Uint8Array[] = Object.freeze([])
+const NO_MEMORY: readonly SharedMemory[] = Object.freeze([])
+
+/** What was read, and what was aborted of it. */
+interface Found extends RecentRead {
+  readonly aborted: readonly AbortedTransaction[]
+}
+
+interface ResumePoint {
+  readonly offset: number
+  readonly segment: Segment
+  readonly position: number
+}
+
+/**
+ * Reads batches by offset: from memory what was written last, the rest from the files. An answer from a file is
+ * one read into one buffer, which is not copied again.
+ */
+export class LogReader {
+  readonly #state: LogState
+  #resumePoints: ResumePoint[] | undefined
+  #nextResumePoint = 0
+  /** Resume points are places in segments that were there then. */
+  #resumeVersion = 0
+
+  constructor(state: LogState) {
+    this.#state = state
+  }
+
+  async read(options: ReadOptions): Promise<ReadResult> {
+    const result = this.readFromMemory(options)
+    if (result !== undefined) return result
+    try {
+      const endOffset = this.endOffsetFor(options.upTo)
+      const found = await this.#readFromDisk(options, endOffset)
+      if (found === undefined) return this.#failed('OFFSET_OUT_OF_RANGE')
+      return this.#result(found, endOffset, found.aborted)
+    } catch (error) {
+      const { path, environment } = this.#state
+      const failure =
+        error instanceof CorruptBatchError
+          ? new StorageError('corrupt', `read ${path}: ${error.message}`, { cause: error })
+          : storageErrorOf(error, `read ${path}`)
+      environment.logger.warn({ path, kind: failure.kind, offset: options.offset, error }, 'read failed')
+      if (failure.kind === 'io') this.#state.fail(failure)
+      return this.#failed(storageErrorNames[failure.kind])
+    }
+  }
+
+  readFromMemory(options: ReadOptions): ReadResult | undefined {
+    const state = this.#state
+    const { offset } = options
+    if (state.failure !== undefined) return this.#failed(storageErrorNames[state.failure.kind])
+    if (offset < state.logStartOffset || offset > state.logEndOffset) return this.#failed('OFFSET_OUT_OF_RANGE')
+    const endOffset = this.endOffsetFor(options.upTo)
+    if (offset >= endOffset) return this.#result(nothingAt(offset), endOffset)
+    const found = state.recent.read(offset, endOffset, options.maxBytes, options.minOneBatch)
+    if (found === undefined) return options.takesRange ? this.#rangeFor(options, endOffset) : undefined
+    const aborted = this.#abortedNow(options, found.nextOffset)
+    if (aborted !== undefined) return this.#result(found, endOffset, aborted)
+    releaseAll(found)
+    return undefined
+  }
+
+  #rangeFor(options: ReadOptions, endOffset: number): ReadResult | undefined {
+    let found: ReturnType<typeof findRange>
+    try {
+      const maxBytes = Math.min(options.maxBytes, READ_BYTES_MAX)
+      found = findRange(this.#state, { offset: options.offset, endOffset, maxBytes, minOneBatch: options.minOneBatch })
+    } catch (error) {
+      // The read from the disk that follows meets the same damage, and reports it.
+      if (error instanceof CorruptBatchError || error instanceof DiskError) return undefined
+      throw error
+    }
+    const abortedTransactions = found && this.#abortedNow(options, found.nextOffset)
+    if (found === undefined || abortedTransactions === undefined) return undefined
+    const { range, nextOffset } = found
+    const hasMore = nextOffset < endOffset
+    return new ReadResult(this.#state, { range, sizeBytes: range.length, abortedTransactions, hasMore })
+  }
+
+  /** `undefined` where an index has to be loaded first. */
+  #abortedNow({ offset, upTo }: ReadOptions, nextOffset: number): readonly AbortedTransaction[] | undefined {
+    if (upTo !== 'last-stable') return NONE_ABORTED
+    const search = new AbortedSearch(this.#state, offset, nextOffset)
+    const loading = search.run()
+    if (loading === undefined) return search.found
+    // The read from the disk that follows waits for the same index, and learns of a failure.
+    loading.catch(() => undefined)
+    return undefined
+  }
+
+  endOffsetFor(limit: ReadLimit): number {
+    switch (limit) {
+      case 'high-watermark':
+        return this.#state.highWatermark
+      case 'last-stable':
+        return this.#state.lastStableOffset
+      case 'log-end':
+        return this.#state.logEndOffset
+    }
+  }
+
+  #failed(errorName: ErrorName): ReadResult {
+    return new ReadResult(this.#state, { errorName })
+  }
+
+  #result(found: RecentRead, endOffset: number, abortedTransactions = NONE_ABORTED): ReadResult {
+    const { chunks, sizeBytes, memory, nextOffset } = found
+    return new ReadResult(this.#state, {
+      chunks,
+      sizeBytes,
+      memory,
+      abortedTransactions,
+      hasMore: nextOffset < endOffset,
+    })
+  }
+
+  /** `undefined` where the offset has been deleted meanwhile. */
+  async #readFromDisk(options: ReadOptions, endOffset: number): Promise<Found | undefined> {
+    const { segments } = this.#state
+    let isIndexNew = false
+    for (;;) {
+      const { version } = segments
+      try {
+        const found = await this.#readSegments(options, endOffset)
+        if (found !== undefined && options.upTo !== 'last-stable') return { ...found, aborted: NONE_ABORTED }
+        const whole = found && (await this.#withAborted(found, options.offset, version))
+        if (whole !== undefined) return whole
+      } catch (error) {
+        // The file of a segment that was replaced or removed is closed some time after that.
+        if (segments.version === version) {
+          if (isIndexNew || !(error instanceof CorruptBatchError)) throw error
+          // An index that leads to the wrong place does not harm the records.
+          isIndexNew = await this.#remakeIndexes(options.offset)
+          if (!isIndexNew) throw error
+        }
+      }
+      if (options.offset < this.#state.logStartOffset) return undefined
+    }
+  }
+
+  async #remakeIndexes(offset: number): Promise<boolean> {
+    const { segments } = this.#state
+    this.#resumePoints = undefined
+    this.#nextResumePoint = 0
+    return (await segments.at(segments.indexFor(offset))?.remakeIndexes()) ?? false
+  }
+
+  /** Lets go of what was read unless it answers with it. */
+  async #withAborted(found: RecentRead, offset: number, version: number): Promise<Found | undefined> {
+    let aborted: readonly AbortedTransaction[] | undefined
+    try {
+      aborted = await this.#abortedOf(found, offset, version)
+      return aborted && { ...found, aborted }
+    } finally {
+      if (aborted === undefined) releaseAll(found)
+    }
+  }
+
+  /**
+   * `undefined` where the segments have changed. The batches were read from those that stood there before, and what
+   * stands in the log now may not name what was aborted of them any more.
+   */
+  async #abortedOf(
+    { nextOffset }: RecentRead,
+    offset: number,
+    version: number,
+  ): Promise<readonly AbortedTransaction[] | undefined> {
+    const state = this.#state
+    if (state.segments.version !== version) return undefined
+    const search = new AbortedSearch(state, offset, nextOffset)
+    for (let loading = search.run(); loading !== undefined; loading = search.run()) {
+      await loading
+      if (state.segments.version !== version) return undefined
+    }
+    return search.found
+  }
+
+  /** `undefined` where the segments have changed, so that what comes after the one looked at last is not the next. */
+  async #readSegments(options: ReadOptions, endOffset: number): Promise<RecentRead | undefined> {
+    const { segments } = this.#state
+    const { version } = segments
+    const { offset } = options
+    if (this.#resumeVersion !== version) {
+      this.#resumePoints = undefined
+      this.#nextResumePoint = 0
+      this.#resumeVersion = version
+    }
+    const resumed = this.#resumePoints?.find((point) => point.offset === offset)
+    let segment = resumed?.segment ?? segments.at(segments.indexFor(offset))
+    let position = resumed?.position
+    // Compaction may leave a segment without the wanted offset: the next batch then stands in a later one.
+    while (segment !== undefined && segment.baseOffset < endOffset) {
+      if (position === undefined) {
+        const sought = segment
+        position = await segment.withIndexes(() => sought.positionFor(offset))
+        if (segments.version !== version) return undefined
+      }
+      const found = await this.#readSegment(segment, position, position === resumed?.position, options, endOffset)
+      if (found !== undefined) return found
+      if (segments.version !== version) return undefined
+      segment = segments.after(segment)
+      position = undefined
+    }
+    return nothingAt(offset)
+  }
+
+  /** `undefined` where the segment has no batch that ends at or after the offset. */
+  async #readSegment(
+    segment: Segment,
+    start: number,
+    isExact: boolean,
+    options: ReadOptions,
+    endOffset: number,
+  ): Promise<RecentRead | undefined> {
+    const { pool } = this.#state.environment
+    const { offset, minOneBatch } = options
+    const maxBytes = Math.min(options.maxBytes, READ_BYTES_MAX)
+    let position = start
+    let wanted = Math.max(maxBytes, HEADER_START_BYTES) + (isExact ? 0 : SLACK_BYTES)
+    // Where it is known that a batch begins, a read ends there: what would be read of that batch is read in vain.
+    if (isExact) wanted = Math.max(segment.batchPlaceUpTo(start + maxBytes) - start, 0) || wanted
+    while (position < segment.sizeBytes) {
+      const sizeBytes = Math.min(wanted, segment.sizeBytes - position)
+      const buffer = pool.take(sizeBytes).subarray(0, sizeBytes)
+      const at = position
+      let read: number
+      let first: ReturnType<typeof firstBatch>
+      try {
+        read = await segment.withLog((file) => file.read(buffer, at))
+        if (at === start && start > 0 && !isExact) checkIndexedPlace(buffer, read, offset, segment.sizeBytes - at)
+        first = firstBatch(buffer, read, offset)
+        if (first.isComplete) {
+          const bytes = buffer.subarray(first.position, read)
+          const found = batchesWithin(bytes, { offset, endOffset, maxBytes, minOneBatch })
+          const { nextOffset, sizeBytes: foundBytes } = found
+          if (foundBytes > 0) this.#keepResumePoint(nextOffset, segment, at + first.position + foundBytes)
+          if (found.hasLinkedBlocks) {
+            const readable = await withoutLinkedBlocks(bytes.subarray(0, foundBytes), this.#state.environment.codecs)
+            pool.give(buffer)
+            return { chunks: [readable], sizeBytes: readable.length, nextOffset, memory: NO_MEMORY }
+          }
+          return this.#found(buffer, bytes.subarray(0, foundBytes), foundBytes > 0 ? nextOffset : offset)
+        }
+      } catch (error) {
+        pool.give(buffer)
+        throw error
+      }
+      pool.give(buffer)
+      if (first.position === 0 && read < wanted) return undefined
+      if (first.sizeBytes > maxBytes && !minOneBatch) return nothingAt(offset)
+      position += first.position
+      wanted = Math.max(first.sizeBytes, maxBytes, HEADER_START_BYTES)
+    }
+    return undefined
+  }
+
+  #found(buffer: Uint8Array, bytes: Uint8Array, nextOffset: number): RecentRead {
+    const { pool } = this.#state.environment
+    if (bytes.length > 0) {
+      return { chunks: [bytes], sizeBytes: bytes.length, nextOffset, memory: [new SharedMemory(pool, buffer, 1)] }
+    }
+    pool.give(buffer)
+    return nothingAt(nextOffset)
+  }
+
+  #keepResumePoint(offset: number, segment: Segment, position: number): void {
+    const { segments } = this.#state
+    // One that was replaced while it was read must not be found here again.
+    if (segments.at(segments.indexFor(segment.baseOffset)) !== segment) return
+    this.#resumePoints ??= []
+    const known = this.#resumePoints.findIndex((point) => point.offset === offset)
+    if (known >= 0) return
+    this.#resumePoints[this.#nextResumePoint] = { offset, segment, position }
+    this.#nextResumePoint = (this.#nextResumePoint + 1) % RESUME_POINTS
+  }
+}
+
+function nothingAt(nextOffset: number): RecentRead {
+  return { chunks: NO_CHUNKS, sizeBytes: 0, nextOffset, memory: NO_MEMORY }
+}
+
+function releaseAll({ memory }: RecentRead): void {
+  for (const each of memory) each.release()
+}
+
+/**
+ * An index leads to a batch that begins at the wanted offset or before it. From any other place records would be passed
+ * over without a word.
+ */
+function checkIndexedPlace(bytes: Uint8Array, end: number, offset: number, remainingBytes: number): void {
+  const sizeBytes = batchSizeAt(bytes, 0, end)
+  if (sizeBytes === undefined || sizeBytes > remainingBytes || new BatchView(bytes).baseOffset > offset) {
+    throw new CorruptBatchError('bad-length', 0, `no batch that begins at offset ${offset} or before it`)
+  }
+}
+
+/**
+ * The first batch in `bytes` that ends at or after `offset`. Where it is not all there, `position` says where to read
+ * on and `sizeBytes` how much is needed at least (0 where that is unknown).
+ */
+function firstBatch(
+  bytes: Uint8Array,
+  end: number,
+  offset: number,
+): { position: number; sizeBytes: number; isComplete: boolean } {
+  const view = new BatchView(bytes)
+  let position = 0
+  for (;;) {
+    const sizeBytes = batchSizeAt(bytes, position, end)
+    if (sizeBytes === undefined || Math.min(sizeBytes, HEADER_START_BYTES) > end - position) {
+      return { position, sizeBytes: 0, isComplete: false }
+    }
+    if (view.moveTo(position).lastOffset >= offset) {
+      return { position, sizeBytes, isComplete: position + sizeBytes <= end }
+    }
+    position += sizeBytes
+    if (position >= end) return { position, sizeBytes: 0, isComplete: false }
+  }
+}

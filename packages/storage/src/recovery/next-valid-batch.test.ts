@@ -1,0 +1,113 @@
+import type { DiskFile } from '@ottla/platform'
+import { SeededRandom, World } from '@ottla/platform/simulated'
+import { BatchView, LENGTH_AT, writeInt32, writeInt64 } from '@ottla/protocol/record'
+import { describe, expect, test } from 'vitest'
+import { joined, testBatch } from '../testing/test-logs.ts'
+import { findWholeBehind, hasUnwrittenSector } from './next-valid-batch.ts'
+
+const batchAt = (baseOffset: number, valueBytes = 100) => testBatch(2, { baseOffset, valueBytes })
+
+/** What `findWholeBehind` makes of a file with these bytes from `from` on, and how many bytes it reads for that. */
+async function foundIn(bytes: Uint8Array, from = 0, nextOffset = 0) {
+  const world = new World(1)
+  const { disk } = world.node('a').platform
+  return world.run(async () => {
+    const file = await disk.open('/f', 'create')
+    await file.write([bytes], 0)
+    let readBytes = 0
+    const counted = {
+      read: async (target: Uint8Array, position: number) => {
+        const read = await file.read(target, position)
+        readBytes += read
+        return read
+      },
+    } as DiskFile
+    return { whole: await findWholeBehind(counted, { from, to: bytes.length, nextOffset }), readBytes }
+  })
+}
+
+describe('behind damage', () => {
+  test('whole batches of any size are found, and what lies between them is not counted', async () => {
+    const sizes = [10, 20_000, 1_500_000, 30]
+    const batches = sizes.map((valueBytes, index) => batchAt(10 + index * 2, valueBytes))
+    const bytes = joined([
+      new Uint8Array(777).fill(9),
+      batches[0]!,
+      batches[1]!,
+      Uint8Array.of(2, 2, 2),
+      ...batches.slice(2),
+    ])
+    const { whole } = await foundIn(bytes, 5, 4)
+    const wholeBytes = batches.reduce((sum, { length }) => sum + length, 0)
+    expect(whole).toEqual({ position: 777, offset: 10, bytes: wholeBytes })
+  })
+
+  test('nothing is found where nothing is whole, or what is does not follow', async () => {
+    const torn = batchAt(0).subarray(0, -1)
+    expect((await foundIn(torn)).whole).toBeUndefined()
+    expect((await foundIn(joined([torn, batchAt(4)]), 0, 5)).whole).toBeUndefined()
+    expect((await foundIn(new Uint8Array(3_000_000))).whole).toBeUndefined()
+    expect((await foundIn(new Uint8Array(0))).whole).toBeUndefined()
+  })
+
+  test('many places that could each begin a batch up to the end of the file cost little more than one look at it', async () => {
+    // As the values of records may be. Each of these headers says that the rest of the file is one batch.
+    const bytes = new Uint8Array(2_000_000)
+    const header = batchAt(0).subarray(0, 61)
+    const claims = 300
+    for (let claim = 0; claim < claims; claim += 1) {
+      const at = claim * 61
+      bytes.set(header, at)
+      writeInt64(bytes, at, claim)
+      writeInt32(bytes, at + LENGTH_AT, bytes.length - at - 12)
+    }
+    const last = batchAt(1_000)
+    bytes.set(last, 1_000_000)
+    const { whole, readBytes } = await foundIn(bytes)
+    expect(whole).toEqual({ position: 1_000_000, offset: 1_000, bytes: last.length })
+    expect(readBytes).toBeLessThan(2 * bytes.length + claims * 2 * 4096 + 1_000_000)
+  })
+
+  test('a batch that says more than is there, or is of another magic, is passed over', async () => {
+    const random = new SeededRandom(2)
+    for (let round = 0; round < 30; round += 1) {
+      const [damaged, good] = [batchAt(0), batchAt(2)]
+      const at = random.integer(damaged.length)
+      damaged[at]! ^= 1 << random.integer(8)
+      const isNoticed = !(new BatchView(damaged).sizeBytes === damaged.length && new BatchView(damaged).isCrcValid())
+      const { whole } = await foundIn(joined([damaged, good]))
+      if (isNoticed) expect(whole).toEqual({ position: damaged.length, offset: 2, bytes: good.length })
+    }
+  })
+})
+
+describe('a sector that was never written', () => {
+  /** A batch at `from`, whose beginning up to the next sector is zero, and a whole one behind it. */
+  async function isFound(from: number, nextOffset: number, damage?: (bytes: Uint8Array) => void): Promise<boolean> {
+    const [missing, whole] = [batchAt(nextOffset), batchAt(nextOffset + 2)]
+    const bytes = joined([new Uint8Array(from).fill(9), missing, whole])
+    if (damage === undefined) bytes.fill(0, from, 512)
+    else damage(bytes)
+    const world = new World(1)
+    const { disk } = world.node('a').platform
+    return world.run(async () => {
+      const file = await disk.open('/f', 'create')
+      await file.write([bytes], 0)
+      return hasUnwrittenSector(file, { from, to: bytes.length, nextOffset }, from + missing.length)
+    })
+  }
+
+  test('is known by its zeros, be they no more than the offset of the missing batch', async () => {
+    expect(await isFound(450, 24)).toBe(true)
+    expect(await isFound(504, 24)).toBe(true)
+    expect(await isFound(505, 300)).toBe(true)
+  })
+
+  test('is not taken for one where an offset has these zeros anyway, or bits have flipped', async () => {
+    expect(await isFound(505, 24)).toBe(false)
+    const flip = (bytes: Uint8Array) => {
+      bytes[511]! ^= 1
+    }
+    expect(await isFound(504, 24, flip)).toBe(false)
+  })
+})
