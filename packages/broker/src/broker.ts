@@ -14,7 +14,7 @@ import type { OpenListener } from './node/node-listeners.ts'
 import { NodeMonitor } from './node/node-monitor.ts'
 import type { NodeParts } from './node/node-parts.ts'
 import { ObserverRole } from './node/observer-role.ts'
-import { observeFetchSessions, observeNode, observeReplicas } from './observe.ts'
+import { observeFetchSessions, observeNode, observeReplicas } from './node-gauges.ts'
 import type { AuthorizableRequest } from './security/authorizer.ts'
 import type { SocketServer } from './server/socket-server.ts'
 

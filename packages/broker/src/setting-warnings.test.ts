@@ -1,9 +1,9 @@
 import { errorNameOf } from '@ottla/protocol'
 import { incrementalAlterConfigsApi } from '@ottla/protocol/messages'
 import { expect, it } from 'vitest'
-import { ServedBroker } from './handlers/served-broker.ts'
 import { EMPTY_IMAGE } from './metadata/index.ts'
 import { warnOfSettings } from './setting-warnings.ts'
+import { ServedBroker } from './testing/served-broker.ts'
 
 const BROKER = 4
 const TOPIC = 2

@@ -7,8 +7,8 @@ import {
   supportWarnings,
   topicDefinition,
 } from './config/index.ts'
+import { describeResource, firstFew } from './log-metadata-changes.ts'
 import { ConfigResourceType, type MetadataImage, parseConfigKey } from './metadata/index.ts'
-import { describeResource, firstFew } from './metadata-news.ts'
 
 /**
  * Says of settings in the metadata what a start says of those in the file: which are not known, and which change

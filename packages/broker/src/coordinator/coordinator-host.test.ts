@@ -1,6 +1,6 @@
 import { findCoordinatorApi } from '@ottla/protocol/messages'
 import { expect, it } from 'vitest'
-import { ServedBroker } from '../handlers/served-broker.ts'
+import { ServedBroker } from '../testing/served-broker.ts'
 
 it('says in one line of the log that all partitions are loaded, at their making and at each start', async () => {
   const served = await ServedBroker.start('coordinator host', { 'offsets.topic.num.partitions': '7' })

@@ -7,7 +7,7 @@ import {
   syncGroupApi,
 } from '@ottla/protocol/messages'
 import { beforeAll, describe, expect, it } from 'vitest'
-import { ServedBroker } from '../handlers/served-broker.ts'
+import { ServedBroker } from '../testing/served-broker.ts'
 
 let served: ServedBroker
 beforeAll(async () => {

@@ -20,10 +20,10 @@ import {
 import { expect, it } from 'vitest'
 import { Partition } from '../replica/partition.ts'
 import { ReplicationQuota } from '../replica/replication-quota.ts'
-import { TestInSync } from '../replica/test-in-sync.ts'
+import { batchOf, type Conversation, RecordedLeader } from '../testing/recorded-leader.ts'
+import { TestInSync } from '../testing/test-in-sync.ts'
 import { testConfig } from '../testing/test-settings.ts'
 import { FollowedPartition } from './followed-partition.ts'
-import { batchOf, type Conversation, RecordedLeader } from './recorded-leader.ts'
 import { type LeaderConnection, ReplicaFetcher } from './replica-fetcher.ts'
 
 const TOPIC = '62CVufFbAod23_ZEY5Iqlg'

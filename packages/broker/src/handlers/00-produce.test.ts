@@ -2,7 +2,7 @@ import { errorCodes } from '@ottla/protocol'
 import { createTopicsApi, produceApi } from '@ottla/protocol/messages'
 import { BatchView, batches, MessageSetBuilder, RecordBatchBuilder } from '@ottla/protocol/record'
 import { beforeAll, describe, expect, it } from 'vitest'
-import { batchOf, RECORD_MS, ServedBroker, UNKNOWN_ID } from './served-broker.ts'
+import { batchOf, RECORD_MS, ServedBroker, UNKNOWN_ID } from '../testing/served-broker.ts'
 
 let served: ServedBroker
 beforeAll(async () => {

@@ -15,11 +15,11 @@ import type { ProducedRecords } from '../replica/replicas.ts'
 import type { Rights } from '../security/rights.ts'
 import type { RequestContext } from '../server/context.ts'
 import { CloseConnection, defineHandler, NO_RESPONSE } from '../server/handler.ts'
-import type { AskedPartition } from './asked-partition.ts'
-import { LeaderHints } from './current-leader.ts'
-import { isTransactional, refusalOfFirstBatch, refusalOfRecords } from './produced-records.ts'
-import { checkSchemas } from './produced-schemas.ts'
-import { admitTransaction, tellOfEndedTransaction } from './produced-transaction.ts'
+import { LeaderHints } from './data/current-leader.ts'
+import { isTransactional, refusalOfFirstBatch, refusalOfRecords } from './data/produced-records.ts'
+import { checkSchemas } from './data/produced-schemas.ts'
+import { admitTransaction, tellOfEndedTransaction } from './data/produced-transaction.ts'
+import type { AskedPartition } from './data/requested-partition.ts'
 
 /**
  * Produce. Every batch is handed to the log of its partition in the order of the request; then the next request of the

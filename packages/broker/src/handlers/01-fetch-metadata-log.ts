@@ -1,7 +1,7 @@
 import { errorCodes } from '@ottla/protocol'
 import { type FetchRequest, type FetchResponse, fetchApi } from '@ottla/protocol/messages'
 import { defineNodeHandler } from '../server/handler.ts'
-import { quorumHandler } from './quorum-handler.ts'
+import { quorumHandler } from './controller/quorum-handler.ts'
 
 /** Earlier versions have no fields for the leader, a diverging epoch or a snapshot. */
 const QUORUM_FROM = 12

@@ -2,7 +2,7 @@ import { errorCodes } from '@ottla/protocol'
 import { fetchApi } from '@ottla/protocol/messages'
 import { batches, RecordBatchBuilder } from '@ottla/protocol/record'
 import { beforeAll, describe, expect, it } from 'vitest'
-import { batchOf, RECORD_MS, ServedBroker } from './served-broker.ts'
+import { batchOf, RECORD_MS, ServedBroker } from '../testing/served-broker.ts'
 
 let served: ServedBroker
 beforeAll(async () => {

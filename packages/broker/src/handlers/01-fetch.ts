@@ -9,9 +9,9 @@ import type { FetchFromReplicas, FetchResult } from '../replica/replicas.ts'
 import { fetchedBytesOf } from '../replica/topic-meter.ts'
 import type { RequestContext } from '../server/context.ts'
 import { defineHandler } from '../server/handler.ts'
-import { ANSWER_BYTES_MAX, MEMORY_BACKOFF_MS } from './answer-size.ts'
-import { LeaderHints } from './current-leader.ts'
-import { convertForOldConsumer } from './old-consumer.ts'
+import { ANSWER_BYTES_MAX, MEMORY_BACKOFF_MS } from './admin/response-size.ts'
+import { LeaderHints } from './data/current-leader.ts'
+import { convertForOldConsumer } from './data/down-conversion.ts'
 
 type PartitionData = MessageInput<FetchResponse['responses'][number]['partitions'][number]>
 

@@ -2,7 +2,7 @@ import { errorCodes } from '@ottla/protocol'
 import { listOffsetsApi } from '@ottla/protocol/messages'
 import { RecordBatchBuilder } from '@ottla/protocol/record'
 import { beforeAll, describe, expect, it } from 'vitest'
-import { RECORD_MS, ServedBroker } from './served-broker.ts'
+import { RECORD_MS, ServedBroker } from '../testing/served-broker.ts'
 
 let served: ServedBroker
 beforeAll(async () => {

@@ -1,7 +1,7 @@
 import { errorNameOf, ZERO_UUID } from '@ottla/protocol'
 import { type MetadataRequest, metadataApi } from '@ottla/protocol/messages'
 import { beforeAll, describe, expect, it } from 'vitest'
-import { ServedBroker, UNKNOWN_ID } from './served-broker.ts'
+import { ServedBroker, UNKNOWN_ID } from '../testing/served-broker.ts'
 
 let served: ServedBroker
 let ordersId: string

@@ -20,8 +20,8 @@ import {
 import { CLUSTER_NAME } from '../security/authorizer.ts'
 import type { RequestContext } from '../server/context.ts'
 import { defineHandler } from '../server/handler.ts'
-import { OPERATIONS_NOT_ASKED } from './authorized-operations.ts'
-import { controllerContext } from './controller-context.ts'
+import { controllerContext } from './controller/controller-context.ts'
+import { OPERATIONS_NOT_ASKED } from './groups/authorized-operations.ts'
 
 type TopicResponse = MetadataResponse['topics'][number]
 type WantedTopic = NonNullable<MetadataRequest['topics']>[number]

@@ -6,7 +6,7 @@ import {
   offsetCommitApi,
 } from '@ottla/protocol/messages'
 import { defineHandler } from '../server/handler.ts'
-import { groupContext } from './group-context.ts'
+import { groupContext } from './groups/group-context.ts'
 
 const TOPIC_IDS_FROM = 10
 

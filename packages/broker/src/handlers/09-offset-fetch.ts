@@ -11,7 +11,7 @@ import type { TopicAccess } from '../access/topics.ts'
 import type { RequestContext } from '../server/context.ts'
 import { defineHandler } from '../server/handler.ts'
 import { ResponseBudget } from '../server/message-limits.ts'
-import { mapInChunks } from './in-chunks.ts'
+import { mapInChunks } from './admin/map-in-chunks.ts'
 
 const GROUPS_FROM = 8
 const TOPIC_IDS_FROM = 10

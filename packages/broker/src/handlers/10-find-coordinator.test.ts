@@ -1,7 +1,7 @@
 import { errorNameOf } from '@ottla/protocol'
 import { findCoordinatorApi, metadataApi } from '@ottla/protocol/messages'
 import { beforeAll, describe, expect, it } from 'vitest'
-import { ServedBroker, UNKNOWN_ID } from './served-broker.ts'
+import { ServedBroker, UNKNOWN_ID } from '../testing/served-broker.ts'
 
 let served: ServedBroker
 beforeAll(async () => {

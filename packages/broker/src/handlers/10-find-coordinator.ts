@@ -6,7 +6,7 @@ import { SHARE_GROUP_STATE } from '../metadata/internal-topic.ts'
 import { liveEndpoint } from '../metadata/partition-view.ts'
 import type { RequestContext } from '../server/context.ts'
 import { defineHandler } from '../server/handler.ts'
-import { mapInChunks } from './in-chunks.ts'
+import { mapInChunks } from './admin/map-in-chunks.ts'
 
 const KeyType = { GROUP: 0, TRANSACTION: 1, SHARE: 2 } as const
 const MANY_KEYS_FROM = 4

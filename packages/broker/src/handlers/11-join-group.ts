@@ -1,7 +1,7 @@
 import { errorCodes } from '@ottla/protocol'
 import { type JoinGroupRequest, type JoinGroupResponse, joinGroupApi } from '@ottla/protocol/messages'
 import { defineHandler } from '../server/handler.ts'
-import { groupContext } from './group-context.ts'
+import { groupContext } from './groups/group-context.ts'
 
 /** JoinGroup: answered when the generation that the member joins has begun, so possibly much later. */
 export const handler = defineHandler<JoinGroupRequest, JoinGroupResponse>({

@@ -1,6 +1,6 @@
 import { type SyncGroupRequest, type SyncGroupResponse, syncGroupApi } from '@ottla/protocol/messages'
 import { defineHandler } from '../server/handler.ts'
-import { groupContext } from './group-context.ts'
+import { groupContext } from './groups/group-context.ts'
 
 /** SyncGroup: the leader brings the assignment of a generation, and each member gets its part. */
 export const handler = defineHandler<SyncGroupRequest, SyncGroupResponse>({

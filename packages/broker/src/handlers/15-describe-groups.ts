@@ -1,8 +1,8 @@
 import { type DescribeGroupsRequest, type DescribeGroupsResponse, describeGroupsApi } from '@ottla/protocol/messages'
 import { defineHandler } from '../server/handler.ts'
-import { groupOperations } from './authorized-operations.ts'
-import { groupContext } from './group-context.ts'
-import { lagHistoryFor } from './lag-history.ts'
+import { groupOperations } from './groups/authorized-operations.ts'
+import { groupContext } from './groups/group-context.ts'
+import { lagHistoryFor } from './groups/lag-history.ts'
 
 /** DescribeGroups: the state and the members of classic groups. */
 export const handler = defineHandler<DescribeGroupsRequest, DescribeGroupsResponse>({

@@ -1,8 +1,8 @@
 import { apisByKey, errorCodes } from '@ottla/protocol'
 import { apiVersionsApi } from '@ottla/protocol/messages'
 import { expect, it } from 'vitest'
+import { ServedBroker } from '../testing/served-broker.ts'
 import { handlers } from './index.ts'
-import { ServedBroker } from './served-broker.ts'
 
 it('offers what is in the handler table, and nothing else', async () => {
   const served = await ServedBroker.start('api versions', {}, { telemetry: { clientMetrics() {} } })

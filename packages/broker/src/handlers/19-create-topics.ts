@@ -3,8 +3,8 @@ import { type CreateTopicsRequest, type CreateTopicsResponse, createTopicsApi } 
 import { sift } from '../access/authorized.ts'
 import type { Rights } from '../security/rights.ts'
 import { defineNodeHandler } from '../server/handler.ts'
-import { controllerContext } from './controller-context.ts'
-import { repeatedNames } from './repeated-names.ts'
+import { repeatedNames } from './admin/duplicate-names.ts'
+import { controllerContext } from './controller/controller-context.ts'
 
 type CreatedTopic = CreateTopicsResponse['topics'][number]
 

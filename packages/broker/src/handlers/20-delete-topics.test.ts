@@ -1,7 +1,7 @@
 import { errorNameOf } from '@ottla/protocol'
 import { deleteTopicsApi, metadataApi } from '@ottla/protocol/messages'
 import { beforeAll, describe, expect, it } from 'vitest'
-import { ServedBroker } from './served-broker.ts'
+import { ServedBroker } from '../testing/served-broker.ts'
 
 let served: ServedBroker
 beforeAll(async () => {

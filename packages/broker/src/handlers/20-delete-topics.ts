@@ -3,8 +3,8 @@ import { type DeleteTopicsRequest, type DeleteTopicsResponse, deleteTopicsApi } 
 import type { NodeAccess } from '../access/access.ts'
 import { sift } from '../access/authorized.ts'
 import { defineNodeHandler } from '../server/handler.ts'
-import { controllerContext } from './controller-context.ts'
-import { repeatedNames } from './repeated-names.ts'
+import { repeatedNames } from './admin/duplicate-names.ts'
+import { controllerContext } from './controller/controller-context.ts'
 
 type Wanted = DeleteTopicsRequest['topics'][number]
 type DeletedTopic = DeleteTopicsResponse['responses'][number]

@@ -1,7 +1,7 @@
 import { errorCodes } from '@ottla/protocol'
 import { deleteRecordsApi } from '@ottla/protocol/messages'
 import { beforeAll, describe, expect, it } from 'vitest'
-import { batchOf, ServedBroker } from './served-broker.ts'
+import { batchOf, ServedBroker } from '../testing/served-broker.ts'
 
 let served: ServedBroker
 beforeAll(async () => {

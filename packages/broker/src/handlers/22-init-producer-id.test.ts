@@ -1,7 +1,7 @@
 import { errorCodes, errorNameOf } from '@ottla/protocol'
 import { findCoordinatorApi, initProducerIdApi } from '@ottla/protocol/messages'
 import { expect, it } from 'vitest'
-import { ServedBroker } from './served-broker.ts'
+import { ServedBroker } from '../testing/served-broker.ts'
 
 it('gives every producer an id of its own, over restarts too', async () => {
   const served = await ServedBroker.start('producer ids')

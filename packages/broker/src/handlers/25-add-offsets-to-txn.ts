@@ -2,7 +2,7 @@ import { errorCodes } from '@ottla/protocol'
 import { type AddOffsetsToTxnRequest, type AddOffsetsToTxnResponse, addOffsetsToTxnApi } from '@ottla/protocol/messages'
 import { CONSUMER_OFFSETS } from '../metadata/internal-topic.ts'
 import { defineHandler } from '../server/handler.ts'
-import { asKnownBefore } from './transaction-errors.ts'
+import { asKnownBefore } from './data/transaction-errors.ts'
 
 const FENCED_FROM = 2
 

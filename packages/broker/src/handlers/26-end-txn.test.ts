@@ -15,7 +15,7 @@ import {
   writeTxnMarkersApi,
 } from '@ottla/protocol/messages'
 import { beforeAll, describe, expect, it } from 'vitest'
-import { batchOf, ServedBroker } from './served-broker.ts'
+import { batchOf, ServedBroker } from '../testing/served-broker.ts'
 
 const TOPICS = ['orders', 'payments']
 const READ_COMMITTED = { isolationLevel: 1 }

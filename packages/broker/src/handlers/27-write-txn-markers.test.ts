@@ -9,7 +9,7 @@ import {
   writeTxnMarkersApi,
 } from '@ottla/protocol/messages'
 import { beforeAll, describe, expect, it } from 'vitest'
-import { ServedBroker } from './served-broker.ts'
+import { ServedBroker } from '../testing/served-broker.ts'
 
 const CONSUMER_OFFSETS = '__consumer_offsets'
 

@@ -7,7 +7,7 @@ import {
 } from '@ottla/protocol/messages'
 import type { TransactionMarker, TransactionMarkers } from '../coordinator/transaction-markers.ts'
 import { defineHandler } from '../server/handler.ts'
-import { mapInChunks } from './in-chunks.ts'
+import { mapInChunks } from './admin/map-in-chunks.ts'
 
 /** Clients of this transaction version raise the epoch with each transaction. */
 const RAISING_VERSION = 2

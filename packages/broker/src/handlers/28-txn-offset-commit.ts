@@ -10,7 +10,7 @@ import type { AuthorizedTransactions } from '../access/transactions.ts'
 import { CONSUMER_OFFSETS } from '../metadata/internal-topic.ts'
 import type { RequestContext } from '../server/context.ts'
 import { defineHandler } from '../server/handler.ts'
-import { ofVerification } from './transaction-errors.ts'
+import { ofVerification } from './data/transaction-errors.ts'
 
 const LOADING_FROM = 2
 const ABORTABLE_FROM = 4

@@ -1,7 +1,7 @@
 import { errorCodes } from '@ottla/protocol'
 import { createAclsApi, deleteAclsApi, describeAclsApi } from '@ottla/protocol/messages'
 import { expect, it } from 'vitest'
-import { ServedBroker } from './served-broker.ts'
+import { ServedBroker } from '../testing/served-broker.ts'
 
 const filter = { resourceTypeFilter: 1, patternTypeFilter: 1, operation: 1, permissionType: 1 }
 const any = { ...filter, resourceNameFilter: null, principalFilter: null, hostFilter: null }

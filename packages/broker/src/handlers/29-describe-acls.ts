@@ -1,7 +1,7 @@
 import { type DescribeAclsRequest, type DescribeAclsResponse, describeAclsApi } from '@ottla/protocol/messages'
 import { matchesFilter } from '@ottla/security/acl'
 import { defineNodeHandler } from '../server/handler.ts'
-import { enforcesAcls, noAuthorizer, refuseUnknownFilter } from './acl-requests.ts'
+import { enforcesAcls, noAuthorizer, refuseUnknownFilter } from './admin/acl-requests.ts'
 
 /** DescribeAcls: the rules that a filter matches, grouped by resource pattern. */
 export const handler = defineNodeHandler<DescribeAclsRequest, DescribeAclsResponse>({

@@ -1,7 +1,7 @@
 import { type CreateAclsRequest, type CreateAclsResponse, createAclsApi } from '@ottla/protocol/messages'
 import { defineNodeHandler } from '../server/handler.ts'
-import { enforcesAcls, noAuthorizer, refuseUnknownKinds } from './acl-requests.ts'
-import { controllerContext } from './controller-context.ts'
+import { enforcesAcls, noAuthorizer, refuseUnknownKinds } from './admin/acl-requests.ts'
+import { controllerContext } from './controller/controller-context.ts'
 
 /** CreateAcls: the controller validates each rule and writes it to the metadata log. */
 export const handler = defineNodeHandler<CreateAclsRequest, CreateAclsResponse>({

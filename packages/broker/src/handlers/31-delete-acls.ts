@@ -1,7 +1,7 @@
 import { type DeleteAclsRequest, type DeleteAclsResponse, deleteAclsApi } from '@ottla/protocol/messages'
 import { defineNodeHandler } from '../server/handler.ts'
-import { enforcesAcls, noAuthorizer, refuseUnknownFilter } from './acl-requests.ts'
-import { controllerContext } from './controller-context.ts'
+import { enforcesAcls, noAuthorizer, refuseUnknownFilter } from './admin/acl-requests.ts'
+import { controllerContext } from './controller/controller-context.ts'
 
 /** DeleteAcls: the controller removes the rules that the filters match, and lists them. */
 export const handler = defineNodeHandler<DeleteAclsRequest, DeleteAclsResponse>({

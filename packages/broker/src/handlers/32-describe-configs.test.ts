@@ -1,7 +1,7 @@
 import { errorNameOf } from '@ottla/protocol'
 import { describeConfigsApi, incrementalAlterConfigsApi } from '@ottla/protocol/messages'
 import { beforeAll, describe, expect, it } from 'vitest'
-import { ServedBroker } from './served-broker.ts'
+import { ServedBroker } from '../testing/served-broker.ts'
 
 const [TOPIC, BROKER, BROKER_LOGGER, CLIENT_METRICS, GROUP] = [2, 4, 8, 16, 32] as const
 

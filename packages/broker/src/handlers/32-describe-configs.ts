@@ -16,7 +16,7 @@ import type { SettingTimes } from '../metadata/setting-times.ts'
 import type { NodeContext } from '../server/context.ts'
 import { defineNodeHandler } from '../server/handler.ts'
 import { ResponseBudget } from '../server/message-limits.ts'
-import { describeLoggers, isBrokerId } from './broker-logger.ts'
+import { describeLoggers, isBrokerId } from './admin/broker-logger.ts'
 
 type Resource = DescribeConfigsRequest['resources'][number]
 type Result = DescribeConfigsResponse['results'][number]

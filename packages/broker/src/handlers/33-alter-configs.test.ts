@@ -1,7 +1,7 @@
 import { errorNameOf } from '@ottla/protocol'
 import { alterConfigsApi, describeConfigsApi } from '@ottla/protocol/messages'
 import { describe, expect, it } from 'vitest'
-import { ServedBroker } from './served-broker.ts'
+import { ServedBroker } from '../testing/served-broker.ts'
 
 const [TOPIC, BROKER, BROKER_LOGGER] = [2, 4, 8] as const
 

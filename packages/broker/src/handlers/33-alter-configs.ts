@@ -2,9 +2,9 @@ import { type AlterConfigsRequest, type AlterConfigsResponse, alterConfigsApi } 
 import { applyReplacing } from '../config/alter.ts'
 import type { ConfigTarget } from '../config/index.ts'
 import { defineNodeHandler } from '../server/handler.ts'
-import { alterResources, failedResources, refuseBrokenListeners, refuseOtherBroker } from './altered-resources.ts'
-import { controllerContext } from './controller-context.ts'
-import { authorizeDeadLetters } from './dead-letter-settings.ts'
+import { alterResources, failedResources, refuseBrokenListeners, refuseOtherBroker } from './admin/altered-resources.ts'
+import { authorizeDeadLetters } from './admin/dead-letter-settings.ts'
+import { controllerContext } from './controller/controller-context.ts'
 
 /** AlterConfigs: replaces all settings of a resource. */
 export const handler = defineNodeHandler<AlterConfigsRequest, AlterConfigsResponse>({

@@ -1,7 +1,7 @@
 import { errorCodes } from '@ottla/protocol'
 import { alterReplicaLogDirsApi, describeLogDirsApi, incrementalAlterConfigsApi } from '@ottla/protocol/messages'
 import { expect, it } from 'vitest'
-import { batchOf, ServedBroker } from './served-broker.ts'
+import { batchOf, ServedBroker } from '../testing/served-broker.ts'
 
 const settings = { 'log.dirs': '/data,/other' }
 

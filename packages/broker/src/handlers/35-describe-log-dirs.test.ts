@@ -1,6 +1,6 @@
 import { describeLogDirsApi } from '@ottla/protocol/messages'
 import { expect, it } from 'vitest'
-import { batchOf, ServedBroker } from './served-broker.ts'
+import { batchOf, ServedBroker } from '../testing/served-broker.ts'
 
 it('shows the folders and what is in them', async () => {
   const served = await ServedBroker.start('log dirs')

@@ -1,7 +1,7 @@
 import { errorNameOf } from '@ottla/protocol'
 import { createPartitionsApi, metadataApi } from '@ottla/protocol/messages'
 import { describe, expect, it } from 'vitest'
-import { ServedBroker } from './served-broker.ts'
+import { ServedBroker } from '../testing/served-broker.ts'
 
 describe('CreatePartitions', () => {
   it('adds partitions, which have a leader when it answers', async () => {

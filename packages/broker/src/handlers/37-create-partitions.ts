@@ -6,8 +6,8 @@ import {
 } from '@ottla/protocol/messages'
 import { sift } from '../access/authorized.ts'
 import { defineNodeHandler } from '../server/handler.ts'
-import { controllerContext } from './controller-context.ts'
-import { repeatedNames } from './repeated-names.ts'
+import { repeatedNames } from './admin/duplicate-names.ts'
+import { controllerContext } from './controller/controller-context.ts'
 
 /** CreatePartitions: the controller's to do. */
 export const handler = defineNodeHandler<CreatePartitionsRequest, CreatePartitionsResponse>({

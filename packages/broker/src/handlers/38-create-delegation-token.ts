@@ -6,8 +6,8 @@ import {
 } from '@ottla/protocol/messages'
 import { ownerOf, partiesOf } from '../metadata/delegation-token.ts'
 import { defineNodeHandler } from '../server/handler.ts'
-import { controllerContext } from './controller-context.ts'
-import { tokensFor } from './token-requests.ts'
+import { tokensFor } from './admin/token-requests.ts'
+import { controllerContext } from './controller/controller-context.ts'
 
 /** CreateDelegationToken: a password that acts as its owner for a limited time (KIP-48). */
 export const handler = defineNodeHandler<CreateDelegationTokenRequest, CreateDelegationTokenResponse>({

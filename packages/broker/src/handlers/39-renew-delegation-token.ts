@@ -4,8 +4,8 @@ import {
   renewDelegationTokenApi,
 } from '@ottla/protocol/messages'
 import { defineNodeHandler } from '../server/handler.ts'
-import { controllerContext } from './controller-context.ts'
-import { failedExpiry, tokensFor } from './token-requests.ts'
+import { failedExpiry, tokensFor } from './admin/token-requests.ts'
+import { controllerContext } from './controller/controller-context.ts'
 
 /** RenewDelegationToken: postpones the expiry of a token, up to its maximum lifetime. */
 export const handler = defineNodeHandler<RenewDelegationTokenRequest, RenewDelegationTokenResponse>({

@@ -4,8 +4,8 @@ import {
   expireDelegationTokenApi,
 } from '@ottla/protocol/messages'
 import { defineNodeHandler } from '../server/handler.ts'
-import { controllerContext } from './controller-context.ts'
-import { failedExpiry, tokensFor } from './token-requests.ts'
+import { failedExpiry, tokensFor } from './admin/token-requests.ts'
+import { controllerContext } from './controller/controller-context.ts'
 
 /** ExpireDelegationToken: removes a token, or sets its expiry. */
 export const handler = defineNodeHandler<ExpireDelegationTokenRequest, ExpireDelegationTokenResponse>({

@@ -5,7 +5,7 @@ import {
 } from '@ottla/protocol/messages'
 import { partiesOf, partsOf, principalOf, requireTokenSecret, tokenHmac } from '../metadata/delegation-token.ts'
 import { defineNodeHandler } from '../server/handler.ts'
-import { tokensFor } from './token-requests.ts'
+import { tokensFor } from './admin/token-requests.ts'
 
 /** DescribeDelegationToken: the tokens that the caller may see. As in Kafka, `owners` matches requesters and renewers too. */
 export const handler = defineNodeHandler<DescribeDelegationTokenRequest, DescribeDelegationTokenResponse>({

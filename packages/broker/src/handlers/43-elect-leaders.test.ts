@@ -1,7 +1,7 @@
 import { errorCodes } from '@ottla/protocol'
 import { electLeadersApi } from '@ottla/protocol/messages'
 import { expect, it } from 'vitest'
-import { ServedBroker } from './served-broker.ts'
+import { ServedBroker } from '../testing/served-broker.ts'
 
 it('is answered in every version', async () => {
   const served = await ServedBroker.start('elections')

@@ -1,7 +1,7 @@
 import { type ElectLeadersRequest, type ElectLeadersResponse, electLeadersApi } from '@ottla/protocol/messages'
 import { failedElections } from '../controller/elections.ts'
 import { defineNodeHandler } from '../server/handler.ts'
-import { controllerContext } from './controller-context.ts'
+import { controllerContext } from './controller/controller-context.ts'
 
 /** ElectLeaders: the controller's to do. */
 export const handler = defineNodeHandler<ElectLeadersRequest, ElectLeadersResponse>({

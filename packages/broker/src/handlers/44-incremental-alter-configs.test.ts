@@ -1,7 +1,7 @@
 import { errorNameOf } from '@ottla/protocol'
 import { describeConfigsApi, incrementalAlterConfigsApi } from '@ottla/protocol/messages'
 import { beforeAll, describe, expect, it } from 'vitest'
-import { ServedBroker } from './served-broker.ts'
+import { ServedBroker } from '../testing/served-broker.ts'
 
 const [TOPIC, BROKER, BROKER_LOGGER] = [2, 4, 8] as const
 const [SET, DELETE, APPEND] = [0, 1, 2] as const

@@ -8,10 +8,10 @@ import type { ConfigTarget } from '../config/index.ts'
 import { ConfigResourceType } from '../metadata/image.ts'
 import type { NodeContext } from '../server/context.ts'
 import { defineNodeHandler } from '../server/handler.ts'
-import { alterResources, failedResources, refuseBrokenListeners, refuseOtherBroker } from './altered-resources.ts'
-import { alterLoggers } from './broker-logger.ts'
-import { controllerContext } from './controller-context.ts'
-import { authorizeDeadLetters } from './dead-letter-settings.ts'
+import { alterResources, failedResources, refuseBrokenListeners, refuseOtherBroker } from './admin/altered-resources.ts'
+import { alterLoggers } from './admin/broker-logger.ts'
+import { authorizeDeadLetters } from './admin/dead-letter-settings.ts'
+import { controllerContext } from './controller/controller-context.ts'
 
 type Resource = IncrementalAlterConfigsRequest['resources'][number]
 

@@ -5,7 +5,7 @@ import {
 } from '@ottla/protocol/messages'
 import { failedReassignments } from '../controller/reassignments.ts'
 import { defineNodeHandler } from '../server/handler.ts'
-import { controllerContext } from './controller-context.ts'
+import { controllerContext } from './controller/controller-context.ts'
 
 /** AlterPartitionReassignments: the controller's to do. */
 export const handler = defineNodeHandler<AlterPartitionReassignmentsRequest, AlterPartitionReassignmentsResponse>({

@@ -1,6 +1,6 @@
 import { listPartitionReassignmentsApi } from '@ottla/protocol/messages'
 import { expect, it } from 'vitest'
-import { ServedBroker } from './served-broker.ts'
+import { ServedBroker } from '../testing/served-broker.ts'
 
 it('is empty while nothing moves, whatever is asked for', async () => {
   const served = await ServedBroker.start('reassignments')

@@ -4,7 +4,7 @@ import {
   listPartitionReassignmentsApi,
 } from '@ottla/protocol/messages'
 import { defineNodeHandler } from '../server/handler.ts'
-import { lenientControllerContext } from './controller-context.ts'
+import { lenientControllerContext } from './controller/controller-context.ts'
 
 /** ListPartitionReassignments: the controller's to tell. */
 export const handler = defineNodeHandler<ListPartitionReassignmentsRequest, ListPartitionReassignmentsResponse>({

@@ -1,6 +1,6 @@
 import { alterClientQuotasApi, describeClientQuotasApi } from '@ottla/protocol/messages'
 import { expect, it } from 'vitest'
-import { ServedBroker } from './served-broker.ts'
+import { ServedBroker } from '../testing/served-broker.ts'
 
 it('keeps quotas over a restart', async () => {
   const served = await ServedBroker.start('quotas')

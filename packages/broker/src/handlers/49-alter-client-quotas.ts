@@ -4,7 +4,7 @@ import {
   alterClientQuotasApi,
 } from '@ottla/protocol/messages'
 import { defineNodeHandler } from '../server/handler.ts'
-import { controllerContext } from './controller-context.ts'
+import { controllerContext } from './controller/controller-context.ts'
 
 /** AlterClientQuotas: the controller keeps them, and each broker enforces them once it has the metadata. */
 export const handler = defineNodeHandler<AlterClientQuotasRequest, AlterClientQuotasResponse>({

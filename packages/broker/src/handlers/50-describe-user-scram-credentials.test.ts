@@ -3,8 +3,8 @@ import { describeDelegationTokenApi, describeUserScramCredentialsApi } from '@ot
 import { expect, it } from 'vitest'
 import { TestState } from '../controller/test-state.ts'
 import { metadataRecord } from '../metadata/record.ts'
+import { ServedBroker } from '../testing/served-broker.ts'
 import { handler } from './50-describe-user-scram-credentials.ts'
-import { ServedBroker } from './served-broker.ts'
 
 it('tells of mechanisms and iterations, and of users who have none', async () => {
   const { image } = new TestState([

@@ -4,7 +4,7 @@ import {
   alterUserScramCredentialsApi,
 } from '@ottla/protocol/messages'
 import { defineNodeHandler } from '../server/handler.ts'
-import { controllerContext } from './controller-context.ts'
+import { controllerContext } from './controller/controller-context.ts'
 
 /** AlterUserScramCredentials: by way of the controller, which keeps them. */
 export const handler = defineNodeHandler<AlterUserScramCredentialsRequest, AlterUserScramCredentialsResponse>({

@@ -1,5 +1,5 @@
 import { beginQuorumEpochApi } from '@ottla/protocol/messages'
-import { quorumHandler } from './quorum-handler.ts'
+import { quorumHandler } from './controller/quorum-handler.ts'
 
 /** BeginQuorumEpoch: a controller has been elected. */
 export const handler = quorumHandler(beginQuorumEpochApi, (errorCode) => ({ errorCode }))

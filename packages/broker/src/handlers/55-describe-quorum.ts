@@ -1,7 +1,7 @@
 import { errorNameOf, errorText } from '@ottla/protocol'
 import { type DescribeQuorumRequest, type DescribeQuorumResponse, describeQuorumApi } from '@ottla/protocol/messages'
 import { defineNodeHandler } from '../server/handler.ts'
-import { controllerContext } from './controller-context.ts'
+import { controllerContext } from './controller/controller-context.ts'
 
 /** DescribeQuorum: the voters of the metadata log, as the controller knows them. */
 export const handler = defineNodeHandler<DescribeQuorumRequest, DescribeQuorumResponse>({

@@ -8,7 +8,7 @@ import { MetadataDelta } from '../metadata/delta.ts'
 import { EMPTY_IMAGE, type MetadataImage } from '../metadata/image.ts'
 import { decodeBatches } from '../metadata/record-batch.ts'
 import { SimulatedBroker } from '../testing/index.ts'
-import { ServedBroker } from './served-broker.ts'
+import { ServedBroker } from '../testing/served-broker.ts'
 
 const SAFE_DOWNGRADE = 2
 

@@ -1,7 +1,7 @@
 import { errorNameOf, errorText } from '@ottla/protocol'
 import { type UpdateFeaturesRequest, type UpdateFeaturesResponse, updateFeaturesApi } from '@ottla/protocol/messages'
 import { defineNodeHandler } from '../server/handler.ts'
-import { lenientControllerContext } from './controller-context.ts'
+import { lenientControllerContext } from './controller/controller-context.ts'
 
 /** UpdateFeatures: the finalised levels of features, by way of the controller. */
 export const handler = defineNodeHandler<UpdateFeaturesRequest, UpdateFeaturesResponse>({

@@ -4,7 +4,7 @@ import { endpointOf, liveEndpoint } from '../metadata/partition-view.ts'
 import { CLUSTER_NAME } from '../security/authorizer.ts'
 import type { NodeContext } from '../server/context.ts'
 import { defineNodeHandler } from '../server/handler.ts'
-import { OPERATIONS_NOT_ASKED } from './authorized-operations.ts'
+import { OPERATIONS_NOT_ASKED } from './groups/authorized-operations.ts'
 
 const EndpointType = { BROKER: 1, CONTROLLER: 2 } as const
 const VERSION_WITH_TYPES = 1

@@ -2,7 +2,7 @@ import { errorCodes } from '@ottla/protocol'
 import { describeProducersApi, incrementalAlterConfigsApi } from '@ottla/protocol/messages'
 import { RecordBatchBuilder } from '@ottla/protocol/record'
 import { beforeAll, describe, expect, it } from 'vitest'
-import { batchOf, ServedBroker } from './served-broker.ts'
+import { batchOf, ServedBroker } from '../testing/served-broker.ts'
 
 /** When the simulated world begins. */
 const NOW_MS = Date.UTC(2026, 0, 1)

@@ -1,5 +1,5 @@
 import { brokerRegistrationApi } from '@ottla/protocol/messages'
-import { nodeRequestHandler } from './node-request-handler.ts'
+import { nodeRequestHandler } from './controller/node-request-handler.ts'
 
 /** BrokerRegistration: a broker has started. */
 export const handler = nodeRequestHandler(

@@ -5,7 +5,7 @@ import {
   unregisterBrokerApi,
 } from '@ottla/protocol/messages'
 import { defineNodeHandler } from '../server/handler.ts'
-import { controllerContext } from './controller-context.ts'
+import { controllerContext } from './controller/controller-context.ts'
 
 /** UnregisterBroker: the controller's to do. */
 export const handler = defineNodeHandler<UnregisterBrokerRequest, UnregisterBrokerResponse>({

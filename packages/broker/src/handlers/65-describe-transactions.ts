@@ -6,7 +6,7 @@ import {
 } from '@ottla/protocol/messages'
 import type { RequestContext } from '../server/context.ts'
 import { defineHandler } from '../server/handler.ts'
-import { mapInChunks } from './in-chunks.ts'
+import { mapInChunks } from './admin/map-in-chunks.ts'
 
 /** DescribeTransactions: what the coordinator knows of each transactional id. */
 export const handler = defineHandler<DescribeTransactionsRequest, DescribeTransactionsResponse>({

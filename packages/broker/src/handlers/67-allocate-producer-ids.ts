@@ -1,5 +1,5 @@
 import { allocateProducerIdsApi } from '@ottla/protocol/messages'
-import { nodeRequestHandler } from './node-request-handler.ts'
+import { nodeRequestHandler } from './controller/node-request-handler.ts'
 
 /** AllocateProducerIds: a broker wants ids for idempotent producers. */
 export const handler = nodeRequestHandler(

@@ -9,8 +9,8 @@ import {
 } from '@ottla/protocol/messages'
 import { describe, expect, it } from 'vitest'
 import type { Authorizer } from '../security/authorizer.ts'
-import { ScriptedAuthorizer } from '../security/scripted-authorizer.ts'
-import { ServedBroker } from './served-broker.ts'
+import { ScriptedAuthorizer } from '../testing/scripted-authorizer.ts'
+import { ServedBroker } from '../testing/served-broker.ts'
 
 async function start(
   seed: string,

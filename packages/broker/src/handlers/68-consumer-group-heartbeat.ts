@@ -4,8 +4,8 @@ import {
   consumerGroupHeartbeatApi,
 } from '@ottla/protocol/messages'
 import { defineHandler } from '../server/handler.ts'
-import { requireConsumerGroups } from './consumer-group-gate.ts'
-import { groupContext } from './group-context.ts'
+import { requireConsumerGroups } from './groups/consumer-group-gate.ts'
+import { groupContext } from './groups/group-context.ts'
 
 /** ConsumerGroupHeartbeat: all that a member of a group of the consumer protocol asks for (KIP-848). */
 export const handler = defineHandler<ConsumerGroupHeartbeatRequest, ConsumerGroupHeartbeatResponse>({

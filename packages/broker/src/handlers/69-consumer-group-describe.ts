@@ -6,9 +6,9 @@ import {
   consumerGroupDescribeApi,
 } from '@ottla/protocol/messages'
 import { defineHandler } from '../server/handler.ts'
-import { groupOperations } from './authorized-operations.ts'
-import { requireConsumerGroups } from './consumer-group-gate.ts'
-import { withoutHiddenTopics } from './hidden-topics.ts'
+import { withoutHiddenTopics } from './admin/hidden-topics.ts'
+import { groupOperations } from './groups/authorized-operations.ts'
+import { requireConsumerGroups } from './groups/consumer-group-gate.ts'
 
 type Group = MessageInput<ConsumerGroupDescribeResponseDescribedGroup>
 

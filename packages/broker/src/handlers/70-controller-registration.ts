@@ -1,5 +1,5 @@
 import { controllerRegistrationApi } from '@ottla/protocol/messages'
-import { nodeRequestHandler } from './node-request-handler.ts'
+import { nodeRequestHandler } from './controller/node-request-handler.ts'
 
 /** ControllerRegistration: a controller says where it can be reached. */
 export const handler = nodeRequestHandler(

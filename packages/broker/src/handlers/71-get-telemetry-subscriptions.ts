@@ -4,7 +4,7 @@ import {
   getTelemetrySubscriptionsApi,
 } from '@ottla/protocol/messages'
 import { defineHandler } from '../server/handler.ts'
-import { telemetryClientOf } from './telemetry-client.ts'
+import { telemetryClientOf } from './admin/telemetry-client.ts'
 
 /** GetTelemetrySubscriptions: which metrics the client is to push, and how often. As in Kafka it needs no right. */
 export const handler = defineHandler<GetTelemetrySubscriptionsRequest, GetTelemetrySubscriptionsResponse>({

@@ -1,5 +1,5 @@
 import { assignReplicasToDirsApi } from '@ottla/protocol/messages'
-import { nodeRequestHandler } from './node-request-handler.ts'
+import { nodeRequestHandler } from './controller/node-request-handler.ts'
 
 /** AssignReplicasToDirs: a broker says in which directories its replicas are. */
 export const handler = nodeRequestHandler(

@@ -1,7 +1,7 @@
 import { errorCodes } from '@ottla/protocol'
 import { incrementalAlterConfigsApi, listConfigResourcesApi } from '@ottla/protocol/messages'
 import { expect, it } from 'vitest'
-import { ServedBroker } from './served-broker.ts'
+import { ServedBroker } from '../testing/served-broker.ts'
 
 it('lists topics, brokers, and what has settings of its own', async () => {
   const served = await ServedBroker.start('resources')

@@ -10,7 +10,7 @@ import { isInternalTopic } from '../metadata/internal-topic.ts'
 import { liveBrokerIds, type PartitionView, partitionView } from '../metadata/partition-view.ts'
 import type { Rights } from '../security/rights.ts'
 import { defineHandler } from '../server/handler.ts'
-import { OPERATIONS_NOT_ASKED } from './authorized-operations.ts'
+import { OPERATIONS_NOT_ASKED } from './groups/authorized-operations.ts'
 
 type TopicResponse = DescribeTopicPartitionsResponse['topics'][number]
 

@@ -6,9 +6,9 @@ import {
 } from '@ottla/protocol/messages'
 import { ShareAccess } from '../access/share-groups.ts'
 import { defineHandler } from '../server/handler.ts'
-import { groupContext } from './group-context.ts'
-import { MEMBER_ID_LENGTH_MAX } from './share-exchange.ts'
-import { orRefusal, requireShareGroups } from './share-group-gate.ts'
+import { groupContext } from './groups/group-context.ts'
+import { MEMBER_ID_LENGTH_MAX } from './groups/share-exchange.ts'
+import { orRefusal, requireShareGroups } from './groups/share-group-gate.ts'
 
 /** ShareGroupHeartbeat: a member of a share group joins, stays or leaves, and hears of its partitions (KIP-932). */
 export const handler = defineHandler<ShareGroupHeartbeatRequest, ShareGroupHeartbeatResponse>({

@@ -6,9 +6,9 @@ import {
   shareGroupDescribeApi,
 } from '@ottla/protocol/messages'
 import { defineHandler } from '../server/handler.ts'
-import { groupOperations } from './authorized-operations.ts'
-import { withoutHiddenTopics } from './hidden-topics.ts'
-import { requireShareGroups } from './share-group-gate.ts'
+import { withoutHiddenTopics } from './admin/hidden-topics.ts'
+import { groupOperations } from './groups/authorized-operations.ts'
+import { requireShareGroups } from './groups/share-group-gate.ts'
 
 type Group = MessageInput<ShareGroupDescribeResponseDescribedGroup>
 

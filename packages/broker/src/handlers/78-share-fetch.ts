@@ -12,9 +12,9 @@ import type { RequestContext } from '../server/context.ts'
 import { defineHandler } from '../server/handler.ts'
 import type { SharePartition } from '../share/share-partition.ts'
 import { CLOSE_EPOCH, OPEN_EPOCH, type ShareSession } from '../share/share-sessions.ts'
-import { ANSWER_BYTES_MAX, MEMORY_BACKOFF_MS } from './answer-size.ts'
-import { ShareExchange } from './share-exchange.ts'
-import { errorFields, orRefusal } from './share-group-gate.ts'
+import { ANSWER_BYTES_MAX, MEMORY_BACKOFF_MS } from './admin/response-size.ts'
+import { ShareExchange } from './groups/share-exchange.ts'
+import { errorFields, orRefusal } from './groups/share-group-gate.ts'
 
 type Exchange = ShareExchange<MessageInput<ShareFetchResponsePartitionData>>
 

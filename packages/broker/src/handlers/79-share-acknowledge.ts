@@ -5,8 +5,8 @@ import {
 } from '@ottla/protocol/messages'
 import { defineHandler } from '../server/handler.ts'
 import { CLOSE_EPOCH } from '../share/share-sessions.ts'
-import { ShareExchange } from './share-exchange.ts'
-import { type ErrorFields, errorFields, orRefusal } from './share-group-gate.ts'
+import { ShareExchange } from './groups/share-exchange.ts'
+import { type ErrorFields, errorFields, orRefusal } from './groups/share-group-gate.ts'
 
 /** ShareAcknowledge: a member accepts, releases, rejects or renews records, and may close its session. */
 export const handler = defineHandler<ShareAcknowledgeRequest, ShareAcknowledgeResponse>({

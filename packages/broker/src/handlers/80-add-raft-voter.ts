@@ -1,6 +1,6 @@
 import { type AddRaftVoterRequest, type AddRaftVoterResponse, addRaftVoterApi } from '@ottla/protocol/messages'
 import { defineNodeHandler } from '../server/handler.ts'
-import { controllerContext } from './controller-context.ts'
+import { controllerContext } from './controller/controller-context.ts'
 
 /** AddRaftVoter: the controller's to do. */
 export const handler = defineNodeHandler<AddRaftVoterRequest, AddRaftVoterResponse>({

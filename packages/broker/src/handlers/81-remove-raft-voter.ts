@@ -1,6 +1,6 @@
 import { type RemoveRaftVoterRequest, type RemoveRaftVoterResponse, removeRaftVoterApi } from '@ottla/protocol/messages'
 import { defineNodeHandler } from '../server/handler.ts'
-import { controllerContext } from './controller-context.ts'
+import { controllerContext } from './controller/controller-context.ts'
 
 /** RemoveRaftVoter: the controller's to do. */
 export const handler = defineNodeHandler<RemoveRaftVoterRequest, RemoveRaftVoterResponse>({

@@ -1,5 +1,5 @@
 import { initializeShareGroupStateApi } from '@ottla/protocol/messages'
-import { shareStateHandler } from './share-state-handler.ts'
+import { shareStateHandler } from './groups/share-state-handler.ts'
 
 /** InitializeShareGroupState: a group coordinator creates or resets the state of share partitions. */
 export const handler = shareStateHandler(initializeShareGroupStateApi, (shard, id, { stateEpoch, startOffset }) =>

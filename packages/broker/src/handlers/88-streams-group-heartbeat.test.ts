@@ -8,8 +8,8 @@ import {
   streamsGroupHeartbeatApi,
 } from '@ottla/protocol/messages'
 import { describe, expect, it } from 'vitest'
-import { ScriptedAuthorizer } from '../security/scripted-authorizer.ts'
-import { ServedBroker } from './served-broker.ts'
+import { ScriptedAuthorizer } from '../testing/scripted-authorizer.ts'
+import { ServedBroker } from '../testing/served-broker.ts'
 
 type Request = MessageInput<StreamsGroupHeartbeatRequest>
 type Subtopology = NonNullable<NonNullable<Request['topology']>['subtopologies']>[number]

@@ -7,9 +7,9 @@ import {
 import { topicNameProblem } from '../controller/topic-name.ts'
 import { isInternalTopic } from '../metadata/internal-topic.ts'
 import { defineHandler } from '../server/handler.ts'
-import { groupContext } from './group-context.ts'
-import { requireStreamsGroups, topicsOfTopology } from './streams-group-rules.ts'
-import { createStreamsTopics } from './streams-topics.ts'
+import { groupContext } from './groups/group-context.ts'
+import { requireStreamsGroups, topicsOfTopology } from './groups/streams-group-rules.ts'
+import { createStreamsTopics } from './groups/streams-topics.ts'
 
 const MISSING_INTERNAL_TOPICS = 3
 

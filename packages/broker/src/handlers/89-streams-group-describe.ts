@@ -7,8 +7,8 @@ import {
 } from '@ottla/protocol/messages'
 import type { Access } from '../access/access.ts'
 import { defineHandler } from '../server/handler.ts'
-import { groupOperations } from './authorized-operations.ts'
-import { requireStreamsGroups, topicsOfTopology } from './streams-group-rules.ts'
+import { groupOperations } from './groups/authorized-operations.ts'
+import { requireStreamsGroups, topicsOfTopology } from './groups/streams-group-rules.ts'
 
 type Group = MessageInput<StreamsGroupDescribeResponseDescribedGroup>
 

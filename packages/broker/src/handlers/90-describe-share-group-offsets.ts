@@ -10,8 +10,8 @@ import { ShareAccess } from '../access/share-groups.ts'
 import { defineHandler } from '../server/handler.ts'
 import { ResponseBudget } from '../server/message-limits.ts'
 import { outcomeOf, type ShareGroupAdmin } from '../share/share-group-admin.ts'
-import { mapInChunks } from './in-chunks.ts'
-import { errorFields, requireShareGroups } from './share-group-gate.ts'
+import { mapInChunks } from './admin/map-in-chunks.ts'
+import { errorFields, requireShareGroups } from './groups/share-group-gate.ts'
 
 type AskedGroup = DescribeShareGroupOffsetsRequest['groups'][number]
 

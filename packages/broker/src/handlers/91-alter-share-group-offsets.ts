@@ -7,7 +7,7 @@ import {
 import type { AuthorizedTopic } from '../access/authorized.ts'
 import { ShareAccess } from '../access/share-groups.ts'
 import { defineHandler } from '../server/handler.ts'
-import { errorFields, orRefusal, requireShareGroups } from './share-group-gate.ts'
+import { errorFields, orRefusal, requireShareGroups } from './groups/share-group-gate.ts'
 
 type AskedPartition = AlterShareGroupOffsetsRequest['topics'][number]['partitions'][number]
 

@@ -6,7 +6,7 @@ import {
 } from '@ottla/protocol/messages'
 import { ShareAccess } from '../access/share-groups.ts'
 import { defineHandler } from '../server/handler.ts'
-import { errorFields, orRefusal, requireShareGroups } from './share-group-gate.ts'
+import { errorFields, orRefusal, requireShareGroups } from './groups/share-group-gate.ts'
 
 /** DeleteShareGroupOffsets: a share group without members forgets these topics. */
 export const handler = defineHandler<DeleteShareGroupOffsetsRequest, DeleteShareGroupOffsetsResponse>({

@@ -1,7 +1,7 @@
 import { type ApiSpec, errorNameOf, type MessageInput } from '@ottla/protocol'
 import * as messages from '@ottla/protocol/messages'
 import { beforeAll, expect, it } from 'vitest'
-import { ServedBroker } from './served-broker.ts'
+import { ServedBroker } from '../testing/served-broker.ts'
 
 let served: ServedBroker
 beforeAll(async () => {

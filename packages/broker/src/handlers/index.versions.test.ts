@@ -13,9 +13,9 @@ import * as messages from '@ottla/protocol/messages'
 import { beforeAll, expect, it } from 'vitest'
 import type { RequestContext } from '../server/context.ts'
 import { SimulatedCluster } from '../testing/index.ts'
+import { neededRights } from '../testing/required-permissions.ts'
+import { batchOf, UNKNOWN_ID } from '../testing/served-broker.ts'
 import { handlers, quorumHandlers } from './index.ts'
-import { neededRights } from './needed-rights.ts'
-import { batchOf, UNKNOWN_ID } from './served-broker.ts'
 
 type AnyApi = ApiSpec<unknown, unknown>
 

@@ -1,6 +1,6 @@
 import type { MetricRegistry } from '@ottla/platform'
 import { beforeAll, expect, it } from 'vitest'
-import { batchOf, ServedBroker } from '../handlers/served-broker.ts'
+import { batchOf, ServedBroker } from '../testing/served-broker.ts'
 import { BeanReader } from './bean-reader.ts'
 import { answerJolokia, type JolokiaAgent, jolokiaRequestOf } from './jolokia.ts'
 

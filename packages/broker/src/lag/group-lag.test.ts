@@ -3,8 +3,8 @@ import { World } from '@ottla/platform/simulated'
 import * as messages from '@ottla/protocol/messages'
 import { RecordBatchBuilder } from '@ottla/protocol/record'
 import { expect, it } from 'vitest'
-import { batchOf, ServedBroker } from '../handlers/served-broker.ts'
 import { type SimulatedBroker, SimulatedCluster } from '../testing/index.ts'
+import { batchOf, ServedBroker } from '../testing/served-broker.ts'
 
 const settings = {
   'metrics.listen': ':0',

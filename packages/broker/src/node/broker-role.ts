@@ -12,6 +12,7 @@ import { handlers } from '../handlers/index.ts'
 import { loggingAs } from '../instruments/log-levels.ts'
 import { once } from '../instruments/once.ts'
 import { LagWatch } from '../lag/lag-watch.ts'
+import { tellNews } from '../log-metadata-changes.ts'
 import { hasDirectories } from '../metadata/features.ts'
 import {
   ConfigResourceType,
@@ -22,7 +23,6 @@ import {
   type ImageChanges,
   type MetadataImage,
 } from '../metadata/index.ts'
-import { tellNews } from '../metadata-news.ts'
 import { monitorBroker } from '../monitoring/broker-monitor.ts'
 import { FetchSessions } from '../replica/fetch-sessions.ts'
 import { IsrChanges } from '../replica/isr-changes.ts'

@@ -13,7 +13,7 @@ import {
 import { nodeHandlers, quorumHandlers } from '../handlers/index.ts'
 import { loggingAs } from '../instruments/log-levels.ts'
 import { type MetadataImage, type MetadataPublisher, metadataLogConfig, metadataLogOn } from '../metadata/index.ts'
-import { observeQuorum } from '../observe.ts'
+import { observeQuorum } from '../node-gauges.ts'
 import { hasOthers } from '../quorum/has-others.ts'
 import { QuorumConnections } from '../quorum/quorum-connections.ts'
 import { QuorumMember } from '../quorum/quorum-member.ts'

@@ -4,9 +4,9 @@ import { errorCodes } from '@ottla/protocol'
 import { createAclsApi, deleteAclsApi, describeAclsApi, metadataApi } from '@ottla/protocol/messages'
 import { expect, it } from 'vitest'
 import { STANDARD_AUTHORIZER } from '../config/settings/authorization.ts'
-import { batchOf, ServedBroker } from '../handlers/served-broker.ts'
 import type { AuthorizeFunction } from '../security/custom-authorizer.ts'
 import { SimulatedCluster } from '../testing/index.ts'
+import { batchOf, ServedBroker } from '../testing/served-broker.ts'
 
 const settings = { 'authorizer.class.name': STANDARD_AUTHORIZER, 'allow.everyone.if.no.acl.found': 'true' }
 const { NONE, TOPIC_AUTHORIZATION_FAILED, INVALID_REQUEST, POLICY_VIOLATION } = errorCodes

@@ -1,7 +1,7 @@
 import { type Controller, ControllerChannel, controllerBehind } from '../controller/index.ts'
 import { type MetadataPublisher, metadataLogConfig, metadataLogOn } from '../metadata/index.ts'
 import { QuorumMetadata, stateBefore } from '../metadata/quorum-metadata.ts'
-import { observeQuorum } from '../observe.ts'
+import { observeQuorum } from '../node-gauges.ts'
 import { QuorumConnections } from '../quorum/quorum-connections.ts'
 import { QuorumMember } from '../quorum/quorum-member.ts'
 import type { Cluster } from './cluster.ts'

@@ -3,8 +3,8 @@ import { errorCodes } from '@ottla/protocol'
 import * as messages from '@ottla/protocol/messages'
 import { RecordBatchBuilder } from '@ottla/protocol/record'
 import { describe, expect, it } from 'vitest'
-import { RECORD_MS, ServedBroker } from '../handlers/served-broker.ts'
 import { SimulatedCluster } from '../testing/index.ts'
+import { RECORD_MS, ServedBroker } from '../testing/served-broker.ts'
 import { ClientQuotas } from './client-quotas.ts'
 
 const { NONE, THROTTLING_QUOTA_EXCEEDED, POLICY_VIOLATION } = errorCodes

@@ -9,12 +9,12 @@ import {
   synchronousCodecs,
 } from '@ottla/storage'
 import { describe, expect, it } from 'vitest'
+import { TestInSync } from '../testing/test-in-sync.ts'
 import { FetchWait } from './fetch-wait.ts'
 import { LocalReplicas } from './local-replicas.ts'
 import { Partition } from './partition.ts'
 import type { Reader } from './reader.ts'
 import type { FetchResult } from './replicas.ts'
-import { TestInSync } from './test-in-sync.ts'
 
 const BROKER = 1
 const topicId = '62CVufFbAod23_ZEY5Iqlg'

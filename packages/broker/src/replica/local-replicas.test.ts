@@ -8,7 +8,7 @@ import {
   type RecordBatchOptions,
 } from '@ottla/protocol/record'
 import { afterAll, beforeAll, beforeEach, expect, it, vi } from 'vitest'
-import { RECORD_MS, ServedBroker } from '../handlers/served-broker.ts'
+import { RECORD_MS, ServedBroker } from '../testing/served-broker.ts'
 
 /** Large enough for a frame of its own in the pool. */
 const VALUE_BYTES = 100_000

@@ -3,10 +3,10 @@ import { World } from '@ottla/platform/simulated'
 import { BatchView, RecordBatchBuilder } from '@ottla/protocol/record'
 import { DEFAULT_LOG_CONFIG, DEFAULT_STORAGE_CONFIG, LogManager, synchronousCodecs } from '@ottla/storage'
 import { describe, expect, it } from 'vitest'
+import { TestInSync } from '../testing/test-in-sync.ts'
 import { LocalReplicas } from './local-replicas.ts'
 import { Partition } from './partition.ts'
 import type { FetchResult } from './replicas.ts'
-import { TestInSync } from './test-in-sync.ts'
 
 const BROKER = 1
 const topicId = '62CVufFbAod23_ZEY5Iqlg'

@@ -11,8 +11,8 @@ import {
 } from '@ottla/storage'
 import { beforeAll, describe, expect, it } from 'vitest'
 import type { PartitionImage } from '../metadata/image.ts'
+import { TestInSync } from '../testing/test-in-sync.ts'
 import { Partition, type PartitionWatcher } from './partition.ts'
-import { TestInSync } from './test-in-sync.ts'
 
 beforeAll(loadSyncCodecs)
 

@@ -2,8 +2,8 @@ import { damageFile, fileDamages } from '@ottla/platform/testing'
 import { errorCodes } from '@ottla/protocol'
 import { createPartitionsApi, incrementalAlterConfigsApi } from '@ottla/protocol/messages'
 import { describe, expect, it } from 'vitest'
-import { batchOf, ServedBroker } from '../handlers/served-broker.ts'
 import { ConfigResourceType, EMPTY_IMAGE, type TopicImage } from '../metadata/image.ts'
+import { batchOf, ServedBroker } from '../testing/served-broker.ts'
 import { topicIdOfReplica } from './replica-metadata.ts'
 
 const TOPIC = 2

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
+import { ScriptedAuthorizer } from '../testing/scripted-authorizer.ts'
 import type { AuthorizableRequest } from './authorizer.ts'
 import { Rights } from './rights.ts'
-import { ScriptedAuthorizer } from './scripted-authorizer.ts'
 
 const request: AuthorizableRequest = {
   principal: 'User:ann',

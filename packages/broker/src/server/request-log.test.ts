@@ -1,7 +1,7 @@
 import { errorCodes } from '@ottla/protocol'
 import { incrementalAlterConfigsApi } from '@ottla/protocol/messages'
 import { expect, it } from 'vitest'
-import { batchOf, ServedBroker } from '../handlers/served-broker.ts'
+import { batchOf, ServedBroker } from '../testing/served-broker.ts'
 
 const [BROKER, BROKER_LOGGER] = [4, 8]
 

@@ -6,7 +6,7 @@ import {
   pushTelemetryApi,
 } from '@ottla/protocol/messages'
 import { expect, it } from 'vitest'
-import { ServedBroker } from '../handlers/served-broker.ts'
+import { ServedBroker } from '../testing/served-broker.ts'
 
 async function telemetryBroker() {
   const pushed: object[] = []

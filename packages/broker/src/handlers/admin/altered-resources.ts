@@ -1,0 +1,96 @@
+import { KafkaError } from '@ottla/protocol'
+import type { NodeAccess } from '../../access/access.ts'
+import type { Authorized } from '../../access/authorized.ts'
+import type { ConfigOutcome, ConfigTarget } from '../../config/alter.ts'
+import { ConfigResourceType } from '../../metadata/image.ts'
+import type { NodeContext } from '../../server/context.ts'
+
+interface Resource {
+  readonly resourceType: number
+  readonly resourceName: string
+}
+
+export interface AlteredResource extends Resource {
+  readonly errorCode: number
+  readonly errorMessage: string | null
+}
+
+/**
+ * Settings of one broker are altered by that broker alone: only it can tell whether it can act on them. Throws for those of
+ * another. A controller that is asked itself takes those of every node.
+ */
+export function refuseOtherBroker({ resourceType, resourceName }: Resource, { broker }: NodeContext): undefined {
+  if (resourceType !== ConfigResourceType.BROKER || resourceName === '' || broker.apis.listener === 'controller') return
+  if (resourceName !== String(broker.brokerId)) {
+    throw new KafkaError('INVALID_REQUEST', `this is broker ${broker.brokerId} and not ${resourceName}`)
+  }
+}
+
+/**
+ * Throws where a listener of this broker could not work with the outcome of a change, such as with a key store that does not open.
+ * A change that is wrong in another way is left to the controller.
+ */
+export async function refuseBrokenListeners(
+  { resourceType, resourceName }: Resource,
+  { broker }: NodeContext,
+  change: { readonly own: ReadonlyMap<string, string>; readonly apply: (target: ConfigTarget) => ConfigOutcome },
+): Promise<undefined> {
+  if (resourceType !== ConfigResourceType.BROKER || resourceName === '' || broker.validateListeners === undefined)
+    return
+  const outcome = change.apply({ scope: 'broker', broker: broker.config, current: change.own })
+  if (!('changes' in outcome)) return
+  const texts = [...new Map([...change.own, ...outcome.changes])]
+  const after = new Map(texts.filter((entry): entry is [string, string] => entry[1] !== null))
+  await broker.validateListeners(after).catch((error: Error) => {
+    throw new KafkaError('INVALID_REQUEST', error.message, { cause: error })
+  })
+}
+
+/**
+ * Answers each resource of a request, in its order: `answerHere` decides what this broker can decide by
+ * itself (by throwing, or by answering), and what it leaves goes to the controller in one request.
+ */
+export async function alterResources<Altered extends Resource>(
+  resources: readonly Altered[],
+  access: NodeAccess,
+  answerHere: (resource: Altered, own: ReadonlyMap<string, string>) => 'done' | undefined | Promise<undefined>,
+  forward: (rest: Authorized<Altered>[]) => Promise<readonly AlteredResource[]>,
+): Promise<AlteredResource[]> {
+  const answerOf = async (resource: Altered): Promise<AlteredResource | Authorized<Altered>> => {
+    const { resourceType, resourceName } = resource
+    try {
+      const { resource: authorized, own } = access.settings('ALTER_CONFIGS', resource)
+      return (await answerHere(resource, own)) === 'done'
+        ? { resourceType, resourceName, errorCode: 0, errorMessage: null }
+        : authorized
+    } catch (error) {
+      if (!(error instanceof KafkaError)) throw error
+      return { resourceType, resourceName, errorCode: error.code, errorMessage: error.message }
+    }
+  }
+  const answers: (AlteredResource | Authorized<Altered>)[] = []
+  for (const resource of resources) answers.push(await answerOf(resource))
+  const rest = answers.filter((answer): answer is Authorized<Altered> => !isAnswer(answer))
+  // The controller answers every resource, in the order of its request.
+  const forwarded = (rest.length === 0 ? [] : await forward(rest))[Symbol.iterator]()
+  return answers.map((answer) => (isAnswer(answer) ? answer : forwarded.next().value!))
+}
+
+function isAnswer(answer: Resource): answer is AlteredResource {
+  return 'errorCode' in answer
+}
+
+export function failedResources(
+  resources: readonly Resource[],
+  errorCode: number,
+  errorMessage: string | null,
+): { responses: AlteredResource[] } {
+  return {
+    responses: resources.map(({ resourceType, resourceName }) => ({
+      resourceType,
+      resourceName,
+      errorCode,
+      errorMessage,
+    })),
+  }
+}

@@ -1,0 +1,75 @@
+import { KafkaError } from '@ottla/protocol'
+import type { IncrementalAlterConfigsRequest } from '@ottla/protocol/messages'
+import { configOperations, configSources, type DescribedSetting } from '../../config/index.ts'
+import { type LevelName, levelNames, loggerNames, ROOT_LOGGER } from '../../instruments/log-levels.ts'
+import type { NodeContext } from '../../server/context.ts'
+
+type Resource = IncrementalAlterConfigsRequest['resources'][number]
+
+/** Whether a name is the number of a broker, however it is written. */
+export function isBrokerId(resourceName: string, brokerId: number): boolean {
+  return /^[+-]?\d+$/.test(resourceName) && Number(resourceName) === brokerId
+}
+
+/** The loggers of this node as settings; all of them where `names` is null. */
+export function describeLoggers(
+  resourceName: string,
+  names: readonly string[] | null,
+  context: NodeContext,
+): DescribedSetting[] {
+  refuseOtherLogger(resourceName, context)
+  const { logLevels } = context.access.cluster('DESCRIBE_CONFIGS')
+  return loggerNames
+    .filter((name) => names === null || names.includes(name))
+    .map((name) => ({
+      name,
+      value: logLevels.levelOf(name),
+      isReadOnly: false,
+      isSensitive: false,
+      isDefault: false,
+      source: configSources.dynamicBrokerLogger,
+      type: 0,
+      documentation: 'The lowest level that this logger writes.',
+      synonyms: [],
+    }))
+}
+
+/** Changes all levels of the resource, or throws and changes none. They last until the node stops. */
+export function alterLoggers({ resourceName, configs }: Resource, validateOnly: boolean, context: NodeContext): void {
+  refuseOtherLogger(resourceName, context)
+  const { logLevels, logger } = context.access.cluster('ALTER_CONFIGS')
+  const levels = new Map(configs.map((change) => [change.name, levelAfter(change)]))
+  if (levels.size < configs.length) throw new KafkaError('INVALID_REQUEST', 'a logger is in the request twice')
+  if (validateOnly) return
+  for (const [name, level] of levels) {
+    logger.info(
+      { name, newLevel: level ?? 'inherited', principal: context.principal },
+      'changing the level of a logger',
+    )
+    logLevels.set(name, level)
+  }
+}
+
+function levelAfter({ name, configOperation, value }: Resource['configs'][number]): LevelName | undefined {
+  if (configOperation !== configOperations.set && configOperation !== configOperations.delete) {
+    throw new KafkaError('INVALID_REQUEST', 'the level of a logger can only be set or deleted')
+  }
+  if (!loggerNames.includes(name)) {
+    throw new KafkaError('INVALID_CONFIG', `there is no logger ${name}, only ${loggerNames.join(', ')}`)
+  }
+  if (configOperation === configOperations.delete) {
+    if (name === ROOT_LOGGER) throw new KafkaError('INVALID_REQUEST', 'the level of the root logger cannot be deleted')
+    return undefined
+  }
+  if (value === null) throw new KafkaError('INVALID_REQUEST', `null is not a valid level for ${name}`)
+  const level = levelNames.find((known) => known === value)
+  if (level !== undefined) return level
+  throw new KafkaError('INVALID_CONFIG', `${value} is not a valid level for ${name}; use ${levelNames.join(', ')}`)
+}
+
+/** Each node answers for its own log. */
+function refuseOtherLogger(resourceName: string, { broker }: NodeContext): void {
+  if (!isBrokerId(resourceName, broker.brokerId)) {
+    throw new KafkaError('INVALID_REQUEST', `this is broker ${broker.brokerId} and not '${resourceName}'`)
+  }
+}

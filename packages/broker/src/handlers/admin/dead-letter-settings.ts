@@ -1,0 +1,38 @@
+import { KafkaError } from '@ottla/protocol'
+import type { ConfigOutcome, ConfigTarget } from '../../config/index.ts'
+import { resolveShareGroupConfig } from '../../config/share-group-config.ts'
+import { ConfigResourceType } from '../../metadata/image.ts'
+import { isReservedTopic } from '../../metadata/internal-topic.ts'
+import type { NodeContext } from '../../server/context.ts'
+
+/**
+ * The broker writes dead letters with its own permissions. So the caller who names the topic, or who has records copied into it,
+ * needs WRITE on it. Throws a `KafkaError` otherwise. A change that is invalid in another way is left to the controller.
+ */
+export function authorizeDeadLetters(
+  { resourceType }: { readonly resourceType: number },
+  { access, broker: { config } }: NodeContext,
+  {
+    own,
+    apply,
+  }: { readonly own: ReadonlyMap<string, string>; readonly apply: (target: ConfigTarget) => ConfigOutcome },
+): undefined {
+  if (resourceType !== ConfigResourceType.GROUP) return
+  const outcome = apply({ scope: 'group', broker: config, current: own })
+  if (!('changes' in outcome)) return
+  const texts = [...new Map([...own, ...outcome.changes])]
+  const before = resolveShareGroupConfig(config, own)
+  const after = resolveShareGroupConfig(
+    config,
+    new Map(texts.filter((entry): entry is [string, string] => entry[1] !== null)),
+  )
+  const topic = after.deadLetterTopic
+  const writesMore = topic !== before.deadLetterTopic || (after.copiesDeadRecords && !before.copiesDeadRecords)
+  if (topic === '' || !writesMore) return
+  if (isReservedTopic(topic, config)) {
+    throw new KafkaError('INVALID_CONFIG', `The internal topic ${topic} cannot be a dead letter topic.`)
+  }
+  if (!access.rights.may('WRITE', 'TOPIC', topic)) {
+    throw new KafkaError('TOPIC_AUTHORIZATION_FAILED', `Sending dead letters to ${topic} needs WRITE on that topic.`)
+  }
+}

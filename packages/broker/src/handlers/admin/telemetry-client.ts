@@ -1,0 +1,16 @@
+import { boundedName } from '../../instruments/recent-map.ts'
+import type { RequestContext } from '../../server/context.ts'
+import type { ClientProperties } from '../../telemetry/subscriptions.ts'
+
+/** The caller under the names of KIP-714, by which subscriptions select clients. */
+export function telemetryClientOf({ connection, clientId, principal, broker }: RequestContext): ClientProperties {
+  return {
+    client_id: boundedName(clientId ?? ''),
+    client_software_name: boundedName(connection.clientSoftwareName),
+    client_software_version: boundedName(connection.clientSoftwareVersion),
+    client_source_address: connection.remote.host,
+    client_source_port: String(connection.remote.port),
+    principal,
+    node_id: String(broker.brokerId),
+  }
+}

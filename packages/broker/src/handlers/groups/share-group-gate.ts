@@ -1,0 +1,33 @@
+import { type ErrorName, errorCodes, errorNameOf, errorText, KafkaError } from '@ottla/protocol'
+import type { OpenServices } from '../../access/broker-services.ts'
+import { SHARE_VERSION } from '../../metadata/features.ts'
+
+const DISABLED = 'Share groups are not enabled. Enable them with: ottla features upgrade --feature share.version=1'
+
+/** Throws UNSUPPORTED_VERSION while the cluster has no share groups. */
+export function requireShareGroups({ metadata }: OpenServices): void {
+  if ((metadata.image.features.get(SHARE_VERSION) ?? 0) < 1) throw new KafkaError('UNSUPPORTED_VERSION', DISABLED)
+}
+
+export interface ErrorFields {
+  readonly errorCode: number
+  readonly errorMessage: string | null
+}
+
+/** An outcome as the responses of share groups have it. */
+export function errorFields(error: KafkaError | ErrorName | number | undefined): ErrorFields {
+  if (error === undefined) return { errorCode: errorCodes.NONE, errorMessage: null }
+  if (error instanceof KafkaError) return { errorCode: error.code, errorMessage: error.message }
+  const errorName = typeof error === 'number' ? errorNameOf(error) : error
+  return { errorCode: errorCodes[errorName], errorMessage: errorText(errorName) }
+}
+
+/** The response, or the `KafkaError` of the whole request. Its text goes with it where that says more than the code. */
+export async function orRefusal<Response>(answer: () => Promise<Response>): Promise<Response | ErrorFields> {
+  try {
+    return await answer()
+  } catch (error) {
+    if (!(error instanceof KafkaError) || error.message === errorText(error.errorName)) throw error
+    return errorFields(error)
+  }
+}

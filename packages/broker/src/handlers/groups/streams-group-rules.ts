@@ -1,0 +1,26 @@
+import { KafkaError } from '@ottla/protocol'
+import type { OpenServices } from '../../access/broker-services.ts'
+import { STREAMS_VERSION } from '../../metadata/features.ts'
+
+/** Throws UNSUPPORTED_VERSION while the cluster, or this broker, has no streams groups. */
+export function requireStreamsGroups({ config, metadata }: OpenServices): void {
+  const isEnabled = config.groupCoordinatorRebalanceProtocols.some((name) => name === 'streams')
+  if (!isEnabled || (metadata.image.features.get(STREAMS_VERSION) ?? 0) < 1) throw new KafkaError('UNSUPPORTED_VERSION')
+}
+
+interface Subtopology {
+  readonly sourceTopics?: readonly string[]
+  readonly repartitionSinkTopics?: readonly string[]
+  readonly repartitionSourceTopics?: readonly { readonly name?: string }[]
+  readonly stateChangelogTopics?: readonly { readonly name?: string }[]
+}
+
+/** Every topic that a topology names. A caller needs the right to describe each of them. */
+export function topicsOfTopology(subtopologies: readonly Subtopology[] | null | undefined): string[] {
+  const names = (subtopologies ?? []).flatMap((one) => [
+    ...(one.sourceTopics ?? []),
+    ...(one.repartitionSinkTopics ?? []),
+    ...[...(one.repartitionSourceTopics ?? []), ...(one.stateChangelogTopics ?? [])].map(({ name = '' }) => name),
+  ])
+  return [...new Set(names)]
+}

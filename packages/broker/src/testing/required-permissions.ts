@@ -1,0 +1,18 @@
+import { onCluster, withoutRights } from './required-permissions/cluster.ts'
+import { onGroups } from './required-permissions/groups.ts'
+import type { Need } from './required-permissions/need.ts'
+import { onSettings } from './required-permissions/settings.ts'
+import { onShareGroups } from './required-permissions/share-groups.ts'
+import { onTopics } from './required-permissions/topics.ts'
+import { onTransactions } from './required-permissions/transactions.ts'
+
+/** For tests: requests of every API. The test creates the topics, groups and transactional ids that they name. */
+export const neededRights: readonly Need[] = [
+  ...onTopics,
+  ...onGroups,
+  ...onShareGroups,
+  ...onTransactions,
+  ...onSettings,
+  ...onCluster,
+  ...withoutRights,
+]
