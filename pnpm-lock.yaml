@@ -542,12 +542,21 @@ importers:
 
   packages/broker:
     dependencies:
+      '@ottla/broker-config':
+        specifier: workspace:*
+        version: link:../broker-config
       '@ottla/client':
         specifier: workspace:*
         version: link:../client
+      '@ottla/controller':
+        specifier: workspace:*
+        version: link:../controller
       '@ottla/coordinator':
         specifier: workspace:*
         version: link:../coordinator
+      '@ottla/metadata':
+        specifier: workspace:*
+        version: link:../metadata
       '@ottla/platform':
         specifier: workspace:*
         version: link:../platform
@@ -573,6 +582,22 @@ importers:
       fast-check:
         specifier: 'catalog:'
         version: 4.10.2
+      vitest:
+        specifier: 'catalog:'
+        version: 4.1.12(@opentelemetry/api@1.10.0)(@types/node@20.19.43)(vite@8.3.8(@types/node@20.19.43)(esbuild@0.28.2)(yaml@2.9.1))
+
+  packages/broker-config:
+    dependencies:
+      '@ottla/platform':
+        specifier: workspace:*
+        version: link:../platform
+      '@ottla/protocol':
+        specifier: workspace:*
+        version: link:../protocol
+      '@ottla/security':
+        specifier: workspace:*
+        version: link:../security
+    devDependencies:
       vitest:
         specifier: 'catalog:'
         version: 4.1.12(@opentelemetry/api@1.10.0)(@types/node@20.19.43)(vite@8.3.8(@types/node@20.19.43)(esbuild@0.28.2)(yaml@2.9.1))
@@ -840,6 +865,40 @@ importers:
         specifier: 'catalog:'
         version: 4.1.12(@opentelemetry/api@1.10.0)(@types/node@20.19.43)(vite@8.3.8(@types/node@20.19.43)(esbuild@0.28.2)(yaml@2.9.1))
 
+  packages/controller:
+    dependencies:
+      '@ottla/broker-config':
+        specifier: workspace:*
+        version: link:../broker-config
+      '@ottla/client':
+        specifier: workspace:*
+        version: link:../client
+      '@ottla/metadata':
+        specifier: workspace:*
+        version: link:../metadata
+      '@ottla/platform':
+        specifier: workspace:*
+        version: link:../platform
+      '@ottla/protocol':
+        specifier: workspace:*
+        version: link:../protocol
+      '@ottla/raft':
+        specifier: workspace:*
+        version: link:../raft
+      '@ottla/security':
+        specifier: workspace:*
+        version: link:../security
+      '@ottla/storage':
+        specifier: workspace:*
+        version: link:../storage
+    devDependencies:
+      fast-check:
+        specifier: 'catalog:'
+        version: 4.10.2
+      vitest:
+        specifier: 'catalog:'
+        version: 4.1.12(@opentelemetry/api@1.10.0)(@types/node@20.19.43)(vite@8.3.8(@types/node@20.19.43)(esbuild@0.28.2)(yaml@2.9.1))
+
   packages/coordinator:
     dependencies:
       '@ottla/java-compat':
@@ -913,6 +972,31 @@ importers:
         specifier: workspace:*
         version: link:../storage
     devDependencies:
+      vitest:
+        specifier: 'catalog:'
+        version: 4.1.12(@opentelemetry/api@1.10.0)(@types/node@20.19.43)(vite@8.3.8(@types/node@20.19.43)(esbuild@0.28.2)(yaml@2.9.1))
+
+  packages/metadata:
+    dependencies:
+      '@ottla/broker-config':
+        specifier: workspace:*
+        version: link:../broker-config
+      '@ottla/platform':
+        specifier: workspace:*
+        version: link:../platform
+      '@ottla/protocol':
+        specifier: workspace:*
+        version: link:../protocol
+      '@ottla/raft':
+        specifier: workspace:*
+        version: link:../raft
+      '@ottla/storage':
+        specifier: workspace:*
+        version: link:../storage
+    devDependencies:
+      fast-check:
+        specifier: 'catalog:'
+        version: 4.10.2
       vitest:
         specifier: 'catalog:'
         version: 4.1.12(@opentelemetry/api@1.10.0)(@types/node@20.19.43)(vite@8.3.8(@types/node@20.19.43)(esbuild@0.28.2)(yaml@2.9.1))

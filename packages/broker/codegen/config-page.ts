@@ -1,5 +1,5 @@
+import { brokerSubjects, clientMetricsDefinition, groupDefinition, topicDefinition } from '@ottla/broker-config'
 import type { Setting } from '@ottla/platform/config'
-import { brokerSubjects, clientMetricsDefinition, groupDefinition, topicDefinition } from '../src/config/index.ts'
 import { GENERATED, table } from './table.ts'
 
 const SUBJECTS: Readonly<Record<keyof typeof brokerSubjects, string>> = {

@@ -1,5 +1,7 @@
 import { Client } from '@ottla/client'
 import type { Connection } from '@ottla/client/connection'
+import { MetadataVersion, metadataRecord, newestFeatures, UNASSIGNED_DIRECTORY } from '@ottla/metadata'
+import { encodeRecords, formatCluster } from '@ottla/metadata/log'
 import { World } from '@ottla/platform/simulated'
 import { errorCodes, type Uuid } from '@ottla/protocol'
 import {
@@ -15,11 +17,6 @@ import {
 import { RecordBatchBuilder } from '@ottla/protocol/record'
 import { DEFAULT_LOG_CONFIG, DEFAULT_STORAGE_CONFIG, LogManager, synchronousCodecs } from '@ottla/storage'
 import { describe, expect, it } from 'vitest'
-import { formatCluster } from './format/format-cluster.ts'
-import { UNASSIGNED_DIRECTORY } from './metadata/directories.ts'
-import { MetadataVersion, newestFeatures } from './metadata/features.ts'
-import { metadataRecord } from './metadata/record.ts'
-import { encodeRecords } from './metadata/record-batch.ts'
 import { logStoreOn, SimulatedBroker, SimulatedCluster } from './testing/index.ts'
 
 const PARTITIONS = 4

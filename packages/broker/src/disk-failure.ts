@@ -1,5 +1,5 @@
+import type { BrokerConfig } from '@ottla/broker-config'
 import type { LogDirectory } from '@ottla/storage'
-import type { BrokerConfig } from './config/index.ts'
 
 /**
  * Why a broker cannot go on after a folder has failed; `undefined` where it can. Without the metadata log nothing can be

@@ -1,15 +1,21 @@
+export {
+  type BrokerConfig,
+  type ConfigWarning,
+  formatListener,
+  type ListenerAddress,
+  type ParsedBrokerConfig,
+  parseBrokerConfig,
+  STANDARD_AUTHORIZER,
+  singleNodeSettings,
+} from '@ottla/broker-config'
+export { MetadataError, type MetadataErrorKind } from '@ottla/metadata'
 export type {
   AuthenticatedClient,
   AuthenticationEvent,
   AuthenticationHooks,
 } from './authentication/authentication-hooks.ts'
 export { Broker } from './broker.ts'
-export type { BrokerConfig, ConfigWarning, ListenerAddress, ParsedBrokerConfig } from './config/index.ts'
-export { formatListener, parseBrokerConfig, singleNodeSettings } from './config/index.ts'
-export { STANDARD_AUTHORIZER } from './config/settings/authorization.ts'
 export { loadHandlers } from './handlers/index.ts'
-export type { MetadataErrorKind } from './metadata/index.ts'
-export { MetadataError } from './metadata/index.ts'
 export type { Health } from './monitoring/health.ts'
 export { processMetrics } from './monitoring/node-metrics.ts'
 export type { BrokerOptions } from './node/broker-options.ts'

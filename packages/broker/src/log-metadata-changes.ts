@@ -1,5 +1,5 @@
+import { ConfigResourceType, type ImageChanges, type MetadataImage, parseConfigKey } from '@ottla/metadata'
 import type { Logger } from '@ottla/platform'
-import { ConfigResourceType, type ImageChanges, type MetadataImage, parseConfigKey } from './metadata/index.ts'
 
 /** How many things a line names. */
 const NAMES_MAX = 10

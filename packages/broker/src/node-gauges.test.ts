@@ -1,7 +1,7 @@
+import type { MetadataImage } from '@ottla/metadata'
 import { MetricRegistry } from '@ottla/platform'
 import { StorageError } from '@ottla/storage'
 import { expect, it } from 'vitest'
-import type { MetadataImage } from './metadata/index.ts'
 import { observeFetchSessions, observeNode, observeQuorum, observeReplicas } from './node-gauges.ts'
 import { RequestMemory } from './server/request-memory.ts'
 import { ResponseMemory } from './server/response-memory.ts'

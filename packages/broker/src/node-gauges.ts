@@ -1,7 +1,7 @@
+import type { MetadataImage, MetadataPublisher } from '@ottla/metadata'
 import type { Metrics } from '@ottla/platform'
 import type { QuorumNodeState, RoleName } from '@ottla/raft'
 import type { LogDirectory } from '@ottla/storage'
-import type { MetadataImage, MetadataPublisher } from './metadata/index.ts'
 import { metadataMetrics, quorumMetrics, socketMetrics } from './metrics.ts'
 import type { FetchSessions } from './replica/fetch-sessions.ts'
 import { replicationMetrics } from './replica/replication-metrics.ts'

@@ -1,7 +1,7 @@
+import { EMPTY_IMAGE } from '@ottla/metadata'
 import { errorNameOf } from '@ottla/protocol'
 import { incrementalAlterConfigsApi } from '@ottla/protocol/messages'
 import { expect, it } from 'vitest'
-import { EMPTY_IMAGE } from './metadata/index.ts'
 import { warnOfSettings } from './setting-warnings.ts'
 import { ServedBroker } from './testing/served-broker.ts'
 

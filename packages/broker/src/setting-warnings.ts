@@ -1,14 +1,14 @@
-import type { Logger } from '@ottla/platform'
-import type { Setting } from '@ottla/platform/config'
 import {
   brokerNameWarnings,
   clientMetricsDefinition,
   groupDefinition,
   supportWarnings,
   topicDefinition,
-} from './config/index.ts'
+} from '@ottla/broker-config'
+import { ConfigResourceType, type MetadataImage, parseConfigKey } from '@ottla/metadata'
+import type { Logger } from '@ottla/platform'
+import type { Setting } from '@ottla/platform/config'
 import { describeResource, firstFew } from './log-metadata-changes.ts'
-import { ConfigResourceType, type MetadataImage, parseConfigKey } from './metadata/index.ts'
 
 /**
  * Says of settings in the metadata what a start says of those in the file: which are not known, and which change

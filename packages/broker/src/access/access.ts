@@ -1,5 +1,5 @@
+import { ConfigResourceType, configKey } from '@ottla/metadata'
 import { KafkaError } from '@ottla/protocol'
-import { ConfigResourceType, configKey } from '../metadata/image.ts'
 import { type AclOperation, type AuthorizableRequest, CLUSTER_NAME } from '../security/authorizer.ts'
 import { Rights } from '../security/rights.ts'
 import type { Authorized, AuthorizedController } from './authorized.ts'

@@ -1,7 +1,7 @@
+import type { Controller } from '@ottla/controller'
+import type { TopicImage } from '@ottla/metadata'
 import type { ErrorName, Uuid } from '@ottla/protocol'
 import type { FileRange } from '@ottla/storage'
-import type { Controller } from '../controller/controller.ts'
-import type { TopicImage } from '../metadata/image.ts'
 import type { PartitionId, Replicas } from '../replica/replicas.ts'
 
 declare const authorized: unique symbol

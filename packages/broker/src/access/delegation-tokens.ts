@@ -1,7 +1,6 @@
+import type { Controller } from '@ottla/controller'
+import { type DelegationTokenImage, isPartyTo } from '@ottla/metadata'
 import { KafkaError } from '@ottla/protocol'
-import type { Controller } from '../controller/controller.ts'
-import { isPartyTo } from '../metadata/delegation-token.ts'
-import type { DelegationTokenImage } from '../metadata/image.ts'
 import type { Rights } from '../security/rights.ts'
 import type { NodeServices } from './broker-services.ts'
 

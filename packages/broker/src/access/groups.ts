@@ -1,7 +1,7 @@
 import type { GroupShard, Operation, TransactionGuard } from '@ottla/coordinator'
+import { CONSUMER_OFFSETS } from '@ottla/metadata'
 import { KafkaError } from '@ottla/protocol'
 import type { CoordinatorPlace } from '../coordinator/internal-topics.ts'
-import { CONSUMER_OFFSETS } from '../metadata/internal-topic.ts'
 import { type AclOperation, CLUSTER_NAME } from '../security/authorizer.ts'
 import type { Rights } from '../security/rights.ts'
 import type { BrokerServices } from './broker-services.ts'

@@ -1,5 +1,5 @@
+import type { TopicImage } from '@ottla/metadata'
 import { KafkaError, type Uuid } from '@ottla/protocol'
-import type { TopicImage } from '../metadata/image.ts'
 import type { PartitionId } from '../replica/replicas.ts'
 import type { AclOperation } from '../security/authorizer.ts'
 import type { Rights } from '../security/rights.ts'

@@ -1,6 +1,6 @@
+import type { TopicConfig } from '@ottla/broker-config'
+import type { TopicImage } from '@ottla/metadata'
 import type { Uuid } from '@ottla/protocol'
-import type { TopicConfig } from '../config/index.ts'
-import type { TopicImage } from '../metadata/image.ts'
 import { topicConfigIn } from '../replica/log-config.ts'
 import type { TopicSchemas } from '../schemas/topic-schemas.ts'
 import { type AclOperation, CLUSTER_NAME } from '../security/authorizer.ts'

@@ -7,10 +7,10 @@ import type {
   TransactionFilter,
   TransactionShard,
 } from '@ottla/coordinator'
+import { TRANSACTION_STATE } from '@ottla/metadata'
 import type { ErrorName } from '@ottla/protocol'
 import type { CoordinatorPlace } from '../coordinator/internal-topics.ts'
 import type { AdmissionRequest } from '../coordinator/transaction-coordinator.ts'
-import { TRANSACTION_STATE } from '../metadata/internal-topic.ts'
 import type { AclOperation } from '../security/authorizer.ts'
 import type { Rights } from '../security/rights.ts'
 import type { BrokerServices } from './broker-services.ts'

@@ -1,4 +1,4 @@
-import type { AuditFacts } from '../config/audit-rules.ts'
+import type { AuditFacts } from '@ottla/broker-config'
 
 /** One line of the audit log, without its time and node. No field ever holds a secret. */
 export interface AuditEvent extends AuditFacts {

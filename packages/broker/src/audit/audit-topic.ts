@@ -1,13 +1,12 @@
+import type { BrokerConfig } from '@ottla/broker-config'
+import type { Controller } from '@ottla/controller'
+import { imageWhere, type MetadataPublisher } from '@ottla/metadata'
 import type { Clock } from '@ottla/platform'
 import { KafkaError } from '@ottla/protocol'
 import { createTopicsRequest } from '@ottla/protocol/messages'
 import { RecordBatchBuilder } from '@ottla/protocol/record'
-import type { BrokerConfig } from '../config/index.ts'
-import type { Controller } from '../controller/controller.ts'
 import { appendToLeader } from '../coordinator/leader-append.ts'
 import type { OtherBrokers } from '../coordinator/other-brokers.ts'
-import { imageWhere } from '../metadata/image-wait.ts'
-import type { MetadataPublisher } from '../metadata/publisher.ts'
 import type { Replicas } from '../replica/replicas.ts'
 
 /** What a broker writes the topic with. */

@@ -1,3 +1,6 @@
+import { brokerSettingOf, groupDefinition, topicDefinition } from '@ottla/broker-config'
+import { bindingOfCreation } from '@ottla/controller'
+import { ConfigResourceType, scramMechanisms } from '@ottla/metadata'
 import { maskUrlPasswords } from '@ottla/platform'
 import type { ApiSpec } from '@ottla/protocol'
 import * as messages from '@ottla/protocol/messages'
@@ -9,10 +12,6 @@ import {
   type ResourceType,
   resourceTypes,
 } from '@ottla/security/acl'
-import { brokerSettingOf, groupDefinition, topicDefinition } from '../config/definitions.ts'
-import { bindingOfCreation } from '../controller/acls.ts'
-import { ConfigResourceType } from '../metadata/image.ts'
-import { scramMechanisms } from '../metadata/scram-credential.ts'
 
 /** One thing that a request has changed, or has tried to. */
 export interface Change {

@@ -1,5 +1,5 @@
+import type { SecurityProtocol } from '@ottla/broker-config'
 import type { AccessToken, PasswordLogin, VerifiedToken } from '@ottla/security'
-import type { SecurityProtocol } from '../config/listeners.ts'
 
 /** Functions that a program passes where Kafka would load a class. */
 export interface AuthenticationHooks {

@@ -1,8 +1,7 @@
+import { type BrokerSettings, UNSECURED_VALIDATOR } from '@ottla/broker-config'
 import { backoffAfter } from '@ottla/platform'
 import { SecurityConfigError, TokenVerifier } from '@ottla/security'
 import { OAuthBearerAcceptor, readKeySet, unsecuredVerifier } from '@ottla/security/server'
-import type { BrokerSettings } from '../config/definitions.ts'
-import { UNSECURED_VALIDATOR } from '../config/security-classes.ts'
 import type { Acceptors, MechanismSetup } from './mechanism-setup.ts'
 
 const KEY_SET_URL = 'sasl.oauthbearer.jwks.endpoint.url'

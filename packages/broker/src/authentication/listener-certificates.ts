@@ -1,8 +1,7 @@
 import { createPrivateKey, X509Certificate } from 'node:crypto'
+import type { BrokerSettings, SecurityProtocol } from '@ottla/broker-config'
 import type { Platform, TlsClientOptions, TlsIdentity, TlsServerOptions } from '@ottla/platform'
 import { findRenewalProblem, type RenewalProblem, SecurityConfigError, TlsSource } from '@ottla/security'
-import type { BrokerSettings } from '../config/definitions.ts'
-import type { SecurityProtocol } from '../config/listeners.ts'
 import { type ListenerSettings, revealed } from './listener-settings.ts'
 
 /** The stores of one listener, as read at one time. */

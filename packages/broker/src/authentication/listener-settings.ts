@@ -1,9 +1,8 @@
+import { type BrokerSettings, brokerDefinition, brokerSettingOf, type ConfigLayers } from '@ottla/broker-config'
 import type { Disk } from '@ottla/platform'
 import { Secret } from '@ottla/platform/config'
 import { SecurityConfigError } from '@ottla/security'
 import { type JaasLogin, parseJaasConfig, parseJaasFile } from '@ottla/security/server'
-import type { ConfigLayers } from '../config/broker-config.ts'
-import { type BrokerSettings, brokerDefinition, brokerSettingOf } from '../config/definitions.ts'
 
 /** The sections of the file that `java.security.auth.login.config` names. */
 export type JaasSections = ReadonlyMap<string, readonly JaasLogin[]>

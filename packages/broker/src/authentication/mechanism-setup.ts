@@ -1,7 +1,7 @@
+import type { BrokerSettings } from '@ottla/broker-config'
 import type { Platform } from '@ottla/platform'
 import type { SaslAcceptor } from '@ottla/security/server'
 import type { NodeServices } from '../access/broker-services.ts'
-import type { BrokerSettings } from '../config/definitions.ts'
 import type { AuthenticationHooks } from './authentication-hooks.ts'
 import type { ListenerSettings } from './listener-settings.ts'
 

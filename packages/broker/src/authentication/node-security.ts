@@ -1,14 +1,13 @@
+import type { BrokerConfig, ConfigLayers, ListenerAddress } from '@ottla/broker-config'
 import type { ConnectionProtection } from '@ottla/client/connection'
-import { assert, Lane, type Platform, type Timer } from '@ottla/platform'
-import type { ConfigLayers } from '../config/broker-config.ts'
-import type { BrokerConfig, ListenerAddress } from '../config/index.ts'
 import {
   ConfigResourceType,
   configKey,
   hasOtherSettings,
   type MetadataImage,
   type MetadataPublisher,
-} from '../metadata/index.ts'
+} from '@ottla/metadata'
+import { assert, Lane, type Platform, type Timer } from '@ottla/platform'
 import type { ListenerSecurity } from '../server/authenticator.ts'
 import type { AuthenticationHooks } from './authentication-hooks.ts'
 import type { Peers } from './node-login.ts'

@@ -1,5 +1,14 @@
 import { createHash } from 'node:crypto'
 import {
+  type DelegationTokenImage,
+  type MetadataImage,
+  SCRAM_ITERATIONS_MIN,
+  scramKey,
+  scramMechanisms,
+  tokenHmac,
+  tokenSecretOf,
+} from '@ottla/metadata'
+import {
   clientKeyOf,
   type ScramCredential,
   type ScramName,
@@ -10,10 +19,6 @@ import {
 } from '@ottla/security'
 import type { ScramAccount } from '@ottla/security/server'
 import type { NodeServices } from '../access/broker-services.ts'
-import { tokenHmac, tokenSecretOf } from '../metadata/delegation-token.ts'
-import { scramKey } from '../metadata/delta.ts'
-import type { DelegationTokenImage, MetadataImage } from '../metadata/image.ts'
-import { SCRAM_ITERATIONS_MIN, scramMechanisms } from '../metadata/scram-credential.ts'
 
 type Shape = Pick<ScramCredential, 'salt' | 'iterations'>
 

@@ -1,13 +1,17 @@
 import { X509Certificate } from 'node:crypto'
+import {
+  type BrokerConfig,
+  type BrokerSettings,
+  type ConfigLayers,
+  hasSasl,
+  hasTls,
+  type SecurityProtocol,
+} from '@ottla/broker-config'
 import type { ConnectionProtection } from '@ottla/client/connection'
+import { hasOthers } from '@ottla/controller'
 import type { Clock, Platform } from '@ottla/platform'
 import { type SaslMechanism, SecurityConfigError } from '@ottla/security'
 import { certificateMapping, type NameMapping, subjectOf } from '@ottla/security/server'
-import type { ConfigLayers } from '../config/broker-config.ts'
-import type { BrokerSettings } from '../config/definitions.ts'
-import type { BrokerConfig } from '../config/index.ts'
-import { hasSasl, hasTls, type SecurityProtocol } from '../config/listeners.ts'
-import { hasOthers } from '../quorum/has-others.ts'
 import type { AuthenticatingConnection, Authenticator, ListenerSecurity } from '../server/authenticator.ts'
 import type { AuthenticationHooks } from './authentication-hooks.ts'
 import { AuthenticationReporter } from './authentication-reporter.ts'

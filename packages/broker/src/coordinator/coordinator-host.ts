@@ -1,3 +1,4 @@
+import type { BrokerConfig } from '@ottla/broker-config'
 import {
   type Operation,
   type Outcome,
@@ -6,11 +7,10 @@ import {
   type Shard,
   type ShardTimers,
 } from '@ottla/coordinator'
+import type { MetadataImage } from '@ottla/metadata'
 import type { Clock, Logger } from '@ottla/platform'
 import { coordinatorPartition, KafkaError, type Uuid } from '@ottla/protocol'
 import type { BatchView, RecordIterator } from '@ottla/protocol/record'
-import type { BrokerConfig } from '../config/index.ts'
-import type { MetadataImage } from '../metadata/image.ts'
 import { topicConfigIn } from '../replica/log-config.ts'
 import type { Replicas } from '../replica/replicas.ts'
 import type { CoordinatorTopic } from './internal-topics.ts'

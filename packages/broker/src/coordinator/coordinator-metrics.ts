@@ -7,8 +7,7 @@ import type {
   ShareStateShard,
   TransactionShard,
 } from '@ottla/coordinator'
-import { type Clock, defineMetrics, type Metrics } from '@ottla/platform'
-import { counter, gauge, histogram } from '../instruments/definition.ts'
+import { type Clock, counter, defineMetrics, gauge, histogram, type Metrics } from '@ottla/platform'
 import type { CoordinatorHost } from './coordinator-host.ts'
 
 /** What the coordinators of a broker say about themselves. `coordinator` is `group`, `transaction` or `share`. */

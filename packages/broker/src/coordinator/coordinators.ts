@@ -1,13 +1,18 @@
+import { type BrokerConfig, groupSessionProblem, groupValuesOutOfLimits } from '@ottla/broker-config'
 import type { ConnectionProtection } from '@ottla/client/connection'
+import type { Controller } from '@ottla/controller'
 import { GroupShard, TransactionShard } from '@ottla/coordinator'
+import {
+  CONSUMER_OFFSETS,
+  ConfigResourceType,
+  configKey,
+  type ImageChanges,
+  type MetadataImage,
+  type MetadataPublisher,
+  TRANSACTION_STATE,
+} from '@ottla/metadata'
 import type { Clock, Logger, Metrics, Network, Random } from '@ottla/platform'
 import { type Codecs, threadedCodecs } from '@ottla/storage'
-import { type BrokerConfig, groupSessionProblem, groupValuesOutOfLimits } from '../config/index.ts'
-import type { Controller } from '../controller/controller.ts'
-import { ConfigResourceType, configKey, type MetadataImage } from '../metadata/image.ts'
-import type { ImageChanges } from '../metadata/image-changes.ts'
-import { CONSUMER_OFFSETS, TRANSACTION_STATE } from '../metadata/internal-topic.ts'
-import type { MetadataPublisher } from '../metadata/publisher.ts'
 import { AdmissionRoutes } from './admission-routes.ts'
 import { CoordinatorHost } from './coordinator-host.ts'
 import { groupMeter, observeCoordinators, runtimeMeter, verificationMeter } from './coordinator-metrics.ts'

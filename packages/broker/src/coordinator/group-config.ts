@@ -1,9 +1,8 @@
+import { type BrokerConfig, resolveConsumerGroupConfig } from '@ottla/broker-config'
 import type { GroupConfig, MigrationPolicy } from '@ottla/coordinator'
-import { type BrokerConfig, resolveConsumerGroupConfig } from '../config/index.ts'
-import { resolveShareGroupConfig } from '../config/share-group-config.ts'
-import { resolveStreamsGroupConfig } from '../config/streams-group-config.ts'
-import { groupVersionOf } from '../metadata/features.ts'
-import { ConfigResourceType, configKey, type MetadataImage } from '../metadata/image.ts'
+import { ConfigResourceType, configKey, groupVersionOf, type MetadataImage } from '@ottla/metadata'
+import { resolveShareGroupConfig } from './share-group-config.ts'
+import { resolveStreamsGroupConfig } from './streams-group-config.ts'
 
 /** What the settings of a broker and published metadata mean to its groups. */
 export function groupConfigOf(config: BrokerConfig, image: MetadataImage): GroupConfig {

@@ -1,12 +1,16 @@
+import type { BrokerConfig } from '@ottla/broker-config'
+import type { Controller } from '@ottla/controller'
+import {
+  CONSUMER_OFFSETS,
+  imageWhere,
+  type MetadataImage,
+  type MetadataPublisher,
+  SHARE_GROUP_STATE,
+  TRANSACTION_STATE,
+} from '@ottla/metadata'
 import { type Clock, type Logger, rateLimited } from '@ottla/platform'
 import { coordinatorPartition, errorNameOf, KafkaError } from '@ottla/protocol'
 import { createTopicsRequest } from '@ottla/protocol/messages'
-import type { BrokerConfig } from '../config/index.ts'
-import type { Controller } from '../controller/controller.ts'
-import type { MetadataImage } from '../metadata/image.ts'
-import { imageWhere } from '../metadata/image-wait.ts'
-import { CONSUMER_OFFSETS, SHARE_GROUP_STATE, TRANSACTION_STATE } from '../metadata/internal-topic.ts'
-import type { MetadataPublisher } from '../metadata/publisher.ts'
 
 export type CoordinatorTopic = typeof CONSUMER_OFFSETS | typeof TRANSACTION_STATE | typeof SHARE_GROUP_STATE
 

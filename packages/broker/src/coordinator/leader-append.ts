@@ -1,6 +1,6 @@
+import type { TopicImage } from '@ottla/metadata'
 import { errorCodes, KafkaError } from '@ottla/protocol'
 import { produceApi } from '@ottla/protocol/messages'
-import type { TopicImage } from '../metadata/image.ts'
 import type { Replicas } from '../replica/replicas.ts'
 import type { OtherBrokers } from './other-brokers.ts'
 

@@ -1,7 +1,7 @@
 import type { TopicPartitions } from '@ottla/coordinator'
+import type { MetadataImage } from '@ottla/metadata'
 import { type ErrorName, errorNameOf, KafkaError } from '@ottla/protocol'
 import { writeTxnMarkersApi } from '@ottla/protocol/messages'
-import type { MetadataImage } from '../metadata/image.ts'
 import type { OtherBrokers } from './other-brokers.ts'
 import type { TransactionMarker, TransactionMarkers } from './transaction-markers.ts'
 

@@ -1,9 +1,8 @@
+import type { BrokerConfig } from '@ottla/broker-config'
 import { type Connection, ConnectionError, ConnectionPool, type ConnectionProtection } from '@ottla/client/connection'
+import { type BrokerImage, endpointOf, type MetadataImage } from '@ottla/metadata'
 import type { Clock, Logger, Network } from '@ottla/platform'
 import { type ApiSpec, KafkaError, type MessageInput } from '@ottla/protocol'
-import type { BrokerConfig } from '../config/index.ts'
-import type { BrokerImage, MetadataImage } from '../metadata/image.ts'
-import { endpointOf } from '../metadata/partition-view.ts'
 
 export interface OtherBrokersOptions {
   readonly network: Network

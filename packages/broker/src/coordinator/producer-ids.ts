@@ -1,5 +1,5 @@
+import type { Controller } from '@ottla/controller'
 import { KafkaError } from '@ottla/protocol'
-import type { Controller } from '../controller/controller.ts'
 
 export interface ProducerIdsOptions {
   readonly controller: Controller

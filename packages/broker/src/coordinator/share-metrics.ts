@@ -1,5 +1,4 @@
-import { defineMetrics } from '@ottla/platform'
-import { counter, gauge, histogram } from '../instruments/definition.ts'
+import { counter, defineMetrics, gauge, histogram } from '@ottla/platform'
 
 const OF_PARTITION = ['group', 'topic', 'partition']
 

@@ -1,5 +1,5 @@
 import type { TopicView } from '@ottla/coordinator'
-import type { MetadataImage } from '../metadata/image.ts'
+import type { MetadataImage } from '@ottla/metadata'
 
 /** Published metadata as groups look at it. */
 export function topicViewOf(image: MetadataImage): TopicView {

@@ -1,3 +1,4 @@
+import type { BrokerConfig } from '@ottla/broker-config'
 import type {
   AddRequest,
   BeginRequest,
@@ -7,11 +8,9 @@ import type {
   TransactionConfig,
   TransactionShard,
 } from '@ottla/coordinator'
+import { type MetadataImage, transactionVersionOf } from '@ottla/metadata'
 import type { Clock } from '@ottla/platform'
 import { type ErrorName, KafkaError } from '@ottla/protocol'
-import type { BrokerConfig } from '../config/index.ts'
-import { transactionVersionOf } from '../metadata/features.ts'
-import type { MetadataImage } from '../metadata/image.ts'
 import type { CoordinatorHost } from './coordinator-host.ts'
 import type { ProducerIds } from './producer-ids.ts'
 import type { TransactionMarkers } from './transaction-markers.ts'

@@ -1,8 +1,8 @@
 import type { DecidedEnd } from '@ottla/coordinator'
+import type { MetadataImage } from '@ottla/metadata'
 import { World } from '@ottla/platform/simulated'
 import type { ErrorName } from '@ottla/protocol'
 import { describe, expect, it } from 'vitest'
-import type { MetadataImage } from '../metadata/image.ts'
 import { TransactionMarkerSender } from './transaction-marker-sender.ts'
 import type { TransactionMarkers } from './transaction-markers.ts'
 

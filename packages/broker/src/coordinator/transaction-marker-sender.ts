@@ -1,7 +1,7 @@
 import type { DecidedEnd, TopicPartitions, TransactionEffects } from '@ottla/coordinator'
+import type { MetadataImage } from '@ottla/metadata'
 import type { Clock, Logger, Timer } from '@ottla/platform'
 import { type ErrorName, KafkaError } from '@ottla/protocol'
-import type { MetadataImage } from '../metadata/image.ts'
 import type { TransactionMarkers } from './transaction-markers.ts'
 
 /** How long a partition that could not take its marker is left alone. */

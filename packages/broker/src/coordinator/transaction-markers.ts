@@ -1,9 +1,8 @@
 import type { PartitionRuntime, Shard, TopicPartitions } from '@ottla/coordinator'
+import { CONSUMER_OFFSETS, type MetadataImage, TRANSACTION_STATE } from '@ottla/metadata'
 import type { Clock } from '@ottla/platform'
 import { type ErrorName, KafkaError } from '@ottla/protocol'
 import { endTransactionBatch } from '@ottla/protocol/record'
-import type { MetadataImage } from '../metadata/image.ts'
-import { CONSUMER_OFFSETS, TRANSACTION_STATE } from '../metadata/internal-topic.ts'
 import type { Replicas } from '../replica/replicas.ts'
 import type { CoordinatorTopic } from './internal-topics.ts'
 

@@ -1,22 +1,23 @@
-export { refusedSettings } from '../config/refusals.ts'
-export { KRAFT_VERSION, METADATA_VERSION, supportedFeatures as openableFeatures } from '../metadata/features.ts'
-export type { MetadataRecord } from '../metadata/record.ts'
-export { metadataRecord } from '../metadata/record.ts'
+export { refusedSettings } from '@ottla/broker-config'
 export {
+  type ChosenFeatures,
+  chooseFeatures,
+  FeatureError,
+  type FeatureRequest,
+  featuresOf,
+  KRAFT_VERSION,
+  METADATA_VERSION,
+  type MetadataRecord,
+  metadataRecord,
+  neededRelease,
+  newestRelease,
+  type Release,
+  releaseByLevel,
+  releaseByName,
   SCRAM_ITERATIONS_MAX,
   SCRAM_ITERATIONS_MIN,
   scramCredentialRecord,
   scramMechanisms,
-} from '../metadata/scram-credential.ts'
-export type { FormatClusterOptions, InitialVoter } from './format-cluster.ts'
-export { formatCluster } from './format-cluster.ts'
-export type { ChosenFeatures, FeatureRequest, Release } from './releases.ts'
-export {
-  chooseFeatures,
-  FeatureError,
-  featuresOf,
-  neededRelease,
-  newestRelease,
-  releaseByLevel,
-  releaseByName,
-} from './releases.ts'
+  supportedFeatures as openableFeatures,
+} from '@ottla/metadata'
+export { type FormatClusterOptions, formatCluster, type InitialVoter } from '@ottla/metadata/log'

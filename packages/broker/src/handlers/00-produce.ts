@@ -1,3 +1,4 @@
+import { isInternalTopic } from '@ottla/metadata'
 import {
   type ErrorName,
   errorCodes,
@@ -9,7 +10,6 @@ import {
 } from '@ottla/protocol'
 import { type ProduceRequest, type ProduceResponse, produceApi } from '@ottla/protocol/messages'
 import type { WithAuthorizedIds } from '../access/authorized.ts'
-import { isInternalTopic } from '../metadata/internal-topic.ts'
 import { failedProduce } from '../replica/failed-produce.ts'
 import type { ProducedRecords } from '../replica/replicas.ts'
 import type { Rights } from '../security/rights.ts'

@@ -1,7 +1,7 @@
+import { RACK_AWARE_SELECTOR } from '@ottla/broker-config'
 import { type ErrorName, errorCodes, KafkaError, type MessageInput, ZERO_UUID } from '@ottla/protocol'
 import { type FetchRequest, type FetchResponse, fetchApi } from '@ottla/protocol/messages'
 import type { AuthorizedTopic, WithAuthorizedIds } from '../access/authorized.ts'
-import { RACK_AWARE_SELECTOR } from '../config/settings/replication.ts'
 import type { FetchTarget, SessionPartition, TargetKey } from '../replica/fetch-session.ts'
 import type { FetchContext } from '../replica/fetch-sessions.ts'
 import { DEBUGGING_REPLICA_ID, type Reader } from '../replica/reader.ts'

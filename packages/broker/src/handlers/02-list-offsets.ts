@@ -1,7 +1,7 @@
+import type { TopicImage } from '@ottla/metadata'
 import { type ErrorName, errorCodes, KafkaError, type MessageInput } from '@ottla/protocol'
 import { type ListOffsetsRequest, type ListOffsetsResponse, listOffsetsApi } from '@ottla/protocol/messages'
 import type { WithAuthorizedIds } from '../access/authorized.ts'
-import type { TopicImage } from '../metadata/image.ts'
 import { ListOffsetsTimestamp } from '../replica/local-replicas.ts'
 import { DEBUGGING_REPLICA_ID } from '../replica/reader.ts'
 import type { ListOffset, ListOffsetResult } from '../replica/replicas.ts'

@@ -1,3 +1,13 @@
+import { topicNameProblem } from '@ottla/controller'
+import {
+  isInternalTopic,
+  liveBrokerIds,
+  liveBrokers,
+  liveEndpoint,
+  partitionView,
+  type TopicImage,
+  type ViewOptions,
+} from '@ottla/metadata'
 import { type ErrorName, errorCodes, KafkaError, ZERO_UUID } from '@ottla/protocol'
 import {
   createTopicsApi,
@@ -7,16 +17,6 @@ import {
   metadataApi,
 } from '@ottla/protocol/messages'
 import { sift } from '../access/authorized.ts'
-import { topicNameProblem } from '../controller/topic-name.ts'
-import type { TopicImage } from '../metadata/image.ts'
-import { isInternalTopic } from '../metadata/internal-topic.ts'
-import {
-  liveBrokerIds,
-  liveBrokers,
-  liveEndpoint,
-  partitionView,
-  type ViewOptions,
-} from '../metadata/partition-view.ts'
 import { CLUSTER_NAME } from '../security/authorizer.ts'
 import type { RequestContext } from '../server/context.ts'
 import { defineHandler } from '../server/handler.ts'

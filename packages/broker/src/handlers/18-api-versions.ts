@@ -1,7 +1,6 @@
+import { KRAFT_VERSION, kraftVersionOf, supportedFeatures } from '@ottla/metadata'
 import { errorCodes } from '@ottla/protocol'
 import { type ApiVersionsRequest, type ApiVersionsResponse, apiVersionsApi } from '@ottla/protocol/messages'
-import { KRAFT_VERSION, supportedFeatures } from '../metadata/features.ts'
-import { kraftVersionOf } from '../metadata/kraft-version.ts'
 import type { NodeContext } from '../server/context.ts'
 import { defineNodeHandler } from '../server/handler.ts'
 

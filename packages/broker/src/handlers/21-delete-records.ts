@@ -1,8 +1,8 @@
+import { isInternalTopic } from '@ottla/metadata'
 import { type ErrorName, errorCodes } from '@ottla/protocol'
 import { type DeleteRecordsRequest, type DeleteRecordsResponse, deleteRecordsApi } from '@ottla/protocol/messages'
 import type { AuthorizedTopic, WithAuthorizedIds } from '../access/authorized.ts'
 import type { TopicAccess } from '../access/topics.ts'
-import { isInternalTopic } from '../metadata/internal-topic.ts'
 import type { DeleteRecords } from '../replica/replicas.ts'
 import { defineHandler } from '../server/handler.ts'
 

@@ -1,4 +1,5 @@
 import type { TopicPartitions } from '@ottla/coordinator'
+import { isInternalTopic } from '@ottla/metadata'
 import { type ErrorName, errorCodes, KafkaError, type MessageInput } from '@ottla/protocol'
 import {
   type AddPartitionsToTxnRequest,
@@ -9,7 +10,6 @@ import {
   addPartitionsToTxnApi,
 } from '@ottla/protocol/messages'
 import type { TopicAccess } from '../access/topics.ts'
-import { isInternalTopic } from '../metadata/internal-topic.ts'
 import type { RequestContext } from '../server/context.ts'
 import { defineHandler } from '../server/handler.ts'
 import { asKnownBefore } from './data/transaction-errors.ts'

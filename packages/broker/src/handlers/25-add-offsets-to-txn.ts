@@ -1,6 +1,6 @@
+import { CONSUMER_OFFSETS } from '@ottla/metadata'
 import { errorCodes } from '@ottla/protocol'
 import { type AddOffsetsToTxnRequest, type AddOffsetsToTxnResponse, addOffsetsToTxnApi } from '@ottla/protocol/messages'
-import { CONSUMER_OFFSETS } from '../metadata/internal-topic.ts'
 import { defineHandler } from '../server/handler.ts'
 import { asKnownBefore } from './data/transaction-errors.ts'
 

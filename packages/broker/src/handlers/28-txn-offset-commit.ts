@@ -1,3 +1,4 @@
+import { CONSUMER_OFFSETS } from '@ottla/metadata'
 import { errorCodes, errorNameOf, KafkaError } from '@ottla/protocol'
 import {
   type TxnOffsetCommitRequest,
@@ -7,7 +8,6 @@ import {
 } from '@ottla/protocol/messages'
 import type { AuthorizedGroup } from '../access/groups.ts'
 import type { AuthorizedTransactions } from '../access/transactions.ts'
-import { CONSUMER_OFFSETS } from '../metadata/internal-topic.ts'
 import type { RequestContext } from '../server/context.ts'
 import { defineHandler } from '../server/handler.ts'
 import { ofVerification } from './data/transaction-errors.ts'

@@ -1,6 +1,3 @@
-import { asExtension, errorCodes, extensionIn, KafkaError } from '@ottla/protocol'
-import { type DescribeConfigsRequest, type DescribeConfigsResponse, describeConfigsApi } from '@ottla/protocol/messages'
-import { settingTime, settingTimeQuery } from '@ottla/protocol/records'
 import {
   configSources,
   type DescribedSetting,
@@ -9,13 +6,16 @@ import {
   describeClientMetricsConfig,
   describeGroupConfig,
   describeTopicConfig,
-} from '../config/index.ts'
-import { topicNameProblem } from '../controller/topic-name.ts'
-import { ConfigResourceType } from '../metadata/image.ts'
-import type { SettingTimes } from '../metadata/setting-times.ts'
+} from '@ottla/broker-config'
+import { topicNameProblem } from '@ottla/controller'
+import { ConfigResourceType } from '@ottla/metadata'
+import { asExtension, errorCodes, extensionIn, KafkaError } from '@ottla/protocol'
+import { type DescribeConfigsRequest, type DescribeConfigsResponse, describeConfigsApi } from '@ottla/protocol/messages'
+import { settingTime, settingTimeQuery } from '@ottla/protocol/records'
 import type { NodeContext } from '../server/context.ts'
 import { defineNodeHandler } from '../server/handler.ts'
 import { ResponseBudget } from '../server/message-limits.ts'
+import type { SettingTimes } from '../setting-times.ts'
 import { describeLoggers, isBrokerId } from './admin/broker-logger.ts'
 
 type Resource = DescribeConfigsRequest['resources'][number]

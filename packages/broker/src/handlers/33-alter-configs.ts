@@ -1,6 +1,5 @@
+import { applyReplacing, type ConfigTarget } from '@ottla/broker-config'
 import { type AlterConfigsRequest, type AlterConfigsResponse, alterConfigsApi } from '@ottla/protocol/messages'
-import { applyReplacing } from '../config/alter.ts'
-import type { ConfigTarget } from '../config/index.ts'
 import { defineNodeHandler } from '../server/handler.ts'
 import { alterResources, failedResources, refuseBrokenListeners, refuseOtherBroker } from './admin/altered-resources.ts'
 import { authorizeDeadLetters } from './admin/dead-letter-settings.ts'

@@ -1,7 +1,6 @@
+import { hasCordonedDirectories, type MetadataImage } from '@ottla/metadata'
 import { errorCodes } from '@ottla/protocol'
 import { type DescribeLogDirsRequest, type DescribeLogDirsResponse, describeLogDirsApi } from '@ottla/protocol/messages'
-import { hasCordonedDirectories } from '../metadata/features.ts'
-import type { MetadataImage } from '../metadata/image.ts'
 import type { LogDirDescription, PartitionId } from '../replica/replicas.ts'
 import { defineHandler } from '../server/handler.ts'
 

@@ -1,10 +1,10 @@
+import { ownerOf, partiesOf } from '@ottla/metadata'
 import { KafkaError } from '@ottla/protocol'
 import {
   type CreateDelegationTokenRequest,
   type CreateDelegationTokenResponse,
   createDelegationTokenApi,
 } from '@ottla/protocol/messages'
-import { ownerOf, partiesOf } from '../metadata/delegation-token.ts'
 import { defineNodeHandler } from '../server/handler.ts'
 import { tokensFor } from './admin/token-requests.ts'
 import { controllerContext } from './controller/controller-context.ts'

@@ -1,9 +1,9 @@
+import { partiesOf, partsOf, principalOf, requireTokenSecret, tokenHmac } from '@ottla/metadata'
 import {
   type DescribeDelegationTokenRequest,
   type DescribeDelegationTokenResponse,
   describeDelegationTokenApi,
 } from '@ottla/protocol/messages'
-import { partiesOf, partsOf, principalOf, requireTokenSecret, tokenHmac } from '../metadata/delegation-token.ts'
 import { defineNodeHandler } from '../server/handler.ts'
 import { tokensFor } from './admin/token-requests.ts'
 

@@ -1,5 +1,5 @@
+import { failedElections } from '@ottla/controller'
 import { type ElectLeadersRequest, type ElectLeadersResponse, electLeadersApi } from '@ottla/protocol/messages'
-import { failedElections } from '../controller/elections.ts'
 import { defineNodeHandler } from '../server/handler.ts'
 import { controllerContext } from './controller/controller-context.ts'
 

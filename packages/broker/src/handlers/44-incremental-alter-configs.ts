@@ -1,11 +1,10 @@
+import { applyIncremental, type ConfigOperation, type ConfigTarget } from '@ottla/broker-config'
+import { ConfigResourceType } from '@ottla/metadata'
 import {
   type IncrementalAlterConfigsRequest,
   type IncrementalAlterConfigsResponse,
   incrementalAlterConfigsApi,
 } from '@ottla/protocol/messages'
-import { applyIncremental, type ConfigOperation } from '../config/alter.ts'
-import type { ConfigTarget } from '../config/index.ts'
-import { ConfigResourceType } from '../metadata/image.ts'
 import type { NodeContext } from '../server/context.ts'
 import { defineNodeHandler } from '../server/handler.ts'
 import { alterResources, failedResources, refuseBrokenListeners, refuseOtherBroker } from './admin/altered-resources.ts'

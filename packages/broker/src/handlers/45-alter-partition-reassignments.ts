@@ -1,9 +1,9 @@
+import { failedReassignments } from '@ottla/controller'
 import {
   type AlterPartitionReassignmentsRequest,
   type AlterPartitionReassignmentsResponse,
   alterPartitionReassignmentsApi,
 } from '@ottla/protocol/messages'
-import { failedReassignments } from '../controller/reassignments.ts'
 import { defineNodeHandler } from '../server/handler.ts'
 import { controllerContext } from './controller/controller-context.ts'
 

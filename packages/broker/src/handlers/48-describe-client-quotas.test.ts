@@ -1,7 +1,7 @@
+import { TestState } from '@ottla/controller/testing'
+import { metadataRecord } from '@ottla/metadata'
 import { errorCodes } from '@ottla/protocol'
 import { expect, it } from 'vitest'
-import { TestState } from '../controller/test-state.ts'
-import { metadataRecord } from '../metadata/record.ts'
 import { handler } from './48-describe-client-quotas.ts'
 
 type Entity = Record<string, string | null>

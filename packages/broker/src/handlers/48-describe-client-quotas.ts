@@ -1,11 +1,11 @@
+import { QuotaEntityType } from '@ottla/controller'
+import type { ClientQuotaImage } from '@ottla/metadata'
 import { errorCodes, KafkaError } from '@ottla/protocol'
 import {
   type DescribeClientQuotasRequest,
   type DescribeClientQuotasResponse,
   describeClientQuotasApi,
 } from '@ottla/protocol/messages'
-import { QuotaEntityType } from '../controller/client-quotas.ts'
-import type { ClientQuotaImage } from '../metadata/image.ts'
 import { defineHandler } from '../server/handler.ts'
 
 const MatchType = { EXACT: 0, DEFAULT: 1, ANY: 2 } as const

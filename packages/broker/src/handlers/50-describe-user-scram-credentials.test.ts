@@ -1,8 +1,8 @@
+import { TestState } from '@ottla/controller/testing'
+import { metadataRecord } from '@ottla/metadata'
 import { errorCodes } from '@ottla/protocol'
 import { describeDelegationTokenApi, describeUserScramCredentialsApi } from '@ottla/protocol/messages'
 import { expect, it } from 'vitest'
-import { TestState } from '../controller/test-state.ts'
-import { metadataRecord } from '../metadata/record.ts'
 import { ServedBroker } from '../testing/served-broker.ts'
 import { handler } from './50-describe-user-scram-credentials.ts'
 

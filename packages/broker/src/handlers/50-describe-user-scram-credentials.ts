@@ -1,10 +1,10 @@
+import type { MetadataImage } from '@ottla/metadata'
 import { errorCodes } from '@ottla/protocol'
 import {
   type DescribeUserScramCredentialsRequest,
   type DescribeUserScramCredentialsResponse,
   describeUserScramCredentialsApi,
 } from '@ottla/protocol/messages'
-import type { MetadataImage } from '../metadata/image.ts'
 import { defineNodeHandler } from '../server/handler.ts'
 
 /** DescribeUserScramCredentials: which mechanisms users have, and never their secrets. */

@@ -1,6 +1,6 @@
+import { decodeAddress, decodePrincipal, isForwardable } from '@ottla/controller'
 import { DecodeError, errorCodes, KafkaError, UnsupportedVersionError } from '@ottla/protocol'
 import { type EnvelopeRequest, type EnvelopeResponse, envelopeApi } from '@ottla/protocol/messages'
-import { decodeAddress, decodePrincipal, isForwardable } from '../controller/envelope.ts'
 import { defineNodeHandler } from '../server/handler.ts'
 
 /**

@@ -1,6 +1,6 @@
+import { endpointOf, liveEndpoint } from '@ottla/metadata'
 import { errorCodes } from '@ottla/protocol'
 import { type DescribeClusterRequest, type DescribeClusterResponse, describeClusterApi } from '@ottla/protocol/messages'
-import { endpointOf, liveEndpoint } from '../metadata/partition-view.ts'
 import { CLUSTER_NAME } from '../security/authorizer.ts'
 import type { NodeContext } from '../server/context.ts'
 import { defineNodeHandler } from '../server/handler.ts'

@@ -1,3 +1,4 @@
+import { topicNameProblem } from '@ottla/controller'
 import { type ErrorName, errorCodes, errorText } from '@ottla/protocol'
 import {
   type DescribeProducersRequest,
@@ -5,7 +6,6 @@ import {
   describeProducersApi,
 } from '@ottla/protocol/messages'
 import type { WithAuthorizedIds } from '../access/authorized.ts'
-import { topicNameProblem } from '../controller/topic-name.ts'
 import type { PartitionId } from '../replica/replicas.ts'
 import { defineHandler } from '../server/handler.ts'
 import { ResponseBudget } from '../server/message-limits.ts'

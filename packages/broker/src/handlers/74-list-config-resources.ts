@@ -1,10 +1,10 @@
+import { ConfigResourceType, type MetadataImage } from '@ottla/metadata'
 import { KafkaError } from '@ottla/protocol'
 import {
   type ListConfigResourcesRequest,
   type ListConfigResourcesResponse,
   listConfigResourcesApi,
 } from '@ottla/protocol/messages'
-import { ConfigResourceType, type MetadataImage } from '../metadata/image.ts'
 import { defineHandler } from '../server/handler.ts'
 
 /**

@@ -1,13 +1,11 @@
+import { topicNameProblem } from '@ottla/controller'
+import { isInternalTopic, liveBrokerIds, type PartitionView, partitionView, type TopicImage } from '@ottla/metadata'
 import { errorCodes, KafkaError, ZERO_UUID } from '@ottla/protocol'
 import {
   type DescribeTopicPartitionsRequest,
   type DescribeTopicPartitionsResponse,
   describeTopicPartitionsApi,
 } from '@ottla/protocol/messages'
-import { topicNameProblem } from '../controller/topic-name.ts'
-import type { TopicImage } from '../metadata/image.ts'
-import { isInternalTopic } from '../metadata/internal-topic.ts'
-import { liveBrokerIds, type PartitionView, partitionView } from '../metadata/partition-view.ts'
 import type { Rights } from '../security/rights.ts'
 import { defineHandler } from '../server/handler.ts'
 import { OPERATIONS_NOT_ASKED } from './groups/authorized-operations.ts'

@@ -1,11 +1,11 @@
+import { topicNameProblem } from '@ottla/controller'
+import { isInternalTopic } from '@ottla/metadata'
 import { errorCodes } from '@ottla/protocol'
 import {
   type StreamsGroupHeartbeatRequest,
   type StreamsGroupHeartbeatResponse,
   streamsGroupHeartbeatApi,
 } from '@ottla/protocol/messages'
-import { topicNameProblem } from '../controller/topic-name.ts'
-import { isInternalTopic } from '../metadata/internal-topic.ts'
 import { defineHandler } from '../server/handler.ts'
 import { groupContext } from './groups/group-context.ts'
 import { requireStreamsGroups, topicsOfTopology } from './groups/streams-group-rules.ts'

@@ -1,14 +1,15 @@
-export type {
-  AclImage,
-  BrokerImage,
-  ClientQuotaImage,
-  ControllerImage,
-  DelegationTokenImage,
-  EndpointImage,
-  MetadataImage,
-  PartitionImage,
-  ScramCredentialImage,
-  TopicImage,
-} from '../metadata/image.ts'
-export { ConfigResourceType, parseConfigKey } from '../metadata/image.ts'
+export {
+  type AclImage,
+  type BrokerImage,
+  type ClientQuotaImage,
+  ConfigResourceType,
+  type ControllerImage,
+  type DelegationTokenImage,
+  type EndpointImage,
+  type MetadataImage,
+  type PartitionImage,
+  parseConfigKey,
+  type ScramCredentialImage,
+  type TopicImage,
+} from '@ottla/metadata'
 export { StoredMetadata, StoredMetadataError } from './stored-metadata.ts'

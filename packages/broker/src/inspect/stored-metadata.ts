@@ -1,10 +1,8 @@
+import { MetadataError, type MetadataImage } from '@ottla/metadata'
+import { decodeSnapshot, replayLog } from '@ottla/metadata/log'
 import { type Disk, DiskError } from '@ottla/platform'
 import { CorruptBatchError } from '@ottla/protocol/record'
 import { joinPath, METADATA_TOPIC, parseSegmentFileName, parseSnapshotFileName } from '@ottla/storage/inspect'
-import { MetadataError } from '../metadata/errors.ts'
-import type { MetadataImage } from '../metadata/image.ts'
-import { replayLog } from '../metadata/replay.ts'
-import { decodeSnapshot } from '../metadata/snapshot.ts'
 import { type SegmentFile, storedLog } from './stored-log.ts'
 
 /** The path does not lead to metadata, or what is there is damaged. */

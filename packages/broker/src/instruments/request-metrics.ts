@@ -1,5 +1,4 @@
-import { defineMetrics } from '@ottla/platform'
-import { counter, gauge, histogram } from './definition.ts'
+import { counter, defineMetrics, gauge, histogram } from '@ottla/platform'
 
 const REQUESTS = 'kafka.network:type=RequestMetrics,name='
 const SOCKETS = 'kafka.server:type=socket-server-metrics,name='

@@ -1,7 +1,7 @@
 import type { GroupProgress } from '@ottla/coordinator'
+import type { MetadataImage } from '@ottla/metadata'
 import { type Clock, inTurns } from '@ottla/platform'
 import { OffsetHistory } from '@ottla/platform/history'
-import type { MetadataImage } from '../metadata/image.ts'
 import type { LeaderReads, LedPartition, NextRecord } from './leader-reads.ts'
 
 export interface GroupLagOptions {

@@ -1,6 +1,5 @@
-import type { Metrics } from '@ottla/platform'
+import { gauge, type Metrics } from '@ottla/platform'
 import type { LogManager } from '@ottla/storage'
-import { gauge } from '../instruments/definition.ts'
 import { observeTable, type ReadMetrics } from './read-metric.ts'
 
 interface Measured {

@@ -1,4 +1,4 @@
-import type { MetadataImage } from '../metadata/image.ts'
+import type { MetadataImage } from '@ottla/metadata'
 import { NodeState } from './node-metrics.ts'
 
 export interface Health {

@@ -1,5 +1,4 @@
-import type { MetricSeries } from '@ottla/platform'
-import { gauge } from '../instruments/definition.ts'
+import { gauge, type MetricSeries } from '@ottla/platform'
 import type { PartitionLag } from '../lag/group-lag.ts'
 import type { LagWatch } from '../lag/lag-watch.ts'
 import type { ReadMetrics } from './read-metric.ts'

@@ -1,6 +1,5 @@
-import type { Clock, MetricSeries } from '@ottla/platform'
-import type { BrokerConfig } from '../config/index.ts'
-import { counter, gauge } from '../instruments/definition.ts'
+import type { BrokerConfig } from '@ottla/broker-config'
+import { type Clock, counter, gauge, type MetricSeries } from '@ottla/platform'
 import type { Partition } from '../replica/partition.ts'
 import { type ReadMetric, type ReadMetrics, sumOf } from './read-metric.ts'
 

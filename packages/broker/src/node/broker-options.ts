@@ -1,7 +1,7 @@
+import type { BrokerConfig } from '@ottla/broker-config'
 import type { Clock, MemoryPool, Platform, Workers } from '@ottla/platform'
 import type { Codecs } from '@ottla/storage'
 import type { AuthenticationHooks } from '../authentication/authentication-hooks.ts'
-import type { BrokerConfig } from '../config/index.ts'
 import type { TransactionAdmission } from '../coordinator/transaction-coordinator.ts'
 import type { SchemaIds } from '../schemas/schema-ids.ts'
 import type { Authorizer } from '../security/authorizer.ts'

@@ -1,28 +1,27 @@
-import type { Part } from '@ottla/platform'
-import type { Uuid } from '@ottla/protocol'
-import type { LogManager } from '@ottla/storage'
-import { newUuid } from '@ottla/storage/format'
-import type { BrokerServices } from '../access/broker-services.ts'
-import { type BrokerConfig, withDynamicConfigs } from '../config/index.ts'
-import { type BrokerLifecycle, DirectoryReporter, startBrokerLifecycle, unlessStopped } from '../controller/index.ts'
-import { Coordinators } from '../coordinator/coordinators.ts'
-import { ProducerIds } from '../coordinator/producer-ids.ts'
-import { ReplicaFetchers } from '../follower/replica-fetchers.ts'
-import { handlers } from '../handlers/index.ts'
-import { loggingAs } from '../instruments/log-levels.ts'
-import { once } from '../instruments/once.ts'
-import { LagWatch } from '../lag/lag-watch.ts'
-import { tellNews } from '../log-metadata-changes.ts'
-import { hasDirectories } from '../metadata/features.ts'
+import { type BrokerConfig, withDynamicConfigs } from '@ottla/broker-config'
+import { type BrokerLifecycle, DirectoryReporter, startBrokerLifecycle, unlessStopped } from '@ottla/controller'
 import {
   ConfigResourceType,
   changesBetween,
   configKey,
   EMPTY_IMAGE,
+  hasDirectories,
   hasOtherSettings,
   type ImageChanges,
   type MetadataImage,
-} from '../metadata/index.ts'
+} from '@ottla/metadata'
+import { once, type Part } from '@ottla/platform'
+import type { Uuid } from '@ottla/protocol'
+import type { LogManager } from '@ottla/storage'
+import { newUuid } from '@ottla/storage/format'
+import type { BrokerServices } from '../access/broker-services.ts'
+import { Coordinators } from '../coordinator/coordinators.ts'
+import { ProducerIds } from '../coordinator/producer-ids.ts'
+import { ReplicaFetchers } from '../follower/replica-fetchers.ts'
+import { handlers } from '../handlers/index.ts'
+import { loggingAs } from '../instruments/log-levels.ts'
+import { LagWatch } from '../lag/lag-watch.ts'
+import { tellNews } from '../log-metadata-changes.ts'
 import { monitorBroker } from '../monitoring/broker-monitor.ts'
 import { FetchSessions } from '../replica/fetch-sessions.ts'
 import { IsrChanges } from '../replica/isr-changes.ts'
@@ -517,4 +516,4 @@ const CONTROLLED_SHUTDOWN_MS = 10_000
 const DIRECTORY_REPORT_RETRY_MS = 1_000
 
 /** Loaded when a client first asks for the times of settings. */
-export const loadSettingTimes = once(() => import('../metadata/setting-times.ts'))
+export const loadSettingTimes = once(() => import('../setting-times.ts'))

@@ -1,6 +1,6 @@
-import type { Controller } from '../controller/index.ts'
-import type { MetadataPublisher } from '../metadata/index.ts'
-import type { ReadableMetadataLog } from '../metadata/replay.ts'
+import type { Controller } from '@ottla/controller'
+import type { MetadataPublisher } from '@ottla/metadata'
+import type { ReadableMetadataLog } from '@ottla/metadata/log'
 
 /** Where a broker finds its cluster: in its own process, or at the end of a connection. */
 export interface Cluster {

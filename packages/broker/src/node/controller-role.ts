@@ -1,22 +1,23 @@
-import type { NodeServices } from '../access/broker-services.ts'
-import type { BrokerConfig } from '../config/index.ts'
-import { unguardedListeners } from '../controller/acl-guard.ts'
-import { EffectiveConfig } from '../controller/effective-config.ts'
+import type { BrokerConfig } from '@ottla/broker-config'
 import {
   type Controller,
   ControllerChannel,
   ControllerRegistrar,
   controllerBehind,
+  EffectiveConfig,
+  hasOthers,
+  QuorumConnections,
+  QuorumMember,
   type RunningController,
   startController,
-} from '../controller/index.ts'
+  unguardedListeners,
+} from '@ottla/controller'
+import type { MetadataImage, MetadataPublisher } from '@ottla/metadata'
+import { metadataLogConfig, metadataLogOn } from '@ottla/metadata/log'
+import type { NodeServices } from '../access/broker-services.ts'
 import { nodeHandlers, quorumHandlers } from '../handlers/index.ts'
 import { loggingAs } from '../instruments/log-levels.ts'
-import { type MetadataImage, type MetadataPublisher, metadataLogConfig, metadataLogOn } from '../metadata/index.ts'
 import { observeQuorum } from '../node-gauges.ts'
-import { hasOthers } from '../quorum/has-others.ts'
-import { QuorumConnections } from '../quorum/quorum-connections.ts'
-import { QuorumMember } from '../quorum/quorum-member.ts'
 import { RequestMemory } from '../server/request-memory.ts'
 import { ServedApis } from '../server/served-apis.ts'
 import { listenersOf } from '../server/served-listeners.ts'

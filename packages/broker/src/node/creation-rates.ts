@@ -1,7 +1,6 @@
-import type { BrokerConfig } from '../config/index.ts'
-import type { MetadataImage } from '../metadata/index.ts'
-import { quotaTableOf } from '../quota/quota-table.ts'
-import { windowsOf } from '../quota/windowed-rate.ts'
+import type { BrokerConfig } from '@ottla/broker-config'
+import type { MetadataImage } from '@ottla/metadata'
+import { quotaTableOf, windowsOf } from '@ottla/metadata/quota'
 import type { CreationRates } from '../server/connection-gate.ts'
 
 const NO_LIMIT = 2 ** 31 - 1

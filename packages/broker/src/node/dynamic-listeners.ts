@@ -1,10 +1,17 @@
-import type { ConfigLayers } from '../config/broker-config.ts'
-import type { BrokerConfig, ListenerAddress } from '../config/index.ts'
-import { advertisedOf, hasName, LISTENER_SETTINGS, wantedListeners } from '../config/listener-changes.ts'
-import { formatListener } from '../config/listeners.ts'
-import { OPEN_LISTENERS_WARNING, openListeners } from '../config/open-listeners.ts'
-import { unguardedListeners } from '../controller/acl-guard.ts'
-import type { EndpointImage, MetadataImage } from '../metadata/index.ts'
+import {
+  advertisedOf,
+  type BrokerConfig,
+  type ConfigLayers,
+  formatListener,
+  hasName,
+  LISTENER_SETTINGS,
+  type ListenerAddress,
+  OPEN_LISTENERS_WARNING,
+  openListeners,
+  wantedListeners,
+} from '@ottla/broker-config'
+import { unguardedListeners } from '@ottla/controller'
+import type { EndpointImage, MetadataImage } from '@ottla/metadata'
 import { listenersOf, probeListeners } from '../server/served-listeners.ts'
 import type { NodeListeners } from './node-listeners.ts'
 import type { NodeParts } from './node-parts.ts'

@@ -1,7 +1,6 @@
+import type { BrokerLifecycle, MetadataStorage } from '@ottla/controller'
 import type { Logger, Part } from '@ottla/platform'
 import { type LogManager, replaceFile, StorageError, storageErrorOf } from '@ottla/storage'
-import type { BrokerLifecycle } from '../controller/index.ts'
-import type { MetadataStorage } from '../quorum/metadata-storage.ts'
 import type { SocketServer } from '../server/socket-server.ts'
 import type { Cluster } from './cluster.ts'
 

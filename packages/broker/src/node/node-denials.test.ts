@@ -1,6 +1,6 @@
+import { STANDARD_AUTHORIZER } from '@ottla/broker-config'
 import { World } from '@ottla/platform/simulated'
 import { expect, it } from 'vitest'
-import { STANDARD_AUTHORIZER } from '../config/settings/authorization.ts'
 import { SimulatedCluster } from '../testing/index.ts'
 
 it.each([

@@ -1,9 +1,13 @@
-import { type Controller, ControllerChannel, controllerBehind } from '../controller/index.ts'
-import { type MetadataPublisher, metadataLogConfig, metadataLogOn } from '../metadata/index.ts'
-import { QuorumMetadata, stateBefore } from '../metadata/quorum-metadata.ts'
+import {
+  type Controller,
+  ControllerChannel,
+  controllerBehind,
+  QuorumConnections,
+  QuorumMember,
+} from '@ottla/controller'
+import type { MetadataPublisher } from '@ottla/metadata'
+import { metadataLogConfig, metadataLogOn, QuorumMetadata, stateBefore } from '@ottla/metadata/log'
 import { observeQuorum } from '../node-gauges.ts'
-import { QuorumConnections } from '../quorum/quorum-connections.ts'
-import { QuorumMember } from '../quorum/quorum-member.ts'
 import type { Cluster } from './cluster.ts'
 import type { NodeParts } from './node-parts.ts'
 

@@ -1,5 +1,5 @@
+import type { PartitionImage } from '@ottla/metadata'
 import { describe, expect, it } from 'vitest'
-import type { PartitionImage } from '../metadata/image.ts'
 import { LeaderState } from './leader-state.ts'
 
 const LAG_MAX_MS = 30

@@ -1,6 +1,5 @@
+import { type PartitionImage, replicaDirectory } from '@ottla/metadata'
 import type { Uuid } from '@ottla/protocol'
-import { replicaDirectory } from '../metadata/directories.ts'
-import type { PartitionImage } from '../metadata/image.ts'
 
 /** What a follower shows of itself by a fetch. */
 export interface FollowerFetch {

@@ -1,7 +1,7 @@
+import { type BrokerConfig, resolveTopicConfig, type TopicConfig } from '@ottla/broker-config'
+import { ConfigResourceType, configKey, type MetadataImage } from '@ottla/metadata'
 import type { LogCleanerConfig, LogConfig, StorageConfig } from '@ottla/storage'
 import { DEFAULT_STORAGE_CONFIG } from '@ottla/storage'
-import { type BrokerConfig, resolveTopicConfig, type TopicConfig } from '../config/index.ts'
-import { ConfigResourceType, configKey, type MetadataImage } from '../metadata/image.ts'
 
 /** The settings of a topic as published metadata has them, over those of this broker. */
 export function topicConfigIn(image: MetadataImage, broker: BrokerConfig, topic: string): TopicConfig {

@@ -1,3 +1,4 @@
+import type { PartitionImage } from '@ottla/metadata'
 import { MemoryPool, SharedMemory } from '@ottla/platform'
 import { World } from '@ottla/platform/simulated'
 import { loadSyncCodecs } from '@ottla/protocol/compression'
@@ -10,7 +11,6 @@ import {
   synchronousCodecs,
 } from '@ottla/storage'
 import { beforeAll, describe, expect, it } from 'vitest'
-import type { PartitionImage } from '../metadata/image.ts'
 import { TestInSync } from '../testing/test-in-sync.ts'
 import { Partition, type PartitionWatcher } from './partition.ts'
 

@@ -1,7 +1,7 @@
+import type { PartitionImage } from '@ottla/metadata'
 import type { Clock, SharedMemory } from '@ottla/platform'
 import type { ErrorName, Uuid } from '@ottla/protocol'
 import type { AppendOrigin, AppendResult, PartitionLog, ReadLimit, ReadOptions, ReadResult } from '@ottla/storage'
-import type { PartitionImage } from '../metadata/image.ts'
 import { DeleteWaits } from './delete-waits.ts'
 import { failedProduce } from './failed-produce.ts'
 import { type BrokerStandings, type IsrProposal, LeaderState } from './leader-state.ts'

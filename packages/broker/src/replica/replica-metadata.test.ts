@@ -1,8 +1,8 @@
+import { ConfigResourceType, EMPTY_IMAGE, type TopicImage } from '@ottla/metadata'
 import { damageFile, fileDamages } from '@ottla/platform/testing'
 import { errorCodes } from '@ottla/protocol'
 import { createPartitionsApi, incrementalAlterConfigsApi } from '@ottla/protocol/messages'
 import { describe, expect, it } from 'vitest'
-import { ConfigResourceType, EMPTY_IMAGE, type TopicImage } from '../metadata/image.ts'
 import { batchOf, ServedBroker } from '../testing/served-broker.ts'
 import { topicIdOfReplica } from './replica-metadata.ts'
 

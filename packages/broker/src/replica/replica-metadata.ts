@@ -1,9 +1,15 @@
+import type { BrokerConfig, TopicConfig } from '@ottla/broker-config'
+import {
+  ConfigResourceType,
+  configKey,
+  hasOtherSettings,
+  type ImageChanges,
+  type MetadataImage,
+  type PartitionImage,
+} from '@ottla/metadata'
 import { type Clock, type Logger, rateLimited } from '@ottla/platform'
 import { METADATA_TOPIC_ID, type Uuid, ZERO_UUID } from '@ottla/protocol'
 import { type LogManager, StorageError } from '@ottla/storage'
-import type { BrokerConfig, TopicConfig } from '../config/index.ts'
-import { ConfigResourceType, configKey, type MetadataImage, type PartitionImage } from '../metadata/image.ts'
-import { hasOtherSettings, type ImageChanges } from '../metadata/image-changes.ts'
 import type { Followers } from './followers.ts'
 import type { LocalReplicas } from './local-replicas.ts'
 import { logConfigOf, topicConfigIn } from './log-config.ts'

@@ -1,5 +1,4 @@
-import { type Counter, defineMetrics, type Metrics } from '@ottla/platform'
-import { counter } from '../instruments/definition.ts'
+import { type Counter, counter, defineMetrics, type Metrics } from '@ottla/platform'
 
 /** What this broker copies, and what is copied from it. */
 export const replicationMetrics = defineMetrics({

@@ -1,4 +1,4 @@
-import type { BrokerConfig } from '../config/index.ts'
+import type { BrokerConfig } from '@ottla/broker-config'
 
 /** Where the schemas are, as the settings of a broker say it. */
 export interface RegistryPlace {

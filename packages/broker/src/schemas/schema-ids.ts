@@ -1,4 +1,4 @@
-import type { SubjectStrategy } from '../config/subject-strategies.ts'
+import type { SubjectStrategy } from '@ottla/broker-config'
 
 export type { SubjectStrategy }
 

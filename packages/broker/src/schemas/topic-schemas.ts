@@ -1,6 +1,5 @@
-import { type BrokerConfig, resolveTopicConfig } from '../config/index.ts'
-import { subjectStrategies } from '../config/subject-strategies.ts'
-import { ConfigResourceType, type MetadataImage, parseConfigKey } from '../metadata/image.ts'
+import { type BrokerConfig, resolveTopicConfig, subjectStrategies } from '@ottla/broker-config'
+import { ConfigResourceType, type MetadataImage, parseConfigKey } from '@ottla/metadata'
 import type { SchemaPlace } from './schema-ids.ts'
 
 /** Whose schemas the keys and values of a topic have to carry; `undefined` where they need none. */

@@ -1,5 +1,5 @@
+import { ipAddress } from '@ottla/broker-config'
 import type { Logger, Network } from '@ottla/platform'
-import { ipAddress } from '../config/index.ts'
 
 /**
  * `max.connections.per.ip.overrides` by address: hosts that are named there are looked up when the setting is read,

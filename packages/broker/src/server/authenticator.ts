@@ -1,5 +1,5 @@
+import type { SecurityProtocol } from '@ottla/broker-config'
 import type { Endpoint, NetworkError, TlsServerOptions } from '@ottla/platform'
-import type { SecurityProtocol } from '../config/listeners.ts'
 import type { Request } from './request.ts'
 
 export const ANONYMOUS = 'User:ANONYMOUS'

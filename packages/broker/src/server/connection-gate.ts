@@ -1,9 +1,7 @@
-import type { Clock, Endpoint, Metrics, Timer } from '@ottla/platform'
+import { ACCOUNT_LIMITS, WindowedRate, type Windows } from '@ottla/metadata/quota'
+import { type Clock, type Endpoint, type Metrics, RecentMap, type Timer } from '@ottla/platform'
 import { lazyMap } from '../instruments/lazy-map.ts'
-import { RecentMap } from '../instruments/recent-map.ts'
 import { listenerMetrics } from '../instruments/request-metrics.ts'
-import { ACCOUNT_LIMITS } from '../quota/quota-accounts.ts'
-import { WindowedRate, type Windows } from '../quota/windowed-rate.ts'
 import { ConnectionRate } from './connection-rate.ts'
 
 /** New connections a second. They are asked for each connection, because they change while the broker runs. */

@@ -1,7 +1,7 @@
+import type { SecurityProtocol } from '@ottla/broker-config'
 import { FrameLengthError, FrameReceiver } from '@ottla/client/connection'
 import type { Clock, Endpoint, Logger, MemoryPool, NetworkError, Socket, Timer } from '@ottla/platform'
 import type { BrokerServices } from '../access/broker-services.ts'
-import type { SecurityProtocol } from '../config/listeners.ts'
 import { ANONYMOUS, type Authenticator, type ListenerSecurity } from './authenticator.ts'
 import { foreignProtocolOf } from './foreign-protocol.ts'
 import { Outgoing } from './outgoing.ts'

@@ -1,9 +1,9 @@
+import type { SecurityProtocol } from '@ottla/broker-config'
 import type { Endpoint } from '@ottla/platform'
 import type { CreateTopicsRequest, CreateTopicsResponse } from '@ottla/protocol/messages'
 import type { FileRange } from '@ottla/storage'
 import type { Access, NodeAccess } from '../access/access.ts'
 import type { OpenNodeServices, OpenServices } from '../access/broker-services.ts'
-import type { SecurityProtocol } from '../config/listeners.ts'
 import type { AuthorizableRequest } from '../security/authorizer.ts'
 
 /** What a handler knows of the request beside its body, and what it may use of the broker. */

@@ -1,6 +1,6 @@
+import type { ClientQuotas } from '@ottla/metadata/quota'
 import type { Clock } from '@ottla/platform'
 import type { ApiInfo, KafkaError } from '@ottla/protocol'
-import type { ClientQuotas } from '../quota/client-quotas.ts'
 import { CLUSTER_NAME } from '../security/authorizer.ts'
 import type { Request } from './request.ts'
 import { RequestDetails } from './request-details.ts'

@@ -1,5 +1,5 @@
+import type { BrokerConfig, ListenerAddress } from '@ottla/broker-config'
 import { type Network, NetworkError, type Socket } from '@ottla/platform'
-import type { BrokerConfig, ListenerAddress } from '../config/index.ts'
 import { ListenError } from './socket-server.ts'
 
 /** Those on which clients are served, and those on which the controller is. */

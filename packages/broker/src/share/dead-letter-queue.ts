@@ -1,5 +1,5 @@
-import type { ShareGroupConfig } from '../config/share-group-config.ts'
-import type { QuotaCaller } from '../quota/quota-table.ts'
+import type { QuotaCaller } from '@ottla/metadata/quota'
+import type { ShareGroupConfig } from '../coordinator/share-group-config.ts'
 import { type DeadLetterSource, sendDeadLetters } from './dead-letters.ts'
 import type { DeadRun, Deliveries } from './deliveries.ts'
 import { retrying } from './retrying.ts'

@@ -8,7 +8,7 @@ import {
 } from '@ottla/coordinator'
 import type { Clock } from '@ottla/platform'
 import { KafkaError } from '@ottla/protocol'
-import { looksAhead, type ShareGroupConfig } from '../config/share-group-config.ts'
+import { looksAhead, type ShareGroupConfig } from '../coordinator/share-group-config.ts'
 import { type Acknowledgement, AcknowledgeType } from './acknowledgements.ts'
 import { RecordLocks } from './record-locks.ts'
 

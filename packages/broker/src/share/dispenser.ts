@@ -1,7 +1,7 @@
 import type { OffsetRange, OffsetRun, OffsetRuns } from '@ottla/coordinator'
 import { KafkaError } from '@ottla/protocol'
 import { BatchView } from '@ottla/protocol/record'
-import { looksAhead, type ShareGroupConfig } from '../config/share-group-config.ts'
+import { looksAhead, type ShareGroupConfig } from '../coordinator/share-group-config.ts'
 import type { Partition } from '../replica/partition.ts'
 import type { FetchResult } from '../replica/replicas.ts'
 import { Backlog } from './backlog.ts'

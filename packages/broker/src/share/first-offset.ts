@@ -1,5 +1,5 @@
+import { resetDurationMs } from '@ottla/broker-config'
 import { KafkaError } from '@ottla/protocol'
-import { resetDurationMs } from '../config/limits.ts'
 import { ListOffsetsTimestamp } from '../replica/local-replicas.ts'
 import type { PartitionId, Replicas } from '../replica/replicas.ts'
 

@@ -1,5 +1,5 @@
 import { KafkaError } from '@ottla/protocol'
-import { looksAhead, type ShareGroupConfig } from '../config/share-group-config.ts'
+import { looksAhead, type ShareGroupConfig } from '../coordinator/share-group-config.ts'
 import type { ShareHost, ShareService } from '../coordinator/share-host.ts'
 import { shareMetrics } from '../coordinator/share-metrics.ts'
 import type { PartitionId } from '../replica/replicas.ts'

@@ -1,5 +1,5 @@
 import type { RecordView } from '@ottla/protocol/record'
-import type { ShareGroupConfig } from '../config/share-group-config.ts'
+import type { ShareGroupConfig } from '../coordinator/share-group-config.ts'
 
 /** Milliseconds after the timestamp of the record, as decimal text. */
 export const DELAY_HEADER = 'ottla.delay.ms'

@@ -1,7 +1,7 @@
 import type { GroupShard, Initialization, Operation, SharePartitionId, StateSummary } from '@ottla/coordinator'
+import type { TopicImage } from '@ottla/metadata'
 import { KafkaError, type Uuid } from '@ottla/protocol'
 import { listOffsetsApi } from '@ottla/protocol/messages'
-import type { TopicImage } from '../metadata/image.ts'
 import { ListOffsetsTimestamp } from '../replica/local-replicas.ts'
 import type { PartitionId } from '../replica/replicas.ts'
 import type { ShareContext } from './share-context.ts'

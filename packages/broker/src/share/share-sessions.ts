@@ -1,5 +1,5 @@
+import type { QuotaCaller } from '@ottla/metadata/quota'
 import { KafkaError } from '@ottla/protocol'
-import type { QuotaCaller } from '../quota/quota-table.ts'
 import type { PartitionId } from '../replica/replicas.ts'
 
 export const OPEN_EPOCH = 0

@@ -7,6 +7,7 @@ import {
   type StoredState,
   sharePartitionKey,
 } from '@ottla/coordinator'
+import { SHARE_GROUP_STATE } from '@ottla/metadata'
 import { type Logger, rateLimited } from '@ottla/platform'
 import { type ApiSpec, type ErrorName, errorNameOf, KafkaError, type MessageInput } from '@ottla/protocol'
 import {
@@ -17,7 +18,6 @@ import {
   writeShareGroupStateApi,
 } from '@ottla/protocol/messages'
 import type { ShareHost } from '../coordinator/share-host.ts'
-import { SHARE_GROUP_STATE } from '../metadata/internal-topic.ts'
 import { retrying } from './retrying.ts'
 
 /** Whether the caller still wants an answer. */

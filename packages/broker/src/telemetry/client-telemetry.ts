@@ -1,11 +1,9 @@
-import { defineMetrics, type Platform } from '@ottla/platform'
+import type { MetadataImage } from '@ottla/metadata'
+import { counter, defineMetrics, gauge, type Platform, RecentMap } from '@ottla/platform'
 import { crc32c, KafkaError, METADATA_TOPIC_ID, type MessageInput, type Uuid, ZERO_UUID } from '@ottla/protocol'
 import { compressionById, compressionIds, DecompressionError, decompress } from '@ottla/protocol/compression'
 import type { GetTelemetrySubscriptionsResponse, PushTelemetryRequest } from '@ottla/protocol/messages'
 import { newUuid } from '@ottla/storage/format'
-import { counter, gauge } from '../instruments/definition.ts'
-import { RecentMap } from '../instruments/recent-map.ts'
-import type { MetadataImage } from '../metadata/image.ts'
 import { type ClientProperties, Subscriptions, type WantedMetrics } from './subscriptions.ts'
 import type { TelemetrySink } from './telemetry-sink.ts'
 

@@ -1,4 +1,4 @@
-import type { BrokerConfig } from '../config/index.ts'
+import type { BrokerConfig } from '@ottla/broker-config'
 
 /** The OpenTelemetry collector that the settings name. The program around the broker sends to it. */
 export interface Collector {

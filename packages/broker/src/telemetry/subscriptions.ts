@@ -1,8 +1,8 @@
+import { clientMetricsDefinition } from '@ottla/broker-config'
 import { compileLinearRegex } from '@ottla/coordinator'
+import { ConfigResourceType, configKey, type MetadataImage } from '@ottla/metadata'
 import type { Logger } from '@ottla/platform'
 import { KafkaError } from '@ottla/protocol'
-import { clientMetricsDefinition } from '../config/index.ts'
-import { ConfigResourceType, configKey, type MetadataImage } from '../metadata/image.ts'
 
 export type ClientProperties = Readonly<Record<string, string>>
 

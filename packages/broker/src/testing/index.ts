@@ -1,12 +1,16 @@
-export type { RunningController } from '../controller/quorum-controller.ts'
+export type { RunningController } from '@ottla/controller'
+export { startLoneController as startController } from '@ottla/controller/testing'
+export {
+  logStoreOn,
+  type MetadataLog,
+  type MetadataLogParts,
+  metadataLogConfig,
+  metadataLogOn,
+  replayLog,
+} from '@ottla/metadata/log'
 export type { TransactionAdmission } from '../coordinator/transaction-coordinator.ts'
-export { type MetadataLogParts, metadataLogConfig, metadataLogOn } from '../metadata/log-adapter.ts'
-export type { MetadataLog } from '../metadata/metadata-log.ts'
-export { replayLog } from '../metadata/replay.ts'
-export { logStoreOn } from '../quorum/quorum-files.ts'
 export type { DiskBroker, DiskBrokerOptions } from './disk-broker.ts'
 export { startDiskBroker } from './disk-broker.ts'
-export { startLoneController as startController } from './lone-controller.ts'
 export { listenerSettings, plainSettings, tlsSettings } from './secure-settings.ts'
 export type { SimulatedBrokerOptions } from './simulated-broker.ts'
 export { SimulatedBroker } from './simulated-broker.ts'

@@ -1,3 +1,4 @@
+import { RACK_AWARE_SELECTOR } from '@ottla/broker-config'
 import { Connection, ConnectionError } from '@ottla/client/connection'
 import { World } from '@ottla/platform/simulated'
 import { errorNameOf } from '@ottla/protocol'
@@ -13,7 +14,6 @@ import {
   produceApi,
 } from '@ottla/protocol/messages'
 import { batches, RecordBatchBuilder } from '@ottla/protocol/record'
-import { RACK_AWARE_SELECTOR } from '../config/settings/replication.ts'
 import { SimulatedCluster } from './simulated-cluster.ts'
 
 const CONTROLLER = 4

@@ -1,9 +1,9 @@
 import { sharePartitionKey } from '@ottla/coordinator'
+import { ConfigResourceType } from '@ottla/metadata'
 import { World } from '@ottla/platform/simulated'
 import type { ApiSpec, MessageInput } from '@ottla/protocol'
 import * as messages from '@ottla/protocol/messages'
 import { batches, RecordBatchBuilder, type RecordBatchOptions } from '@ottla/protocol/record'
-import { ConfigResourceType } from '../metadata/image.ts'
 import { errorLines, GROUP, optionsIn, QUEUE, ShareStage } from './share-stage.ts'
 import { ShareWorker } from './share-worker.ts'
 

@@ -1,4 +1,4 @@
-import { type BrokerConfig, parseBrokerConfig, singleNodeSettings } from '../config/index.ts'
+import { type BrokerConfig, parseBrokerConfig, singleNodeSettings } from '@ottla/broker-config'
 
 /** Settings of a single node, as a folder that formats itself has them; `settings` go before them. */
 export function testConfig(options: {

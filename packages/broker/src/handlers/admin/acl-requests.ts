@@ -1,6 +1,6 @@
+import type { BrokerConfig } from '@ottla/broker-config'
 import { errorCodes } from '@ottla/protocol'
 import type { AclBindingFilter } from '@ottla/security/acl'
-import type { BrokerConfig } from '../../config/index.ts'
 import { CloseConnection } from '../../server/handler.ts'
 
 /** Only the standard authorizer enforces ACLs. Without it a stored rule would protect nothing. */

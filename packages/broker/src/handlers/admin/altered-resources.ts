@@ -1,8 +1,8 @@
+import type { ConfigOutcome, ConfigTarget } from '@ottla/broker-config'
+import { ConfigResourceType } from '@ottla/metadata'
 import { KafkaError } from '@ottla/protocol'
 import type { NodeAccess } from '../../access/access.ts'
 import type { Authorized } from '../../access/authorized.ts'
-import type { ConfigOutcome, ConfigTarget } from '../../config/alter.ts'
-import { ConfigResourceType } from '../../metadata/image.ts'
 import type { NodeContext } from '../../server/context.ts'
 
 interface Resource {

@@ -1,6 +1,6 @@
+import { configOperations, configSources, type DescribedSetting } from '@ottla/broker-config'
 import { KafkaError } from '@ottla/protocol'
 import type { IncrementalAlterConfigsRequest } from '@ottla/protocol/messages'
-import { configOperations, configSources, type DescribedSetting } from '../../config/index.ts'
 import { type LevelName, levelNames, loggerNames, ROOT_LOGGER } from '../../instruments/log-levels.ts'
 import type { NodeContext } from '../../server/context.ts'
 

@@ -1,8 +1,7 @@
+import type { ConfigOutcome, ConfigTarget } from '@ottla/broker-config'
+import { ConfigResourceType, isReservedTopic } from '@ottla/metadata'
 import { KafkaError } from '@ottla/protocol'
-import type { ConfigOutcome, ConfigTarget } from '../../config/index.ts'
-import { resolveShareGroupConfig } from '../../config/share-group-config.ts'
-import { ConfigResourceType } from '../../metadata/image.ts'
-import { isReservedTopic } from '../../metadata/internal-topic.ts'
+import { resolveShareGroupConfig } from '../../coordinator/share-group-config.ts'
 import type { NodeContext } from '../../server/context.ts'
 
 /**

@@ -1,4 +1,4 @@
-import { boundedName } from '../../instruments/recent-map.ts'
+import { boundedName } from '@ottla/platform'
 import type { RequestContext } from '../../server/context.ts'
 import type { ClientProperties } from '../../telemetry/subscriptions.ts'
 

@@ -1,4 +1,4 @@
-import type { ControllerContext } from '../../controller/controller.ts'
+import type { ControllerContext } from '@ottla/controller'
 import type { NodeContext } from '../../server/context.ts'
 
 /** What the controller is told beside the request. A timeout counts from now; without one nothing runs out. */

@@ -1,5 +1,5 @@
+import type { Controller, ControllerContext } from '@ottla/controller'
 import type { ApiSpec, MessageInput } from '@ottla/protocol'
-import type { Controller, ControllerContext } from '../../controller/controller.ts'
 import { defineNodeHandler } from '../../server/handler.ts'
 import { controllerContext } from './controller-context.ts'
 

@@ -1,6 +1,6 @@
+import { groupVersionOf } from '@ottla/metadata'
 import { KafkaError } from '@ottla/protocol'
 import type { OpenServices } from '../../access/broker-services.ts'
-import { groupVersionOf } from '../../metadata/features.ts'
 
 /** Throws UNSUPPORTED_VERSION while the cluster, or this broker, has no groups of the consumer protocol. */
 export function requireConsumerGroups({ config, metadata }: OpenServices): void {

@@ -1,6 +1,6 @@
+import { SHARE_VERSION } from '@ottla/metadata'
 import { type ErrorName, errorCodes, errorNameOf, errorText, KafkaError } from '@ottla/protocol'
 import type { OpenServices } from '../../access/broker-services.ts'
-import { SHARE_VERSION } from '../../metadata/features.ts'
 
 const DISABLED = 'Share groups are not enabled. Enable them with: ottla features upgrade --feature share.version=1'
 

@@ -1,6 +1,6 @@
+import { STREAMS_VERSION } from '@ottla/metadata'
 import { KafkaError } from '@ottla/protocol'
 import type { OpenServices } from '../../access/broker-services.ts'
-import { STREAMS_VERSION } from '../../metadata/features.ts'
 
 /** Throws UNSUPPORTED_VERSION while the cluster, or this broker, has no streams groups. */
 export function requireStreamsGroups({ config, metadata }: OpenServices): void {

@@ -1,0 +1,60 @@
+import { camelCase } from '@ottla/platform/config'
+import { describe, expect, it } from 'vitest'
+import {
+  brokerDefinition,
+  brokerSettingOf,
+  brokerSubjects,
+  clientMetricsDefinition,
+  groupDefinition,
+  topicDefinition,
+} from './definitions.ts'
+
+const definitions = { brokerDefinition, topicDefinition, groupDefinition, clientMetricsDefinition }
+const all = Object.values(definitions).flatMap(({ settings }) => [...settings])
+
+describe('the tables of settings', () => {
+  it('are as large as those of Kafka 4.3.1 with what only 3.9.1 knew, and those that Kafka does not have', () => {
+    expect(brokerDefinition.settings.size).toBe(425 + 18)
+    expect(topicDefinition.settings.size).toBe(42)
+    expect(groupDefinition.settings.size).toBe(17 + 5)
+  })
+
+  it('have each setting of a broker in one subject', () => {
+    const names = Object.values(brokerSubjects).flatMap((settings) => Object.keys(settings))
+    expect(new Set(names).size).toBe(names.length)
+    expect(new Set(names)).toEqual(new Set(brokerDefinition.settings.keys()))
+  })
+
+  it.each(all)('%s has a default that is a value of its type, and a text', (_name, { type, text }) => {
+    expect(text).toMatch(/^[A-Z].*\.$/)
+    if (typeof type.defaultText === 'string') expect(type.parse(type.defaultText)).toHaveProperty('value')
+  })
+
+  it('give no two settings the same field', () => {
+    for (const { settings } of Object.values(definitions)) {
+      const fields = Array.from(settings.keys(), camelCase)
+      expect(new Set(fields).size).toBe(fields.length)
+    }
+  })
+
+  it('point at settings of the broker that have the same type and the same default', () => {
+    for (const [name, { synonym, type }] of [...topicDefinition.settings, ...groupDefinition.settings]) {
+      if (synonym === undefined) continue
+      const broker = brokerDefinition.settings.get(synonym)
+      expect(broker?.type.type, name).toBe(type.type)
+      if (broker?.type.defaultText !== null) expect(broker?.type.defaultText, name).toBe(type.defaultText)
+    }
+  })
+})
+
+describe('brokerSettingOf', () => {
+  it.each([
+    ['max.connections', 'max.connections'],
+    ['listener.name.internal.max.connections', 'max.connections'],
+    ['listener.name.internal.plain.sasl.jaas.config', 'sasl.jaas.config'],
+    ['listener.name.internal.custom', undefined],
+    ['max.connection', undefined],
+  ])('knows %s as %s', (name, baseName) => {
+    expect(brokerSettingOf(name)?.baseName).toBe(baseName)
+  })
+})

@@ -1,0 +1,57 @@
+export {
+  applyIncremental,
+  applyReplacing,
+  type ConfigChanges,
+  type ConfigOperation,
+  type ConfigOutcome,
+  type ConfigScope,
+  type ConfigTarget,
+  configOperations,
+  newTopicConfigProblem,
+} from './alter.ts'
+export { type AuditFacts, type AuditRules, parseAuditRules } from './audit-rules.ts'
+export type { BrokerConfig, ConfigLayers, ConfigWarning } from './broker-config.ts'
+export {
+  type BrokerSettings,
+  brokerDefinition,
+  brokerSettingOf,
+  brokerSubjects,
+  clientMetricsDefinition,
+  groupDefinition,
+  type TopicConfig,
+  topicDefinition,
+} from './definitions.ts'
+export {
+  configSources,
+  type DescribedSetting,
+  describeBrokerConfig,
+  describeBrokerDefaults,
+  describeClientMetricsConfig,
+  describeGroupConfig,
+  describeTopicConfig,
+} from './describe.ts'
+export { resolveConsumerGroupConfig } from './group-config.ts'
+export { groupSessionProblem, groupValuesOutOfLimits, ownValue, valueInForce } from './group-values.ts'
+export { ipAddress } from './ip-address.ts'
+export { brokerNameWarnings, supportWarnings } from './known-names.ts'
+export { resetDurationMs } from './limits.ts'
+export { advertisedOf, hasName, LISTENER_SETTINGS, wantedListeners } from './listener-changes.ts'
+export {
+  formatListener,
+  hasSasl,
+  hasTls,
+  type ListenerAddress,
+  PROTOCOLS,
+  type QuorumVoter,
+  type SecurityProtocol,
+  type ServerAddress,
+} from './listeners.ts'
+export { OPEN_LISTENERS_WARNING, openListeners } from './open-listeners.ts'
+export { type ParsedBrokerConfig, parseBrokerConfig, withDynamicConfigs } from './parse-broker-config.ts'
+export { UNSECURED_VALIDATOR } from './security-classes.ts'
+export { STANDARD_AUTHORIZER } from './settings/authorization.ts'
+export { RACK_AWARE_SELECTOR } from './settings/replication.ts'
+export { singleNodeSettings } from './single-node.ts'
+export { type SubjectStrategy, subjectStrategies } from './subject-strategies.ts'
+export { resolveTopicConfig } from './topic-config.ts'
+export { refusedSettings } from './unsupported-settings.ts'

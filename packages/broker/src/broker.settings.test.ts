@@ -1,0 +1,29 @@
+import { readdirSync, readFileSync } from 'node:fs'
+import { brokerDefinition, topicDefinition } from '@ottla/broker-config'
+import { camelCase, type Setting } from '@ottla/platform/config'
+import { describe, expect, it } from 'vitest'
+
+describe('the tables of settings', () => {
+  it('claim to be acted on only where some code reads the value', () => {
+    const packages = ['broker', 'broker-config', 'controller', 'metadata', 'security']
+    const code = packages.map((name) => sourceText(new URL(`../../${name}/src/`, import.meta.url))).join()
+    const isRead = (name: string) => new RegExp(`\\b${camelCase(name)}\\b`).test(code)
+    const unread = (settings: ReadonlyMap<string, Setting>) =>
+      // A setting with a refusal is acted on by that refusal.
+      [...settings]
+        .filter(([name, { support, refusal }]) => support === 'acted-on' && !refusal && !isRead(name))
+        .map(([name]) => name)
+    const inherited = new Map(Array.from(topicDefinition.settings, ([name, { synonym }]) => [synonym, name]))
+    expect(unread(topicDefinition.settings)).toEqual([])
+    expect(unread(brokerDefinition.settings).filter((name) => !isRead(inherited.get(name) ?? name))).toEqual([])
+  })
+})
+
+/** The code of a package without the tables themselves. */
+function sourceText(folder: URL): string {
+  const files = readdirSync(folder, { recursive: true, encoding: 'utf8' })
+  return files
+    .filter((file) => file.endsWith('.ts') && !file.endsWith('.test.ts') && !file.startsWith('settings/'))
+    .map((file) => readFileSync(new URL(file, folder), 'utf8'))
+    .join('\n')
+}

@@ -1,0 +1,17 @@
+import { type BrokerConfig, ownValue, valueInForce } from '@ottla/broker-config'
+import type { StreamsGroupConfig } from '@ottla/coordinator'
+import type { SettingTexts } from '@ottla/platform/config'
+
+/** The settings of a streams group. A value of its own beyond the broker's limits counts as the nearest that they allow. */
+export function resolveStreamsGroupConfig(broker: BrokerConfig, own: SettingTexts | undefined): StreamsGroupConfig {
+  return {
+    sessionTimeoutMs: valueInForce(broker, own, 'streams.session.timeout.ms'),
+    heartbeatIntervalMs: valueInForce(broker, own, 'streams.heartbeat.interval.ms'),
+    assignmentIntervalMs: valueInForce(broker, own, 'streams.assignment.interval.ms'),
+    initialRebalanceDelayMs:
+      ownValue(own, 'streams.initial.rebalance.delay.ms') ?? broker.groupStreamsInitialRebalanceDelayMs,
+    standbyReplicas: valueInForce(broker, own, 'streams.num.standby.replicas'),
+    warmupReplicas: broker.groupStreamsNumWarmupReplicas,
+    acceptableRecoveryLag: broker.groupStreamsAcceptableRecoveryLag,
+  }
+}

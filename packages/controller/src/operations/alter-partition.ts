@@ -1,0 +1,176 @@
+import {
+  type BrokerImage,
+  changedPartition,
+  isOnline,
+  type MetadataImage,
+  type MetadataRecord,
+  metadataRecord,
+  type PartitionImage,
+  recordVersions,
+  replicaDirectory,
+  type TopicImage,
+} from '@ottla/metadata'
+import { errorCodes, type Uuid, ZERO_UUID } from '@ottla/protocol'
+import type { AlterPartitionRequest, AlterPartitionResponse } from '@ottla/protocol/messages'
+import { partitionChangeRecord } from '@ottla/protocol/records'
+import { registeredBroker } from './brokers.ts'
+import type { ControllerState, Outcome } from './operation.ts'
+import { type Change, canBrokerLead, changedFields, electionSettings, LeaderRecoveryState } from './partition-change.ts'
+import { endOfMove } from './reassignments.ts'
+
+type AskedTopic = AlterPartitionRequest['topics'][number]
+type AskedPartition = AskedTopic['partitions'][number]
+type AnsweredPartition = AlterPartitionResponse['topics'][number]['partitions'][number]
+
+/**
+ * With this tagged field a leader may leave the ISR itself, and another member is elected. Kafka's controllers do not know it,
+ * and answer INVALID_REQUEST.
+ */
+export const RESIGNATION_TAG = 10_000
+
+/**
+ * The leader of partitions says which replicas are in sync (KIP-497). It speaks of the partition as it was in one partition epoch:
+ * where the controller has changed it since, the leader has to hear of that first. A replica may join only in the life of
+ * its broker in which the leader saw it fetch (KIP-903), not shutting down (KIP-841), and not from an offline directory.
+ */
+export function alterPartition(
+  state: ControllerState,
+  request: AlterPartitionRequest,
+  { apiVersion }: { readonly apiVersion: number },
+): Outcome<AlterPartitionResponse> {
+  const { image } = state
+  registeredBroker(image, request.brokerId, request.brokerEpoch)
+  const change: Change = {
+    ...electionSettings(image, state.config),
+    canLead: (id, directory) => canBrokerLead(image.brokers.get(id), directory),
+  }
+  const records: MetadataRecord[] = []
+  const topics = request.topics.map((asked) => {
+    const topic = topicOf(image, asked)
+    return {
+      topicName: asked.topicName,
+      topicId: asked.topicId,
+      partitions: asked.partitions.map((partition): AnsweredPartition => {
+        const { partitionIndex } = partition
+        if (topic === undefined) {
+          const errorName = asked.topicId === ZERO_UUID ? 'UNKNOWN_TOPIC_OR_PARTITION' : 'UNKNOWN_TOPIC_ID'
+          return refused(partitionIndex, errorCodes[errorName])
+        }
+        const before = topic.partitions[partitionIndex]
+        if (before === undefined) return refused(partitionIndex, errorCodes.UNKNOWN_TOPIC_OR_PARTITION)
+        const refusal = refusalOf(before, partition, request.brokerId, image)
+        if (refusal !== undefined) {
+          // A leader that knows nothing of such brokers takes it for a change that was not tried.
+          const isOld = refusal === errorCodes.INELIGIBLE_REPLICA && apiVersion < 2
+          return refused(partitionIndex, isOld ? errorCodes.OPERATION_NOT_ATTEMPTED : refusal)
+        }
+        const leaderIsr = wantedIsr(partition).map(({ brokerId }) => brokerId)
+        const { record, after } = changeOf(topic, partitionIndex, { ...change, leaderIsr })
+        if (record !== undefined) records.push(record)
+        // The leader has resigned or ended a move: the partition has another leader now, or this one in a new epoch.
+        const isElected = after.leaderEpoch !== before.leaderEpoch
+        if (isElected) return refused(partitionIndex, errorCodes.NEW_LEADER_ELECTED)
+        return {
+          partitionIndex,
+          errorCode: errorCodes.NONE,
+          leaderId: after.leader,
+          leaderEpoch: after.leaderEpoch,
+          isr: [...after.isr],
+          leaderRecoveryState: after.leaderRecoveryState,
+          partitionEpoch: after.partitionEpoch,
+        }
+      }),
+    }
+  })
+  return { records, response: { throttleTimeMs: 0, errorCode: errorCodes.NONE, topics } }
+}
+
+/** The request in the fields of its version: up to 2 without the epochs of the brokers. */
+export function alterPartitionIn(version: number, request: AlterPartitionRequest): AlterPartitionRequest {
+  if (version >= 3) return request
+  const withoutEpochs = (partition: AskedPartition) => ({
+    ...partition,
+    newIsr: wantedIsr(partition).map(({ brokerId }) => brokerId),
+    newIsrWithEpochs: [],
+  })
+  const topics = request.topics.map((topic) => ({ ...topic, partitions: topic.partitions.map(withoutEpochs) }))
+  return { ...request, topics }
+}
+
+function topicOf(image: MetadataImage, { topicId, topicName }: AskedTopic): TopicImage | undefined {
+  return topicId === ZERO_UUID ? image.topicsByName.get(topicName) : image.topicsById.get(topicId)
+}
+
+function wantedIsr({ newIsr, newIsrWithEpochs }: AskedPartition): AskedPartition['newIsrWithEpochs'] {
+  return newIsrWithEpochs.length > 0 ? newIsrWithEpochs : newIsr.map((brokerId) => ({ brokerId, brokerEpoch: -1 }))
+}
+
+/** The code of an error, or `undefined` where the ISR may be what the leader says. */
+function refusalOf(
+  before: PartitionImage,
+  asked: AskedPartition,
+  leaderId: number,
+  image: MetadataImage,
+): number | undefined {
+  // The leader knows of more than this controller: it is one of the future, or this one is of the past.
+  if (asked.leaderEpoch > before.leaderEpoch || asked.partitionEpoch > before.partitionEpoch) {
+    return errorCodes.NOT_CONTROLLER
+  }
+  if (asked.leaderEpoch < before.leaderEpoch) return errorCodes.FENCED_LEADER_EPOCH
+  if (before.leader !== leaderId) return errorCodes.INVALID_REQUEST
+  if (asked.partitionEpoch < before.partitionEpoch) return errorCodes.INVALID_UPDATE_VERSION
+  const isr = wantedIsr(asked)
+  const ids = new Set(isr.map(({ brokerId }) => brokerId))
+  const isResigning = asked.unknownTags?.some(({ tag }) => tag === RESIGNATION_TAG) === true
+  const hasLeader = isResigning ? ids.size > 0 && [...ids].every((id) => before.isr.includes(id)) : ids.has(leaderId)
+  const isPossible = ids.size === isr.length && hasLeader && [...ids].every((id) => before.replicas.includes(id))
+  if (!isPossible) return errorCodes.INVALID_REQUEST
+  if (asked.leaderRecoveryState === LeaderRecoveryState.RECOVERING) {
+    const wasRecovered = before.leaderRecoveryState === LeaderRecoveryState.RECOVERED
+    if (wasRecovered || isr.length > 1) return errorCodes.INVALID_REQUEST
+  }
+  const isEligible = ({ brokerId, brokerEpoch }: { readonly brokerId: number; readonly brokerEpoch: number }) => {
+    // An earlier release may have left an offline replica in the ISR. It must not block other changes.
+    const directory = before.isr.includes(brokerId) ? undefined : replicaDirectory(before, brokerId)
+    return canBeInSync(image.brokers.get(brokerId), brokerEpoch, directory)
+  }
+  return isr.every(isEligible) ? undefined : errorCodes.INELIGIBLE_REPLICA
+}
+
+/** Whether a replica on that broker and directory may be in the ISR. The epoch is that in which it fetched; -1: not known. */
+export function canBeInSync(broker: BrokerImage | undefined, brokerEpoch: number, directory?: Uuid): boolean {
+  return (
+    broker !== undefined &&
+    !broker.isFenced &&
+    !broker.inControlledShutdown &&
+    (brokerEpoch === -1 || brokerEpoch === broker.epoch) &&
+    (directory === undefined || isOnline(broker.directoryIds, directory))
+  )
+}
+
+function refused(partitionIndex: number, errorCode: number): AnsweredPartition {
+  return {
+    partitionIndex,
+    errorCode,
+    leaderId: 0,
+    leaderEpoch: 0,
+    isr: [],
+    leaderRecoveryState: 0,
+    partitionEpoch: 0,
+  }
+}
+
+function changeOf(
+  topic: TopicImage,
+  partitionId: number,
+  change: Change & { readonly leaderIsr: readonly number[] },
+): { readonly record?: MetadataRecord; readonly after: PartitionImage } {
+  const before = topic.partitions[partitionId]!
+  const end = endOfMove(topic, partitionId, change)
+  if (end?.kind === 'partitionChange') return { record: end, after: changedPartition(before, end.value) }
+  const fields = changedFields(topic.name, before, change)
+  if (Object.keys(fields).length === 0) return { after: before }
+  const value = partitionChangeRecord.create({ topicId: topic.id, partitionId, ...fields })
+  const record = metadataRecord('partitionChange', recordVersions.partition(change.image.features), value)
+  return { record, after: changedPartition(before, value) }
+}

@@ -1,0 +1,154 @@
+import { metadataRecord } from '@ottla/metadata'
+import { type ErrorName, errorNameOf, type MessageInput } from '@ottla/protocol'
+import {
+  alterPartitionReassignmentsRequest,
+  type ListPartitionReassignmentsRequest,
+  listPartitionReassignmentsRequest,
+} from '@ottla/protocol/messages'
+import { describe, expect, it } from 'vitest'
+import { brokerRecord, directory, featureRecords, TestState } from '../testing/test-state.ts'
+import { alterPartitionReassignments, listPartitionReassignments } from './reassignments.ts'
+
+const topicId = 'AAAAAAAAAAAAAAAAAAAABQ'
+
+interface Moving {
+  readonly replicas: number[]
+  readonly isr: number[]
+  readonly leader?: number
+  readonly addingReplicas?: number[]
+  readonly removingReplicas?: number[]
+}
+
+/** A cluster of which broker 1 is left; brokers 2 and 3 are known and down. */
+function state(partition: Moving): TestState {
+  return new TestState([
+    ...featureRecords(),
+    brokerRecord({ id: 1 }),
+    brokerRecord({ id: 2, isFenced: true }),
+    brokerRecord({ id: 3, isFenced: true }),
+    metadataRecord('topic', 0, { name: 't', topicId }),
+    metadataRecord('partition', 2, {
+      topicId,
+      partitionId: 0,
+      leader: 1,
+      leaderEpoch: 5,
+      partitionEpoch: 1,
+      directories: partition.replicas.map(directory),
+      ...partition,
+    }),
+  ])
+}
+
+function alter(current: TestState, replicas: number[] | null, allowReplicationFactorChange = true): ErrorName {
+  const topics = [{ name: 't', partitions: [{ partitionIndex: 0, replicas }] }]
+  const request = alterPartitionReassignmentsRequest.create({ topics, allowReplicationFactorChange })
+  const { responses } = current.run((before) => alterPartitionReassignments(before, request))
+  return errorNameOf(responses[0]!.partitions[0]!.errorCode)
+}
+
+const after = (current: TestState) => current.image.topicsByName.get('t')!.partitions[0]!
+
+describe('alterPartitionReassignments', () => {
+  it('has nothing to do where the replicas are where they are wanted', () => {
+    const current = state({ replicas: [1], isr: [1] })
+    expect(alter(current, [1])).toBe('NONE')
+    expect(after(current)).toMatchObject({ partitionEpoch: 1, leaderEpoch: 5 })
+  })
+
+  it('leaves a partition to the broker that is left, under a new leader epoch', () => {
+    const current = state({ replicas: [3, 1, 2], isr: [1] })
+    expect(alter(current, [1])).toBe('NONE')
+    expect(after(current)).toMatchObject({
+      replicas: [1],
+      isr: [1],
+      leader: 1,
+      leaderEpoch: 6,
+      directories: [directory(1)],
+      addingReplicas: [],
+      removingReplicas: [],
+    })
+  })
+
+  it('puts replicas into another order', () => {
+    const current = state({ replicas: [2, 1], isr: [1] })
+    expect(alter(current, [1, 2])).toBe('NONE')
+    const directories = [directory(1), directory(2)]
+    expect(after(current)).toMatchObject({ replicas: [1, 2], directories, isr: [1], leader: 1, leaderEpoch: 5 })
+  })
+
+  it('has both the old and the new replicas until these are in sync, and may be told of another end meanwhile', () => {
+    const current = state({ replicas: [1, 2], isr: [1] })
+    expect(alter(current, [3, 1])).toBe('NONE')
+    expect(after(current)).toMatchObject({
+      replicas: [3, 1, 2],
+      directories: [directory(3), directory(1), directory(2)],
+      addingReplicas: [3],
+      removingReplicas: [2],
+      isr: [1],
+      leader: 1,
+      leaderEpoch: 5,
+    })
+    expect(alter(current, [1, 3])).toBe('NONE')
+    expect(after(current)).toMatchObject({ replicas: [1, 3, 2], addingReplicas: [3], removingReplicas: [2] })
+    expect(alter(current, null)).toBe('NONE')
+    expect(after(current)).toMatchObject({ replicas: [1, 2], addingReplicas: [], removingReplicas: [], leaderEpoch: 6 })
+  })
+
+  it('cancels a move that was begun elsewhere', () => {
+    const current = state({ replicas: [1, 2, 3], isr: [1], addingReplicas: [2], removingReplicas: [3] })
+    expect(alter(current, null)).toBe('NONE')
+    expect(after(current)).toMatchObject({ replicas: [1, 3], isr: [1], addingReplicas: [], removingReplicas: [] })
+    expect(alter(current, null)).toBe('NO_REASSIGNMENT_IN_PROGRESS')
+  })
+
+  it.each<[string, Moving, number[] | null, ErrorName]>([
+    ['to lose the last whole copy', { replicas: [1, 2], isr: [1] }, [2], 'INVALID_REPLICA_ASSIGNMENT'],
+    [
+      'the same where the other seems to be in sync',
+      { replicas: [1, 2], isr: [1, 2] },
+      [2],
+      'INVALID_REPLICA_ASSIGNMENT',
+    ],
+    [
+      'a cancel that leaves no whole copy',
+      { replicas: [1, 2], isr: [1], addingReplicas: [1] },
+      null,
+      'INVALID_REPLICA_ASSIGNMENT',
+    ],
+    ['an unknown broker', { replicas: [1], isr: [1] }, [9], 'INVALID_REPLICA_ASSIGNMENT'],
+    ['no broker', { replicas: [1], isr: [1] }, [], 'INVALID_REPLICA_ASSIGNMENT'],
+  ])('refuses %s', (_words, partition, replicas, errorName) => {
+    const current = state(partition)
+    const before = after(current)
+    expect(alter(current, replicas)).toBe(errorName)
+    expect(after(current)).toBe(before)
+  })
+
+  it('keeps the number of replicas where it may not change', () => {
+    const current = state({ replicas: [1, 2], isr: [1] })
+    expect(alter(current, [1], false)).toBe('INVALID_REPLICATION_FACTOR')
+    expect(alter(current, [2, 1], false)).toBe('NONE')
+  })
+})
+
+describe('listPartitionReassignments', () => {
+  const list = (current: TestState, request: MessageInput<ListPartitionReassignmentsRequest>) =>
+    current.run((before) => listPartitionReassignments(before, listPartitionReassignmentsRequest.create(request)))
+      .topics
+
+  it('lists the partitions that move, and leaves out what does not or is not there', () => {
+    const moving = state({ replicas: [1, 2], isr: [1], addingReplicas: [2], removingReplicas: [1] })
+    const partition = { partitionIndex: 0, replicas: [1, 2], addingReplicas: [2], removingReplicas: [1] }
+    for (const topics of [
+      null,
+      [
+        { name: 't', partitionIndexes: [0, 7] },
+        { name: 'no', partitionIndexes: [0] },
+      ],
+    ]) {
+      expect(list(moving, { topics })).toEqual([{ name: 't', partitions: [partition] }])
+    }
+    expect(list(moving, { topics: [] })).toEqual([])
+    expect(list(state({ replicas: [1], isr: [1] }), { topics: null })).toEqual([])
+  })
+})

@@ -1,0 +1,191 @@
+import type { BrokerConfig } from '@ottla/broker-config'
+import {
+  logStoreOn,
+  type MetadataLog,
+  type MetadataLogParts,
+  type MetadataQuorum,
+  metadataLogOn,
+  quorumStoreOn,
+  type SnapshotStore,
+} from '@ottla/metadata/log'
+import type { Platform } from '@ottla/platform'
+import { type ApiSpec, KafkaError, type MessageInput, type Uuid } from '@ottla/protocol'
+import {
+  type AppendEnd,
+  type Endpoint,
+  type LogStore,
+  type QuorumAppend,
+  QuorumDriver,
+  type QuorumLeader,
+  type QuorumListener,
+  type QuorumNodeState,
+  type QuorumTransport,
+  type RaftConfig,
+} from '@ottla/raft'
+import { listSnapshots, removeSnapshotLeftovers, type SnapshotId, StorageError } from '@ottla/storage'
+import { checkKnownVoters, firstVoters } from './first-voters.ts'
+import type { MetadataStorage } from './metadata-storage.ts'
+
+export interface QuorumMemberOptions {
+  readonly platform: Pick<Platform, 'clock' | 'random' | 'logger'>
+  readonly config: BrokerConfig
+  readonly clusterId: string
+  /** Of the directory that has the metadata log. */
+  readonly directoryId: Uuid
+  /** Where this node is reached as a controller; none where it is not one. */
+  readonly endpoints: readonly Endpoint[]
+  readonly files: MetadataLogParts
+  /** The log in `files`, or what stands in front of it in a test. */
+  readonly store?: LogStore
+  readonly transport: QuorumTransport & { close(): Promise<void> }
+  readonly storage?: MetadataStorage
+}
+
+/** A node among those that agree on the metadata log, perhaps the only one, or, where it is not a voter, one that copies it. */
+export class QuorumMember implements MetadataQuorum {
+  readonly snapshots: SnapshotStore
+  readonly #driver: QuorumDriver
+  readonly #transport: QuorumMemberOptions['transport']
+  #leader: QuorumLeader | undefined
+
+  static async open(options: QuorumMemberOptions): Promise<QuorumMember> {
+    const { platform, config, clusterId, directoryId, files, transport } = options
+    const { nodeId, processRoles, controllerListenerNames, controllerQuorumBootstrapServers } = config
+    const self = { id: nodeId, directoryId }
+    const quorumState = quorumStoreOn(files)
+    const known = await firstVoters({ config, endpoints: options.endpoints, quorumState })
+    await removeSnapshotLeftovers(files.disk, files.log.path)
+    const driver = await QuorumDriver.open({
+      clock: platform.clock,
+      random: platform.random,
+      logger: platform.logger,
+      self,
+      config: raftConfigOf(config),
+      listenerName: controllerListenerNames[0]!,
+      // Others know a static voter by the address in the settings, and it announces no other one when it leads.
+      endpoints: known.voters.find(({ id }) => id === nodeId)?.endpoints ?? options.endpoints,
+      bootstrapServers: controllerQuorumBootstrapServers,
+      clusterId,
+      staticVoters: known.voters,
+      canVote: processRoles.includes('controller'),
+      log: options.store ?? logStoreOn(files),
+      quorumState,
+      transport,
+      onStorageFailure: (error) => options.storage?.report(error),
+    })
+    if (driver.kraftVersion === 0) checkKnownVoters(known, config)
+    else if (config.controllerQuorumVoters.length > 0) platform.logger.warn({}, IGNORED_VOTERS)
+    return new QuorumMember(driver, files, transport)
+  }
+
+  private constructor(driver: QuorumDriver, files: MetadataLogParts, transport: QuorumMemberOptions['transport']) {
+    this.#driver = driver
+    this.#transport = transport
+    this.snapshots = snapshotsOf(driver, metadataLogOn(files), files)
+  }
+
+  start(listener: QuorumListener, heardOffset: number): void {
+    const leaderChanged = (leader: QuorumLeader | undefined) => {
+      this.#leader = leader
+    }
+    this.#driver.start(
+      {
+        snapshot: (id, bytes) => listener.snapshot(id, bytes),
+        committed: (batches) => listener.committed(batches),
+        becameLeader: (epoch) => listener.becameLeader(epoch),
+        resigned: (reason) => listener.resigned(reason),
+        leaderChanged,
+      },
+      heardOffset,
+    )
+  }
+
+  /** The leader, as far as this node knows. */
+  get leader(): QuorumLeader | undefined {
+    return this.#leader
+  }
+
+  get state(): QuorumNodeState {
+    return this.#driver.state
+  }
+
+  /** This node needs no other one to commit. */
+  get isOnlyVoter(): boolean {
+    return this.#driver.isOnlyVoter
+  }
+
+  get damagedSnapshots(): readonly SnapshotId[] {
+    return this.#driver.damagedSnapshots
+  }
+
+  get nextOffset(): number {
+    return this.#driver.nextOffset
+  }
+
+  async append(append: QuorumAppend): Promise<AppendEnd> {
+    const end = await this.#driver.append(append)
+    return end.kind === 'committed' ? end : { ...end, error: withReason(end.error) }
+  }
+
+  /** Answers another node of the quorum, or a client that asks about it. */
+  answer<Request, Response>(api: ApiSpec<Request, Response>, request: Request): Promise<MessageInput<Response>> {
+    return this.#driver.answer(api, request)
+  }
+
+  /** Raises `kraft.version`. Rejects with a `KafkaError` where that is not possible. */
+  upgrade(kraftVersion: number, options: { readonly isDryRun: boolean }): Promise<void> {
+    return this.#driver.upgrade(kraftVersion, options)
+  }
+
+  /** Hands the leadership over, where this node has it, and takes no part any more. */
+  async stop(): Promise<void> {
+    await this.#driver.stop(HAND_OVER_MS)
+    await this.#transport.close()
+  }
+}
+
+const IGNORED_VOTERS = 'controller.quorum.voters has no effect any more: the voters stand in the metadata log'
+
+/** How long a leader that stops waits for its successor. */
+const HAND_OVER_MS = 5_000
+
+/** Clients are told what is wrong with the disk. */
+function withReason(error: KafkaError): KafkaError {
+  const { cause } = error
+  return cause instanceof StorageError
+    ? new KafkaError(error.errorName, `${error.message}: ${cause.told}`, { cause })
+    : error
+}
+
+/** The quorum has to know what of its log is in snapshots. */
+function snapshotsOf(driver: QuorumDriver, log: MetadataLog, files: MetadataLogParts): SnapshotStore {
+  return {
+    get startOffset() {
+      return log.startOffset
+    },
+    get sizeBytes() {
+      return log.sizeBytes
+    },
+    listSnapshots: () => listSnapshots(files.disk, files.log.path),
+    readSnapshotStart: (id) => log.readSnapshotStart(id),
+    writeSnapshot: (id, batches) => driver.writeSnapshot(id, () => log.writeSnapshot(id, batches)),
+    deleteBefore: (id) => driver.trimLog(id, () => log.deleteBefore(id)),
+  }
+}
+
+function raftConfigOf(config: BrokerConfig): RaftConfig {
+  return {
+    electionTimeoutMs: config.controllerQuorumElectionTimeoutMs,
+    fetchTimeoutMs: config.controllerQuorumFetchTimeoutMs,
+    electionBackoffMaxMs: config.controllerQuorumElectionBackoffMaxMs,
+    requestTimeoutMs: config.controllerQuorumRequestTimeoutMs,
+    retryBackoffMs: config.controllerQuorumRetryBackoffMs,
+    fetchMaxBytes: config.controllerQuorumFetchMaxBytes,
+    fetchSnapshotMaxBytes: config.controllerQuorumFetchSnapshotMaxBytes,
+    fetchMaxWaitMs: FETCH_WAIT_MS,
+    autoJoin: config.controllerQuorumAutoJoinEnable,
+  }
+}
+
+/** As Kafka has it: the time after which an idle follower asks again. */
+const FETCH_WAIT_MS = 500

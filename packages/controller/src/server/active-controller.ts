@@ -1,0 +1,180 @@
+import type { BrokerConfig } from '@ottla/broker-config'
+import type { MetadataImage } from '@ottla/metadata'
+import type { MetadataLoader } from '@ottla/metadata/log'
+import { MutationQuotas, windowsOf } from '@ottla/metadata/quota'
+import type { Clock, Logger, MetricSeries, Metrics } from '@ottla/platform'
+import { KafkaError } from '@ottla/protocol'
+import type { Submit } from '../api/controller.ts'
+import type { ControllerFacts } from '../api/controller-apis.ts'
+import { BrokerSessions } from '../operations/broker-sessions.ts'
+import { type ControllerRegistration, fenceSilentBroker } from '../operations/brokers.ts'
+import { expiredTokenRemovals } from '../operations/delegation-tokens.ts'
+import type { Operation } from '../operations/operation.ts'
+import {
+  type Elected,
+  electPreferredLeaders,
+  electUncleanLeaders,
+  hasLeaderless,
+  misplacedLeaders,
+} from '../operations/periodic-elections.ts'
+import { type ControllerMeter, controllerMeter, controllerMetrics } from '../runner/controller-metrics.ts'
+import type { OperationRunner } from '../runner/operation-runner.ts'
+
+export interface ActiveControllerOptions {
+  readonly runner: OperationRunner
+  readonly loader: MetadataLoader
+  readonly clusterId: string
+  readonly registration: ControllerRegistration
+  /** The broker in this process; -1 where there is none. */
+  readonly ownBrokerId: number
+  readonly config: BrokerConfig
+  readonly clock: Clock
+  readonly logger: Logger
+  readonly metrics?: Metrics | undefined
+}
+
+/** Runs requests as operations, and watches over the brokers as long as this node is the active controller. */
+export class ActiveController {
+  readonly #options: ActiveControllerOptions
+  readonly #quotas: MutationQuotas
+  readonly #meter: ControllerMeter
+  #sessions: BrokerSessions
+  #duties: readonly { cancel(): void }[] = []
+
+  constructor(options: ActiveControllerOptions) {
+    const { config, clock, metrics } = options
+    const windows = windowsOf(config.controllerQuotaWindowNum, config.controllerQuotaWindowSizeSeconds)
+    this.#options = options
+    this.#quotas = new MutationQuotas({ windows, clock, metrics })
+    this.#meter = controllerMeter(metrics)
+    metrics?.observeAll?.(controllerMetrics.heartbeatAgeMs, () => this.#heartbeatAges())
+    this.#sessions = this.#newSessions()
+  }
+
+  /** What was known of the brokers in an earlier epoch is old: each gets a whole session to be heard of. */
+  becameLeader(epoch: number): void {
+    const { runner, clock, config } = this.#options
+    this.#sessions = this.#newSessions()
+    this.stop()
+    this.#duties = [
+      repeat(
+        clock,
+        () => this.#untilSessionCheckMs(),
+        () => this.#fenceSilentBrokers(),
+      ),
+      repeat(clock, config.uncleanLeaderElectionIntervalMs, () =>
+        this.#elect('elect unclean leaders', electUncleanLeaders, hasLeaderless),
+      ),
+      repeat(clock, config.delegationTokenExpiryCheckIntervalMs, () => this.#removeExpiredTokens()),
+    ]
+    if (config.autoLeaderRebalanceEnable) {
+      const everyMs = config.leaderImbalanceCheckIntervalSeconds * 1_000
+      const isNeeded = (image: MetadataImage) => misplacedLeaders(image).next().done !== true
+      const elect = () => this.#elect('elect preferred leaders', electPreferredLeaders, isNeeded)
+      this.#duties = [...this.#duties, repeat(clock, everyMs, elect)]
+    }
+    runner.becameLeader(epoch)
+  }
+
+  resigned(reason: KafkaError): void {
+    this.stop()
+    this.#options.runner.resigned(reason)
+  }
+
+  stop(): void {
+    for (const duty of this.#duties) duty.cancel()
+    this.#duties = []
+  }
+
+  readonly submit: Submit = ({ api, operation, whenUnknown }, request, context) => {
+    const { apiVersion, principal, deadlineMs, asksOn } = context
+    const { runner, clusterId, registration, clock } = this.#options
+    return runner.run(
+      api.name,
+      (state) => {
+        const facts: ControllerFacts = {
+          clusterId,
+          registration,
+          clock,
+          apiVersion,
+          principal,
+          sessions: this.#sessions,
+          mutationQuota: (isStrict) => this.#quotas.forRequest(state.image, context, isStrict),
+        }
+        return operation(state, request, facts)
+      },
+      { deadlineMs, whenUnknown: asksOn ? undefined : whenUnknown },
+    )
+  }
+
+  #heartbeatAges(): MetricSeries[] {
+    const { loader, clock } = this.#options
+    const isActive = this.#duties.length > 0
+    if (!isActive) return []
+    return Array.from(loader.image.brokers.values(), (broker) => ({
+      labels: { broker_id: String(broker.id) },
+      value: Math.round(this.#sessions.silentMs(broker, clock.monotonicMs())),
+    }))
+  }
+
+  #newSessions(): BrokerSessions {
+    const { ownBrokerId, config, clock } = this.#options
+    const timeoutMs = config.brokerSessionTimeoutMs
+    return new BrokerSessions({ ownBrokerId, timeoutMs, startMs: clock.monotonicMs() })
+  }
+
+  /** Elections that no client asks for. */
+  #elect(name: string, operation: Operation<Elected>, isNeeded: (image: MetadataImage) => boolean): void {
+    const { runner, loader, logger } = this.#options
+    if (!isNeeded(loader.image)) return
+    runner.run(name, operation).then(
+      ({ hasMore }) => {
+        if (hasMore) this.#elect(name, operation, isNeeded)
+      },
+      (error: unknown) => {
+        if (!(error instanceof KafkaError)) throw error
+        logger.warn({ error }, 'regular elections failed; retrying with the next ones')
+      },
+    )
+  }
+
+  #removeExpiredTokens(): void {
+    const { runner, loader, clock, logger } = this.#options
+    if (loader.image.delegationTokens.size === 0) return
+    runner
+      .run('remove expired tokens', ({ image }) => ({
+        records: expiredTokenRemovals(image, clock.now()),
+        response: undefined,
+      }))
+      .catch((error: unknown) => logger.warn({ error }, 'removing expired delegation tokens failed; retrying'))
+  }
+
+  /** The next check comes when a session ends. Half a session is the longest pause, because brokers may be unfenced meanwhile. */
+  #untilSessionCheckMs(): number {
+    const { loader, clock, config } = this.#options
+    return Math.min(config.brokerSessionTimeoutMs / 2, this.#sessions.untilNextEndMs(loader.image, clock.monotonicMs()))
+  }
+
+  #fenceSilentBrokers(): void {
+    const { runner, loader, clock, logger } = this.#options
+    for (const { id, epoch } of this.#sessions.silent(loader.image, clock.monotonicMs())) {
+      logger.warn({ brokerId: id, brokerEpoch: epoch }, 'broker session timed out; broker fenced')
+      this.#meter.timedOutHeartbeats.add(1)
+      runner
+        .run('fence silent broker', (state) => fenceSilentBroker(state, id, epoch))
+        .catch((error: unknown) => {
+          logger.warn({ brokerId: id, error }, 'fencing a broker failed; retrying')
+        })
+    }
+  }
+}
+
+function repeat(clock: Clock, everyMs: number | (() => number), task: () => void): { cancel(): void } {
+  const delayMs = typeof everyMs === 'number' ? () => everyMs : everyMs
+  let timer = clock.setTimer(delayMs(), again)
+  function again(): void {
+    timer = clock.setTimer(delayMs(), again)
+    task()
+  }
+  return { cancel: () => timer.cancel() }
+}

@@ -1,0 +1,101 @@
+import type { BrokerConfig } from '@ottla/broker-config'
+import { assert, type Disk, DiskError } from '@ottla/platform'
+import {
+  DEFAULT_LOG_CONFIG,
+  type LogConfig,
+  listSnapshots,
+  type PartitionLog,
+  readSnapshot,
+  readSnapshotStart,
+  removeSnapshot,
+  type SnapshotId,
+  StorageError,
+  writeSnapshot,
+} from '@ottla/storage'
+import type { MetadataLog } from './metadata-log.ts'
+import { concatenated, lastOffsetIn } from './record-batch.ts'
+
+/** For `LogManager.openMetadataLog`. Nothing is removed by age or size alone: only what lies behind a snapshot is. */
+export function metadataLogConfig(config: BrokerConfig): LogConfig {
+  return Object.freeze({
+    ...DEFAULT_LOG_CONFIG,
+    segmentSizeBytes: config.internalMetadataLogSegmentBytes ?? config.metadataLogSegmentBytes,
+    segmentMs: config.metadataLogSegmentMs,
+    retentionMs: Number.POSITIVE_INFINITY,
+    // A group of operations is appended at once and may be as large as the largest batch that is read back.
+    maxMessageBytes: Number.POSITIVE_INFINITY,
+    timestampAfterMaxMs: Number.POSITIVE_INFINITY,
+  })
+}
+
+export const QUORUM_STATE = 'quorum-state'
+export const BOOTSTRAP_CHECKPOINT = 'bootstrap.checkpoint'
+const READ_BYTES = 1024 * 1024
+/** More than the header of a snapshot takes. */
+const SNAPSHOT_START_BYTES = 1024
+
+export interface MetadataLogParts {
+  readonly log: PartitionLog
+  readonly disk: Disk
+}
+
+/** The metadata log over a log of the storage engine. */
+export function metadataLogOn({ log, disk }: MetadataLogParts): MetadataLog {
+  return {
+    get startOffset() {
+      return log.logStartOffset
+    },
+    get endOffset() {
+      return log.logEndOffset
+    },
+    fileOf: (offset) => log.fileOf(offset),
+    read: (offset) => readLog(log, offset),
+    get sizeBytes() {
+      return log.sizeBytes
+    },
+    listSnapshots: () => listSnapshots(disk, log.path),
+    readSnapshot: (id) => readSnapshot(disk, log.path, id),
+    readSnapshotStart: (id) => readSnapshotStart(disk, log.path, id, SNAPSHOT_START_BYTES),
+    async writeSnapshot(id, batches) {
+      await writeSnapshot(disk, log.path, id, batches)
+    },
+    deleteBefore: (id) => deleteBefore(log, disk, id),
+    readBootstrap: () => readIfThere(disk, `${log.directory}/${BOOTSTRAP_CHECKPOINT}`),
+  }
+}
+
+async function deleteBefore(log: PartitionLog, disk: Disk, id: SnapshotId): Promise<void> {
+  // What a snapshot holds was committed when it was written. After a start the quorum may not have told the log so far.
+  log.advanceHighWatermark(id.offset)
+  const moved = log.incrementLogStartOffset(id.offset)
+  assert(moved, `metadata log: a snapshot at ${id.offset} is above the end of the log, ${log.logEndOffset}`)
+  await log.removeHead()
+  // Last, and the oldest first: whatever is left of the log, there is a snapshot below it to begin with.
+  for (const older of await listSnapshots(disk, log.path)) {
+    if (older.offset < id.offset) await removeSnapshot(disk, log.path, older)
+  }
+}
+
+async function* readLog(log: PartitionLog, from: number): AsyncIterable<Uint8Array> {
+  let offset = from
+  while (offset < log.logEndOffset) {
+    const result = await log.read({ offset, maxBytes: READ_BYTES, minOneBatch: true, upTo: 'log-end' })
+    if (result.errorName !== 'NONE') {
+      const message = `the metadata log cannot be read at offset ${offset} in ${log.fileOf(offset)}: ${result.errorName}`
+      throw new StorageError('corrupt', message)
+    }
+    if (result.sizeBytes === 0) return
+    const bytes = concatenated(result.chunks)
+    yield bytes
+    offset = lastOffsetIn(bytes) + 1
+  }
+}
+
+async function readIfThere(disk: Disk, path: string): Promise<Uint8Array | undefined> {
+  try {
+    return await disk.readFile(path)
+  } catch (error) {
+    if (error instanceof DiskError && error.kind === 'not-found') return undefined
+    throw error
+  }
+}

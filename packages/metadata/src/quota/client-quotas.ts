@@ -1,0 +1,93 @@
+import type { MetadataImage } from '../image/image.ts'
+import { type QuotaAccount, QuotaAccounts, type QuotaAccountsOptions } from './quota-accounts.ts'
+import { type QuotaCaller, type QuotaKind, quotaTableOf } from './quota-table.ts'
+
+export interface ClientQuotasOptions extends QuotaAccountsOptions {
+  readonly metadata: { readonly image: Pick<MetadataImage, 'clientQuotas'> }
+}
+
+export interface FetchCharge {
+  /** False where the response has to leave without its records, which are not counted then. */
+  readonly isAllowed: boolean
+  readonly throttleMs: number
+}
+
+type BrokerQuotaKind = Exclude<QuotaKind, 'ControllerMutation'>
+
+const WITHIN_QUOTA: FetchCharge = { isAllowed: true, throttleMs: 0 }
+/** Ten milliseconds of work in a second are one percent. */
+const PERCENT_PER_MS = 0.1
+
+/** The byte and request quotas of one broker. Each `charge` returns how long the connection is to be muted. */
+export class ClientQuotas {
+  readonly #options: ClientQuotasOptions
+  readonly #accounts: Readonly<Record<BrokerQuotaKind, QuotaAccounts>>
+
+  constructor(options: ClientQuotasOptions) {
+    this.#options = options
+    this.#accounts = {
+      Produce: new QuotaAccounts('Produce', options),
+      Fetch: new QuotaAccounts('Fetch', options),
+      Request: new QuotaAccounts('Request', options),
+    }
+  }
+
+  /** Whether any client has a quota of this kind. A cluster without quotas pays for this question and no more. */
+  has(kind: QuotaKind): boolean {
+    const { image } = this.#options.metadata
+    return image.clientQuotas.size > 0 && quotaTableOf(image).has(kind)
+  }
+
+  chargeProduce(caller: QuotaCaller, sizeBytes: number): number {
+    return this.#charge(this.#accountOf('Produce', caller), sizeBytes, Number.POSITIVE_INFINITY)
+  }
+
+  /** At most one window: a pause of the garbage collector must not lock a client out (KIP-124). */
+  chargeRequestTime(caller: QuotaCaller, timeMs: number): number {
+    return this.#charge(this.#accountOf('Request', caller), timeMs * PERCENT_PER_MS, this.#options.windows.sizeMs)
+  }
+
+  /** Counts time without throttling for it yet. */
+  recordRequestTime(caller: QuotaCaller, timeMs: number): void {
+    this.#charge(this.#accountOf('Request', caller), timeMs * PERCENT_PER_MS, 0)
+  }
+
+  /** A larger response would be over the quota even after any pause. */
+  fetchBytesMax(caller: QuotaCaller): number {
+    const account = this.#accountOf('Fetch', caller)
+    if (account === undefined) return Number.POSITIVE_INFINITY
+    const { count, sizeMs } = this.#options.windows
+    return Math.max(1, Math.floor((account.quota.limit * (count - 1) * sizeMs) / 1_000))
+  }
+
+  chargeFetch(caller: QuotaCaller, sizeBytes: number): FetchCharge {
+    const account = this.#accountOf('Fetch', caller)
+    if (account === undefined || sizeBytes === 0) return WITHIN_QUOTA
+    const { used, quota } = account
+    const nowMs = this.#options.clock.monotonicMs()
+    const throttleMs = used.throttleMs(quota.limit, nowMs, sizeBytes)
+    // A batch that is larger than all windows allow goes out when they are empty. Otherwise it would stop its consumer for ever.
+    const isAllowed = throttleMs === 0 || used.perSecond(nowMs) === 0
+    if (isAllowed) used.record(sizeBytes, nowMs)
+    return { isAllowed, throttleMs: account.throttle(throttleMs, nowMs) }
+  }
+
+  /** For records that go out whatever the quota says. */
+  chargeSent(caller: QuotaCaller, sizeBytes: number): number {
+    return this.#charge(this.#accountOf('Fetch', caller), sizeBytes, Number.POSITIVE_INFINITY)
+  }
+
+  #accountOf(kind: BrokerQuotaKind, caller: QuotaCaller): QuotaAccount | undefined {
+    if (!this.has(kind)) return undefined
+    const { metadata, clock } = this.#options
+    const quota = quotaTableOf(metadata.image).find(kind, caller)
+    return quota && this.#accounts[kind].of(quota, clock.monotonicMs())
+  }
+
+  #charge(account: QuotaAccount | undefined, amount: number, throttleMsMax: number): number {
+    if (account === undefined) return 0
+    const nowMs = this.#options.clock.monotonicMs()
+    account.used.record(amount, nowMs)
+    return account.throttle(Math.min(throttleMsMax, account.used.throttleMs(account.quota.limit, nowMs)), nowMs)
+  }
+}

@@ -1,0 +1,5 @@
+export { ClientQuotas } from './client-quotas.ts'
+export { type MutationQuota, MutationQuotas, NO_MUTATION_QUOTA } from './mutation-quotas.ts'
+export { ACCOUNT_LIMITS, quotaMetrics } from './quota-accounts.ts'
+export { type QuotaCaller, quotaTableOf } from './quota-table.ts'
+export { WindowedRate, type Windows, windowsOf } from './windowed-rate.ts'

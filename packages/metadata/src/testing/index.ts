@@ -1,0 +1,2 @@
+export { MemoryMetadataLog } from './memory-metadata-log.ts'
+export { MemoryQuorum } from './memory-quorum.ts'
