@@ -86,6 +86,11 @@ export class Broker {
     return this.#monitor.health
   }
 
+  /** Whether this node is ready and has caught up with the others, so that a rolling restart may stop the next node. */
+  get syncHealth(): Health {
+    return this.#monitor.syncHealth
+  }
+
   /** The permissions of a user by this node's authorizer, for servers that run in the same process. */
   permissionsOf(user: Pick<AuthorizableRequest, 'principal' | 'clientHost'>): Permissions {
     return this.#authorization.permissionsOf(user)

@@ -85,7 +85,7 @@ it('counts led partitions that cannot promise acks=all, or not for long', () => 
 it('reads the gauges of a node of the quorum', () => {
   const registry = new MetricRegistry()
   const numbers = { epoch: 4, leaderId: 1, votedId: -1, committedOffset: 90, endOffset: 92, endEpoch: 3 }
-  const quorum = { state: { role: 'leader', ...numbers, voterCount: 3, observerCount: 2 } as const }
+  const quorum = { state: { role: 'leader', ...numbers, isCaughtUp: true, voterCount: 3, observerCount: 2 } as const }
   observeQuorum(registry, quorum)
   const isSet = registry.snapshot().filter(({ value }) => value === 1)
   expect(isSet.map(({ name, labels }) => [name, labels])).toEqual([

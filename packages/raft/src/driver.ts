@@ -44,6 +44,8 @@ export interface QuorumNodeState {
   /** -1 where it has not voted in this epoch. */
   readonly votedId: number
   readonly committedOffset: number
+  /** This node has stored everything that was committed when it last heard from the leader of its epoch. */
+  readonly isCaughtUp: boolean
   readonly endOffset: number
   readonly endEpoch: number
   readonly voterCount: number
@@ -142,13 +144,15 @@ export class QuorumDriver {
 
   /** For gauges. */
   get state(): QuorumNodeState {
-    const { role, election, log, committedOffset, voters } = this.#node
+    const { role, election, log, committedOffset, voters, leadersHighWatermark } = this.#node
+    const highWatermark = role instanceof Leader ? role.highWatermark : leadersHighWatermark
     return {
       role: role.name,
       epoch: election.epoch,
       leaderId: election.leaderId,
       votedId: election.vote?.id ?? -1,
       committedOffset,
+      isCaughtUp: highWatermark !== -1 && committedOffset >= highWatermark,
       endOffset: log.endOffset,
       endEpoch: log.lastEpoch,
       voterCount: voters.length,

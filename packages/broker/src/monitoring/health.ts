@@ -29,3 +29,32 @@ export function healthOf({ state, brokerId, image, knowsController, storageFailu
   if (brokerId !== undefined && image.brokers.get(brokerId)?.isFenced !== false) reasons.push('the broker is fenced')
   return { isReady: reasons.length === 0, reasons }
 }
+
+const NAMED_PARTITIONS_MAX = 3
+
+/**
+ * A node is in sync when it is ready, has the committed metadata, and is in the ISR of its partitions. The result depends on no other
+ * node's replicas, so the survivors of a lost node are in sync.
+ */
+export function syncHealthOf(facts: NodeFacts, isLogCaughtUp: boolean): Health {
+  const reasons = [...healthOf(facts).reasons]
+  if (!isLogCaughtUp) reasons.push('the metadata log has not caught up with a leader of the quorum')
+  const lagging = facts.brokerId === undefined ? [] : findLaggingPartitions(facts.image, facts.brokerId)
+  if (lagging.length > 0) {
+    const rest = lagging.length > NAMED_PARTITIONS_MAX ? ` and ${lagging.length - NAMED_PARTITIONS_MAX} more` : ''
+    reasons.push(`the broker is not in the ISR of ${lagging.slice(0, NAMED_PARTITIONS_MAX).join(', ')}${rest}`)
+  }
+  return { isReady: reasons.length === 0, reasons }
+}
+
+function findLaggingPartitions(image: MetadataImage, brokerId: number): string[] {
+  const lagging: string[] = []
+  for (const { name, partitions } of image.topicsByName.values()) {
+    for (const [index, { leader, replicas, isr, addingReplicas }] of partitions.entries()) {
+      // Without a leader there is nothing to catch up with. A replica that a reassignment is still copying protects no data yet.
+      if (leader === -1 || addingReplicas.includes(brokerId)) continue
+      if (replicas.includes(brokerId) && !isr.includes(brokerId)) lagging.push(`${name}-${index}`)
+    }
+  }
+  return lagging
+}

@@ -11,6 +11,8 @@ export interface Cluster {
   readonly log: ReadableMetadataLog
   /** Whether this node knows the leader of the quorum. */
   readonly knowsController: boolean
+  /** Whether this node's copy of the metadata log has caught up with the leader's. */
+  readonly isLogCaughtUp: boolean
   /** No metadata is committed without this node, so its image is never stale. */
   readonly isOnlyVoter: boolean
 }

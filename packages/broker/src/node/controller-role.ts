@@ -61,6 +61,10 @@ export class ControllerRole implements Cluster {
     return this.#controller
   }
 
+  get isLogCaughtUp(): boolean {
+    return this.#quorum.state.isCaughtUp
+  }
+
   get knowsController(): boolean {
     return this.#quorum.leader !== undefined
   }

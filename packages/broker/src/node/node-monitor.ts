@@ -7,7 +7,7 @@ import type { BrokerServices } from '../access/broker-services.ts'
 import { LogLevels, loggingAs } from '../instruments/log-levels.ts'
 import { sampler } from '../instruments/sampler.ts'
 import { observeDiskUsage } from '../monitoring/disk-usage.ts'
-import { type Health, healthOf } from '../monitoring/health.ts'
+import { type Health, healthOf, type NodeFacts, syncHealthOf } from '../monitoring/health.ts'
 import { connectionGauges, NodeState, nodeMetrics, nodeStateMetric } from '../monitoring/node-metrics.ts'
 import { observeTable } from '../monitoring/read-metric.ts'
 import { TopicMeter } from '../replica/topic-meter.ts'
@@ -56,14 +56,22 @@ export class NodeMonitor {
   }
 
   get health(): Health {
+    return healthOf(this.#facts())
+  }
+
+  get syncHealth(): Health {
+    return syncHealthOf(this.#facts(), this.#cluster?.isLogCaughtUp ?? false)
+  }
+
+  #facts(): NodeFacts {
     const { processRoles, nodeId } = this.#options.config
-    return healthOf({
+    return {
       state: this.#state,
       brokerId: processRoles.includes('broker') ? nodeId : undefined,
       image: this.#cluster?.metadata.image ?? EMPTY_IMAGE,
       knowsController: this.#cluster?.knowsController ?? false,
       storageFailure: this.metadataStorage.reason,
-    })
+    }
   }
 
   /** As in Kafka, clients are told of the telemetry APIs only where their metrics go somewhere. */

@@ -35,6 +35,10 @@ export class ObserverRole implements Cluster {
     this.controller = controllerBehind(this.#channel.submit)
   }
 
+  get isLogCaughtUp(): boolean {
+    return this.#quorum.state.isCaughtUp
+  }
+
   get knowsController(): boolean {
     return this.#quorum.leader !== undefined
   }
