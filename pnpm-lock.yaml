@@ -320,7 +320,7 @@ importers:
         specifier: 0.5.29
         version: 0.5.29
 
-  apps/cli:
+  apps/broker:
     dependencies:
       '@bokuweb/zstd-wasm':
         specifier: 'catalog:'
@@ -347,6 +347,65 @@ importers:
       '@bufbuild/protobuf':
         specifier: 'catalog:'
         version: 2.17.0
+      '@ottla/app-kit':
+        specifier: workspace:*
+        version: link:../../packages/app-kit
+      '@ottla/broker':
+        specifier: workspace:*
+        version: link:../../packages/broker
+      '@ottla/http-server':
+        specifier: workspace:*
+        version: link:../../packages/http-server
+      '@ottla/platform':
+        specifier: workspace:*
+        version: link:../../packages/platform
+      '@ottla/protocol':
+        specifier: workspace:*
+        version: link:../../packages/protocol
+      '@ottla/serdes':
+        specifier: workspace:*
+        version: link:../../packages/serdes
+      '@ottla/storage':
+        specifier: workspace:*
+        version: link:../../packages/storage
+      prom-client:
+        specifier: 'catalog:'
+        version: 15.1.3
+      vitest:
+        specifier: 'catalog:'
+        version: 4.1.12(@opentelemetry/api@1.10.0)(@types/node@20.19.43)(vite@8.3.8(@types/node@20.19.43)(esbuild@0.28.2)(yaml@2.9.1))
+    optionalDependencies:
+      koffi:
+        specifier: 'catalog:'
+        version: 3.3.4
+
+  apps/cli:
+    dependencies:
+      '@bokuweb/zstd-wasm':
+        specifier: 'catalog:'
+        version: 0.0.27
+      '@mongodb-js/zstd':
+        specifier: 'catalog:'
+        version: 1.2.2
+      '@node-rs/crc32':
+        specifier: 'catalog:'
+        version: 1.10.8
+      lz4-napi:
+        specifier: 'catalog:'
+        version: 2.10.0
+      lz4-wasm-nodejs:
+        specifier: 'catalog:'
+        version: 0.9.2
+      snappy:
+        specifier: 'catalog:'
+        version: 7.4.3
+      snappy-wasm:
+        specifier: 'catalog:'
+        version: 0.3.0
+    devDependencies:
+      '@ottla/app-kit':
+        specifier: workspace:*
+        version: link:../../packages/app-kit
       '@ottla/broker':
         specifier: workspace:*
         version: link:../../packages/broker
@@ -356,21 +415,9 @@ importers:
       '@ottla/connect':
         specifier: workspace:*
         version: link:../../packages/connect
-      '@ottla/connect-databases':
-        specifier: workspace:*
-        version: link:../../packages/connect-databases
       '@ottla/connect-mirror':
         specifier: workspace:*
         version: link:../../packages/connect-mirror
-      '@ottla/connectors':
-        specifier: workspace:*
-        version: link:../../packages/connectors
-      '@ottla/console':
-        specifier: workspace:*
-        version: link:../../packages/console
-      '@ottla/console-page':
-        specifier: workspace:*
-        version: link:../../packages/console-page
       '@ottla/http-server':
         specifier: workspace:*
         version: link:../../packages/http-server
@@ -425,9 +472,21 @@ importers:
       hyparquet-writer:
         specifier: 'catalog:'
         version: 0.17.0
-      prom-client:
-        specifier: 'catalog:'
-        version: 15.1.3
+      ottla-broker:
+        specifier: workspace:*
+        version: link:../broker
+      ottla-connect:
+        specifier: workspace:*
+        version: link:../connect-worker
+      ottla-console:
+        specifier: workspace:*
+        version: link:../console
+      ottla-rest-proxy:
+        specifier: workspace:*
+        version: link:../rest-proxy
+      ottla-schema-registry:
+        specifier: workspace:*
+        version: link:../schema-registry
       re2js:
         specifier: 'catalog:'
         version: 2.10.0
@@ -444,6 +503,209 @@ importers:
       libsql:
         specifier: 'catalog:'
         version: 0.5.29
+
+  apps/connect-worker:
+    dependencies:
+      '@bokuweb/zstd-wasm':
+        specifier: 'catalog:'
+        version: 0.0.27
+      '@mongodb-js/zstd':
+        specifier: 'catalog:'
+        version: 1.2.2
+      '@node-rs/crc32':
+        specifier: 'catalog:'
+        version: 1.10.8
+      lz4-napi:
+        specifier: 'catalog:'
+        version: 2.10.0
+      lz4-wasm-nodejs:
+        specifier: 'catalog:'
+        version: 0.9.2
+      snappy:
+        specifier: 'catalog:'
+        version: 7.4.3
+      snappy-wasm:
+        specifier: 'catalog:'
+        version: 0.3.0
+    devDependencies:
+      '@ottla/app-kit':
+        specifier: workspace:*
+        version: link:../../packages/app-kit
+      '@ottla/connect':
+        specifier: workspace:*
+        version: link:../../packages/connect
+      '@ottla/connect-databases':
+        specifier: workspace:*
+        version: link:../../packages/connect-databases
+      '@ottla/connect-mirror':
+        specifier: workspace:*
+        version: link:../../packages/connect-mirror
+      '@ottla/connectors':
+        specifier: workspace:*
+        version: link:../../packages/connectors
+      '@ottla/http-server':
+        specifier: workspace:*
+        version: link:../../packages/http-server
+      '@ottla/platform':
+        specifier: workspace:*
+        version: link:../../packages/platform
+      vitest:
+        specifier: 'catalog:'
+        version: 4.1.12(@opentelemetry/api@1.10.0)(@types/node@20.19.43)(vite@8.3.8(@types/node@20.19.43)(esbuild@0.28.2)(yaml@2.9.1))
+    optionalDependencies:
+      koffi:
+        specifier: 'catalog:'
+        version: 3.3.4
+      libsql:
+        specifier: 'catalog:'
+        version: 0.5.29
+
+  apps/console:
+    dependencies:
+      '@bokuweb/zstd-wasm':
+        specifier: 'catalog:'
+        version: 0.0.27
+      '@mongodb-js/zstd':
+        specifier: 'catalog:'
+        version: 1.2.2
+      '@node-rs/crc32':
+        specifier: 'catalog:'
+        version: 1.10.8
+      lz4-napi:
+        specifier: 'catalog:'
+        version: 2.10.0
+      lz4-wasm-nodejs:
+        specifier: 'catalog:'
+        version: 0.9.2
+      snappy:
+        specifier: 'catalog:'
+        version: 7.4.3
+      snappy-wasm:
+        specifier: 'catalog:'
+        version: 0.3.0
+    devDependencies:
+      '@ottla/app-kit':
+        specifier: workspace:*
+        version: link:../../packages/app-kit
+      '@ottla/client':
+        specifier: workspace:*
+        version: link:../../packages/client
+      '@ottla/console':
+        specifier: workspace:*
+        version: link:../../packages/console
+      '@ottla/console-page':
+        specifier: workspace:*
+        version: link:../../packages/console-page
+      '@ottla/platform':
+        specifier: workspace:*
+        version: link:../../packages/platform
+      '@ottla/serdes':
+        specifier: workspace:*
+        version: link:../../packages/serdes
+      commander:
+        specifier: 'catalog:'
+        version: 14.0.3
+      vitest:
+        specifier: 'catalog:'
+        version: 4.1.12(@opentelemetry/api@1.10.0)(@types/node@20.19.43)(vite@8.3.8(@types/node@20.19.43)(esbuild@0.28.2)(yaml@2.9.1))
+    optionalDependencies:
+      koffi:
+        specifier: 'catalog:'
+        version: 3.3.4
+
+  apps/rest-proxy:
+    dependencies:
+      '@bokuweb/zstd-wasm':
+        specifier: 'catalog:'
+        version: 0.0.27
+      '@mongodb-js/zstd':
+        specifier: 'catalog:'
+        version: 1.2.2
+      '@node-rs/crc32':
+        specifier: 'catalog:'
+        version: 1.10.8
+      lz4-napi:
+        specifier: 'catalog:'
+        version: 2.10.0
+      lz4-wasm-nodejs:
+        specifier: 'catalog:'
+        version: 0.9.2
+      snappy:
+        specifier: 'catalog:'
+        version: 7.4.3
+      snappy-wasm:
+        specifier: 'catalog:'
+        version: 0.3.0
+    devDependencies:
+      '@ottla/app-kit':
+        specifier: workspace:*
+        version: link:../../packages/app-kit
+      '@ottla/client':
+        specifier: workspace:*
+        version: link:../../packages/client
+      '@ottla/platform':
+        specifier: workspace:*
+        version: link:../../packages/platform
+      '@ottla/rest-proxy':
+        specifier: workspace:*
+        version: link:../../packages/rest-proxy
+      '@ottla/security':
+        specifier: workspace:*
+        version: link:../../packages/security
+      '@ottla/serdes':
+        specifier: workspace:*
+        version: link:../../packages/serdes
+      vitest:
+        specifier: 'catalog:'
+        version: 4.1.12(@opentelemetry/api@1.10.0)(@types/node@20.19.43)(vite@8.3.8(@types/node@20.19.43)(esbuild@0.28.2)(yaml@2.9.1))
+    optionalDependencies:
+      koffi:
+        specifier: 'catalog:'
+        version: 3.3.4
+
+  apps/schema-registry:
+    dependencies:
+      '@bokuweb/zstd-wasm':
+        specifier: 'catalog:'
+        version: 0.0.27
+      '@mongodb-js/zstd':
+        specifier: 'catalog:'
+        version: 1.2.2
+      '@node-rs/crc32':
+        specifier: 'catalog:'
+        version: 1.10.8
+      lz4-napi:
+        specifier: 'catalog:'
+        version: 2.10.0
+      lz4-wasm-nodejs:
+        specifier: 'catalog:'
+        version: 0.9.2
+      snappy:
+        specifier: 'catalog:'
+        version: 7.4.3
+      snappy-wasm:
+        specifier: 'catalog:'
+        version: 0.3.0
+    devDependencies:
+      '@ottla/app-kit':
+        specifier: workspace:*
+        version: link:../../packages/app-kit
+      '@ottla/client':
+        specifier: workspace:*
+        version: link:../../packages/client
+      '@ottla/platform':
+        specifier: workspace:*
+        version: link:../../packages/platform
+      '@ottla/schema-registry':
+        specifier: workspace:*
+        version: link:../../packages/schema-registry
+      vitest:
+        specifier: 'catalog:'
+        version: 4.1.12(@opentelemetry/api@1.10.0)(@types/node@20.19.43)(vite@8.3.8(@types/node@20.19.43)(esbuild@0.28.2)(yaml@2.9.1))
+    optionalDependencies:
+      koffi:
+        specifier: 'catalog:'
+        version: 3.3.4
 
   examples/first-minute:
     dependencies:
@@ -539,6 +801,28 @@ importers:
       '@ottla/record-io':
         specifier: workspace:*
         version: link:../../record-io
+
+  packages/app-kit:
+    dependencies:
+      '@ottla/client':
+        specifier: workspace:*
+        version: link:../client
+      '@ottla/platform':
+        specifier: workspace:*
+        version: link:../platform
+      '@ottla/protocol':
+        specifier: workspace:*
+        version: link:../protocol
+      '@ottla/record-io':
+        specifier: workspace:*
+        version: link:../record-io
+    devDependencies:
+      esbuild:
+        specifier: 'catalog:'
+        version: 0.28.2
+      vitest:
+        specifier: 'catalog:'
+        version: 4.1.12(@opentelemetry/api@1.10.0)(@types/node@20.19.43)(vite@8.3.8(@types/node@20.19.43)(esbuild@0.28.2)(yaml@2.9.1))
 
   packages/broker:
     dependencies:

@@ -145,7 +145,8 @@ export function isUpToDate() {
 
 /** Name, size and time of each file that goes into the program, and of the lock file. */
 function sourceStamp() {
-  const files = ['pnpm-lock.yaml', join('apps', 'cli', 'build.mjs'), ...memberFiles('package.json')]
+  const bundlers = [join('apps', 'cli', 'build.mjs'), join('packages', 'app-kit', 'bundle.mjs')]
+  const files = ['pnpm-lock.yaml', ...bundlers, ...memberFiles('package.json')]
   for (const group of ['packages', 'apps']) {
     for (const member of folders(join(root, group))) walk(join(group, member, 'src'), files)
   }

@@ -1,4 +1,4 @@
-import type { Monitored } from '../metrics-server.ts'
+import type { Monitored } from './monitoring/metrics-server.ts'
 
 /**
  * What the processes of a node and the one that has started them tell each other. A broker that was started otherwise has no link.

@@ -1,5 +1,13 @@
 import { readFileSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
+import { exitCode } from '@ottla/app-kit/exit-code'
+import { addressOf, listenFailureOf, reachableAddressOf } from '@ottla/app-kit/listen-address'
+import { logLevel, logLevels } from '@ottla/app-kit/log-level'
+import { whenParentEnds } from '@ottla/app-kit/parent-watch'
+import { onStopSignal } from '@ottla/app-kit/signal-listener'
+import { TextFileError } from '@ottla/app-kit/text-file'
+import { UsageError } from '@ottla/app-kit/user-errors'
+import { version } from '@ottla/app-kit/version'
 import {
   Broker,
   type BrokerConfig,
@@ -22,23 +30,11 @@ import { FolderInUseError, FolderLock, FolderUnusableError } from '@ottla/platfo
 import { createLogger, nodePlatform } from '@ottla/platform/node'
 import { KafkaError } from '@ottla/protocol'
 import { StorageError } from '@ottla/storage'
-import {
-  type BrokerArguments,
-  BrokerArgumentsError,
-  loadBrokerConfig,
-  parseBrokerArguments,
-} from './broker-arguments.ts'
-import { Companions } from './companions/companions.ts'
-import { exitCode } from './exit-code.ts'
+import type { LoadedConfig } from './broker-config.ts'
 import { growHeapByFixedStep } from './heap-growth.ts'
-import { addressOf, listenFailureOf, reachableAddressOf } from './listen-address.ts'
-import { logLevel, logLevels } from './log-level.ts'
 import type { BrokerMonitoring } from './monitoring/broker-monitoring.ts'
-import { NodeLink } from './node/node-link.ts'
-import { whenParentEnds } from './parent-watch.ts'
-import { BrokerSchemas } from './schema-registry/broker-schemas.ts'
-import { onStopSignal } from './signal-listener.ts'
-import { version } from './version.ts'
+import { NodeLink } from './node-link.ts'
+import { BrokerSchemas, type LocalRegistry } from './schemas/broker-schemas.ts'
 
 /** Where `kafka-server-start` differs from `ottla broker start`. */
 export interface StartOptions {
@@ -49,13 +45,24 @@ export interface StartOptions {
   readonly onLocked?: (config: BrokerConfig) => void
 }
 
-/** `ottla broker start`: the entry of the broker's bundle. */
-export function main(args: readonly string[], options?: StartOptions): Promise<void> {
-  return runBroker(args, options)
+/** Servers that run in the process of the broker. They start after it and stop before it. */
+export interface Sidecars {
+  readonly hasRegistry: boolean
+  findRegistry(): Promise<LocalRegistry | undefined>
+  startAfter(starting: Promise<Broker | undefined>): void
+  /** Resolves when all have started. */
+  bannerLines(): Promise<string[]>
+  stop(): Promise<void>
 }
 
-/** Starts a broker as the arguments say, and runs it until a signal ends it. Resolves when it is ready. */
-export async function runBroker(args: readonly string[], options: StartOptions = {}): Promise<void> {
+/** The result of reading a command line and the settings. */
+export interface BrokerPlan {
+  readonly loaded: LoadedConfig
+  readonly createSidecars?: (config: BrokerConfig, platform: Platform) => Sidecars
+}
+
+/** Starts a broker and runs it until a signal stops it. Resolves when it is ready. Errors of `plan` are reported like its own. */
+export async function runBroker(plan: (logger: Logger) => BrokerPlan, options: StartOptions = {}): Promise<void> {
   const { unformatted = 'format', usageCode = exitCode.usage, onLocked } = options
   const logger = createLogger({ level: logLevel(), format: process.stderr.isTTY ? 'plain' : 'json' })
   exitOnBugs(logger)
@@ -65,8 +72,8 @@ export async function runBroker(args: readonly string[], options: StartOptions =
   }
   const locks: FolderLock[] = []
   try {
-    const given = parseBrokerArguments(args)
-    const config = readConfig(given, logger)
+    const { loaded, createSidecars } = plan(logger)
+    const config = checkConfig(loaded, logger)
     if (config === undefined) return
     locks.push(...lockFolders(config, logger))
     onLocked?.(config)
@@ -74,16 +81,16 @@ export async function runBroker(args: readonly string[], options: StartOptions =
     const workers = { taskScript: { filename: tasks, source: readFileSync(tasks, 'utf8') } }
     const metrics = new MetricRegistry()
     const platform = nodePlatform({ logger, metrics, workers })
-    const companions = new Companions({ given, config, platform })
+    const companions = createSidecars?.(config, platform)
     // The processes of a node have one set of metrics, which the node serves.
     const node = NodeLink.open()
     const monitoring = await startMonitoring(config, platform, metrics)
     if (node === undefined) await monitoring?.listen()
     const onFatal = (error: Error) => exitOnFatal(logger, error)
     const stop = new AbortController()
-    const registryBeside = () => companions.find('schema-registry')
+    const registryBeside = async () => companions?.findRegistry()
     const place = registryPlaceOf(config)
-    const hasRegistry = place.urls !== undefined || given.companions.has('schema-registry')
+    const hasRegistry = place.urls !== undefined || companions?.hasRegistry
     const starting = Broker.start({
       platform,
       config,
@@ -97,13 +104,13 @@ export async function runBroker(args: readonly string[], options: StartOptions =
       if (stop.signal.aborted && error === stop.signal.reason) return undefined
       throw error
     })
-    companions.startAfter(starting)
+    companions?.startAfter(starting)
     stopOnSignals({ starting, companions, stop, monitoring, locks, logger, node })
     const broker = await starting
     // A signal has ended the start, and ends the process.
     if (broker === undefined) return
     if (monitoring !== undefined) monitoring.broker = broker
-    const companionLines = await companions.bannerLines().catch(async (error: unknown) => {
+    const companionLines = await Promise.resolve(companions?.bannerLines() ?? []).catch(async (error: unknown) => {
       if (stop.signal.aborted) {
         logger.warn({ error }, 'a program beside the broker did not start before the stop')
         return undefined
@@ -125,7 +132,7 @@ export async function runBroker(args: readonly string[], options: StartOptions =
   } catch (error) {
     for (const lock of locks) lock.release()
     process.stderr.write(`ottla: ${maskUrlPasswords(explain(error))}\n`)
-    process.exit(error instanceof BrokerArgumentsError ? usageCode : exitCode.failed)
+    process.exit(error instanceof UsageError || error instanceof TextFileError ? usageCode : exitCode.failed)
   }
 }
 
@@ -179,8 +186,7 @@ function lockFolders({ metadataLogDir, logDirs }: BrokerConfig, logger: Logger):
 }
 
 /** `undefined` where the settings are wrong; then all that is wrong has been said. */
-function readConfig(given: BrokerArguments, logger: Logger): BrokerConfig | undefined {
-  const { parsed, repeated, ambiguous } = loadBrokerConfig(given)
+function checkConfig({ parsed, repeated, ambiguous }: LoadedConfig, logger: Logger): BrokerConfig | undefined {
   if (repeated.length > 0) logger.warn({ settings: repeated }, 'settings appear twice in the file; the last one counts')
   if (ambiguous.length > 0)
     logger.warn({ settings: ambiguous }, 'the file is not UTF-8 and is read as Latin-1, as Kafka does')
@@ -249,7 +255,7 @@ function launchMs(): number {
 interface Stoppable {
   /** `undefined` where the start was ended by `stop`. */
   readonly starting: Promise<Broker | undefined>
-  readonly companions: Companions
+  readonly companions: Sidecars | undefined
   readonly stop: AbortController
   readonly monitoring: BrokerMonitoring | undefined
   readonly locks: readonly FolderLock[]
@@ -268,7 +274,7 @@ function stopOnSignals({ starting, companions, stop: ending, monitoring, locks, 
     logger.info(why, 'stopping')
     ending.abort()
     const stop = async () => {
-      await companions.stop()
+      await companions?.stop()
       await (await starting)?.stop()
       await monitoring?.stop()
     }
@@ -334,7 +340,7 @@ function explain(error: unknown): string {
     return `${error.message}.\nStop that process, or use another folder: ${startCommand()} --override log.dirs=FOLDER`
   }
   if (error instanceof KafkaError) return `${error.errorName}: ${withCauses(error)}`
-  const isKnown = [StorageError, MetadataError, DiskError, BrokerArgumentsError, FolderUnusableError].some(
+  const isKnown = [StorageError, MetadataError, DiskError, UsageError, TextFileError, FolderUnusableError].some(
     (type) => error instanceof type,
   )
   // By name, because the class is loaded only with TLS or SASL.

@@ -1,8 +1,8 @@
+import { exitCodesHelp } from '@ottla/app-kit/exit-code'
+import { version } from '@ottla/app-kit/version'
 import { maskUrlPasswords } from '@ottla/platform'
 import { Command } from 'commander'
-import { exitCodesHelp } from './exit-code.ts'
 import { addProfileOption } from './profile/profile-option.ts'
-import { version } from './version.ts'
 
 /** `ottla` itself, with these commands. */
 export function rootCommand(commands: readonly Command[]): Command {

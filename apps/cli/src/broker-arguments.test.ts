@@ -1,8 +1,9 @@
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { homedir, tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { loadBrokerConfig } from 'ottla-broker/broker-config'
 import { afterEach, beforeEach, expect, it } from 'vitest'
-import { loadBrokerConfig, parseBrokerArguments } from './broker-arguments.ts'
+import { parseBrokerArguments } from './broker-arguments.ts'
 
 let folder: string
 const before = process.cwd()

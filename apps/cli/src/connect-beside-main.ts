@@ -1,10 +1,10 @@
 /** The entry of the thread in which `--with connect` runs its worker. */
 import { workerData } from 'node:worker_threads'
 import { NodeClock } from '@ottla/platform/node'
+import { openWorker } from 'ottla-connect/open-worker'
+import type { ConnectBeside } from './companions/connect-beside.ts'
+import { authenticateBrokerUsers } from './companions/connect-users.ts'
 import { serveInThread } from './companions/serve-in-thread.ts'
-import type { ConnectBeside } from './connect-worker/beside-broker.ts'
-import { authenticateBrokerUsers } from './connect-worker/broker-users.ts'
-import { openWorker } from './connect-worker/open-worker.ts'
 
 const { properties, authAccess } = workerData as ConnectBeside
 serveInThread(

@@ -1,16 +1,7 @@
-import { type Client, type ClientOptions, connect, settingsByOwner } from '@ottla/client'
+import { LOCAL_BROKER } from '@ottla/app-kit/cluster-access'
 import { type Command, Option } from 'commander'
-import { isRegistrySetting } from './schema/registry-settings.ts'
-import { readSettingsFile } from './settings-file.ts'
 
-/** The options of every command that talks to brokers. */
-export interface ClusterAccess {
-  /** `null` where the user has named none. */
-  readonly bootstrapServer: string | null
-  readonly commandConfig?: string
-}
-
-export const LOCAL_BROKER = '127.0.0.1:9092'
+export { type ClusterAccess, connectionSettings, LOCAL_BROKER, withClient } from '@ottla/app-kit/cluster-access'
 
 /** Adds the options that say which cluster is meant, and how to get in. */
 export function accessOptions(command: Command): Command {
@@ -19,38 +10,4 @@ export function accessOptions(command: Command): Command {
   return command
     .addOption(server.env('OTTLA_BOOTSTRAP_SERVER').default(null, LOCAL_BROKER))
     .addOption(config.env('OTTLA_COMMAND_CONFIG'))
-}
-
-/** Runs `work` with a client that is closed afterwards, whatever happened. */
-export async function withClient<T>(
-  { bootstrapServer, commandConfig }: ClusterAccess,
-  work: (client: Client) => Promise<T>,
-  options: ClientOptions = {},
-): Promise<T> {
-  const settings = commandConfig === undefined ? {} : connectionSettings(commandConfig)
-  const { 'bootstrap.servers': servers = LOCAL_BROKER, ...others } = settings
-  const client = await connect({
-    'client.id': 'ottla-cli',
-    logger: false,
-    ...others,
-    bootstrapServers: bootstrapServer ?? servers,
-    ...options,
-  })
-  try {
-    return await work(client)
-  } finally {
-    await client.close()
-  }
-}
-
-/** The options of a client, from the file of `--command-config`. */
-export function connectionSettings(file: string): ClientOptions & { readonly 'bootstrap.servers'?: string } {
-  // One file often serves clients that have a registry too.
-  const entries = [...readSettingsFile(file).entries].filter(([name]) => !isRegistrySetting(name))
-  const { client, unknown } = settingsByOwner(entries)
-  for (const { name, nearest } of unknown) {
-    const hint = nearest === undefined ? '' : `; did you mean ${nearest}?`
-    process.stderr.write(`ottla: ${file}: ${name} is not a setting${hint}\n`)
-  }
-  return client
 }

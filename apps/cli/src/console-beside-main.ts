@@ -1,10 +1,10 @@
 /** The entry of the thread in which `--with console` runs. */
 import { workerData } from 'node:worker_threads'
 import { Command } from 'commander'
+import { addConsoleFlags, type ConsoleFlags } from 'ottla-console/console-flags'
+import { openConsole } from 'ottla-console/open-console'
+import type { ConsoleThreadData } from './companions/console-beside.ts'
 import { serveInThread } from './companions/serve-in-thread.ts'
-import type { ConsoleThreadData } from './console/beside-broker.ts'
-import { addConsoleFlags, type ConsoleFlags } from './console/console-flags.ts'
-import { openConsole } from './console/open-console.ts'
 
 const { place, defaults } = workerData as ConsoleThreadData
 const flags = addConsoleFlags(new Command()).parse([], { from: 'user' }).opts<ConsoleFlags>()

@@ -1,11 +1,11 @@
 /** The entry of the thread in which `--with rest` runs its proxy. */
 import { workerData } from 'node:worker_threads'
 import { RegistryClient } from '@ottla/serdes'
+import { openRest } from 'ottla-rest-proxy/open-rest'
+import { restSettingsOf } from 'ottla-rest-proxy/rest-settings'
 import type { Companion } from './companions/companion.ts'
+import type { RestBeside } from './companions/rest-beside.ts'
 import { serveInThread } from './companions/serve-in-thread.ts'
-import type { RestBeside } from './rest/beside-broker.ts'
-import { openRest } from './rest/open-rest.ts'
-import { restSettingsOf } from './rest/rest-settings.ts'
 
 async function start({ listener, access, registry, readToken }: RestBeside): Promise<Companion> {
   const settings = restSettingsOf(

@@ -1,8 +1,8 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { explainError } from '@ottla/app-kit/explain-error'
 import { afterAll, describe, expect, it } from 'vitest'
-import { explain } from '../report.ts'
 import { readConnector } from './connector-file.ts'
 
 const folder = mkdtempSync(join(tmpdir(), 'connector-file-'))
@@ -38,7 +38,7 @@ describe('readConnector', () => {
     } catch (thrown) {
       error = thrown
     }
-    expect(explain(error)).toEqual({
+    expect(explainError(error)).toEqual({
       code: 2,
       text: expect.stringMatching(/none\.properties cannot be read: ENOENT[^\n]*$/),
     })

@@ -1,6 +1,6 @@
-import { InputError } from '../report.ts'
-import { readSettingsFile } from '../settings-file.ts'
-import { readTextFile } from '../text-file.ts'
+import { readSettingsFile } from '@ottla/app-kit/settings-file'
+import { readTextFile } from '@ottla/app-kit/text-file'
+import { InputError } from '@ottla/app-kit/user-errors'
 
 type Properties = Readonly<Record<string, string>>
 

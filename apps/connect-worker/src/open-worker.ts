@@ -1,9 +1,9 @@
+import { exitCode } from '@ottla/app-kit/exit-code'
+import { InputError } from '@ottla/app-kit/user-errors'
 import { ConnectError, type Properties } from '@ottla/connect'
 import { guardProcess, type RunningWorker, startWorker, type WorkerOptions } from '@ottla/connect/worker'
 import { ConfigProviderError, MetricRegistry, NetworkError, type Platform } from '@ottla/platform'
 import { createLogger, exposeMetrics, nodePlatform } from '@ottla/platform/node'
-import { exitCode } from '../exit-code.ts'
-import { InputError } from '../report.ts'
 import { loadPlugins } from './load-plugins.ts'
 
 const LEVELS = ['error', 'warn', 'info', 'debug', 'trace'] as const

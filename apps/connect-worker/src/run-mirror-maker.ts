@@ -1,10 +1,10 @@
 import { once } from 'node:events'
+import { parseListenAddress } from '@ottla/app-kit/listen-address'
+import { untilStopped } from '@ottla/app-kit/stop-signal'
+import { UsageError } from '@ottla/app-kit/user-errors'
 import { type RunningMirrorMaker, startMirrorMaker } from '@ottla/connect-mirror'
 import { type FastifyInstance, HttpServer } from '@ottla/http-server'
 import { MetricRegistry } from '@ottla/platform'
-import { parseListenAddress } from '../listen-address.ts'
-import { UsageError } from '../report.ts'
-import { untilStopped } from '../stop-signal.ts'
 import { openInProgram } from './open-worker.ts'
 import { EXIT_AFTER_MS, readProperties } from './run-connect-worker.ts'
 

@@ -1,14 +1,14 @@
+import { addressOf, listenFailureOf, reachableAddressOf } from '@ottla/app-kit/listen-address'
+import { logLevel } from '@ottla/app-kit/log-level'
+import { isRegistrySetting, withLoginSources } from '@ottla/app-kit/registry-settings'
+import type { RunningServer } from '@ottla/app-kit/running-server'
+import { readTlsFiles } from '@ottla/app-kit/tls-files'
+import { InputError, UsageError } from '@ottla/app-kit/user-errors'
 import { type ClientOptions, settingsByOwner } from '@ottla/client'
 import { type ConsoleOptions, type Credentials, isProtectedUrl, type SignInOptions, startConsole } from '@ottla/console'
 import { type Endpoint, isLoopback, NetworkError } from '@ottla/platform'
 import { createLogger, NodeClock, NodeDisk, NodeRandom } from '@ottla/platform/node'
 import { serdeOptions } from '@ottla/serdes'
-import type { Companion } from '../companions/companion.ts'
-import { addressOf, listenFailureOf, reachableAddressOf } from '../listen-address.ts'
-import { logLevel } from '../log-level.ts'
-import { isRegistrySetting, withLoginSources } from '../schema/registry-settings.ts'
-import { securityOf } from '../schema-registry/registry-security.ts'
-import { InputError, UsageError } from '../user-errors.ts'
 import type { ConsoleFlags } from './console-flags.ts'
 
 /** The bundled page, which the build writes in. */
@@ -27,10 +27,10 @@ export interface ConsolePlace {
 const PASSWORD_MECHANISMS = ['SCRAM-SHA-512', 'SCRAM-SHA-256', 'PLAIN'] as const
 
 /** Starts a console as flags and client settings say. */
-export async function openConsole(place: ConsolePlace, flags: ConsoleFlags): Promise<Companion> {
+export async function openConsole(place: ConsolePlace, flags: ConsoleFlags): Promise<RunningServer> {
   const { listener, settings } = place
   const logger = createLogger({ level: logLevel(), format: process.stderr.isTTY ? 'plain' : 'json' })
-  const { tls } = securityOf(flags)
+  const tls = readTlsFiles(flags)
   const signIn = signInOf(place, flags)
   checkUrls(flags)
   const registryUrl = flags.registry ?? settings['schema.registry.url']

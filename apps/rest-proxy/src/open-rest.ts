@@ -1,18 +1,18 @@
+import { reachableAddressOf } from '@ottla/app-kit/listen-address'
+import { logLevel } from '@ottla/app-kit/log-level'
+import { withLoginSources } from '@ottla/app-kit/registry-settings'
+import type { RunningServer } from '@ottla/app-kit/running-server'
+import { readTlsFiles } from '@ottla/app-kit/tls-files'
+import { UsageError } from '@ottla/app-kit/user-errors'
 import type { TlsIdentity } from '@ottla/platform'
 import { createLogger, NodeClock, NodeDisk, NodeNetwork, NodeRandom } from '@ottla/platform/node'
 import { RestServer } from '@ottla/rest-proxy'
 import { TlsSource } from '@ottla/security'
 import { type RegistryClient, serdeOptions } from '@ottla/serdes'
-import type { Companion } from '../companions/companion.ts'
-import { reachableAddressOf } from '../listen-address.ts'
-import { logLevel } from '../log-level.ts'
-import { UsageError } from '../report.ts'
-import { withLoginSources } from '../schema/registry-settings.ts'
-import { securityOf } from '../schema-registry/registry-security.ts'
 import type { RestOptions, RestSettings } from './rest-settings.ts'
 
 /** Starts the proxy on the real platform. */
-export async function openRest(settings: RestSettings, options: RestOptions = {}): Promise<Companion> {
+export async function openRest(settings: RestSettings, options: RestOptions = {}): Promise<RunningServer> {
   const logger = createLogger({ level: logLevel(), format: process.stderr.isTTY ? 'plain' : 'json' })
   if (settings.ignored.length > 0)
     logger.warn({ settings: settings.ignored }, 'the REST proxy does not act on some settings')
@@ -23,7 +23,7 @@ export async function openRest(settings: RestSettings, options: RestOptions = {}
     disk: new NodeDisk(),
     logger,
   }
-  const tls = securityOf(options).tls ?? (settings.keystore && (await identityIn(settings.keystore)))
+  const tls = readTlsFiles(options) ?? (settings.keystore && (await identityIn(settings.keystore)))
   const registry = registryOf(settings.registry)
   const server = await RestServer.start({ ...settings.server, tls, registry, platform })
   return {

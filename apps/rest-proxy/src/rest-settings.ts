@@ -1,11 +1,11 @@
+import { ORIGINS_SETTING, parseOrigins } from '@ottla/app-kit/allowed-origins'
+import { type ClusterAccess, LOCAL_BROKER } from '@ottla/app-kit/cluster-access'
+import { parseListenAddress } from '@ottla/app-kit/listen-address'
+import { isRegistrySetting } from '@ottla/app-kit/registry-settings'
+import { UsageError } from '@ottla/app-kit/user-errors'
 import { settingsByOwner } from '@ottla/client'
 import type { Endpoint } from '@ottla/platform'
 import { defaultLimits, type RestLimits, type RestServerOptions } from '@ottla/rest-proxy'
-import { ORIGINS_SETTING, parseOrigins } from '../allowed-origins.ts'
-import { type ClusterAccess, LOCAL_BROKER } from '../connect.ts'
-import { parseListenAddress } from '../listen-address.ts'
-import { UsageError } from '../report.ts'
-import { isRegistrySetting } from '../schema/registry-settings.ts'
 
 export interface RestOptions extends Partial<ClusterAccess> {
   readonly listen?: string

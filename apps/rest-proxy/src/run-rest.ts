@@ -1,8 +1,8 @@
 import { once } from 'node:events'
+import { readSettingsFile } from '@ottla/app-kit/settings-file'
+import { untilStopped } from '@ottla/app-kit/stop-signal'
+import { InputError } from '@ottla/app-kit/user-errors'
 import { NetworkError } from '@ottla/platform'
-import { InputError } from '../report.ts'
-import { readSettingsFile } from '../settings-file.ts'
-import { untilStopped } from '../stop-signal.ts'
 import { openRest } from './open-rest.ts'
 import { type RestOptions, restSettingsOf } from './rest-settings.ts'
 

@@ -1,8 +1,8 @@
+import { ORIGINS_SETTING, parseOrigins } from '@ottla/app-kit/allowed-origins'
+import { parseListenAddress } from '@ottla/app-kit/listen-address'
+import { readSettingsFile } from '@ottla/app-kit/settings-file'
+import { UsageError } from '@ottla/app-kit/user-errors'
 import { type ClientOptions, settingsByOwner } from '@ottla/client'
-import { ORIGINS_SETTING, parseOrigins } from '../allowed-origins.ts'
-import { parseListenAddress } from '../listen-address.ts'
-import { UsageError } from '../report.ts'
-import { readSettingsFile } from '../settings-file.ts'
 
 /** What a `schema-registry.properties` says, under the names of the command's options. */
 export interface RegistryFile {

@@ -1,13 +1,11 @@
 import { unwatchFile, watchFile } from 'node:fs'
+import { readTextFile } from '@ottla/app-kit/text-file'
+import { readTlsFiles, type TlsFiles } from '@ottla/app-kit/tls-files'
 import type { Logger } from '@ottla/platform'
 import type { SchemaRegistryServer, SchemaRegistryServerOptions } from '@ottla/schema-registry'
-import { UsageError } from '../report.ts'
-import { readTextFile } from '../text-file.ts'
 
-export interface SecurityFiles {
+export interface SecurityFiles extends TlsFiles {
   readonly users?: string
-  readonly tlsCertificate?: string
-  readonly tlsKey?: string
   readonly tlsAuthority?: string
 }
 
@@ -17,14 +15,11 @@ const LOOK_EVERY_MS = 5_000
 export function securityOf(
   files: SecurityFiles,
 ): Pick<SchemaRegistryServerOptions, 'usersFile' | 'tls' | 'authorities'> {
-  const { users, tlsCertificate: certificate, tlsKey: key, tlsAuthority: authority } = files
-  if ((certificate === undefined) !== (key === undefined)) {
-    throw new UsageError('--tls-certificate and --tls-key need each other')
-  }
+  const { users, tlsAuthority: authority } = files
+  const tls = readTlsFiles(files)
   return {
     ...(users !== undefined && { usersFile: readTextFile(users).text }),
-    ...(certificate !== undefined &&
-      key !== undefined && { tls: { certificateChain: readTextFile(certificate).text, key: readTextFile(key).text } }),
+    ...(tls && { tls }),
     ...(authority !== undefined && { authorities: readTextFile(authority).text }),
   }
 }

@@ -1,6 +1,6 @@
+import { readTextFile } from '@ottla/app-kit/text-file'
+import { UsageError } from '@ottla/app-kit/user-errors'
 import type { SchemaRegistryServerOptions } from '@ottla/schema-registry'
-import { UsageError } from '../report.ts'
-import { readTextFile } from '../text-file.ts'
 import { fetchText } from './fetch-text.ts'
 
 export interface TokenOptions {

@@ -1,11 +1,11 @@
+import { version } from '@ottla/app-kit/version'
 import { type Broker, type BrokerConfig, collectorOf, type Health } from '@ottla/broker'
 import { answerJolokia, BeanReader } from '@ottla/broker/jmx'
 import type { HttpServer } from '@ottla/http-server'
 import type { Endpoint, MetricRegistry, Platform } from '@ottla/platform'
 import { exposeMetrics } from '@ottla/platform/node'
 import prometheus from 'prom-client'
-import { type Monitored, serveMetrics } from '../metrics-server.ts'
-import { version } from '../version.ts'
+import { type Monitored, serveMetrics } from './metrics-server.ts'
 import { OtlpExporter } from './otlp-exporter.ts'
 import { observeProcess } from './process-metrics.ts'
 

@@ -2,9 +2,7 @@ import { parseBrokerConfig, singleNodeSettings } from '@ottla/broker'
 import { type DiskBroker, startDiskBroker } from '@ottla/broker/testing'
 import type { MetricRegistry } from '@ottla/platform'
 import { afterAll, beforeAll, expect, it } from 'vitest'
-import { runTool } from './kafka-tools/tool-list.ts'
-import { BrokerMonitoring } from './monitoring/broker-monitoring.ts'
-import { captured } from './testing/run-ottla.ts'
+import { BrokerMonitoring } from './broker-monitoring.ts'
 
 let disk: DiskBroker
 let monitoring: BrokerMonitoring
@@ -40,23 +38,6 @@ it('answers Jolokia by GET, and by POST under any content type', async () => {
   expect(await posted.json()).toMatchObject([{ value: { Value: 1 } }])
   expect((await ask('/jolokia', { method: 'POST', body: '{' })).status).toBe(400)
   expect((await ask('/brokers/9/jolokia')).status).toBe(404)
-})
-
-it('is read by kafka-jmx, at the URL of a JVM or at its own', async () => {
-  const { port } = monitoring.listeners[0]!
-  const jmx = (url: string, line: string) =>
-    captured(() => runTool(['kafka-jmx', '--jmx-url', url, ...line.split(' ')]))
-  const name = 'kafka.controller:type=KafkaController,name=ActiveBrokerCount'
-  const byPattern = await jmx(
-    `service:jmx:rmi:///jndi/rmi://127.0.0.1:${port}/jmxrmi`,
-    '--object-name kafka.controller:name=ActiveBroker*,* --one-time',
-  )
-  expect(byPattern.out.replace(/\d{13}/, 'NOW')).toBe(`"time","${name}:Value"\nNOW,1\n`)
-  const url = `http://127.0.0.1:${port}/jolokia`
-  const named = await jmx(url, `--object-name ${name} --reporting-interval -1 --report-format tsv --date-format 'now'`)
-  expect(named.out).toBe(`time\tnow\n${name}:Value\t1\n`)
-  expect(await jmx(url, '--object-name a:b=c --one-time')).toMatchObject({ code: 1, out: '' })
-  expect((await jmx(`${url}s`, '--one-time')).err).toContain('does not answer as Jolokia does')
 })
 
 it('is live throughout, and ready only between the start and the stop of the broker', async () => {

@@ -1,8 +1,8 @@
+import { version } from '@ottla/app-kit/version'
 import type { Health } from '@ottla/broker'
 import { jolokiaRequestOf } from '@ottla/broker/jmx'
 import { HttpError, HttpServer, type HttpServerOptions } from '@ottla/http-server'
 import type { Clock, Endpoint, Logger } from '@ottla/platform'
-import { version } from './version.ts'
 
 /** One broker, or all brokers of a machine. */
 export interface Monitored {

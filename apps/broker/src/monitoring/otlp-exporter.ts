@@ -1,7 +1,7 @@
 import { hostname } from 'node:os'
+import { version } from '@ottla/app-kit/version'
 import type { ClientMetricsPush, Collector, RequestSummary, TelemetrySink } from '@ottla/broker'
 import type { MetricRegistry, Platform, Timer } from '@ottla/platform'
-import { version } from '../version.ts'
 import { withClientAttributes } from './client-resource.ts'
 import { attributesOf, metricOf, spanOf } from './otlp-json.ts'
 import { OtlpSender } from './otlp-sender.ts'

@@ -1,6 +1,6 @@
+import { UsageError } from '@ottla/app-kit/user-errors'
 import { type Collector, processMetrics } from '@ottla/broker'
 import { type Counter, type Logger, type Platform, rateLimited } from '@ottla/platform'
-import { BrokerArgumentsError } from '../broker-arguments.ts'
 
 const IN_FLIGHT_MAX = 64
 const IN_FLIGHT_BYTES_MAX = 32 * 1024 * 1024
@@ -86,7 +86,7 @@ function headersOf(text: string): Headers {
       headers.set(name.trim(), decodeURIComponent(value.trim()))
     } catch {
       // The error itself would show the value.
-      throw new BrokerArgumentsError(`otlp.headers: entry ${index + 1} is not a valid NAME=VALUE pair`)
+      throw new UsageError(`otlp.headers: entry ${index + 1} is not a valid NAME=VALUE pair`)
     }
   }
   return headers

@@ -1,7 +1,7 @@
 import { performance } from 'node:perf_hooks'
+import { version } from '@ottla/app-kit/version'
 import { processMetrics } from '@ottla/broker'
 import type { MetricDefinition, MetricRegistry } from '@ottla/platform'
-import { version } from '../version.ts'
 
 /** Linux counts the disk traffic of a process in blocks of this size. */
 const BLOCK_BYTES = 512

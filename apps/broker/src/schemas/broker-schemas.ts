@@ -1,6 +1,12 @@
 import type { RegistryPlace, SchemaIds, SchemaPlace } from '@ottla/broker'
 import type { Platform } from '@ottla/platform'
-import type { Companion } from '../companions/companion.ts'
+
+/** A registry in the process of the broker. */
+export interface LocalRegistry {
+  readonly url: string
+  /** Set if the registry requires a login. */
+  readonly readToken?: string | undefined
+}
 
 /** How long producers wait for a registry that does not answer. */
 const TIMEOUT_MS = 5_000
@@ -12,11 +18,11 @@ const TIMEOUT_MS = 5_000
 export class BrokerSchemas implements SchemaIds {
   readonly #place: RegistryPlace
   readonly #platform: Platform
-  readonly #beside: () => Promise<Companion | undefined>
+  readonly #beside: () => Promise<LocalRegistry | undefined>
   #ids: SchemaIds | undefined
   #opening: Promise<SchemaIds> | undefined
 
-  constructor(place: RegistryPlace, platform: Platform, beside: () => Promise<Companion | undefined>) {
+  constructor(place: RegistryPlace, platform: Platform, beside: () => Promise<LocalRegistry | undefined>) {
     this.#place = place
     this.#platform = platform
     this.#beside = beside
@@ -35,7 +41,7 @@ export class BrokerSchemas implements SchemaIds {
     const { login, authorities } = this.#place
     const [{ serdeOptions }, { withLoginSources }, { RegistrySchemaIds }] = await Promise.all([
       import('@ottla/serdes'),
-      import('../schema/registry-settings.ts'),
+      import('@ottla/app-kit/registry-settings'),
       import('./registry-schema-ids.ts'),
     ])
     const beside = this.#place.urls === undefined ? await this.#beside() : undefined

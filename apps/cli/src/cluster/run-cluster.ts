@@ -1,7 +1,7 @@
+import { exitCode } from '@ottla/app-kit/exit-code'
 import type { TopicMetadata } from '@ottla/client'
 import { type ConfirmOptions, isConfirmed } from '../confirm.ts'
 import { type ClusterAccess, withClient } from '../connect.ts'
-import { exitCode } from '../exit-code.ts'
 import { counted } from '../output/amounts.ts'
 import { type OutputFormat, printData, printRows, tableOf } from '../output/format.ts'
 import { printable } from '../output/printable.ts'

@@ -1,14 +1,14 @@
+import { exitCode } from '@ottla/app-kit/exit-code'
+import { version } from '@ottla/app-kit/version'
 import type { Client } from '@ottla/client'
 import { apisByKey } from '@ottla/protocol'
 import { apiVersionsApi } from '@ottla/protocol/messages'
 import { Command } from 'commander'
 import { brokerOption, chosenBrokers } from '../cluster/broker-option.ts'
 import { accessOptions, type ClusterAccess, withClient } from '../connect.ts'
-import { exitCode } from '../exit-code.ts'
 import { type OutputFormat, outputOption, printRows } from '../output/format.ts'
 import { tell } from '../output/status-line.ts'
 import { explain } from '../report.ts'
-import { version } from '../version.ts'
 
 interface ApiVersionsOptions extends ClusterAccess {
   readonly broker?: readonly number[]

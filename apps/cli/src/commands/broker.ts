@@ -1,5 +1,5 @@
+import { runScript } from '@ottla/app-kit/cached-script'
 import { Command } from 'commander'
-import { runScript } from '../cached-script.ts'
 import { several } from '../options.ts'
 
 /** `ottla broker start`: here for its help; the launcher goes straight to the broker's own bundle. */

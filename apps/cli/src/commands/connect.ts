@@ -1,10 +1,10 @@
 import { Command, Option } from 'commander'
+import type { WorkerArguments } from 'ottla-connect/run-connect-worker'
+import type { MirrorArguments } from 'ottla-connect/run-mirror-maker'
 import { askingFirst, confirmOptions } from '../confirm.ts'
 import { accessOptions } from '../connect.ts'
 import type { ConnectAccess } from '../connect-worker/connect-api.ts'
 import * as manage from '../connect-worker/manage-connectors.ts'
-import type { WorkerArguments } from '../connect-worker/run-connect-worker.ts'
-import type { MirrorArguments } from '../connect-worker/run-mirror-maker.ts'
 import { newConnector } from '../connect-worker/scaffold/new-connector.ts'
 import { outputOption } from '../output/format.ts'
 
@@ -64,7 +64,7 @@ function mirrorCommand(command: Command): Command {
     .option('--clusters <alias...>', 'run only the flows into these clusters')
     .option('--listen <host:port>', 'serve /metrics and /status there')
     .action(async (file: string, options: MirrorArguments) => {
-      const { runMirrorMaker } = await import('../connect-worker/run-mirror-maker.ts')
+      const { runMirrorMaker } = await import('ottla-connect/run-mirror-maker')
       await runMirrorMaker(file, options)
     })
 }
@@ -77,7 +77,7 @@ function workerCommand(command: Command, mode?: WorkerArguments['mode']): Comman
     .argument('[connector...]', 'connectors of a standalone worker: a file of settings each, as properties or JSON')
     .option('--listen <host:port>', 'where the REST API is reached; `listeners` in the file if left out')
     .action(async (file: string, connectors: string[], options: WorkerArguments) => {
-      const { runConnectWorker } = await import('../connect-worker/run-connect-worker.ts')
+      const { runConnectWorker } = await import('ottla-connect/run-connect-worker')
       await runConnectWorker({ ...options, mode }, file, connectors)
     })
 }

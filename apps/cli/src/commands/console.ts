@@ -1,10 +1,10 @@
 import { once } from 'node:events'
+import { parseListenAddress } from '@ottla/app-kit/listen-address'
+import { readSettingsFile } from '@ottla/app-kit/settings-file'
+import { untilStopped } from '@ottla/app-kit/stop-signal'
 import { Command } from 'commander'
+import { addConsoleFlags, type ConsoleFlags } from 'ottla-console/console-flags'
 import { accessOptions, type ClusterAccess, LOCAL_BROKER } from '../connect.ts'
-import { addConsoleFlags, type ConsoleFlags } from '../console/console-flags.ts'
-import { parseListenAddress } from '../listen-address.ts'
-import { readSettingsFile } from '../settings-file.ts'
-import { untilStopped } from '../stop-signal.ts'
 import { UsageError } from '../user-errors.ts'
 
 type ConsoleCommandOptions = ClusterAccess & ConsoleFlags & { readonly listen: string }
@@ -38,7 +38,7 @@ async function runConsole(options: ConsoleCommandOptions): Promise<void> {
   }
   const given = Object.fromEntries(options.commandConfig ? readSettingsFile(options.commandConfig).entries : [])
   const servers = options.bootstrapServer ?? given['bootstrap.servers'] ?? LOCAL_BROKER
-  const { openConsole } = await import('../console/open-console.ts')
+  const { openConsole } = await import('ottla-console/open-console')
   await untilStopped(async (stop) => {
     const running = await openConsole({ listener, settings: { ...given, 'bootstrap.servers': servers } }, options)
     process.stdout.write(`console on ${running.url}\n`)

@@ -1,8 +1,8 @@
 import { statSync } from 'node:fs'
 import { join } from 'node:path'
+import { readSettingsFile } from '@ottla/app-kit/settings-file'
 import { afterAll, afterEach, beforeAll, beforeEach, expect, it, vi } from 'vitest'
 import { profilePath } from '../profile/profile-files.ts'
-import { readSettingsFile } from '../settings-file.ts'
 import { type CommandFixture, startCommandFixture } from '../testing/command-fixture.ts'
 import { runOttla } from '../testing/run-ottla.ts'
 

@@ -1,7 +1,7 @@
 import { Command } from 'commander'
+import type { RestOptions } from 'ottla-rest-proxy/rest-settings'
 import { accessOptions } from '../connect.ts'
 import { several } from '../options.ts'
-import type { RestOptions } from '../rest/rest-settings.ts'
 
 /** `ottla rest`. What runs it is loaded only then: the other commands start faster without. */
 export function restCommand(): Command {
@@ -29,7 +29,7 @@ Examples:
   ottla rest kafka-rest.properties`,
     )
     .action(async (file: string | undefined, options: RestOptions) => {
-      const { runRest } = await import('../rest/run-rest.ts')
+      const { runRest } = await import('ottla-rest-proxy/run-rest')
       await runRest(options, file)
     })
 }

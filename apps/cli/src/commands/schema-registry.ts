@@ -1,6 +1,6 @@
 import { Command, Option } from 'commander'
+import type { SchemaRegistryPlace } from 'ottla-schema-registry/run-schema-registry'
 import { accessOptions, type ClusterAccess } from '../connect.ts'
-import type { SchemaRegistryPlace } from '../schema-registry/run-schema-registry.ts'
 
 /** `ottla schema-registry start`. What runs it is loaded only then: the other commands start faster without. */
 export function schemaRegistryCommand(): Command {
@@ -53,7 +53,7 @@ Examples:
     )
     .action(async (file: string | undefined, options: ClusterAccess & SchemaRegistryPlace, command: Command) => {
       const isGiven = (name: string) => !['default', undefined].includes(command.getOptionValueSource(name))
-      const { runSchemaRegistry } = await import('../schema-registry/run-schema-registry.ts')
+      const { runSchemaRegistry } = await import('ottla-schema-registry/run-schema-registry')
       await runSchemaRegistry(options, { file, isGiven })
     })
   return registry

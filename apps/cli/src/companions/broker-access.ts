@@ -1,6 +1,6 @@
+import { addressOf, reachableAddressOf } from '@ottla/app-kit/listen-address'
+import { UsageError } from '@ottla/app-kit/user-errors'
 import type { BrokerConfig, OpenListener } from '@ottla/broker'
-import { BrokerArgumentsError } from '../broker-arguments.ts'
-import { addressOf, reachableAddressOf } from '../listen-address.ts'
 import type { BrokerAccess } from './companion.ts'
 
 /**
@@ -17,7 +17,7 @@ export function brokerAccessOf(
   const listener = opened.find((one) => wanted === undefined || protocolOf(one) === wanted)
   if (listener === undefined) {
     const protocols = [...new Set(opened.map(protocolOf))].join(', ')
-    throw new BrokerArgumentsError(`--with-config has security.protocol=${wanted}, but the listeners have ${protocols}`)
+    throw new UsageError(`--with-config has security.protocol=${wanted}, but the listeners have ${protocols}`)
   }
   const protocol = protocolOf(listener)
   // A certificate names the host that clients are told.

@@ -8,7 +8,7 @@ export const companionKinds: ReadonlyMap<string, CompanionKind> = new Map<string
       defaultAddress: '127.0.0.1:8081',
       label: 'schemas on',
       hasOwnLogin: true,
-      start: async (context) => (await import('../schema-registry/beside-broker.ts')).startRegistryBeside(context),
+      start: async (context) => (await import('./registry-beside.ts')).startRegistryBeside(context),
     },
   ],
   [
@@ -17,7 +17,7 @@ export const companionKinds: ReadonlyMap<string, CompanionKind> = new Map<string
       defaultAddress: '127.0.0.1:8082',
       label: 'rest on',
       hasOwnLogin: false,
-      start: async (context) => (await import('../rest/beside-broker.ts')).startRestBeside(context),
+      start: async (context) => (await import('./rest-beside.ts')).startRestBeside(context),
     },
   ],
   [
@@ -26,7 +26,7 @@ export const companionKinds: ReadonlyMap<string, CompanionKind> = new Map<string
       defaultAddress: '127.0.0.1:8083',
       label: 'connect on',
       hasOwnLogin: true,
-      start: async (context) => (await import('../connect-worker/beside-broker.ts')).startConnectBeside(context),
+      start: async (context) => (await import('./connect-beside.ts')).startConnectBeside(context),
     },
   ],
   [
@@ -35,7 +35,7 @@ export const companionKinds: ReadonlyMap<string, CompanionKind> = new Map<string
       defaultAddress: '127.0.0.1:8080',
       label: 'console on',
       hasOwnLogin: false,
-      start: async (context) => (await import('../console/beside-broker.ts')).startConsoleBeside(context),
+      start: async (context) => (await import('./console-beside.ts')).startConsoleBeside(context),
     },
   ],
 ])

@@ -1,12 +1,11 @@
+import type { RunningServer } from '@ottla/app-kit/running-server'
 import type { Broker } from '@ottla/broker'
 import type { Endpoint, Platform } from '@ottla/platform'
 
 /** A program that `--with` runs in the process of the broker. */
-export interface Companion {
-  readonly url: string
+export interface Companion extends RunningServer {
   /** With `--with-auth`, the bearer token with which the broker and the REST proxy read from the registry. */
   readonly readToken?: string | undefined
-  stop(): Promise<void>
 }
 
 /** How a companion reaches its broker. */

@@ -1,10 +1,12 @@
 import { setTimeout } from 'node:timers/promises'
+import { addressOf, listenFailureOf } from '@ottla/app-kit/listen-address'
+import { readSettingsFile } from '@ottla/app-kit/settings-file'
+import { TextFileError } from '@ottla/app-kit/text-file'
+import { UsageError } from '@ottla/app-kit/user-errors'
 import type { Broker, BrokerConfig } from '@ottla/broker'
 import { type Endpoint, isLoopback, NetworkError, type Platform } from '@ottla/platform'
-import { type BrokerArguments, BrokerArgumentsError } from '../broker-arguments.ts'
-import { addressOf, listenFailureOf } from '../listen-address.ts'
-import { readSettingsFile } from '../settings-file.ts'
-import { TextFileError } from '../text-file.ts'
+import type { Sidecars } from 'ottla-broker/run-broker'
+import type { BrokerArguments } from '../broker-arguments.ts'
 import { brokerAccessOf } from './broker-access.ts'
 import type { BrokerAccess, Companion } from './companion.ts'
 import { companionKinds } from './companion-list.ts'
@@ -22,7 +24,7 @@ const OPEN_WARNING =
 const START_GRACE_MS = 3_000
 
 /** The programs that `--with` names. They start when the broker has, and stop before it. */
-export class Companions {
+export class Companions implements Sidecars {
   readonly #options: CompanionsOptions
   readonly #clientSettings: ReadonlyMap<string, string>
   readonly #starting = new Map<string, Promise<Companion | undefined>>()
@@ -32,7 +34,7 @@ export class Companions {
     this.#options = options
     const { hasCompanionAuth, companions } = options.given
     if (hasCompanionAuth && ![...companions.keys()].some((name) => companionKinds.get(name)!.hasOwnLogin)) {
-      throw new BrokerArgumentsError('--with-auth has no effect without --with schema-registry or --with connect')
+      throw new UsageError('--with-auth has no effect without --with schema-registry or --with connect')
     }
     this.#clientSettings = readClientSettings(options.given.companionConfig)
   }
@@ -48,6 +50,14 @@ export class Companions {
       companion.catch(() => {})
       this.#starting.set(name, companion)
     }
+  }
+
+  get hasRegistry(): boolean {
+    return this.#options.given.companions.has('schema-registry')
+  }
+
+  findRegistry(): Promise<Companion | undefined> {
+    return this.find('schema-registry')
   }
 
   async find(name: string): Promise<Companion | undefined> {
@@ -77,12 +87,12 @@ export class Companions {
   async #start(name: string, listener: Endpoint, broker: Broker): Promise<Companion> {
     const { config, platform, given } = this.#options
     const kind = companionKinds.get(name)!
-    if (broker.listeners.length === 0) throw new BrokerArgumentsError(`--with ${name} needs a node that is a broker`)
+    if (broker.listeners.length === 0) throw new UsageError(`--with ${name} needs a node that is a broker`)
     const access = brokerAccessOf(config, broker.listeners, this.#clientSettings)
     const protocol = access.settings['security.protocol']!
     const hint = '--with-config FILE names its login and certificates, in a file as Java clients have it'
     if (kind.hasOwnLogin && protocol.startsWith('SASL_') && given.companionConfig === undefined) {
-      throw new BrokerArgumentsError(`--with ${name} has to log in, because the listener has ${protocol}; ${hint}`)
+      throw new UsageError(`--with ${name} has to log in, because the listener has ${protocol}; ${hint}`)
     }
     if (kind.hasOwnLogin) this.#checkAuth(name, listener, access)
     try {
@@ -97,12 +107,11 @@ export class Companions {
         find: (other) => this.find(other),
       })
     } catch (cause) {
-      if (cause instanceof BrokerArgumentsError) throw cause
+      if (cause instanceof UsageError) throw cause
       const place = `--with ${name}=${addressOf(listener.host, listener.port).replace('*', '')}`
-      if (cause instanceof NetworkError)
-        throw new BrokerArgumentsError(`${place}: ${listenFailureOf(cause)}`, { cause })
+      if (cause instanceof NetworkError) throw new UsageError(`${place}: ${listenFailureOf(cause)}`, { cause })
       const advice = protocol === 'PLAINTEXT' ? '' : `\n${hint}`
-      throw new BrokerArgumentsError(`${place}: ${(cause as Error).message}${advice}`, { cause })
+      throw new UsageError(`${place}: ${(cause as Error).message}${advice}`, { cause })
     }
   }
 
@@ -117,7 +126,7 @@ export class Companions {
       if (hasLogin) platform.logger.warn(fields, OPEN_WARNING)
     } else if (!saslMechanisms.some((name) => /^(PLAIN|SCRAM-|OAUTHBEARER)/.test(name))) {
       const found = saslMechanisms.length === 0 ? protocol : saslMechanisms.join(', ')
-      throw new BrokerArgumentsError(
+      throw new UsageError(
         `--with-auth needs a listener with SASL and PLAIN, SCRAM or OAUTHBEARER; this one has ${found}`,
       )
     } else if (!isLoopback(listener.host)) {
@@ -133,7 +142,7 @@ function readClientSettings(file: string | undefined): ReadonlyMap<string, strin
   try {
     return file === undefined ? new Map() : readSettingsFile(file).entries
   } catch (cause) {
-    if (cause instanceof TextFileError) throw new BrokerArgumentsError(`--with-config: ${cause.message}`, { cause })
+    if (cause instanceof TextFileError) throw new UsageError(`--with-config: ${cause.message}`, { cause })
     throw cause
   }
 }

@@ -1,8 +1,8 @@
+import { ORIGINS_SETTING } from '@ottla/app-kit/allowed-origins'
+import { addressOf } from '@ottla/app-kit/listen-address'
 import type { Properties } from '@ottla/connect'
-import { ORIGINS_SETTING } from '../allowed-origins.ts'
-import type { BrokerAccess, Companion, CompanionContext } from '../companions/companion.ts'
-import { startInThread } from '../companions/companion-thread.ts'
-import { addressOf } from '../listen-address.ts'
+import type { BrokerAccess, Companion, CompanionContext } from './companion.ts'
+import { startInThread } from './companion-thread.ts'
 
 /** The data of the thread of `--with connect`. */
 export interface ConnectBeside {

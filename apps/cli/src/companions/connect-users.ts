@@ -1,8 +1,8 @@
 import type { WorkerOptions } from '@ottla/connect/worker'
 import { HttpError } from '@ottla/http-server'
 import type { Clock } from '@ottla/platform'
-import { BrokerLogins } from '../companions/broker-logins.ts'
-import type { BrokerAccess } from '../companions/companion.ts'
+import { BrokerLogins } from './broker-logins.ts'
+import type { BrokerAccess } from './companion.ts'
 
 /** Connectors act with the worker's login, so callers need the permissions that the settings of the cluster need. */
 export function authenticateBrokerUsers(access: BrokerAccess, clock: Clock): WorkerOptions['authenticate'] {

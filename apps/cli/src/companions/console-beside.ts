@@ -1,8 +1,8 @@
 import { join } from 'node:path'
-import type { Companion, CompanionContext } from '../companions/companion.ts'
-import { startInThread } from '../companions/companion-thread.ts'
-import type { ConsoleFlags } from './console-flags.ts'
-import type { ConsolePlace } from './open-console.ts'
+import type { ConsoleFlags } from 'ottla-console/console-flags'
+import type { ConsolePlace } from 'ottla-console/open-console'
+import type { Companion, CompanionContext } from './companion.ts'
+import { startInThread } from './companion-thread.ts'
 
 export interface ConsoleThreadData {
   readonly place: ConsolePlace

@@ -1,7 +1,7 @@
 import { type DiskBroker, startDiskBroker } from '@ottla/broker/testing'
 import { NetworkError } from '@ottla/platform'
 import { afterAll, beforeAll, expect, it } from 'vitest'
-import { startRegistryBeside } from './beside-broker.ts'
+import { startRegistryBeside } from './registry-beside.ts'
 
 let kafka: DiskBroker
 

@@ -1,9 +1,9 @@
+import { ORIGINS_SETTING, parseOrigins } from '@ottla/app-kit/allowed-origins'
+import { reachableAddressOf } from '@ottla/app-kit/listen-address'
 import { connect, settingsByOwner } from '@ottla/client'
 import { SchemaRegistryServer } from '@ottla/schema-registry'
-import { ORIGINS_SETTING, parseOrigins } from '../allowed-origins.ts'
-import type { Companion, CompanionContext } from '../companions/companion.ts'
-import { reachableAddressOf } from '../listen-address.ts'
-import { createBrokerUsers } from './broker-users.ts'
+import type { Companion, CompanionContext } from './companion.ts'
+import { createBrokerUsers } from './registry-users.ts'
 
 /** A schema registry in the process of a broker, for development and small installations. */
 export async function startRegistryBeside(context: CompanionContext): Promise<Companion> {

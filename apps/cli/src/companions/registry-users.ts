@@ -1,8 +1,8 @@
 import { createHash, randomBytes, timingSafeEqual } from 'node:crypto'
 import type { SchemaRegistryServerOptions } from '@ottla/schema-registry'
 import type { Permissions } from '@ottla/security/acl'
-import { BrokerLogins } from '../companions/broker-logins.ts'
-import type { CompanionContext } from '../companions/companion.ts'
+import { BrokerLogins } from './broker-logins.ts'
+import type { CompanionContext } from './companion.ts'
 
 export interface BrokerUsers {
   readonly authenticate: NonNullable<SchemaRegistryServerOptions['authenticate']>

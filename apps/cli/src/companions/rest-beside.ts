@@ -1,6 +1,6 @@
 import type { Endpoint } from '@ottla/platform'
-import type { BrokerAccess, Companion, CompanionContext } from '../companions/companion.ts'
-import { startInThread } from '../companions/companion-thread.ts'
+import type { BrokerAccess, Companion, CompanionContext } from './companion.ts'
+import { startInThread } from './companion-thread.ts'
 
 /** What the thread of `--with rest` is given. */
 export interface RestBeside {

@@ -1,5 +1,5 @@
 import { parentPort } from 'node:worker_threads'
-import { exitCode } from '../exit-code.ts'
+import { exitCode } from '@ottla/app-kit/exit-code'
 import { explain } from '../report.ts'
 import type { Companion } from './companion.ts'
 import type { StartOutcome } from './companion-thread.ts'

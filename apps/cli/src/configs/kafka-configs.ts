@@ -1,6 +1,6 @@
+import { readSettingsFile } from '@ottla/app-kit/settings-file'
 import { type Admin, type NewScramCredential, succeeded } from '@ottla/client'
 import { UsageError } from '../report.ts'
-import { readSettingsFile } from '../settings-file.ts'
 import {
   type ConfigsOptions,
   type EntityPart,

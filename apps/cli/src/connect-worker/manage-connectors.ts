@@ -1,10 +1,10 @@
+import { readTextFile } from '@ottla/app-kit/text-file'
 import type { ConnectorInfo, ConnectorStatus, ValidationAnswer } from '@ottla/connect/worker'
+import { readConnector } from 'ottla-connect/connector-file'
 import { type OutputFormat, printOutcome, printRows, render } from '../output/format.ts'
 import { yaml } from '../output/lazy-yaml.ts'
 import { InputError } from '../report.ts'
-import { readTextFile } from '../text-file.ts'
 import { askConnect, type ConnectAccess, readConnect } from './connect-api.ts'
-import { readConnector } from './connector-file.ts'
 
 type Printing = ConnectAccess & { readonly output: OutputFormat }
 

@@ -1,3 +1,4 @@
+import { exitCode } from '@ottla/app-kit/exit-code'
 import {
   clusterMetadataDecoder,
   type DumpFormat,
@@ -12,7 +13,6 @@ import {
   transactionLogDecoder,
 } from '@ottla/log-tools/dump'
 import { openReadOnlyFile } from '@ottla/platform/node'
-import { exitCode } from '../exit-code.ts'
 import { yaml } from '../output/lazy-yaml.ts'
 import { printText } from '../output/print-text.ts'
 import { type DumpFlags, MAX_BYTES_UNLIMITED, STRING_DECODER } from './dump-flags.ts'

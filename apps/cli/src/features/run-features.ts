@@ -1,3 +1,4 @@
+import { exitCode } from '@ottla/app-kit/exit-code'
 import {
   FeatureError,
   featuresOf,
@@ -7,7 +8,6 @@ import {
   releaseByName,
 } from '@ottla/broker/format'
 import type { Admin, FeatureDescription, FeatureUpdate, FeatureUpdateResult } from '@ottla/client'
-import { exitCode } from '../exit-code.ts'
 import { type OutputFormat, printData } from '../output/format.ts'
 import { type QuorumAccess, withAnyAdmin } from '../quorum/quorum-access.ts'
 import { UsageError } from '../report.ts'

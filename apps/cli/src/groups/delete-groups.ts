@@ -1,7 +1,7 @@
+import { exitCode } from '@ottla/app-kit/exit-code'
 import type { Client } from '@ottla/client'
 import { KafkaError } from '@ottla/protocol'
 import { withClient } from '../connect.ts'
-import { exitCode } from '../exit-code.ts'
 import { printData } from '../output/format.ts'
 import { UsageError } from '../report.ts'
 import { type ChosenGroups, type Common, chosenGroups } from './chosen-groups.ts'

@@ -1,5 +1,5 @@
 import { constants } from 'node:os'
-import { onStopSignal } from '../signal-listener.ts'
+import { onStopSignal } from '@ottla/app-kit/signal-listener'
 import { print } from './flag-tool.ts'
 import type { Flags } from './flags.ts'
 import { fileSettings } from './tool-client.ts'

@@ -1,9 +1,9 @@
 import { existsSync } from 'node:fs'
+import { readSettingsFile } from '@ottla/app-kit/settings-file'
 import { type AnyPlugin, BUILT_IN_VERSION, searchPlugins, shortNames } from '@ottla/connect/worker'
 import { Command } from 'commander'
 import { several } from '../options.ts'
 import { UsageError } from '../report.ts'
-import { readSettingsFile } from '../settings-file.ts'
 import { commandTool } from './command-tool.ts'
 import { print, warn } from './flag-tool.ts'
 

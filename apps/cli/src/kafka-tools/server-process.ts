@@ -12,11 +12,11 @@ import {
   writeFileSync,
 } from 'node:fs'
 import { join } from 'node:path'
+import { runScript } from '@ottla/app-kit/cached-script'
 import type { BrokerConfig } from '@ottla/broker'
 import { FolderLock } from '@ottla/platform/folder-lock'
 import { privateTemporaryFolder } from '@ottla/platform/node'
 import type { StartOptions } from '../broker-main.ts'
-import { runScript } from '../cached-script.ts'
 import { InputError } from '../report.ts'
 import { flagTool, print, warn } from './flag-tool.ts'
 import { KAFKA_VERSION, type ToolMain } from './tool-main.ts'

@@ -1,8 +1,8 @@
 import { setTimeout } from 'node:timers/promises'
+import { readSettingsFile } from '@ottla/app-kit/settings-file'
 import { type Client, connect, parseBootstrapServers, type SettingsByOwner, settingsByOwner } from '@ottla/client'
 import { ConnectionError } from '@ottla/client/connection'
 import { UsageError } from '../report.ts'
-import { readSettingsFile } from '../settings-file.ts'
 import { warn } from './flag-tool.ts'
 import { type Flags, integerOf } from './flags.ts'
 

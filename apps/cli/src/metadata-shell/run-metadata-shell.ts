@@ -1,9 +1,9 @@
 import { createInterface } from 'node:readline'
+import { exitCode } from '@ottla/app-kit/exit-code'
+import { version } from '@ottla/app-kit/version'
 import { entryRows, MetadataShell, metadataReader, type ShellOutput, splitWords } from '@ottla/log-tools/shell'
 import { NodeDisk } from '@ottla/platform/node'
-import { exitCode } from '../exit-code.ts'
 import { type OutputFormat, printData } from '../output/format.ts'
-import { version } from '../version.ts'
 
 export interface MetadataShellFlags {
   readonly snapshot: string

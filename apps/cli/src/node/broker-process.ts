@@ -1,7 +1,7 @@
 import { type ChildProcess, spawn } from 'node:child_process'
 import { createInterface } from 'node:readline'
 import type { Logger, LogLevel } from '@ottla/platform'
-import { type BrokerFacts, type FromBroker, LINKED, type Question } from './node-link.ts'
+import { type BrokerFacts, type FromBroker, LINKED, type Question } from 'ottla-broker/node-link'
 
 /** One of the processes of a node. */
 export interface Member {

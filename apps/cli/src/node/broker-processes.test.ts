@@ -1,8 +1,8 @@
 import { World } from '@ottla/platform/simulated'
+import type { BrokerFacts } from 'ottla-broker/node-link'
 import { expect, it } from 'vitest'
 import type { Ending, Member, RunningMember } from './broker-process.ts'
 import { BrokerProcesses, ENDS_WITHIN_MS } from './broker-processes.ts'
-import type { BrokerFacts } from './node-link.ts'
 
 /** Processes that do as the test says. */
 class Stage {

@@ -1,6 +1,6 @@
 import { backoffAfter, type Clock, type Logger } from '@ottla/platform'
+import type { BrokerFacts, Question } from 'ottla-broker/node-link'
 import type { Member, RunningMember } from './broker-process.ts'
-import type { BrokerFacts, Question } from './node-link.ts'
 
 export interface BrokerProcessesOptions {
   readonly clock: Clock

@@ -1,5 +1,5 @@
 import type { Health } from '@ottla/broker'
-import type { Monitored } from '../metrics-server.ts'
+import type { Monitored } from 'ottla-broker/metrics-server'
 import type { BrokerProcesses } from './broker-processes.ts'
 import { mergeMetrics } from './merged-metrics.ts'
 

@@ -1,17 +1,18 @@
 import { existsSync, statSync } from 'node:fs'
 import { totalmem } from 'node:os'
 import { dirname } from 'node:path'
+import { exitCode } from '@ottla/app-kit/exit-code'
+import { onStopSignal } from '@ottla/app-kit/signal-listener'
 import type { BrokerConfig } from '@ottla/broker'
 import { formatCluster } from '@ottla/broker/format'
 import type { HttpServer } from '@ottla/http-server'
 import { type Logger, NetworkError } from '@ottla/platform'
 import { availableCores, createLogger, NodeClock, NodeDisk, NodeRandom } from '@ottla/platform/node'
 import { isAnyFormatted, readMetaProperties } from '@ottla/storage/format'
-import { BrokerArgumentsError, loadBrokerConfig, parseBrokerArguments } from '../broker-arguments.ts'
-import { exitCode } from '../exit-code.ts'
-import type { Monitored } from '../metrics-server.ts'
-import { InputError, UsageError } from '../report.ts'
-import { onStopSignal } from '../signal-listener.ts'
+import { loadBrokerConfig } from 'ottla-broker/broker-config'
+import type { Monitored } from 'ottla-broker/metrics-server'
+import { parseBrokerArguments } from '../broker-arguments.ts'
+import { InputError } from '../report.ts'
 import { launchBroker, type Member } from './broker-process.ts'
 import { BrokerProcesses, MemberStartError } from './broker-processes.ts'
 import { untilInSync } from './in-sync.ts'
@@ -83,7 +84,7 @@ export async function runNode(file: string | undefined, { override = [], brokers
 /** Where the file says that the metrics of a broker are, there are those of all. */
 async function serveMetrics({ metricsListen: address }: BrokerConfig, monitored: Monitored, logger: Logger) {
   if (address === undefined) return undefined
-  const { serveMetrics } = await import('../metrics-server.ts')
+  const { serveMetrics } = await import('ottla-broker/metrics-server')
   return serveMetrics({ address, monitored, clock: new NodeClock(), logger }).catch((error: unknown) => {
     if (!(error instanceof NetworkError)) throw error
     throw new InputError(`metrics.listen=${address.host}:${address.port}: ${error.kind}`, { cause: error })
@@ -91,14 +92,9 @@ async function serveMetrics({ metricsListen: address }: BrokerConfig, monitored:
 }
 
 function configOf(args: readonly string[]): BrokerConfig {
-  try {
-    const { parsed } = loadBrokerConfig(parseBrokerArguments(args))
-    if (parsed.config !== undefined) return parsed.config
-    throw new InputError(`the brokers do not start with these settings:\n  ${parsed.problems.join('\n  ')}`)
-  } catch (error) {
-    if (error instanceof BrokerArgumentsError) throw new UsageError(error.message, { cause: error })
-    throw error
-  }
+  const { parsed } = loadBrokerConfig(parseBrokerArguments(args))
+  if (parsed.config !== undefined) return parsed.config
+  throw new InputError(`the brokers do not start with these settings:\n  ${parsed.problems.join('\n  ')}`)
 }
 
 function sharesOf(config: BrokerConfig, count: number): Share[] {

@@ -1,5 +1,5 @@
+import { reachableAddressOf } from '@ottla/app-kit/listen-address'
 import { type BrokerConfig, formatListener, type ListenerAddress } from '@ottla/broker'
-import { reachableAddressOf } from '../listen-address.ts'
 
 /** What the processes of a node have in common, and how many there are. */
 export interface Shares {

@@ -1,6 +1,6 @@
+import { untilStopped } from '@ottla/app-kit/stop-signal'
 import { Command, Option } from 'commander'
 import { wholeNumber } from '../options.ts'
-import { untilStopped } from '../stop-signal.ts'
 import { UsageError } from '../user-errors.ts'
 import { randomLetters } from './payloads.ts'
 import { measureRoundTrips } from './round-trips.ts'

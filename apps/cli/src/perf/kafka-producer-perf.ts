@@ -1,10 +1,9 @@
 import { randomUUID } from 'node:crypto'
 import { resolve } from 'node:path'
+import { untilStopped } from '@ottla/app-kit/stop-signal'
+import { readTextFile } from '@ottla/app-kit/text-file'
 import { Command, Option } from 'commander'
-
 import { wholeNumber } from '../options.ts'
-import { untilStopped } from '../stop-signal.ts'
-import { readTextFile } from '../text-file.ts'
 import { InputError, UsageError } from '../user-errors.ts'
 import { Latencies } from './latencies.ts'
 import { type Payloads, randomLetters } from './payloads.ts'

@@ -1,7 +1,7 @@
+import { readSettingsFile } from '@ottla/app-kit/settings-file'
 import { type Client, type ClientMetric, settingsByOwner } from '@ottla/client'
 import { withClient } from '../connect.ts'
 import { tell } from '../output/status-line.ts'
-import { readSettingsFile } from '../settings-file.ts'
 import { UsageError } from '../user-errors.ts'
 
 export interface ToolSettings {

@@ -1,4 +1,4 @@
-import { sleepUnlessStopped } from '../stop-signal.ts'
+import { sleepUnlessStopped } from '@ottla/app-kit/stop-signal'
 
 /** How much unused time may be made up for. Without a bound, a pause in the input would be followed by a burst. */
 const CATCH_UP_MS = 100

@@ -1,7 +1,7 @@
 import { dirname, resolve } from 'node:path'
+import { readSettingsFile } from '@ottla/app-kit/settings-file'
+import { readTextFile } from '@ottla/app-kit/text-file'
 import { parse } from 'yaml'
-import { readSettingsFile } from '../settings-file.ts'
-import { readTextFile } from '../text-file.ts'
 import { UsageError } from '../user-errors.ts'
 
 export type Settings = Map<string, string>

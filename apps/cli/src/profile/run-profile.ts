@@ -1,11 +1,11 @@
 import { existsSync, rmSync } from 'node:fs'
+import { isRegistrySetting } from '@ottla/app-kit/registry-settings'
+import { readSettingsFile } from '@ottla/app-kit/settings-file'
 import { parseBootstrapServers, settingsByOwner } from '@ottla/client'
 import { type ConfirmOptions, isConfirmed } from '../confirm.ts'
 import { type OutputFormat, printData, printRows } from '../output/format.ts'
 import { tell } from '../output/status-line.ts'
-import { isRegistrySetting } from '../schema/registry-settings.ts'
 import { askTerminal } from '../security/terminal-input.ts'
-import { readSettingsFile } from '../settings-file.ts'
 import { UsageError } from '../user-errors.ts'
 import { foreignSettings, inJavaNames, type Settings } from './foreign-settings.ts'
 import {

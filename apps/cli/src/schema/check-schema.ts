@@ -1,6 +1,6 @@
+import { exitCode } from '@ottla/app-kit/exit-code'
 import type { RegistryClient, SchemaReference } from '@ottla/serdes'
 import { type CompatibilityPolicy, type ReferencedSchema, type Schema, schemaTypes } from '@ottla/serdes/schemas'
-import { exitCode } from '../exit-code.ts'
 import { type OutputFormat, render } from '../output/format.ts'
 import { InputError } from '../report.ts'
 import { type Breakage, breakages, breakagesText } from './breakages.ts'

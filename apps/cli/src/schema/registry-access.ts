@@ -1,9 +1,9 @@
+import { withLoginSources } from '@ottla/app-kit/registry-settings'
+import { readSettingsFile } from '@ottla/app-kit/settings-file'
 import { ConnectionError } from '@ottla/client/connection'
 import { type RegistryClient, RegistryClientError, serdeOptions } from '@ottla/serdes'
 import { InputError, UsageError } from '../report.ts'
-import { readSettingsFile } from '../settings-file.ts'
 import type { RegistryAccess } from './registry-option.ts'
-import { withLoginSources } from './registry-settings.ts'
 
 const LOCAL_REGISTRY = 'http://127.0.0.1:8081'
 

@@ -1,5 +1,6 @@
 import { existsSync, readdirSync } from 'node:fs'
 import { dirname, extname, join, relative, resolve } from 'node:path'
+import { readTextFile, TextFileError } from '@ottla/app-kit/text-file'
 import {
   avroNamesIn,
   InvalidJsonError,
@@ -8,7 +9,6 @@ import {
   type SchemaTypeName,
 } from '@ottla/serdes/schemas'
 import { InputError } from '../report.ts'
-import { readTextFile, TextFileError } from '../text-file.ts'
 
 /** A schema as a user has saved it, with the files beside it that it refers to. */
 export interface SchemaFile {

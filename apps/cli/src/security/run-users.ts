@@ -1,5 +1,6 @@
 import { randomBytes } from 'node:crypto'
 import { buffer } from 'node:stream/consumers'
+import { readTextFile } from '@ottla/app-kit/text-file'
 import { type NewScramCredential, succeeded } from '@ottla/client'
 import { decodeText } from '@ottla/platform'
 import { askingFirst, type ConfirmOptions } from '../confirm.ts'
@@ -7,7 +8,6 @@ import { type OutputFormat, printData, printRows } from '../output/format.ts'
 import { printable } from '../output/printable.ts'
 import { type QuorumAccess, withAnyAdmin } from '../quorum/quorum-access.ts'
 import { InputError, UsageError } from '../report.ts'
-import { readTextFile } from '../text-file.ts'
 import { askTerminal } from './terminal-input.ts'
 
 /** What each command of `ottla users` does. */

@@ -1,10 +1,10 @@
 import { hostname } from 'node:os'
+import { withHome } from '@ottla/app-kit/folder-path'
+import { readSettingsFile } from '@ottla/app-kit/settings-file'
+import { TextFileError } from '@ottla/app-kit/text-file'
 import { type StorageSettings, StorageToolError, storageSettings } from '@ottla/log-tools/storage'
 import { ConfigProviderError } from '@ottla/platform'
 import { nodeConfigProviders } from '@ottla/platform/node'
-import { withHome } from '../folder-path.ts'
-import { readSettingsFile } from '../settings-file.ts'
-import { TextFileError } from '../text-file.ts'
 
 export function readStorageSettings(file: string): StorageSettings {
   try {

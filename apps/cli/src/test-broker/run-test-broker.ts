@@ -1,11 +1,11 @@
 import { once } from 'node:events'
 import { createInterface } from 'node:readline'
+import { untilStopped } from '@ottla/app-kit/stop-signal'
 import { NetworkError } from '@ottla/platform'
 import { FolderInUseError, FolderUnusableError } from '@ottla/platform/folder-lock'
 import { type PlatformOptions, startPlatform, type TestKafka, type TopicOptions } from '@ottla/testing'
 import { wholeNumber } from '../options.ts'
 import { InputError, UsageError } from '../report.ts'
-import { untilStopped } from '../stop-signal.ts'
 import { answerCall } from './control-calls.ts'
 
 export interface TestBrokerOptions extends Omit<PlatformOptions, 'topics' | 'settings'> {

@@ -24,7 +24,7 @@ export const outsideWorld: Check = {
       // Helpers for tests may use the machine as tests do, and connectors are there to reach it.
       if (/^packages\/(platform\/src\/node|connect\/src\/(connectors|node)|[^/]+\/src\/testing)\//.test(file.path))
         continue
-      if (/^packages\/(connectors|connect-databases|testing)\//.test(file.path)) continue
+      if (/^packages\/(app-kit|connectors|connect-databases|testing)\//.test(file.path)) continue
       // This runs in the browser.
       if (file.path.startsWith('packages/console-page/')) continue
       // fastify listens by Node's own server, whose classes a WebSocket needs.

@@ -55,12 +55,18 @@ function bundledBy(tree: Tree, program: Manifest): Set<string> {
     for (const name of names.filter((name) => !seen.has(name))) {
       seen.add(name)
       const member = tree.members.find((one) => one.name === name)
-      if (member !== undefined) visit(Object.keys(member.manifest.dependencies ?? {}))
+      if (member?.path.startsWith('apps/')) visit(bundledNames(member.manifest))
+      else if (member !== undefined) visit(Object.keys(member.manifest.dependencies ?? {}))
       else if (!isInstalled(name)) found.add(name)
     }
   }
-  visit(Object.keys(program.devDependencies ?? {}).filter((name) => !tools.includes(name)))
+  visit(bundledNames(program))
   return found
+}
+
+/** An app lists the packages that it bundles as development dependencies. */
+function bundledNames(app: Manifest): string[] {
+  return Object.keys(app.devDependencies ?? {}).filter((name) => !tools.includes(name))
 }
 
 /** What the program is built and tested with, as opposed to what it holds. */

@@ -1,0 +1,17 @@
+import { loadBrokerConfig } from 'ottla-broker/broker-config'
+import { runBroker, type StartOptions } from 'ottla-broker/run-broker'
+import { parseBrokerArguments } from './broker-arguments.ts'
+import { Companions } from './companions/companions.ts'
+
+export type { StartOptions }
+
+/** `ottla broker start`: the entry of the broker's bundle. */
+export function main(args: readonly string[], options?: StartOptions): Promise<void> {
+  return runBroker(() => {
+    const given = parseBrokerArguments(args)
+    return {
+      loaded: loadBrokerConfig(given),
+      createSidecars: (config, platform) => new Companions({ given, config, platform }),
+    }
+  }, options)
+}

@@ -1,0 +1,147 @@
+/**
+ * Bundles an app. Loading hundreds of separate modules would cost a quarter of a second at each start.
+ *
+ * The bundles contain everything except the native packages, which are the `dependencies` of the app. Only esbuild and the bundled
+ * packages have to be installed, not the workspace, so that npm can build a clone of the repository.
+ */
+import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
+import { dirname, join, resolve } from 'node:path'
+import { fileURLToPath } from 'node:url'
+import { build } from 'esbuild'
+
+const root = fileURLToPath(new URL('../..', import.meta.url))
+
+// Bundled CommonJS is loaded by `require`, which an ES module has to make itself.
+const banner =
+  "import { createRequire as createRequireOfBundle } from 'node:module'\nconst require = createRequireOfBundle(import.meta.url)"
+
+// Most of a short command's time goes into parsing. Names stay, so that stack traces can be read.
+const compact = { minifyWhitespace: true, lineLimit: 200 }
+
+const formats = {
+  // Code that is imported lazily goes into chunks, which all entry points of the bundle share.
+  modules: { ...compact, format: 'esm', splitting: true, banner: { js: banner } },
+  // For files that are loaded with `require`, or whose source the broker keeps in memory.
+  script: { format: 'cjs', outExtension: { '.js': '.cjs' }, define: { 'import.meta.url': 'undefined' } },
+  // A function for `src/cached-script.ts` to call. It contains lazily imported modules, which run when they are imported.
+  cachedScript: {
+    ...compact,
+    format: 'cjs',
+    banner: { js: '(function (module, require, urlOfScript) {' },
+    footer: { js: '})' },
+    define: { 'import.meta.url': 'urlOfScript' },
+    supported: { 'dynamic-import': false },
+  },
+}
+
+/** The bundles that a broker needs besides its own script. */
+export const brokerSupport = [
+  { format: 'script', entries: { 'cached-script': join(root, 'packages/app-kit/src/cached-script.ts') } },
+  { format: 'script', entries: { tasks: join(root, 'apps/broker/src/tasks.ts') } },
+]
+
+/**
+ * Writes the bundles of the app in `folderUrl` to its `dist`, with the licenses of the bundled packages.
+ *
+ * Each bundle has a `format` and `entries`, which map output paths to sources. Chunks go into the folder `chunks`. With
+ * `withConsolePage`, the page of the console is embedded.
+ */
+export async function bundleApp(folderUrl, bundles) {
+  const folder = fileURLToPath(folderUrl)
+  const manifest = readManifest(folder)
+  const plugins = [workspaceSources()]
+  const inputs = []
+  const outputs = new Map()
+  for (const { format, entries, chunks = 'app', withConsolePage } of bundles) {
+    const page = withConsolePage ? await (await import('../console-page/bundle.mjs')).bundlePage() : undefined
+    const { define, ...form } = formats[format]
+    const { metafile, outputFiles } = await build({
+      absWorkingDir: folder,
+      entryPoints: entries,
+      outdir: 'dist',
+      bundle: true,
+      chunkNames: `${chunks}/[name]-[hash]`,
+      ...form,
+      platform: 'node',
+      target: 'node20.19',
+      external: Object.keys(manifest.dependencies),
+      plugins,
+      define: {
+        OTTLA_VERSION: JSON.stringify(manifest.version),
+        ...(page && { OTTLA_CONSOLE_FILES: JSON.stringify(JSON.stringify(page.files)) }),
+        ...define,
+      },
+      minifySyntax: true,
+      legalComments: 'none',
+      sourcemap: true,
+      metafile: true,
+      write: false,
+      logLevel: 'warning',
+    })
+    for (const { path, contents } of outputFiles) outputs.set(path, contents)
+    inputs.push(
+      ...Object.values(metafile.outputs).flatMap((output) => Object.keys(output.inputs)),
+      ...(page?.inputs ?? []),
+    )
+  }
+  const bundledFolders = new Set()
+  for (const input of inputs) {
+    const [inPackage] = /^.*node_modules\/(@[^/]+\/)?[^/]+/.exec(input) ?? []
+    if (inPackage !== undefined) bundledFolders.add(resolve(folder, inPackage))
+  }
+  const licenses = [...bundledFolders].map(licenseOf).sort().join('\n')
+  outputs.set(join(folder, 'dist', 'third-party-licenses.txt'), Buffer.from(licenses))
+  replaceFiles(outputs, join(folder, 'dist'))
+}
+
+/** Resolves workspace packages by the `source` of their exports, whether or not the workspace is installed. */
+function workspaceSources() {
+  const members = new Map(
+    ['packages', 'apps']
+      .flatMap((group) => readdirSync(join(root, group)).map((name) => join(root, group, name)))
+      .filter((folder) => existsSync(join(folder, 'package.json')))
+      .map((folder) => ({ folder, ...readManifest(folder) }))
+      .map((member) => [member.name, member]),
+  )
+  const resolveSource = ({ path }) => {
+    const [, name, entry] = /^((?:@ottla\/)?[^/]+)(.*)$/.exec(path)
+    const { folder, exports, sideEffects } = members.get(name) ?? {}
+    const source = exports?.[`.${entry}`]?.source
+    if (source === undefined) return { errors: [{ text: `${path} is not among the exports of the workspace` }] }
+    return { path: join(folder, source), sideEffects }
+  }
+  return {
+    name: 'workspace sources',
+    setup: ({ onResolve }) => onResolve({ filter: /^(@ottla\/|ottla-)/ }, resolveSource),
+  }
+}
+
+/**
+ * Commands may start while this runs, as when tests pack the program beside other tests. So a file that is current stays, another is
+ * replaced in one step, and old chunks go last.
+ */
+function replaceFiles(files, dist) {
+  for (const [path, contents] of files) {
+    if (existsSync(path) && readFileSync(path).equals(contents)) continue
+    mkdirSync(dirname(path), { recursive: true })
+    writeFileSync(`${path}.${process.pid}`, contents)
+    renameSync(`${path}.${process.pid}`, path)
+  }
+  // `dist` itself also holds the output of tsc.
+  for (const chunks of new Set([...files.keys()].map(dirname).filter((folder) => folder !== dist))) {
+    const stale = readdirSync(chunks).filter((name) => /\.(js|map)$/.test(name) && !files.has(join(chunks, name)))
+    for (const name of stale) rmSync(join(chunks, name), { force: true })
+  }
+}
+
+/** The licenses of what is bundled want to be handed on with it. */
+function licenseOf(path) {
+  const { name, version, license } = readManifest(path)
+  const file = readdirSync(path).find((entry) => /^licen[cs]e/i.test(entry))
+  const text = file === undefined ? '' : readFileSync(join(path, file), 'utf8').trim()
+  return `${name} ${version} (${license})\n\n${text}\n\n${'-'.repeat(80)}\n`
+}
+
+function readManifest(path) {
+  return JSON.parse(readFileSync(join(path, 'package.json'), 'utf8'))
+}

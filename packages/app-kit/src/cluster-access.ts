@@ -1,0 +1,46 @@
+import { type Client, type ClientOptions, connect, settingsByOwner } from '@ottla/client'
+import { isRegistrySetting } from './registry-settings.ts'
+import { readSettingsFile } from './settings-file.ts'
+
+/** The options of every command that talks to brokers. */
+export interface ClusterAccess {
+  /** `null` where the user has named none. */
+  readonly bootstrapServer: string | null
+  readonly commandConfig?: string
+}
+
+export const LOCAL_BROKER = '127.0.0.1:9092'
+
+/** Runs `work` with a client that is closed afterwards, whatever happened. */
+export async function withClient<T>(
+  { bootstrapServer, commandConfig }: ClusterAccess,
+  work: (client: Client) => Promise<T>,
+  options: ClientOptions = {},
+): Promise<T> {
+  const settings = commandConfig === undefined ? {} : connectionSettings(commandConfig)
+  const { 'bootstrap.servers': servers = LOCAL_BROKER, ...others } = settings
+  const client = await connect({
+    'client.id': 'ottla-cli',
+    logger: false,
+    ...others,
+    bootstrapServers: bootstrapServer ?? servers,
+    ...options,
+  })
+  try {
+    return await work(client)
+  } finally {
+    await client.close()
+  }
+}
+
+/** The options of a client, from the file of `--command-config`. */
+export function connectionSettings(file: string): ClientOptions & { readonly 'bootstrap.servers'?: string } {
+  // One file often serves clients that have a registry too.
+  const entries = [...readSettingsFile(file).entries].filter(([name]) => !isRegistrySetting(name))
+  const { client, unknown } = settingsByOwner(entries)
+  for (const { name, nearest } of unknown) {
+    const hint = nearest === undefined ? '' : `; did you mean ${nearest}?`
+    process.stderr.write(`ottla: ${file}: ${name} is not a setting${hint}\n`)
+  }
+  return client
+}

@@ -1,0 +1,49 @@
+import { ClientError } from '@ottla/client'
+import { ConnectionError } from '@ottla/client/connection'
+import { NetworkError, type NetworkErrorKind } from '@ottla/platform'
+import { type ErrorName, errorText, KafkaError } from '@ottla/protocol'
+import { exitCode } from './exit-code.ts'
+import { TextFileError } from './text-file.ts'
+import { InputError, UsageError } from './user-errors.ts'
+
+/** Next steps for the user, by Kafka error, by network error, or for a failed TLS handshake or login. */
+export type Advice = Partial<Record<ErrorName | NetworkErrorKind | 'tls' | 'login', string>>
+
+/** The command line is wrong, or a file that it names cannot be read. */
+export function isWrongUse(error: unknown): error is Error {
+  return error instanceof UsageError || error instanceof TextFileError
+}
+
+/** The exit code and the message for an error. Only bugs show their stack. */
+export function explainError(error: unknown, advice: Advice = {}): { code: number; text: string } {
+  const withAdvice = (text: string, way: string | undefined) => (way === undefined ? text : `${text} (${way})`)
+  if (isWrongUse(error)) return { code: exitCode.usage, text: error.message }
+  if (error instanceof InputError) return { code: exitCode.failed, text: error.message }
+  if (error instanceof KafkaError) return { code: exitCode.failed, text: describeKafkaError(error, advice) }
+  if (error instanceof ClientError) {
+    // Its message ends with that of the cause.
+    const { cause, message } = error
+    const { code } = cause instanceof ConnectionError ? explainError(cause) : { code: exitCode.failed }
+    return { code, text: withAdvice(message, cause instanceof KafkaError ? advice[cause.errorName] : undefined) }
+  }
+  if (error instanceof ConnectionError) {
+    const code = error.kind === 'unreachable' ? exitCode.unreachable : exitCode.failed
+    const { cause, kind, message } = error
+    if (kind === 'tls' || kind === 'login') return { code, text: withAdvice(message, advice[kind]) }
+    if (!(cause instanceof NetworkError)) {
+      return { code, text: withAdvice(message, cause instanceof Error ? cause.message : undefined) }
+    }
+    // The message has the address, which the cause would repeat.
+    const way = advice[cause.kind]
+    return { code, text: `${message}: ${cause.kind}${way === undefined ? '' : `; ${way}`}` }
+  }
+  if (error instanceof RangeError) return { code: exitCode.usage, text: error.message }
+  return { code: exitCode.failed, text: error instanceof Error ? (error.stack ?? error.message) : String(error) }
+}
+
+function describeKafkaError({ errorName, message }: KafkaError, advice: Advice): string {
+  // Some errors say no more than where they happened: `orders-0`.
+  const said = message.includes(' ') ? message : `${message}: ${errorText(errorName)}`
+  const way = advice[errorName]
+  return `${errorName}: ${way === undefined ? said : `${said.replace(/\.$/, '')} (${way})`}`
+}
