@@ -12,6 +12,8 @@ catalog:
   "@bufbuild/cel": 0.6.2
   "@bufbuild/protobuf": 2.17.0
   "@changesets/cli": 2.9.2
+  "@fastify/cookie": 11.0.2
+  "@fastify/helmet": 13.2.0
   "@jitl/quickjs-singlefile-mjs-release-sync": 0.32.0
   "@mongodb-js/zstd": 1.2.2
   "@nestjs/common": 11.2.12
@@ -22,6 +24,7 @@ catalog:
   "@opentelemetry/api": 1.10.0
   "@opentelemetry/sdk-trace-node": 2.12.2
   "@platformatic/kafka": 2.12.1
+  "@seriousme/openapi-schema-validator": 2.11.0
   "@types/node": ^20.19.0
   "@types/node-forge": 1.3.14
   "@types/pg": 8.23.1
@@ -40,6 +43,7 @@ catalog:
   hyparquet: 1.35.0
   hyparquet-writer: 0.17.0
   ioredis: 6.2.0
+  jose: 6.3.1
   jsonata: 2.3.0
   kafkajs: 2.2.4
   kafkajs-snappy: ^1.1.0

@@ -5,11 +5,18 @@
 export class HttpError extends Error {
   readonly statusCode: number
   readonly errorCode: number
+  /** Added to the response, such as `www-authenticate` or `retry-after`. */
+  readonly headers: Readonly<Record<string, string>> | undefined
 
-  constructor(statusCode: number, message: string, options: ErrorOptions & { errorCode?: number } = {}) {
+  constructor(
+    statusCode: number,
+    message: string,
+    options: ErrorOptions & { errorCode?: number; headers?: Readonly<Record<string, string>> } = {},
+  ) {
     super(message, options)
     this.name = 'HttpError'
     this.statusCode = statusCode
     this.errorCode = options.errorCode ?? statusCode
+    this.headers = options.headers
   }
 }

@@ -2,7 +2,8 @@ import type { IncomingMessage, ServerResponse } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import type { Clock, Endpoint, Logger, TlsClientOptions, TlsIdentity } from '@ottla/platform'
 import { networkError } from '@ottla/platform/node'
-import fastify, { type FastifyError, type FastifyInstance, type FastifyReply } from 'fastify'
+import fastify, { type FastifyInstance } from 'fastify'
+import { createErrorHandler, discardBody, type ErrorFormat } from './error-response.ts'
 import { HttpError } from './http-error.ts'
 import { routeWebSockets, WebSocketAwareMessage } from './websockets.ts'
 
@@ -16,6 +17,8 @@ export interface HttpServerOptions {
   readonly tlsRules?: TlsRules
   /** Answers what it has an answer for already; the routes get all other requests. A route costs several times as much. */
   readonly answerAtOnce?: (request: IncomingMessage) => ReadyAnswer | undefined
+  /** How errors are sent, unless the API of the route has a format of its own. */
+  readonly errors?: ErrorFormat
   readonly clock: Clock
   readonly logger: Pick<Logger, 'error'>
   /** A larger body is refused with 413. */
@@ -92,7 +95,8 @@ export class HttpServer {
 }
 
 function createServer(options: HttpServerOptions): FastifyInstance {
-  const { routes, logger, tls, bodyBytesMax = BODY_BYTES_MAX, answerAtOnce } = options
+  const { routes, clock, tls, bodyBytesMax = BODY_BYTES_MAX, answerAtOnce } = options
+  const sendError = createErrorHandler(options)
   const messages = options.routesWebSockets === true ? { IncomingMessage: WebSocketAwareMessage } : {}
   const server = fastify({
     ...(tls === undefined ? { http: messages } : { https: { ...httpsOptions(tls, options.tlsRules), ...messages } }),
@@ -101,21 +105,20 @@ function createServer(options: HttpServerOptions): FastifyInstance {
     routerOptions: { maxParamLength: PARAMETER_LENGTH_MAX },
     requestTimeout: options.requestWithinMs ?? REQUEST_WITHIN_MS,
     // What is wrong with a path is told before there is a route, and so a handler of errors, for it.
-    frameworkErrors: (error, _request, reply: FastifyReply) =>
-      void reply.code(error.statusCode ?? 400).send(bodyOf(error)),
+    frameworkErrors: sendError,
   })
   server.server.maxConnections = options.connectionsMax ?? CONNECTIONS_MAX
-  server.setErrorHandler<FastifyError | HttpError>((error, request, reply) => {
-    const { statusCode = 500 } = error
-    if (statusCode < 500 || error instanceof HttpError) return reply.code(statusCode).send(bodyOf(error))
-    logger.error({ method: request.method, url: request.url, error }, 'an HTTP request failed')
-    return reply
-      .code(statusCode)
-      .send({ error_code: statusCode, message: 'internal error; the log of the server has it' })
+  server.setErrorHandler(sendError)
+  server.setNotFoundHandler(({ method, url }) => {
+    throw new HttpError(404, `there is no ${method} ${url} here`)
   })
-  server.setNotFoundHandler((request, reply) =>
-    reply.code(404).send({ error_code: 404, message: `there is no ${request.method} ${request.url} here` }),
-  )
+  // Node has no deadline then for a body that continues after the response.
+  if (options.requestWithinMs === 0) {
+    server.addHook('onResponse', (request, _reply, done) => {
+      discardBody(request.raw, clock)
+      done()
+    })
+  }
   routes(server)
   if (options.routesWebSockets === true) routeWebSockets(server)
   if (answerAtOnce !== undefined) goBefore(server, answerAtOnce)
@@ -144,11 +147,6 @@ function goBefore({ server }: FastifyInstance, answerAtOnce: NonNullable<HttpSer
     if (ready === undefined) route!.call(server, request, response)
     else response.writeHead(200, ready.headers).end(ready.body)
   })
-}
-
-function bodyOf(error: FastifyError | HttpError): { error_code: number; message: string } {
-  const errorCode = error instanceof HttpError ? error.errorCode : (error.statusCode ?? 400)
-  return { error_code: errorCode, message: error.message }
 }
 
 async function listen(server: FastifyInstance, { host, port }: Endpoint): Promise<number> {

@@ -1,6 +1,7 @@
 export type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify'
+export { type ErrorFormat, errorBodyOf, hasBody } from './error-response.ts'
 export { HttpError } from './http-error.ts'
 export type { HttpServerOptions, ReadyAnswer } from './http-server.ts'
 export { HttpServer } from './http-server.ts'
-export { preflightHeaders, WebGuard, type WebGuardOptions } from './web-guard.ts'
+export { hostNameOf, isKnownHost, isSameOrigin, preflightHeaders, WebGuard, type WebGuardOptions } from './web-guard.ts'
 export { wantsWebSocket } from './websockets.ts'

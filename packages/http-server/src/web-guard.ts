@@ -1,4 +1,5 @@
-import type { IncomingMessage, ServerResponse } from 'node:http'
+import type { IncomingHttpHeaders, IncomingMessage, ServerResponse } from 'node:http'
+import type { FastifyInstance } from 'fastify'
 import { HttpError } from './http-error.ts'
 
 export interface WebGuardOptions {
@@ -14,6 +15,8 @@ export interface WebGuardOptions {
   readonly takesAnyHost: boolean
   /** Rejects links and images on other sites, which send no `Origin`. For servers on which a GET has an effect. */
   readonly rejectsLinks?: boolean
+  /** The OPTIONS requests that `protect` treats as CORS preflights. Without it, they go to the routes. */
+  readonly preflights?: 'all' | 'with-origin'
 }
 
 /**
@@ -28,7 +31,20 @@ export class WebGuard {
   constructor(options: WebGuardOptions) {
     this.#options = options
     this.#origins = new Set(options.origins.map((origin) => origin.toLowerCase().replace(/\/$/, '')))
-    this.#hosts = new Set(['localhost', ...options.hosts.map(hostNameOf)])
+    this.#hosts = new Set(options.hosts.map(hostNameOf))
+  }
+
+  /** Checks every request to the server before its body is read, including requests for unknown paths and for WebSockets. */
+  protect(server: FastifyInstance): void {
+    const { preflights } = this.#options
+    server.addHook('onRequest', ({ raw }, reply, done) => {
+      this.admit(raw, reply.raw)
+      const isPreflight =
+        raw.method === 'OPTIONS' &&
+        (preflights === 'all' || (preflights === 'with-origin' && raw.headers.origin !== undefined))
+      if (isPreflight) void reply.code(204).headers(preflightHeaders).send()
+      else done()
+    })
   }
 
   /** Throws an `HttpError` with status 403 if the request is not allowed, and sets the CORS headers for an allowed origin. */
@@ -36,17 +52,16 @@ export class WebGuard {
     const { serverName, originsSetting, takesAnyHost, rejectsLinks } = this.#options
     const { host = 'localhost', origin } = headers
     if (origin === undefined && takesAnyHost && !rejectsLinks) return
-    const name = hostNameOf(host)
-    const isKnownHost = this.#hosts.has(name) || isAddress(name)
-    if (!isKnownHost && !takesAnyHost) {
-      throw new HttpError(403, `${serverName} does not serve the host name ${name}; --allow-host adds one`)
+    const isKnown = isKnownHost(host, this.#hosts)
+    if (!isKnown && !takesAnyHost) {
+      throw new HttpError(403, `${serverName} does not serve the host name ${hostNameOf(host)}; --allow-host adds one`)
     }
     if (origin === undefined) {
       const site = headers['sec-fetch-site']
       if (!rejectsLinks || (site !== 'cross-site' && site !== 'same-site')) return
       throw new HttpError(403, `other web pages may not embed ${serverName} or link to it`)
     }
-    if (isKnownHost && origin.replace(/^https?:\/\//, '') === host) return
+    if (isKnown && isOriginOf(host, origin)) return
     const isNamed = this.#origins.has(origin.toLowerCase())
     if (!isNamed && !this.#origins.has('*')) {
       throw new HttpError(403, `web pages of ${origin} may not call ${serverName}; ${originsSetting} adds one`)
@@ -63,11 +78,28 @@ export const preflightHeaders = {
   'access-control-max-age': '600',
 }
 
-function isAddress(host: string): boolean {
-  return /^(\d{1,3}(\.\d{1,3}){3}|[\da-f]*:[\da-f:.]+)$/.test(host)
+/**
+ * Whether a `Host` header is `localhost`, an IP address or one of the lower-case `names`. Any other name may belong to a foreign
+ * site that has pointed it at this machine.
+ */
+export function isKnownHost(host: string, names: ReadonlySet<string>): boolean {
+  const name = hostNameOf(host)
+  return names.has(name) || /^(localhost|\d{1,3}(\.\d{1,3}){3}|[\da-f]*:[\da-f:.]+)$/.test(name)
 }
 
-function hostNameOf(host: string): string {
+/** False if a page of another origin has made the browser send the request. Check `isKnownHost` first. */
+export function isSameOrigin(headers: IncomingHttpHeaders, publicOrigin?: string): boolean {
+  const { origin, host = '', 'sec-fetch-site': site = 'none' } = headers
+  const isOwn = origin === undefined || origin === publicOrigin || isOriginOf(host, origin)
+  return isOwn && (site === 'same-origin' || site === 'none')
+}
+
+function isOriginOf(host: string, origin: string): boolean {
+  return origin === `http://${host}` || origin === `https://${host}`
+}
+
+/** A `Host` header in lower case, without its port and the brackets of an IPv6 address. */
+export function hostNameOf(host: string): string {
   return host
     .replace(/:\d+$/, '')
     .replace(/^\[(.*)\]$/, '$1')

@@ -1,0 +1,93 @@
+import type { FastifyReply, FastifyRequest } from 'fastify'
+
+export type Method = 'GET' | 'POST' | 'PUT' | 'PATCH' | 'DELETE'
+
+/** The part of a zod schema that the kit uses. The kit does not import zod, so a server without schemas does not load it. */
+export interface Schema<T = unknown> {
+  parse(value: unknown): T
+  toJSONSchema(options: { io: 'input' | 'output'; unrepresentable: 'any' }): object
+}
+
+/** The declaration of a route, without its handler. The router and the OpenAPI description are both made from it. */
+export interface Operation<Body = unknown, Query = unknown, Result = unknown> {
+  readonly method: Method
+  /** Parameters are in braces: `/topics/{name}`. A final `*` matches the rest of the path, as the parameter `*`. */
+  readonly path: string
+  readonly summary?: string
+  readonly query?: Schema<Query>
+  readonly body?: Schema<Body>
+  /** For the description. The default is the media type of the API. */
+  readonly bodyTypes?: readonly string[]
+  /** For the description and the handler's type. Results are not checked at run time. */
+  readonly result?: Schema<Result>
+  readonly resultTypes?: readonly string[]
+  /** The status of success. The default is 200 with a result and 204 without. */
+  readonly status?: number
+  /** For the description: more statuses of success, which have the same result unless they are 204. */
+  readonly otherStatuses?: readonly number[]
+  /** Replaces the server's limit. */
+  readonly bodyBytesMax?: number
+  /** The API's `authenticate` is not called for this route. */
+  readonly isPublic?: boolean
+  /** The handler writes the response itself, and resolves when it has ended it or has handed it over. */
+  readonly isStreaming?: boolean
+}
+
+/** One request. */
+export interface Call<User = unknown, Body = unknown, Query = unknown> {
+  /** The result of the API's `authenticate`; `undefined` on a public route. */
+  readonly user: User
+  readonly params: Readonly<Record<string, string>>
+  readonly query: Query
+  readonly body: Body
+  readonly request: FastifyRequest
+  readonly reply: FastifyReply
+}
+
+export interface Route<Argument = Call> extends Operation {
+  /** Returns a value that is sent as JSON, `undefined` for no content, or an `HttpResponse`. */
+  handle(call: Argument): unknown
+}
+
+/** A response that is not JSON, is serialized already, or has another status than the route declares. */
+export class HttpResponse {
+  readonly status: number
+  readonly body: string | Uint8Array | undefined
+  readonly type: string | undefined
+
+  /** `; charset=utf-8` is appended to the JSON media type of a string. Bytes are sent with exactly this type. */
+  constructor(status: number, body?: string | Uint8Array, type?: string) {
+    this.status = status
+    this.body = body
+    this.type = type
+  }
+}
+
+/**
+ * Declares a route whose handler takes its types from the schemas.
+ *
+ * @example
+ * route({
+ *   method: 'POST',
+ *   path: '/topics/{name}',
+ *   body: z.object({ partitions: z.int() }),
+ *   handle: ({ params, body }) => createTopic(params.name!, body.partitions),
+ * })
+ */
+export function route<User, Body, Query, Result>(
+  declared: Operation<Body, Query, Result> & {
+    handle(call: Call<User, Body, Query>): NoInfer<Result> | HttpResponse | Promise<NoInfer<Result> | HttpResponse>
+  },
+): Route<Call<User>> {
+  return declared as Route<Call<User>>
+}
+
+/** The status that a route declares for success. */
+export function statusOf({ status, result }: Operation): number {
+  return status ?? (result === undefined ? 204 : 200)
+}
+
+/** Converts a path to the syntax of fastify's router, in which a colon starts a parameter. */
+export function toRouterPath(path: string): string {
+  return path.replaceAll(':', '::').replace(/\{(\w+)\}/g, ':$1')
+}
