@@ -10,6 +10,7 @@ import { apis } from './apis.ts'
 import { defaultLimits, type RestLimits } from './limits.ts'
 import { Quota } from './quota.ts'
 import { Schemas } from './records/schemas.ts'
+import { errorFormat, JSON_TYPE } from './routing/answers.ts'
 import { mount } from './routing/mount.ts'
 import type { Services } from './services.ts'
 import { ConsumerInstances } from './v2/consumer-instances.ts'
@@ -59,6 +60,7 @@ export class RestServer {
       const http = await HttpServer.start({
         listeners: [listener],
         routes: (server) => mount(server, apis, guard, services),
+        errors: errorFormat(JSON_TYPE, services),
         ...(tls !== undefined && { tls }),
         clock: platform.clock,
         logger: platform.logger,
@@ -126,6 +128,7 @@ function guardOf({ listener, allowedOrigins = [], allowedHosts = [], advertisedU
     originsSetting: '--allow-origin or access.control.allow.origin',
     // A GET can consume records.
     rejectsLinks: true,
+    preflights: 'all',
     origins: allowedOrigins,
     hosts: [...allowedHosts, ...advertised],
     takesAnyHost: allowedHosts.length === 0 && !isLoopback(listener.host),

@@ -11,7 +11,6 @@ export class Caller {
   /** Requests, streams and consumer instances that need the client. */
   useCount = 0
   lastUsedMs = 0
-  verifiedMs = 0
   readonly #producerOptions: ProducerOptions
   #producer: Producer | undefined
 

@@ -1,4 +1,3 @@
-import { createHash } from 'node:crypto'
 import {
   Client,
   type ClientOptions,
@@ -8,9 +7,9 @@ import {
   type ProducerOptions,
 } from '@ottla/client'
 import { HttpError } from '@ottla/http-server'
+import { LoginCache } from '@ottla/http-server/api'
 import type { Logger, Timer } from '@ottla/platform'
 import type { RestLimits } from '../limits.ts'
-import { Quota } from '../quota.ts'
 import { isKafkaError, refusal } from '../refusals.ts'
 import { Caller } from './caller.ts'
 import { loginsOf, type PasswordMechanism } from './credentials.ts'
@@ -35,14 +34,21 @@ export class Callers {
   readonly #options: CallersOptions
   readonly #shared: Caller | undefined
   readonly #known = new Map<string, Caller>()
-  readonly #verifying = new Map<string, Promise<Caller>>()
-  readonly #logins = new Quota(LOGINS_AT_ONCE, 'logins at once')
+  readonly #logins: LoginCache<Caller>
   #sweep: Timer
 
   constructor(options: CallersOptions) {
     this.#options = options
     const isShared = !options.hasLogins || options.sharesLogin
     this.#shared = isShared ? new Caller(new Client(options.connection), options.producer) : undefined
+    this.#logins = new LoginCache({
+      expiry: { clock: options.connection.platform.clock, afterMs: options.limits.loginValidMs },
+      keptMax: options.limits.callers,
+      limit: {
+        checksMax: LOGINS_AT_ONCE,
+        error: () => new HttpError(429, `the proxy has reached its limit of ${LOGINS_AT_ONCE} logins at once`),
+      },
+    })
     this.#sweep = this.#sweepLater()
   }
 
@@ -70,24 +76,12 @@ export class Callers {
       if (this.#shared !== undefined) return this.#shared
       throw refusal('authentication', 'log in as a Kafka user, with Basic or Bearer in the Authorization header')
     }
-    const key = createHash('sha256').update(authorization).digest('base64')
-    const known = this.#known.get(key)
-    if (known !== undefined && this.#nowMs - known.verifiedMs < this.#options.limits.loginValidMs) return known
-    let verifying = this.#verifying.get(key)
-    if (verifying === undefined) {
-      this.#logins.take()
-      verifying = this.#verify(key, authorization).finally(() => {
-        this.#verifying.delete(key)
-        this.#logins.giveBack()
-      })
-      this.#verifying.set(key, verifying)
-    }
-    return verifying
+    return this.#logins.verify(authorization, (key) => this.#verify(key, authorization))
   }
 
   async close(): Promise<void> {
     this.#sweep.cancel()
-    await Promise.allSettled(this.#verifying.values())
+    await this.#logins.settled()
     await Promise.all([this.#shared, ...this.#known.values()].map((caller) => caller?.client.close()))
   }
 
@@ -107,7 +101,7 @@ export class Callers {
       caller = new Caller(client, this.#options.producer, authorization)
       this.#known.set(key, caller)
     } else this.#discard(client)
-    caller.verifiedMs = caller.lastUsedMs = this.#nowMs
+    caller.lastUsedMs = this.#nowMs
     return caller
   }
 
@@ -146,6 +140,7 @@ export class Callers {
 
   #forget(key: string, caller: Caller): void {
     this.#known.delete(key)
+    this.#logins.forget(key)
     this.#discard(caller.client)
   }
 

@@ -1,4 +1,5 @@
 import type { SaslOptions } from '@ottla/client'
+import { parseAuthorization } from '@ottla/http-server/api'
 import { refusal } from '../refusals.ts'
 
 export const passwordMechanisms = ['SCRAM-SHA-512', 'SCRAM-SHA-256', 'PLAIN'] as const
@@ -7,11 +8,12 @@ export type PasswordMechanism = (typeof passwordMechanisms)[number]
 
 /** The Kafka logins that an `Authorization` header may stand for, in the order in which they are tried. */
 export function loginsOf(authorization: string, mechanisms: readonly PasswordMechanism[]): SaslOptions[] {
-  const [, scheme = '', text = ''] = /^(\w+) +([\w.~+/-]+=*)$/.exec(authorization.trim()) ?? []
-  if (scheme.toLowerCase() === 'bearer') return [{ mechanism: 'OAUTHBEARER', token: () => ({ value: text }) }]
+  const credentials = parseAuthorization(authorization)
+  if (credentials?.scheme === 'bearer')
+    return [{ mechanism: 'OAUTHBEARER', token: () => ({ value: credentials.token }) }]
+  const { username = '', password = '' } = credentials ?? {}
   // SASL separates its fields with NUL.
-  const [, username, password] = /^([^:\0]+):([^\0]+)$/.exec(Buffer.from(text, 'base64').toString()) ?? []
-  if (scheme.toLowerCase() !== 'basic' || username === undefined || password === undefined) {
+  if (![username, password].every((field) => /^[^\0]+$/.test(field))) {
     throw refusal('authentication', 'the Authorization header is neither Basic with a name and a password, nor Bearer')
   }
   return mechanisms.map((mechanism) => ({ mechanism, username, password }) as SaslOptions)

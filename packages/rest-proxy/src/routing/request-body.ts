@@ -1,5 +1,5 @@
 import type { IncomingMessage } from 'node:http'
-import { HttpError } from '@ottla/http-server'
+import { HttpError, hasBody } from '@ottla/http-server'
 import type { Services } from '../services.ts'
 
 const BYTE_ORDER_MARK = Buffer.from([0xef, 0xbb, 0xbf])
@@ -69,10 +69,6 @@ export class RequestBody {
     const { bodyBytes } = this.#services.limits
     if (bytes > bodyBytes) throw new HttpError(413, `the body is larger than ${bodyBytes} bytes`)
   }
-}
-
-export function hasBody({ headers }: IncomingMessage): boolean {
-  return Number(headers['content-length'] ?? 0) > 0 || headers['transfer-encoding'] !== undefined
 }
 
 export function requireUnencoded({ headers }: IncomingMessage): void {

@@ -1,13 +1,13 @@
 import type { TopicDescription } from '@ottla/client'
-import { HttpError, wantsWebSocket } from '@ottla/http-server'
+import { errorBodyOf, HttpError, wantsWebSocket } from '@ottla/http-server'
+import { openEventStream } from '@ottla/http-server/api'
 import { GuardedFilter } from '@ottla/record-io/guarded-filter'
-import { errorBodyOf, explained } from '../routing/answers.ts'
+import { explained, protectiveHeaders } from '../routing/answers.ts'
 import { type Call, route } from '../routing/route.ts'
 import { existingTopic, partitionIn, requireRight } from '../topics.ts'
-import { eventSourceOutlet } from './event-source-outlet.ts'
 import { recordEventShape } from './event-text.ts'
 import { EventWriter } from './event-writer.ts'
-import type { Outlet } from './outlet.ts'
+import type { Outlet, StreamEvent } from './outlet.ts'
 import { Positions } from './positions.ts'
 import { type StreamQuery, streamQuery } from './stream-query.ts'
 import { TopicStream } from './topic-stream.ts'
@@ -85,11 +85,15 @@ async function stream(call: StreamCall, ended: AbortController): Promise<void> {
 async function outletOf({ request, response, query }: StreamCall): Promise<Outlet | undefined> {
   if (wantsWebSocket(request)) {
     const { openWebSocketOutlet } = await import('./websocket-outlet.ts')
-    return openWebSocketOutlet(request, response, query.credit)
+    return openWebSocketOutlet(response, query.credit)
   }
   if (query.credit !== undefined)
     throw new HttpError(400, 'credit needs a WebSocket, on which the client can give more')
-  return eventSourceOutlet(response)
+  // The last header keeps nginx from buffering.
+  const stream = openEventStream(response, { ...protectiveHeaders, 'x-accel-buffering': 'no' })
+  // Records have no event name, so that `onmessage` gets them.
+  const toEvent = (event: StreamEvent) => (event.name === 'record' ? { id: event.id, data: event.data } : event)
+  return { ...stream, send: (events) => stream.send(events.map(toEvent)) }
 }
 
 async function startOf(

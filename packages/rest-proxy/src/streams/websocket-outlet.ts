@@ -1,6 +1,6 @@
-import type { IncomingMessage, ServerResponse } from 'node:http'
+import type { ServerResponse } from 'node:http'
 import type { Socket } from 'node:net'
-import { type WebSocket, WebSocketServer } from 'ws'
+import { acceptWebSocket, type WebSocket } from '@ottla/http-server/websocket'
 import type { Outlet, StreamEvent } from './outlet.ts'
 
 /** Clients send nothing but credit. */
@@ -8,34 +8,19 @@ const MESSAGE_BYTES_MAX = 1024
 const [NORMAL_CLOSURE, POLICY_VIOLATION] = [1000, 1008]
 
 /** One text message for each event. Resolves with `undefined` if the handshake was not valid, which `ws` has answered. */
-export function openWebSocketOutlet(
-  request: IncomingMessage,
-  response: ServerResponse,
-  credit: number | undefined,
-): Promise<Outlet | undefined> {
-  const { socket } = request
-  response.detachSocket(socket)
-  // A pong for each ping would pile up for a client that does not read.
-  const server = new WebSocketServer({
-    noServer: true,
-    clientTracking: false,
-    maxPayload: MESSAGE_BYTES_MAX,
-    autoPong: false,
-  })
-  return new Promise((resolve) => {
-    socket.once('close', () => resolve(undefined))
-    if (socket.destroyed) return resolve(undefined)
-    server.handleUpgrade(request, socket, Buffer.alloc(0), (opened) =>
-      resolve(new WebSocketOutlet(opened, socket, credit)),
-    )
-  })
+export function openWebSocketOutlet(response: ServerResponse, credit: number | undefined): Promise<Outlet | undefined> {
+  const { socket } = response.req
+  return acceptWebSocket(
+    response,
+    { messageBytesMax: MESSAGE_BYTES_MAX },
+    (opened) => new WebSocketOutlet(opened, socket, credit),
+  )
 }
 
 class WebSocketOutlet implements Outlet {
   readonly #webSocket: WebSocket
   readonly #socket: Socket
   #credit: number
-  #isPongUnderWay = false
   #onChange = () => {}
 
   constructor(webSocket: WebSocket, socket: Socket, credit = Number.POSITIVE_INFINITY) {
@@ -45,7 +30,6 @@ class WebSocketOutlet implements Outlet {
     // `ws` closes the connection itself after a violation of the protocol.
     webSocket.on('error', () => this.#onChange())
     webSocket.on('message', (data) => this.#takeCredit(String(data)))
-    webSocket.on('ping', (data) => this.#pong(data))
     socket.on('drain', () => this.#onChange()).on('close', () => this.#onChange())
   }
 
@@ -85,13 +69,5 @@ class WebSocketOutlet implements Outlet {
     if (digits === undefined) this.#webSocket.close(POLICY_VIOLATION, 'the only message of a client is {"credit": N}')
     else this.#credit += Number(digits)
     this.#onChange()
-  }
-
-  #pong(data: Buffer): void {
-    if (this.#isPongUnderWay) return
-    this.#isPongUnderWay = true
-    this.#webSocket.pong(data, false, () => {
-      this.#isPongUnderWay = false
-    })
   }
 }

@@ -1,9 +1,10 @@
 import { succeeded } from '@ottla/client'
+import { HttpResponse } from '@ottla/http-server/api'
 import type { Random } from '@ottla/platform'
 import { z } from 'zod'
 import { refusal } from '../refusals.ts'
 import { count, instant, mediaTypeOf, name, offset } from '../routing/input.ts'
-import { Answer, type Call, route } from '../routing/route.ts'
+import { type Call, route } from '../routing/route.ts'
 import { existingTopic, partitionIn } from '../topics.ts'
 import type { ConsumerInstance } from './consumer-instance.ts'
 import type { InstanceName } from './consumer-instances.ts'
@@ -112,7 +113,7 @@ export const consumerRoutes = [
           bytesMax: maxBytes > 0 ? Math.min(maxBytes, ANSWER_BYTES_MAX) : ANSWER_BYTES_MAX,
           isAbandoned: () => call.response.destroyed || call.services.stopping.aborted || isDeleted(),
         })
-        return new Answer(200, text, typeOf(format))
+        return new HttpResponse(200, text, typeOf(format))
       }),
   }),
   route({

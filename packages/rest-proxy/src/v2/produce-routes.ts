@@ -1,4 +1,5 @@
 import { HttpError } from '@ottla/http-server'
+import { HttpResponse } from '@ottla/http-server/api'
 import { elementsOf, membersOf } from '@ottla/record-io'
 import { z } from 'zod'
 import { bytesOf, type Encoding, memberText } from '../records/encoding.ts'
@@ -13,7 +14,7 @@ import {
 import { errorCodes, refusal } from '../refusals.ts'
 import { explained } from '../routing/answers.ts'
 import { count, instant, mediaTypeOf } from '../routing/input.ts'
-import { Answer, type Call, route } from '../routing/route.ts'
+import { type Call, route } from '../routing/route.ts'
 import { type Format, formatOf, formatTypes, V2_TYPE } from './formats.ts'
 
 const INVALID = 422
@@ -65,7 +66,7 @@ export const produceRoutes = [
 ]
 
 /** All records are checked before the first is sent, so a refused request has written nothing. */
-async function produce(call: ProduceCall): Promise<Answer> {
+async function produce(call: ProduceCall): Promise<HttpResponse> {
   const { caller, params, services } = call
   const format = formatOfBody(call)
   const topic = await writableTopic(caller, params.topic_name!)
@@ -84,7 +85,7 @@ async function produce(call: ProduceCall): Promise<Answer> {
     value_schema_id: idOf(encodings.value),
   }
   const has = (code: number) => offsets.some(({ error_code }) => error_code === code)
-  return new Answer(
+  return new HttpResponse(
     has(errorCodes.authorization) ? 403 : has(errorCodes.authentication) ? 401 : 200,
     JSON.stringify(answer),
   )

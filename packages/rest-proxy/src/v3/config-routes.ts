@@ -1,9 +1,10 @@
 import { type ConfigChange, type ConfigResource, type ConfigSetting, type ConfigSource, succeeded } from '@ottla/client'
-import { HttpError } from '@ottla/http-server'
+import { errorBodyOf, HttpError } from '@ottla/http-server'
+import { HttpResponse } from '@ottla/http-server/api'
 import { z } from 'zod'
-import { errorBodyOf, explained } from '../routing/answers.ts'
+import { explained } from '../routing/answers.ts'
 import { flag, name } from '../routing/input.ts'
-import { Answer, type Call, type Route } from '../routing/route.ts'
+import type { Call, Route } from '../routing/route.ts'
 import { found } from '../topics.ts'
 import { brokersOf, namedBroker } from './cluster-routes.ts'
 import { CLUSTER, clusterRoute, listRoute, Place, resourceShape, TOPIC } from './resources.ts'
@@ -133,7 +134,7 @@ export const configRoutes = [
       const failures = outcomes.flatMap(({ resource, error }) =>
         error === undefined ? [] : { topic_name: resource.name, ...errorBodyOf(explained(error, services)) },
       )
-      return failures.length === 0 ? undefined : new Answer(207, JSON.stringify({ failures }))
+      return failures.length === 0 ? undefined : new HttpResponse(207, JSON.stringify({ failures }))
     },
   }),
 ]

@@ -1,8 +1,9 @@
 import { type Operation, succeeded, type TopicToCreate } from '@ottla/client'
 import { HttpError } from '@ottla/http-server'
+import { HttpResponse } from '@ottla/http-server/api'
 import { z } from 'zod'
 import { count, flag, name } from '../routing/input.ts'
-import { Answer, type Call } from '../routing/route.ts'
+import type { Call } from '../routing/route.ts'
 import { describeTopic } from '../topics.ts'
 import { settingValue } from './config-routes.ts'
 import { CLUSTER, clusterRoute, constantOf, link, listRoute, Place, resourceShape, TOPIC } from './resources.ts'
@@ -88,7 +89,7 @@ export const topicRoutes = [
         partitionCount: created!.partitions ?? body.partitions_count ?? 0,
         replicationFactor: created!.replicationFactor ?? body.replication_factor ?? 0,
       })
-      if (validateOnly) return new Answer(200, JSON.stringify(topic))
+      if (validateOnly) return new HttpResponse(200, JSON.stringify(topic))
       response.setHeader('location', topic.metadata.self)
       return topic
     },
