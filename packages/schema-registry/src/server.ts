@@ -128,6 +128,7 @@ function createGuard({ allowedOrigins = [], listeners, advertised }: SchemaRegis
     origins: allowedOrigins,
     hosts: [...listeners, ...(advertised ? [advertised] : [])].map((endpoint) => reachable(endpoint).host),
     takesAnyHost: true,
+    preflights: 'with-origin',
   })
 }
 

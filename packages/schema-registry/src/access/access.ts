@@ -1,12 +1,12 @@
 import { createHash, pbkdf2, scrypt, timingSafeEqual } from 'node:crypto'
 import { promisify } from 'node:util'
+import { LoginCache, parseAuthorization } from '@ottla/http-server/api'
 import type { TokenVerifier } from '@ottla/security'
 import { type Operation, parseUsersFile, type StoredPassword, type UsersFile } from './users-file.ts'
 
 /** What a user may do with one resource, such as `Subject:orders-value`. */
 export type Rights = (operation: Operation, resource: string) => boolean
 
-const LOGINS_KEPT = 1_000
 const PBKDF2_ROUNDS = 5_000
 const SCRYPT_BYTES = 64
 const digestBytes = { sha1: 20, sha256: 32, sha512: 64 } as const
@@ -43,8 +43,7 @@ export class Access {
   readonly #tokens: TokenVerifier | undefined
   readonly #brokers: RightsSource | undefined
   #file: UsersFile | typeof noFile
-  /** Users by the digest of what they sent: to hash a password anew for each request would take most of its time. */
-  #logins = new Map<string, string>()
+  #logins = new LoginCache<string | undefined>()
 
   constructor({ usersFile, tokens, brokers }: AccessOptions) {
     this.#file = usersFile === undefined ? noFile : parseUsersFile(usersFile)
@@ -55,7 +54,7 @@ export class Access {
   /** From here on the new file counts, for users that have logged in before too. Throws, and changes nothing, where it is not valid. */
   replace(usersFile: string): void {
     this.#file = parseUsersFile(usersFile)
-    this.#logins = new Map()
+    this.#logins = new LoginCache()
   }
 
   /**
@@ -78,25 +77,18 @@ export class Access {
   }
 
   async #usernameOf(authorization: string, file: UsersFile | typeof noFile): Promise<string | undefined> {
-    const [, token] = /^Bearer +([\w.~+/-]+=*)$/i.exec(authorization) ?? []
+    const credentials = parseAuthorization(authorization)
+    if (credentials === undefined) return undefined
     // Tokens are long and random, so that one round is enough to hide them.
-    if (token !== undefined) {
-      const known = file.tokens.get(createHash('sha256').update(token).digest('base64'))
-      return known ?? this.#tokens?.userOf(token)
+    if (credentials.scheme === 'bearer') {
+      const known = file.tokens.get(createHash('sha256').update(credentials.token).digest('base64'))
+      return known ?? this.#tokens?.userOf(credentials.token)
     }
-    const [, encoded] = /^Basic +([\w+/=]+)$/i.exec(authorization) ?? []
-    if (encoded === undefined) return undefined
-    const logins = this.#logins
-    const digest = createHash('sha256').update(encoded).digest('base64')
-    const known = logins.get(digest)
-    if (known !== undefined) return known
-    const [, username = '', password = ''] = /^([^:]*):(.*)$/s.exec(Buffer.from(encoded, 'base64').toString()) ?? []
-    const stored = file.users.get(username)
-    const isRight = await isPassword(password, stored ?? nobody)
-    if (!isRight || stored === undefined) return undefined
-    if (logins.size >= LOGINS_KEPT) logins.clear()
-    logins.set(digest, username)
-    return username
+    return this.#logins.verify(authorization, async () => {
+      const stored = file.users.get(credentials.username)
+      const isRight = await isPassword(credentials.password, stored ?? nobody)
+      return isRight && stored !== undefined ? credentials.username : undefined
+    })
   }
 }
 

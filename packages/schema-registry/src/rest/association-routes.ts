@@ -1,3 +1,4 @@
+import { HttpResponse } from '@ottla/http-server/api'
 import type { Association } from '../registry/association.ts'
 import { associate, dissociate, parseAssociations, subjectOf } from '../registry/association-changes.ts'
 import type { SchemaVersion } from '../registry/records.ts'
@@ -6,7 +7,7 @@ import { register } from '../registry/schemas.ts'
 import { checkContext, DEFAULT_CONTEXT } from '../registry/subject.ts'
 import type { SchemaRegistry } from '../schema-registry.ts'
 import type { Answers } from './answers.ts'
-import { type Call, isSet, listOf, page, type Route, type Routes, StatusAnswer } from './call.ts'
+import { type Call, isSet, listOf, page, type Route, type Routes } from './call.ts'
 import { checkMayWrite, checkReferences, mayRead } from './guarded.ts'
 
 type Fields = Readonly<Record<string, unknown>>
@@ -110,7 +111,7 @@ export function associationRoutes(registry: SchemaRegistry, answers: Answers): R
 }
 
 /** Each request has a result of its own, so that one that is refused does not keep the others. */
-async function batch({ body }: Call, run: (request: Fields) => Promise<unknown>): Promise<StatusAnswer> {
+async function batch({ body }: Call, run: (request: Fields) => Promise<unknown>): Promise<HttpResponse> {
   const { requests } = body
   if (!Array.isArray(requests) || requests.length > BATCH_MAX) {
     throw new RegistryError('invalidAssociation', `"requests" has to be a list of at most ${BATCH_MAX} requests`)
@@ -124,7 +125,7 @@ async function batch({ body }: Call, run: (request: Fields) => Promise<unknown>)
       results.push({ error: { error_code: error.code, message: error.message } })
     }
   }
-  return new StatusAnswer(207, { results })
+  return new HttpResponse(207, JSON.stringify({ results }))
 }
 
 function inNamespace(found: readonly Association[], namespace: unknown): readonly Association[] {

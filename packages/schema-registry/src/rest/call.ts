@@ -1,4 +1,5 @@
 import { HttpError } from '@ottla/http-server'
+import type { Method } from '@ottla/http-server/api'
 import type { Rights } from '../access/access.ts'
 
 /** What a route gets of a request. */
@@ -13,19 +14,14 @@ export interface Call {
 /** Text is sent as it is: it is a schema. Everything else becomes JSON. */
 export type Route = (call: Call) => unknown
 
-/** An answer with another status than 200. */
-export class StatusAnswer {
-  readonly status: number
-  readonly body: unknown
-
-  constructor(status: number, body: unknown) {
-    this.status = status
-    this.body = body
-  }
-}
-
 /** By method and path, as `GET /subjects/:subject`. */
 export type Routes = Readonly<Record<string, Route>>
+
+/** Splits a key of `Routes`. In it, `::` is a literal colon. */
+export function parseRouteName(name: string): { method: Method; path: string } {
+  const [method, path] = name.split(' ') as [Method, string]
+  return { method, path: path.replace(/::|:(\w+)/g, (_, parameter?: string) => (parameter ? `{${parameter}}` : ':')) }
+}
 
 export function isSet(query: Call['query'], name: string): boolean {
   return query[name] === 'true'

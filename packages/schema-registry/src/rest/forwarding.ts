@@ -1,4 +1,5 @@
-import type { FastifyReply, FastifyRequest } from '@ottla/http-server'
+import type { FastifyRequest } from '@ottla/http-server'
+import { HttpResponse } from '@ottla/http-server/api'
 import type { Clock } from '@ottla/platform'
 import { ForwardingError, HttpForwarder } from '@ottla/platform/node'
 import type { Leader } from '../nodes/leadership.ts'
@@ -45,7 +46,7 @@ export class Forwarding {
   }
 
   /** Runs a route here, or where the leader is, and goes on to the next leader while the registries choose one. */
-  async answer(run: () => unknown, request: FastifyRequest, reply: FastifyReply): Promise<unknown> {
+  async answer(run: () => unknown, request: FastifyRequest): Promise<unknown> {
     const deadline = this.#clock.monotonicMs() + FORWARD_WITHIN_MS
     for (;;) {
       try {
@@ -60,10 +61,8 @@ export class Forwarding {
       const leader = await this.#registry.leader(leftMs)
       if (leader.isSelf) continue
       const response = await this.#ask(leader, request, leftMs)
-      if (response !== undefined) {
-        void reply.code(response.status).type(response.headers['content-type'] ?? 'application/json')
-        return response.body
-      }
+      if (response !== undefined)
+        return new HttpResponse(response.status, response.body, response.headers['content-type'] ?? 'application/json')
       await this.#clock.sleep(RETRY_AFTER_MS)
     }
   }

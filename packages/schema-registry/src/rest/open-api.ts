@@ -1,6 +1,7 @@
-import type { Routes } from './call.ts'
-import { type JsonSchemaPart, partOf, type SchemaName, schemas } from './open-api-schemas.ts'
-import { type RouteText, routeTexts } from './route-texts.ts'
+import { describeApis, describedAs, type OpenApiDocument } from '@ottla/http-server/open-api'
+import { parseRouteName, type Routes } from './call.ts'
+import { type JsonSchemaPart, partOf, schemas } from './open-api-schemas.ts'
+import { routeTexts } from './route-texts.ts'
 
 /** Parameters behind the `?` that are neither text nor a flag. */
 const numbers = new Set(['offset', 'limit'])
@@ -11,49 +12,25 @@ const texts = new Set([
 const TYPE = 'application/vnd.schemaregistry.v1+json'
 
 /** The OpenAPI description of the routes, from which clients and tools can be made. */
-export function openApi(routes: Routes, version: string): JsonSchemaPart {
-  const paths: Record<string, Record<string, JsonSchemaPart>> = {}
-  for (const name of Object.keys(routes)) {
-    const [method = '', url = ''] = name.split(' ')
-    const path = url
-      .replace('::', '\0')
-      .replace(/:(\w+)/g, '{$1}')
-      .replace('\0', ':')
-    const operation = operationOf(url, routeTexts[name] ?? { text: '', answer: 'Object' })
-    paths[path] = { ...paths[path], [method.toLowerCase()]: { operationId: idOf(method, url), ...operation } }
-  }
-  return {
-    openapi: '3.1.0',
-    info: {
-      title: 'Schema Registry',
-      version,
-      description: 'Each path also stands below /contexts/{context}, for the subjects of that context.',
-    },
-    paths,
-    components: { schemas },
-  }
+export function openApi(routes: Routes, version: string): OpenApiDocument {
+  const description = 'Each path also stands below /contexts/{context}, for the subjects of that context.'
+  const apis = [{ mediaType: TYPE, routes: Object.keys(routes).map(describeRoute) }]
+  return describeApis({ info: { title: 'Schema Registry', version, description }, apis, schemas })
 }
 
-function operationOf(url: string, { text, query = '', body, answer }: RouteText): JsonSchemaPart {
-  const inPath = [...url.matchAll(/(?<!:):(\w+)/g)]
-    .filter(([, name]) => !name!.startsWith('batch'))
-    .map(([, name]) => ({ name, in: 'path', required: true, schema: { type: 'string' } }))
-  const inQuery = query.split(' ').filter((name) => name !== '')
-  const parameters = [...inPath, ...inQuery.map((name) => ({ name, in: 'query', schema: typeOf(name) }))]
-  const ok =
-    answer === undefined
-      ? { 204: { description: 'Done' } }
-      : { [url.includes('::') ? 207 : 200]: { description: text, content: contentOf(answer) } }
+function describeRoute(name: string) {
+  const { method, path } = parseRouteName(name)
+  const { text, query, body, answer } = routeTexts[name] ?? { text: '', answer: 'Object' }
+  const properties = Object.fromEntries(query?.split(' ').map((parameter) => [parameter, typeOf(parameter)]) ?? [])
   return {
+    method,
+    path,
     summary: text,
-    ...(parameters.length > 0 && { parameters }),
-    ...(body !== undefined && { requestBody: { required: true, content: contentOf(body) } }),
-    responses: { ...ok, default: { description: 'What is wrong', content: contentOf('Error') } },
+    operationId: idOf(method, path),
+    query: describedAs({ type: 'object', properties }),
+    ...(body !== undefined && { body: describedAs(partOf(body)) }),
+    ...(answer !== undefined && { result: describedAs(partOf(answer)), status: path.includes(':') ? 207 : 200 }),
   }
-}
-
-function contentOf(name: SchemaName) {
-  return { [TYPE]: { schema: partOf(name) } }
 }
 
 function typeOf(parameter: string): JsonSchemaPart {
