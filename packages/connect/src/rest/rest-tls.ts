@@ -1,5 +1,5 @@
 import type { HttpServerOptions } from '@ottla/http-server'
-import type { Disk } from '@ottla/platform'
+import type { Disk, Platform } from '@ottla/platform'
 import { TlsSource } from '@ottla/security'
 import { oneOf } from '../config/checks.ts'
 import { type Properties, parseConfig } from '../config/config-def.ts'
@@ -22,7 +22,8 @@ export function tlsSettings(properties: Properties, setting: 'listeners' | 'admi
   return Object.keys(own).length > 0 ? own : properties
 }
 
-export function tlsSource(settings: Properties, disk: Disk): TlsSource {
+/** With `platform`, a certificate that is not valid now does not replace a valid one, and unusable files are logged. */
+export function tlsSource(settings: Properties, disk: Disk, platform?: Pick<Platform, 'clock' | 'logger'>): TlsSource {
   const stores = {
     sslTruststoreCertificates: settings['ssl.truststore.certificates'],
     sslTruststoreLocation: settings['ssl.truststore.location'],
@@ -36,7 +37,9 @@ export function tlsSource(settings: Properties, disk: Disk): TlsSource {
     sslEnabledProtocols: listOf(settings['ssl.enabled.protocols'] ?? 'TLSv1.2,TLSv1.3'),
     sslCipherSuites: listOf(settings['ssl.cipher.suites']),
   }
-  return new TlsSource(stores, disk)
+  const onUnusable = (error: unknown) =>
+    platform?.logger.warn({ error }, 'certificates have changed and cannot be used')
+  return new TlsSource(stores, disk, onUnusable, platform?.clock)
 }
 
 export async function serverTls(

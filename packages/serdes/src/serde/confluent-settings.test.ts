@@ -1,6 +1,9 @@
+import { mkdtempSync, rmSync, utimesSync, writeFileSync } from 'node:fs'
 import { createServer, type Server } from 'node:http'
 import { createServer as createSecureServer } from 'node:https'
 import type { AddressInfo } from 'node:net'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
 import { TestAuthority } from '@ottla/platform/testing'
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import { avro, serdeOptions } from './index.ts'
@@ -136,6 +139,34 @@ it('trusts the authorities in schema.registry.ssl.*, and shows its own certifica
   }
   expect(await latest(stores)).toEqual({ id: 7 })
   secure.close()
+})
+
+it('keeps its valid certificate if the key store is replaced by one that has expired', async ({ onTestFinished }) => {
+  const authority = new TestAuthority()
+  const { certificate: cert, key } = authority.issue({ name: 'registry', hosts: ['127.0.0.1'] })
+  const secure = createSecureServer({ cert, key, ca: authority.certificate, requestCert: true }, (_request, response) =>
+    response.setHeader('connection', 'close').end('{"id":7}'),
+  )
+  await new Promise<void>((resolve) => secure.listen(0, '127.0.0.1', resolve))
+  const folder = mkdtempSync(join(tmpdir(), 'ottla-serdes-'))
+  const path = join(folder, 'own.pem')
+  const { registry } = serdeOptions({
+    'schema.registry.url': `https://127.0.0.1:${(secure.address() as AddressInfo).port}`,
+    'schema.registry.ssl.truststore.certificates': authority.certificate,
+    'schema.registry.ssl.keystore.location': path,
+    'max.retries': 0,
+  })
+  onTestFinished(() => {
+    registry.close()
+    secure.close()
+    rmSync(folder, { recursive: true })
+  })
+  for (const [index, validForMs] of [3_600_000, -60_000].entries()) {
+    const own = authority.issue({ name: 'orders', notAfter: new Date(Date.now() + validForMs) })
+    writeFileSync(path, own.key + own.certificate)
+    utimesSync(path, index, index)
+    expect(await registry.latest(`subject-${index}`)).toEqual({ id: 7 })
+  }
 })
 
 it('puts the GUID into a header, for keys and values as they are told', async () => {

@@ -163,7 +163,8 @@ function tlsOf(read: Settings): RegistryClientOptions['tls'] {
     sslEnabledProtocols: list('enabled.protocols', ['TLSv1.2', 'TLSv1.3']),
     sslCipherSuites: list('cipher.suites', []),
   }
-  const source = new TlsSource(settings, new NodeDisk())
+  // With a clock, a certificate that has expired does not replace a valid one.
+  const source = new TlsSource(settings, new NodeDisk(), undefined, new NodeClock())
   return () => source.options()
 }
 
