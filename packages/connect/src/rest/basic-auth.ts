@@ -1,5 +1,4 @@
-import { createHash, timingSafeEqual } from 'node:crypto'
-import { HttpError } from '@ottla/http-server'
+import { createPasswordCheck, unauthorized } from '@ottla/http-server/api'
 import { type Disk, decodeText, parseProperties } from '@ottla/platform'
 import { ConfigError } from '../errors.ts'
 import type { RestConfig } from '../settings/rest-settings.ts'
@@ -20,17 +19,9 @@ export async function basicAuth(config: RestConfig, disk: Disk): Promise<MountOp
     ([, password]) => password !== '',
   )
   if (users.length === 0) throw new ConfigError(`${path} has no line of the form user=password`)
-  const digests = users.map(([user, password]) => digestOf(`${user}:${password}`))
-  return async ({ headers }, reply) => {
-    const [, encoded = ''] = /^Basic +(\S+)$/i.exec(headers.authorization ?? '') ?? []
-    const given = digestOf(Buffer.from(encoded, 'base64'))
-    if (digests.some((digest) => timingSafeEqual(digest, given))) return
-    reply.header('www-authenticate', 'Basic realm="Kafka Connect"')
-    throw new HttpError(401, 'The request needs a valid user and password')
+  const isValid = createPasswordCheck(users)
+  return async ({ headers }) => {
+    if (!isValid(headers.authorization))
+      throw unauthorized('The request needs a valid user and password', 'Basic realm="Kafka Connect"')
   }
-}
-
-/** Digests have equal lengths, so comparing them takes the same time for any input. */
-function digestOf(credentials: string | Buffer): Buffer {
-  return createHash('sha256').update(credentials).digest()
 }

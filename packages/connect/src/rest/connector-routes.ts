@@ -3,18 +3,8 @@ import { z } from 'zod'
 import type { PlaceOffset } from '../define/connector.ts'
 import type { Herder, PutOptions } from '../worker/herder.ts'
 import type { GivenProperties } from '../worker/validation.ts'
-import {
-  type Answer,
-  answering,
-  get,
-  isTrue,
-  parseBody,
-  type RestRequest,
-  type Route,
-  route,
-  scalar,
-  settingsBody,
-} from './route.ts'
+import * as results from './results.ts'
+import { Answer, isTrue, parseBody, type RestRequest, type Route, route, scalar, settingsBody } from './route.ts'
 
 const createBody = z.object({
   name: scalar.nullish(),
@@ -30,52 +20,51 @@ const offsetsBody = z.strictObject({
   offsets: z.array(z.strictObject({ partition: position, offset: position })).min(1),
 })
 
+const listQuery = z.object({ expand: z.array(z.enum(['status', 'info'])).optional() })
+const restartQuery = z.object({ includeTasks: z.boolean(), onlyFailed: z.boolean() }).partial()
+
+const ONE = '/connectors/{name}'
+const changing = { body: settingsBody, result: results.connector }
+const restarting = { query: restartQuery, result: results.status, status: 202, otherStatuses: [204] }
+
 export const connectorRoutes: readonly Route[] = [
-  get('/connectors', list),
-  route('POST', '/connectors', create),
-  get('/connectors/:name', ({ herder, name }) => herder.info(name)),
+  route('GET /connectors', 'List connectors', { query: listQuery, result: results.connectors }, list),
+  route('POST /connectors', 'Create a connector', { body: createBody, result: results.connector, status: 201 }, create),
+  route(`GET ${ONE}`, 'Get a connector', { result: results.connector }, ({ herder, name }) => herder.info(name)),
+  route(`DELETE ${ONE}`, 'Delete a connector', {}, ({ herder, name }) => herder.deleteConnector(name)),
   route(
-    'DELETE',
-    '/connectors/:name',
-    answering(204, ({ herder, name }) => herder.deleteConnector(name)),
+    `GET ${ONE}/config`,
+    'Get a config',
+    { result: results.config },
+    ({ herder, name }) => herder.info(name).config,
   ),
-  get('/connectors/:name/config', ({ herder, name }) => herder.info(name).config),
-  route('PUT', '/connectors/:name/config', (request) => put(request, parseBody(request, settingsBody), {})),
-  route('PATCH', '/connectors/:name/config', patch),
-  get(
-    '/connectors/:name/status',
-    ({ herder, name }) => herder.status(name) ?? notFound(`No status found for connector ${name}`),
+  route(`PUT ${ONE}/config`, 'Create or replace a config', { ...changing, otherStatuses: [201] }, (request) =>
+    put(request, parseBody(request, settingsBody), {}),
   ),
-  get('/connectors/:name/tasks', tasks),
-  get('/connectors/:name/tasks/:task/status', taskStatus),
-  route(
-    'POST',
-    '/connectors/:name/tasks/:task/restart',
-    answering(204, (request) => request.herder.restart(request.name, taskOf(request))),
+  route(`PATCH ${ONE}/config`, 'Change a config', changing, patch),
+  route(`GET ${ONE}/status`, 'Get connector status', { result: results.status }, status),
+  route(`GET ${ONE}/tasks`, 'List tasks', { result: results.tasks }, tasks),
+  route(`GET ${ONE}/tasks/{task}/status`, 'Get task status', { result: results.taskStatus }, taskStatus),
+  route(`POST ${ONE}/tasks/{task}/restart`, 'Restart a task', {}, (request) =>
+    request.herder.restart(request.name, taskOf(request)),
   ),
-  route('POST', '/connectors/:name/restart', restart),
-  route(
-    'PUT',
-    '/connectors/:name/pause',
-    answering(202, ({ herder, name }) => herder.setTargetState(name, 'PAUSED')),
-  ),
-  route(
-    'PUT',
-    '/connectors/:name/resume',
-    answering(202, ({ herder, name }) => herder.setTargetState(name, 'STARTED')),
-  ),
-  route(
-    'PUT',
-    '/connectors/:name/stop',
-    answering(204, ({ herder, name }) => herder.setTargetState(name, 'STOPPED')),
-  ),
-  get('/connectors/:name/topics', ({ herder, name }) => ({ [name]: { topics: trackedTopics(herder).topicsOf(name) } })),
-  route('PUT', '/connectors/:name/topics/reset', answering(202, resetTopics)),
-  get('/connectors/:name/offsets', async ({ herder, name }) => ({ offsets: await herder.offsets(name) })),
-  route('PATCH', '/connectors/:name/offsets', (request) =>
+  route(`POST ${ONE}/restart`, 'Restart a connector', restarting, restart),
+  route(`PUT ${ONE}/pause`, 'Pause a connector', { status: 202 }, setState('PAUSED')),
+  route(`PUT ${ONE}/resume`, 'Resume a connector', { status: 202 }, setState('STARTED')),
+  route(`PUT ${ONE}/stop`, 'Stop a connector', {}, setState('STOPPED')),
+  route(`GET ${ONE}/topics`, 'List active topics', { result: results.topics }, ({ herder, name }) => ({
+    [name]: { topics: trackedTopics(herder).topicsOf(name) },
+  })),
+  route(`PUT ${ONE}/topics/reset`, 'Reset active topics', { status: 202 }, resetTopics),
+  route(`GET ${ONE}/offsets`, 'Get offsets', { result: results.offsets }, async ({ herder, name }) => ({
+    offsets: await herder.offsets(name),
+  })),
+  route(`PATCH ${ONE}/offsets`, 'Alter offsets', { body: offsetsBody, result: results.message }, (request) =>
     alterOffsets(request, parseBody(request, offsetsBody).offsets as PlaceOffset[]),
   ),
-  route('DELETE', '/connectors/:name/offsets', (request) => alterOffsets(request, undefined)),
+  route(`DELETE ${ONE}/offsets`, 'Reset offsets', { result: results.message }, (request) =>
+    alterOffsets(request, undefined),
+  ),
 ]
 
 function list({ herder, query }: RestRequest): unknown {
@@ -100,20 +89,26 @@ function create(request: RestRequest): Promise<Answer> {
 async function put({ herder, name }: RestRequest, config: GivenProperties, options: PutOptions): Promise<Answer> {
   checkName(name, config)
   const { info, isNew } = await herder.putConnector(name, config, options)
-  return isNew
-    ? { status: 201, body: info, location: `/connectors/${encodeURIComponent(name)}` }
-    : { status: 200, body: info }
+  return isNew ? new Answer(201, info, `/connectors/${encodeURIComponent(name)}`) : new Answer(200, info)
 }
 
-async function patch(request: RestRequest): Promise<Answer> {
+function patch(request: RestRequest): Promise<unknown> {
   const changes = parseBody(request, settingsBody)
   checkName(request.name, changes)
-  return { status: 200, body: await request.herder.patchConnector(request.name, changes) }
+  return request.herder.patchConnector(request.name, changes)
 }
 
 function checkName(name: string, config: GivenProperties): void {
   if ((config.name ?? name) !== name)
     throw new HttpError(400, `The name in the config (${config.name}) is not that of the connector (${name})`)
+}
+
+function status({ herder, name }: RestRequest): unknown {
+  return herder.status(name) ?? notFound(`No status found for connector ${name}`)
+}
+
+function setState(state: Parameters<Herder['setTargetState']>[1]): Route['handle'] {
+  return ({ herder, name }) => herder.setTargetState(name, state)
 }
 
 function tasks({ herder, name }: RestRequest): unknown {
@@ -129,11 +124,11 @@ function taskStatus(request: RestRequest): unknown {
   )
 }
 
-async function restart({ herder, name, query }: RestRequest): Promise<Answer> {
+async function restart({ herder, name, query }: RestRequest): Promise<unknown> {
   const options = { includeTasks: isTrue(query.get('includeTasks')), onlyFailed: isTrue(query.get('onlyFailed')) }
-  if (options.includeTasks || options.onlyFailed) return { status: 202, body: await herder.restartAll(name, options) }
+  if (options.includeTasks || options.onlyFailed) return herder.restartAll(name, options)
   await herder.restart(name)
-  return { status: 204 }
+  return new Answer(204)
 }
 
 function trackedTopics({ parts }: Herder) {
@@ -150,12 +145,12 @@ function resetTopics({ herder, name }: RestRequest): void {
 async function alterOffsets(
   { herder, name }: RestRequest,
   offsets: readonly PlaceOffset[] | undefined,
-): Promise<Answer> {
+): Promise<unknown> {
   const done = `offsets for this connector have been ${offsets === undefined ? 'reset' : 'altered'} successfully`
   const message = (await herder.alterOffsets(name, offsets))
     ? `The ${done}`
     : `The Connect framework-managed ${done}. Offsets that the connector keeps in another system are unchanged.`
-  return { status: 200, body: { message } }
+  return { message }
 }
 
 function taskOf({ name, task }: RestRequest): number {

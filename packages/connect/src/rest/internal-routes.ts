@@ -2,27 +2,31 @@ import { timingSafeEqual } from 'node:crypto'
 import { HttpError } from '@ottla/http-server'
 import { z } from 'zod'
 import { TASK_COUNT_MAX } from '../storage/config-record.ts'
-import { answering, parseBody, type RestRequest, type Route, route, scalar } from './route.ts'
+import { parseBody, type RestRequest, type Route, route, scalar } from './route.ts'
 import { ALGORITHM_HEADER, SIGNATURE_HEADER, sign } from './signature.ts'
 
 const setting = scalar.nullable().transform((value) => value ?? undefined)
 const tasksBody = z.array(z.record(z.string(), setting)).max(TASK_COUNT_MAX)
 
+/** A follower sends the configs of all tasks of a connector in one request. */
+const TASKS_BYTES_MAX = 16 * 1024 * 1024
+/** Workers sign their requests instead of logging in. */
+const signed = { isPublic: true, bodyBytesMax: TASKS_BYTES_MAX }
+
 /** What followers ask of the leader. */
 export const internalRoutes: readonly Route[] = [
-  internal('POST', '/connectors/:name/tasks', (request) =>
-    request.herder.leader.putTasks(request.name, parseBody(request, tasksBody)),
+  route('POST /connectors/{name}/tasks', 'Store task configs', { ...signed, body: tasksBody }, async (request) =>
+    (await leaderFor(request)).putTasks(request.name, parseBody(request, tasksBody)),
   ),
-  internal('PUT', '/connectors/:name/fence', ({ herder, name }) => herder.leader.fence(name)),
+  route('PUT /connectors/{name}/fence', 'Fence zombie tasks', signed, async (request) =>
+    (await leaderFor(request)).fence(request.name),
+  ),
 ]
 
-function internal(method: Route['method'], path: string, act: (request: RestRequest) => Promise<void>): Route {
-  const handle = answering(204, async (request) => {
-    verify(request)
-    await request.herder.leader.demand()
-    await act(request)
-  })
-  return { ...route(method, path, handle), isInternal: true }
+async function leaderFor(request: RestRequest) {
+  verify(request)
+  await request.herder.leader.demand()
+  return request.herder.leader
 }
 
 function verify({ herder, headers, body }: RestRequest): void {

@@ -1,13 +1,14 @@
 import { ClientError } from '@ottla/client'
 import { ConnectionError } from '@ottla/client/connection'
 import { type FastifyInstance, type FastifyReply, type FastifyRequest, HttpError } from '@ottla/http-server'
+import { type Call, HttpResponse, mountApi, statusOf } from '@ottla/http-server/api'
 import { KafkaError } from '@ottla/protocol'
 import { ConfigError, ConnectError } from '../errors.ts'
 import { exactJson } from '../json/exact-json.ts'
 import { within } from '../runtime/waiting.ts'
 import { NotLeaderError } from '../worker/leader.ts'
 import { originOf, PEER_HEADERS, type Peers } from './peers.ts'
-import { isTrue, type RestRequest, type Route, type Served } from './route.ts'
+import { Answer, isTrue, type RestRequest, type Route, type Served } from './route.ts'
 import { ALGORITHM_HEADER, SIGNATURE_HEADER } from './signature.ts'
 
 export type Authenticate = (request: FastifyRequest, reply: FastifyReply) => Promise<void>
@@ -23,60 +24,40 @@ export interface MountOptions {
 
 export const REQUEST_TIMEOUT_MS = 90_000
 const BODY_BYTES_MAX = 1024 * 1024
-/** A follower sends the configs of all tasks of a connector in one request. */
-const TASKS_BYTES_MAX = 16 * BODY_BYTES_MAX
 const CATCH_UP_MS = 1_000
-const METHODS = ['GET', 'HEAD', 'POST', 'PUT', 'PATCH', 'DELETE', 'OPTIONS']
 const JSON_TYPE = 'application/json'
 const PASSED_HEADERS = ['authorization', SIGNATURE_HEADER, ALGORITHM_HEADER]
 
 /** Serves routes as Kafka's web server does, and forwards what another worker has to handle. */
 export function mountRoutes(server: FastifyInstance, options: MountOptions): void {
-  void server.register(async (scope) => {
-    // Bodies stay text: signatures cover their bytes, and offsets hold 64-bit integers.
-    scope.removeAllContentTypeParsers()
-    scope.addContentTypeParser('*', { parseAs: 'string' }, (_request, body, done) => done(null, body))
-    for (const path of new Set(options.routes.map((route) => route.path))) {
-      const routes = options.routes.filter((route) => route.path === path)
-      const routeOf = ({ method }: FastifyRequest) =>
-        routes.find((route) => route.method === (method === 'HEAD' ? 'GET' : method))
-      const onRequest = async (request: FastifyRequest, reply: FastifyReply) => {
-        if (request.method !== 'OPTIONS' && !routeOf(request)?.isInternal) await options.authenticate?.(request, reply)
-      }
-      const handler = async (request: FastifyRequest, reply: FastifyReply) => {
-        const route = routeOf(request)
-        return route === undefined ? answerOtherMethod(routes, reply) : answer(route, reply, options)
-      }
-      const bodyLimit = routes.some(({ isInternal }) => isInternal) ? TASKS_BYTES_MAX : BODY_BYTES_MAX
-      for (const url of path === '/' ? [path] : [path, `${path}/`])
-        scope.route({ method: METHODS, url, bodyLimit, onRequest, handler })
-    }
+  mountApi(server, {
+    routes: options.routes.map((route) => ({ bodyBytesMax: BODY_BYTES_MAX, ...route })),
+    // Signatures cover the bytes of a body, and offsets hold 64-bit integers.
+    bodies: 'text',
+    acceptsTrailingSlash: true,
+    acceptsHead: true,
+    listsMethods: true,
+    authenticate: (request, reply) => options.authenticate?.(request, reply),
+    serve: (call, route) => serve(call, route, options),
   })
 }
 
-function answerOtherMethod(routes: readonly Route[], reply: FastifyReply): string {
-  const allowed = [...routes.flatMap(({ method }) => (method === 'GET' ? [method, 'HEAD'] : [method])), 'OPTIONS'].join(
-    ', ',
-  )
-  reply.header('allow', allowed)
-  if (reply.request.method !== 'OPTIONS') throw new HttpError(405, 'HTTP 405 Method Not Allowed')
-  return allowed
-}
-
-async function answer(route: Route, reply: FastifyReply, options: MountOptions): Promise<unknown> {
+async function serve(call: Call, route: Route, options: MountOptions): Promise<HttpResponse> {
+  const { reply } = call
   const served = options.served()
   if (served === undefined) {
     const message = 'Worker is still starting up.'
-    return reply
-      .code(503)
-      .send(route.path === '/health' ? { status: 'starting', message } : { error_code: 503, message })
+    if (route.path === '/health') return jsonResponse(503, { status: 'starting', message })
+    throw new HttpError(503, message)
   }
-  const request = requestOf(reply.request, served)
+  const request = requestOf(call, served)
   try {
     const limit = { timeoutMs: REQUEST_TIMEOUT_MS, what: 'The request' }
-    const { status, body, location } = await within(served.herder.parts.platform.clock, limit, handle(route, request))
+    const result = await within(served.herder.parts.platform.clock, limit, handle(route, request))
+    const { status, body, location } =
+      result instanceof Answer ? result : new Answer(statusOf(route), route.result && result)
     if (location !== undefined) setLocation(reply, location)
-    return body === undefined ? reply.code(status).send() : reply.code(status).type(JSON_TYPE).send(exactJson(body))
+    return jsonResponse(status, body)
   } catch (error) {
     const mayForward = isTrue(request.query.get('forward') ?? 'true')
     if (error instanceof NotLeaderError && error.url !== undefined && options.peers !== undefined && mayForward) {
@@ -84,6 +65,10 @@ async function answer(route: Route, reply: FastifyReply, options: MountOptions):
     }
     throw httpErrorOf(error)
   }
+}
+
+function jsonResponse(status: number, body: unknown): HttpResponse {
+  return body === undefined ? new HttpResponse(status) : new HttpResponse(status, exactJson(body), JSON_TYPE)
 }
 
 async function handle(route: Route, request: RestRequest) {
@@ -94,12 +79,12 @@ async function handle(route: Route, request: RestRequest) {
   return route.handle(request)
 }
 
-function requestOf({ url, params, headers, body = '' }: FastifyRequest, served: Served): RestRequest {
+function requestOf({ request: { url, headers }, params, body = '' }: Call, served: Served): RestRequest {
   if (!/application\/(json|\*)|\*\/\*/i.test(headers.accept || JSON_TYPE))
     throw new HttpError(406, 'HTTP 406 Not Acceptable')
   if (body !== '' && !headers['content-type']?.toLowerCase().startsWith(JSON_TYPE))
     throw new HttpError(415, `The content type has to be ${JSON_TYPE}`)
-  const { name = '', task = '' } = params as Readonly<Record<string, string>>
+  const { name = '', task = '' } = params
   return { ...served, name, task, query: new URLSearchParams(url.split('?')[1]), headers, body: body as string }
 }
 
@@ -108,7 +93,7 @@ async function forward(
   request: RestRequest,
   reply: FastifyReply,
   to: { readonly peers: Peers; readonly url: string },
-): Promise<unknown> {
+): Promise<HttpResponse> {
   const { query, body } = request
   query.set('forward', String(!query.has('forward')))
   const passed = Object.entries(request.headers).filter(([name]) => PASSED_HEADERS.includes(name))
@@ -122,8 +107,8 @@ async function forward(
   await catchUp(request)
   const { location } = response.headers
   if (location !== undefined) setLocation(reply, new URL(location, to.url).pathname)
-  reply.code(response.status)
-  return response.body.length === 0 ? reply.send() : reply.type(JSON_TYPE).send(response.body)
+  const { status, body: bytes } = response
+  return bytes.length === 0 ? new HttpResponse(status) : new HttpResponse(status, bytes, JSON_TYPE)
 }
 
 /** Lets a client read its own write. The answer does not depend on it. */

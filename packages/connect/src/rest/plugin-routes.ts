@@ -1,16 +1,31 @@
 import { HttpError } from '@ottla/http-server'
+import { z } from 'zod'
 import { describeConfig } from '../config/config-answer.ts'
 import type { Plugin } from '../plugin.ts'
 import { findPlugin } from '../plugin-name.ts'
 import { BUILT_IN_VERSION, type Plugins, versionProblem } from '../runtime/plugins.ts'
 import { settingsOf } from '../settings/connector-settings.ts'
 import { validateConnector } from '../worker/validation.ts'
-import { type Answer, get, isTrue, parseBody, type RestRequest, type Route, route, settingsBody } from './route.ts'
+import * as results from './results.ts'
+import { isTrue, parseBody, type RestRequest, type Route, route, settingsBody } from './route.ts'
+
+const listQuery = z.object({ connectorsOnly: z.boolean().default(true) })
+const describeQuery = z.object({ version: z.string().optional() })
 
 export const pluginRoutes: readonly Route[] = [
-  get('/connector-plugins', list),
-  get('/connector-plugins/:name/config', describe),
-  route('PUT', '/connector-plugins/:name/config/validate', validate),
+  route('GET /connector-plugins', 'List plug-ins', { query: listQuery, result: results.plugins }, list),
+  route(
+    'GET /connector-plugins/{name}/config',
+    'Get the settings of a plug-in',
+    { query: describeQuery, result: results.definitions },
+    describe,
+  ),
+  route(
+    'PUT /connector-plugins/{name}/config/validate',
+    'Validate a connector config',
+    { body: settingsBody, result: results.validation },
+    validate,
+  ),
 ]
 
 function list({ herder, query }: RestRequest): unknown {
@@ -37,7 +52,7 @@ function describe({ herder, name, query }: RestRequest): unknown {
   return describeConfig({ ...plugin.config, ...(connector && settingsOf(connector)) })
 }
 
-async function validate(request: RestRequest): Promise<Answer> {
+function validate(request: RestRequest): Promise<unknown> {
   const { herder, name } = request
   const { connectors } = herder.parts.plugins
   const given = parseBody(request, settingsBody)
@@ -45,7 +60,7 @@ async function validate(request: RestRequest): Promise<Answer> {
   if (plugin === undefined) throw new HttpError(404, `Unknown plugin ${name}.`)
   if (findPlugin(connectors, given['connector.class']?.trim() ?? '') !== plugin)
     throw new HttpError(400, `connector.class in the settings is not ${name}`)
-  return { status: 200, body: await validateConnector(herder.parts, given) }
+  return validateConnector(herder.parts, given)
 }
 
 function othersOf(plugins: Plugins): Readonly<Record<string, ReadonlyMap<string, Plugin<unknown>>>> {

@@ -5,6 +5,7 @@ import { inspect } from 'node:util'
 import { type DiskBroker, startDiskBroker } from '@ottla/broker/testing'
 import { HttpForwarder } from '@ottla/platform/node'
 import { TestAuthority } from '@ottla/platform/testing'
+import { Validator } from '@seriousme/openapi-schema-validator'
 import { afterAll, beforeAll, expect, test, vi } from 'vitest'
 import { z } from 'zod'
 import type { Properties } from '../config/config-def.ts'
@@ -15,6 +16,7 @@ import { countingSource } from '../testing/counting-source.ts'
 import { clusterSettings, smallBroker, textConverters } from '../testing/simulated-connect.ts'
 import { type RunningWorker, startWorker } from '../worker/start-worker.ts'
 import { ALGORITHM_HEADER, SIGNATURE_HEADER } from './signature.ts'
+import { workerRoutes } from './worker-routes.ts'
 
 const SECRET = 'hunter2-secret'
 const folder = mkdtempSync(join(tmpdir(), 'ottla-rest-'))
@@ -191,6 +193,38 @@ test.each([
   `${'['.repeat(100_000)}1234567890123456789${']'.repeat(100_000)}`,
 ])('an invalid body is a 400: %#', async (body) => {
   expect(await statusOf(leader, 'POST /connectors', body)).toBe(400)
+})
+
+test('describes every route in valid OpenAPI', async () => {
+  const document = JSON.parse((await ask(leader, 'GET /openapi.json')).text)
+  expect(await new Validator().validate(document)).toEqual({ valid: true })
+  const routes = workerRoutes({ hasAdmin: true, hasMetrics: false })
+  const ids = routes.map(({ method, path }) => document.paths[path][method.toLowerCase()].operationId)
+  expect(new Set(ids).size).toBe(routes.length)
+  // The router's own list of the methods of each path.
+  for (const [path, operations] of Object.entries<object>(document.paths)) {
+    const { allow } = (await ask(leader, `OPTIONS ${path.replace(/\{\w+\}/g, '0')}`)).headers
+    const served = allow!.split(', ').filter((method) => method !== 'HEAD' && method !== 'OPTIONS')
+    expect(served.sort(), path).toEqual(
+      Object.keys(operations)
+        .map((method) => method.toUpperCase())
+        .sort(),
+    )
+  }
+})
+
+test('returns the results that its description declares', async () => {
+  const config = { 'connector.class': 'Counting', name: 'described' }
+  await ask(leader, 'PUT /connectors/described/config', config)
+  await waitFor(() => expect(leader.herder.status('described')?.tasks).toHaveLength(1))
+  const names: Properties = { connectors: 'described', 'connector-plugins': 'Counting', admin: 'root' }
+  for (const { method, path, result } of workerRoutes({ hasAdmin: true, hasMetrics: false })) {
+    if (method !== 'GET' && !path.endsWith('/validate')) continue
+    const url = path.replace('{name}', names[path.split('/')[1]!]!).replace('{task}', '0')
+    const { status, text } = await ask(leader, `${method} ${url}`, method === 'GET' ? '' : config)
+    // zod drops the fields that a schema lacks.
+    expect([status, result!.parse(JSON.parse(text))], path).toEqual([200, JSON.parse(text)])
+  }
 })
 
 test('a log level reaches the whole cluster', async () => {

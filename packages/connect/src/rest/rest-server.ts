@@ -1,6 +1,6 @@
 import { type FastifyInstance, HttpError, HttpServer, WebGuard } from '@ottla/http-server'
+import { HttpResponse, mountApi } from '@ottla/http-server/api'
 import type { Endpoint, MetricRegistry } from '@ottla/platform'
-import { endsWithin } from '@ottla/platform'
 import { HttpForwarder, machineName } from '@ottla/platform/node'
 import { SecurityConfigError } from '@ottla/security'
 import { parseConfig } from '../config/config-def.ts'
@@ -10,13 +10,11 @@ import { collectMetrics } from '../worker/metrics.ts'
 import type { WorkerBase } from '../worker/worker-parts.ts'
 import { adminRoutes } from './admin-routes.ts'
 import { basicAuth } from './basic-auth.ts'
-import { connectorRoutes } from './connector-routes.ts'
-import { internalRoutes } from './internal-routes.ts'
 import { type Authenticate, mountRoutes, REQUEST_TIMEOUT_MS } from './mount-routes.ts'
-import { pluginRoutes } from './plugin-routes.ts'
 import { responseHeaders } from './response-headers.ts'
 import { serverTls, tlsSettings, tlsSource } from './rest-tls.ts'
-import { type Answer, get, type Route, route, type Served } from './route.ts'
+import type { Route, Served } from './route.ts'
+import { metricsOperation, workerRoutes } from './worker-routes.ts'
 
 export interface RestServerOptions {
   readonly isDistributed: boolean
@@ -27,16 +25,6 @@ export interface RestServerOptions {
 interface Listener extends Endpoint {
   readonly protocol: string
 }
-
-const HEALTH_TIMEOUT_MS = 10_000
-
-export const publicRoutes: readonly Route[] = [
-  get('/', ({ version, clusterId }) => ({ version, commit: 'unknown', kafka_cluster_id: clusterId })),
-  route('GET', '/health', health),
-  ...connectorRoutes,
-  ...pluginRoutes,
-  ...internalRoutes,
-]
 
 /** The listeners of a worker. They answer 503 until `serve` is called. */
 export class RestServer {
@@ -58,7 +46,7 @@ export class RestServer {
   }
 
   private constructor(base: WorkerBase) {
-    const tls = tlsSource(tlsSettings(base.properties, 'listeners'), base.platform.disk)
+    const tls = tlsSource(tlsSettings(base.properties, 'listeners'), base.platform.disk, base.platform)
     this.#base = base
     this.peers = new HttpForwarder({ timeoutMs: REQUEST_TIMEOUT_MS, tls: () => tls.options() })
   }
@@ -87,21 +75,18 @@ export class RestServer {
     const mount = (routes: readonly Route[]) => (server: FastifyInstance) => {
       // An unknown path is a 404, whatever its body is.
       server.removeAllContentTypeParsers()
-      server.addHook('onRequest', async ({ raw }, reply) => guard.admit(raw, reply.raw))
+      guard.protect(server)
       addHeaders(server)
       mountRoutes(server, { routes, served: () => this.#served, peers: this.peers, authenticate })
       if (exposeMetrics === undefined) return
-      server.get('/metrics', async (request, reply) => {
-        await authenticate(request, reply)
+      const handle = async () => {
         if (this.#served === undefined) throw new HttpError(503, 'Worker is still starting up.')
-        return exposeMetrics(collectMetrics(this.#served.herder))
-      })
+        return new HttpResponse(200, await exposeMetrics(collectMetrics(this.#served.herder)))
+      }
+      mountApi(server, { routes: [{ ...metricsOperation, handle }], authenticate, acceptsHead: true })
     }
-    const listeners = await this.#listen(
-      'listeners',
-      urls,
-      mount(admin === null ? [...publicRoutes, ...adminRoutes] : publicRoutes),
-    )
+    const routes = workerRoutes({ hasAdmin: admin === null, hasMetrics: exposeMetrics !== undefined })
+    const listeners = await this.#listen('listeners', urls, mount(routes))
     await this.#listen('admin.listeners', admin ?? [], mount(adminRoutes))
     this.url = advertisedUrl(config, listeners)
   }
@@ -133,16 +118,6 @@ function createGuard(config: RestConfig, urls: readonly string[]): WebGuard {
     hosts: [...hosts, config['rest.advertised.host.name'] || machineName()],
     takesAnyHost: true,
   })
-}
-
-async function health({ herder: { parts } }: Served): Promise<Answer> {
-  if (await endsWithin(parts.platform.clock, HEALTH_TIMEOUT_MS, parts.membership.stable())) {
-    return {
-      status: 200,
-      body: { status: 'healthy', message: 'Worker has completed startup and is ready to handle requests.' },
-    }
-  }
-  return { status: 500, body: { status: 'unhealthy', message: 'Worker cannot join its group.' } }
 }
 
 function parseListener(setting: string, url: string): Listener {

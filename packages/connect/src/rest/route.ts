@@ -1,4 +1,5 @@
 import { HttpError } from '@ottla/http-server'
+import type { Method, Operation } from '@ottla/http-server/api'
 import { z } from 'zod'
 import { parseExactJson } from '../json/exact-json.ts'
 import type { Herder } from '../worker/herder.ts'
@@ -19,40 +20,41 @@ export interface RestRequest extends Served {
   readonly body: string
 }
 
-export interface Answer {
+/** A result with another status than the route declares. */
+export class Answer {
   readonly status: number
-  readonly body?: unknown
-  /** The path of what was created. */
-  readonly location?: string
-}
+  readonly body: unknown
+  /** The path of a resource that was created. */
+  readonly location: string | undefined
 
-export interface Route {
-  readonly method: 'GET' | 'POST' | 'PUT' | 'PATCH' | 'DELETE'
-  readonly path: string
-  /** Other workers call it. They sign their requests, and have no password. */
-  readonly isInternal?: boolean
-  readonly handle: (request: RestRequest) => Answer | Promise<Answer>
-}
-
-export function route(method: Route['method'], path: string, handle: Route['handle']): Route {
-  return { method, path, handle }
-}
-
-export function get(path: string, read: (request: RestRequest) => unknown): Route {
-  return route('GET', path, async (request) => ({ status: 200, body: await read(request) }))
-}
-
-/** A handler that answers with a status alone. */
-export function answering(status: number, act: (request: RestRequest) => unknown): Route['handle'] {
-  return async (request) => {
-    await act(request)
-    return { status }
+  constructor(status: number, body?: unknown, location?: string) {
+    this.status = status
+    this.body = body
+    this.location = location
   }
+}
+
+export interface Route extends Operation {
+  /** Returns an `Answer` or the result. It parses the query and the body itself: the schemas are for the description. */
+  readonly handle: (request: RestRequest) => unknown
+}
+
+export function route(
+  name: `${Method} /${string}`,
+  summary: string,
+  declared: Omit<Operation, 'method' | 'path'>,
+  handle: Route['handle'],
+): Route {
+  const [method, path] = name.split(' ') as [Method, string]
+  return { method, path, summary, ...declared, handle }
 }
 
 /** As in Kafka, a number or a boolean counts as its text. */
 export const scalar = z
-  .union([z.string(), z.number(), z.bigint(), z.boolean()], 'expected a string, a number or a boolean')
+  .union(
+    [z.string(), z.number(), z.bigint().meta({ type: 'integer' }), z.boolean()],
+    'expected a string, a number or a boolean',
+  )
   .transform(String)
 export const settingsBody = z.record(z.string(), scalar.nullable())
 

@@ -3,9 +3,8 @@ import type { FastifyInstance } from '@ottla/http-server'
 import type { ConfigDef, Properties } from '../config/config-def.ts'
 import type { Plugin, Transformation } from '../plugin.ts'
 import { findPlugin } from '../plugin-name.ts'
-import { adminRoutes } from '../rest/admin-routes.ts'
 import { mountRoutes } from '../rest/mount-routes.ts'
-import { publicRoutes } from '../rest/rest-server.ts'
+import { workerRoutes } from '../rest/worker-routes.ts'
 import type { ConnectorPlugin } from '../runtime/plugins.ts'
 import { settingsOf } from '../settings/connector-settings.ts'
 import type { OffsetStore } from '../storage/offset-store.ts'
@@ -103,5 +102,6 @@ export function connectRoutes({
   const { statuses } = Object.assign(herder.parts, { workerId })
   for (const [job, status] of statuses.statuses) statuses.put(job, { ...status, worker_id: workerId })
   const served = { herder, version, clusterId }
-  return (server) => mountRoutes(server, { routes: [...publicRoutes, ...adminRoutes], served: () => served })
+  const routes = workerRoutes({ hasAdmin: true, hasMetrics: false })
+  return (server) => mountRoutes(server, { routes, served: () => served })
 }

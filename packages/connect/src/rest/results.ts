@@ -1,0 +1,54 @@
+/** The results of the REST API, for its OpenAPI description. */
+import { z } from 'zod'
+
+const text = z.string()
+const texts = z.array(text)
+const connectorType = z.enum(['source', 'sink', 'unknown'])
+const taskId = z.object({ connector: text, task: z.int() })
+const state = z.object({ state: text, worker_id: text, version: text.nullable(), trace: text.optional() })
+const position = z.record(text, z.unknown()).nullable()
+
+export const names = texts
+export const message = z.object({ message: text })
+export const config = z.record(text, text)
+export const connector = z.object({ name: text, config, tasks: z.array(taskId), type: connectorType })
+export const tasks = z.array(z.object({ id: taskId, config }))
+export const taskStatus = state.extend({ id: z.int() })
+export const status = z.object({ name: text, connector: state, tasks: z.array(taskStatus), type: connectorType })
+export const connectors = z.union([names, z.record(text, z.object({ status, info: connector }).partial())])
+export const topics = z.record(text, z.object({ topics: texts }))
+export const offsets = z.object({ offsets: z.array(z.object({ partition: position, offset: position })) })
+export const plugins = z.array(z.object({ class: text, type: text, version: text }))
+export const logger = z.object({ level: text, last_modified: z.int().nullable() })
+export const loggers = z.record(text, logger)
+export const worker = z.object({ version: text, commit: text, kafka_cluster_id: text.nullable() })
+export const health = z.object({ status: z.enum(['healthy', 'starting', 'unhealthy']), message: text })
+
+const definition = z.object({
+  name: text,
+  type: text,
+  required: z.boolean(),
+  default_value: text.nullable(),
+  importance: text,
+  documentation: text,
+  group: text.nullable(),
+  order_in_group: z.int(),
+  width: text,
+  display_name: text,
+  dependents: texts,
+})
+const value = z.object({
+  name: text,
+  value: text.nullable(),
+  recommended_values: texts,
+  errors: texts,
+  visible: z.boolean(),
+})
+
+export const definitions = z.array(definition)
+export const validation = z.object({
+  name: text,
+  error_count: z.int(),
+  groups: texts,
+  configs: z.array(z.object({ definition, value })),
+})
