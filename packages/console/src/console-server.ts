@@ -1,8 +1,9 @@
+import cookie from '@fastify/cookie'
 import { type FastifyInstance, HttpServer } from '@ottla/http-server'
 import type { Endpoint, Timer } from '@ottla/platform'
 import { History, HistoryFile } from '@ottla/platform/history'
 import { Sessions } from './access/sessions.ts'
-import { securityHeaders } from './access/site.ts'
+import { addSecurityHeaders } from './access/site.ts'
 import type { ConsoleOptions } from './console-options.ts'
 import { refusalOf } from './refusal.ts'
 import { addCallRoutes } from './routes/call-routes.ts'
@@ -32,7 +33,8 @@ export async function startConsole(options: ConsoleOptions): Promise<RunningCons
   await file?.loadInto(history)
   await sessions.start(history)
   const routes = (server: FastifyInstance) => addRoutes(server, gate, sockets)
-  const serving = { listeners: [listener], routes, routesWebSockets: true, clock, logger, ...(tls && { tls }) }
+  const errors = { explain: refusalOf }
+  const serving = { listeners: [listener], routes, errors, routesWebSockets: true, clock, logger, ...(tls && { tls }) }
   const server = await HttpServer.start(serving).catch(async (error: unknown) => {
     await sessions.stop()
     throw error
@@ -56,20 +58,14 @@ export async function startConsole(options: ConsoleOptions): Promise<RunningCons
 }
 
 function addRoutes(server: FastifyInstance, gate: Gate, sockets: Sockets): void {
-  const headers = securityHeaders(gate.options.files['index.html'] ?? '')
-  server.addHook('onRequest', async (request, reply) => {
-    void reply.headers(headers)
+  addSecurityHeaders(server, gate.options.files['index.html'] ?? '')
+  void server.register(cookie)
+  server.addHook('onRequest', async (request) => {
     // By the route, which is the same however the path was encoded.
     gate.checkSite(request.headers, request.routeOptions.url?.startsWith('/api/') ?? true)
   })
-  // In a scope of its own, so that the handler of `HttpServer` gets what this one throws.
-  void server.register(async (scope) => {
-    scope.setErrorHandler((error) => {
-      throw refusalOf(error) ?? error
-    })
-    addSignInRoutes(scope, gate)
-    addCallRoutes(scope, gate)
-    sockets.addRoute(scope)
-    addFileRoutes(scope, gate)
-  })
+  addSignInRoutes(server, gate)
+  addCallRoutes(server, gate)
+  sockets.addRoute(server)
+  addFileRoutes(server, gate)
 }

@@ -1,18 +1,15 @@
 import { ClientError } from '@ottla/client'
 import { ConnectionError } from '@ottla/client/connection'
 import { HttpError } from '@ottla/http-server'
+import { explainSchemaError } from '@ottla/http-server/api'
 import { errorText, KafkaError } from '@ottla/protocol'
 import { InputError, UsageError } from '@ottla/record-io'
 import { RegistryClientError } from '@ottla/serdes'
-import { ZodError } from 'zod'
 
 /** What the user is told of an error. `undefined` for a bug, whose words belong into the log. */
 export function refusalOf(error: unknown): HttpError | undefined {
   const refusal = (status: number, message: string) => new HttpError(status, message, { cause: error })
   if (error instanceof HttpError) return error
-  if (error instanceof ZodError) {
-    return refusal(400, error.issues.map(({ path, message }) => `${path.join('.')}: ${message}`).join('; '))
-  }
   if (error instanceof UsageError || error instanceof InputError) return refusal(400, error.message)
   if (error instanceof KafkaError) {
     const { errorName, message } = error
@@ -25,7 +22,7 @@ export function refusalOf(error: unknown): HttpError | undefined {
     const { status = 502 } = error
     return refusal(status === 401 ? 403 : status, `The schema registry: ${registryReason(error.message)}`)
   }
-  return undefined
+  return explainSchemaError(error)
 }
 
 /** Without the request, and of an incompatible schema only the differences: the whole has the old schema in it. */

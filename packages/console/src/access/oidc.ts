@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto'
 import { HttpError } from '@ottla/http-server'
 import { isLoopback, type Random } from '@ottla/platform'
+import { decodeJwt } from 'jose/jwt/decode'
 import type { OidcOptions } from '../console-options.ts'
 import { fetchJson } from '../fetch-json.ts'
 import { isSecret, newSecret } from './session.ts'
@@ -109,7 +110,7 @@ export function isProtectedUrl(text: string): boolean {
 /** The subject, which is the principal for brokers by default. Users can often choose the other names in a token. */
 function userOf(token: string): string {
   try {
-    const { sub } = JSON.parse(Buffer.from(token.split('.')[1] ?? '', 'base64url').toString())
+    const { sub } = decodeJwt(token)
     if (typeof sub === 'string') return sub
   } catch {
     // Refused below.

@@ -1,31 +1,34 @@
 import { PassThrough } from 'node:stream'
 import { pipeline } from 'node:stream/promises'
 import { type FastifyInstance, type FastifyReply, type FastifyRequest, HttpError } from '@ottla/http-server'
+import { type Call as HttpCall, HttpResponse, mountApi, type Route, route } from '@ottla/http-server/api'
 import { z } from 'zod'
-import type { Call } from '../calls/call.ts'
+import type { Call, CallContext } from '../calls/call.ts'
 import { changes, reads } from '../calls/index.ts'
 import { messagePlace, recordAt } from '../calls/messages.ts'
 import { rangesOf } from '../messages/ranges.ts'
 import { messageQuery, Selection } from '../messages/selection.ts'
 import { exportText } from '../messages/transfer.ts'
-import { sendText } from './file-routes.ts'
+import { textResponse } from './file-routes.ts'
 import type { Gate } from './gate.ts'
 
 /** A file of 24 MiB in Base64. */
 const UPLOAD_BYTES_MAX = 33 * 1024 * 1024
 const CHANGES_AT_ONCE_MAX = 8
 const exportQuery = messageQuery.extend({ format: z.enum(['csv', 'ndjson']) })
+const downloadQuery = messagePlace.extend({ part: z.enum(['key', 'value']) })
+
+type ConsoleRoute = Route<HttpCall<CallContext>>
 
 export function addCallRoutes(server: FastifyInstance, gate: Gate): void {
-  for (const [name, { schema, run }] of Object.entries<Call>(reads)) {
-    server.get(`/api/${name}`, async ({ headers, query }, reply) => {
-      const work = () => run(gate.contextOf(headers), schema.parse(query) as never)
-      return sendJson(reply, await (name === 'message' ? gate.scanning(false, work) : work()))
-    })
-  }
+  mountApi(server, {
+    routes: [...readRoutes(gate), downloadRoute(gate), exportRoute(gate)],
+    authenticate: ({ headers }) => gate.contextOf(headers),
+    acceptsHead: true,
+  })
   let changing = 0
   // Before the body is read, so that a stranger cannot make the console hold an upload.
-  const onRequest = async ({ headers }: FastifyRequest, reply: FastifyReply) => {
+  const authenticate = ({ headers }: FastifyRequest, reply: FastifyReply) => {
     gate.requireToken(gate.contextOf(headers), headers['x-csrf-token'])
     if (gate.isReadOnly) throw new HttpError(403, 'This console is read-only; --allow-changes allows changes')
     if (changing >= CHANGES_AT_ONCE_MAX) throw new HttpError(429, 'Too many changes at once; try again')
@@ -34,31 +37,55 @@ export function addCallRoutes(server: FastifyInstance, gate: Gate): void {
       changing -= 1
     })
   }
-  for (const [action, { schema, run, audited = (input: unknown) => input }] of Object.entries<Call>(changes)) {
-    server.post(`/api/${action}`, { onRequest, bodyLimit: UPLOAD_BYTES_MAX }, async ({ headers, body, ip }, reply) => {
-      const context = gate.contextOf(headers)
-      const input = schema.parse(body) as never
-      const who = { user: context.user, address: ip, action }
-      const result = await gate.audit.record(who, audited(input), () => run(context, input))
-      await context.watch.refresh()
-      return sendJson(reply, result ?? {})
-    })
-  }
-  addDownloads(server, gate)
+  mountApi(server, { routes: changeRoutes(gate), authenticate })
 }
 
-function addDownloads(server: FastifyInstance, gate: Gate): void {
-  server.get('/api/download', ({ headers, query }, reply) =>
-    gate.scanning(false, async () => {
-      const { part, ...place } = messagePlace.extend({ part: z.enum(['key', 'value']) }).parse(query)
-      const { record } = await recordAt(gate.contextOf(headers), place)
-      return asFile(reply, `${place.topic}-${place.partition}-${place.offset}.${part}`).send(record[part] ?? '')
-    }),
-  )
+function readRoutes(gate: Gate): ConsoleRoute[] {
+  return Object.entries<Call>(reads).map(([name, { schema, run }]) => ({
+    method: 'GET',
+    path: `/api/${name}`,
+    query: schema,
+    async handle({ user, query, reply }) {
+      const work = () => run(user, query as never)
+      return jsonResponse(reply, await (name === 'message' ? gate.scanning(false, work) : work()))
+    },
+  }))
+}
 
-  server.get('/api/export', async (request, reply) => {
-    const context = gate.contextOf(request.headers)
-    const { format, ...query } = exportQuery.parse(request.query)
+function changeRoutes(gate: Gate): Route[] {
+  return Object.entries<Call>(changes).map(([action, { schema, run, audited = (input: unknown) => input }]) => ({
+    method: 'POST',
+    path: `/api/${action}`,
+    body: schema,
+    bodyBytesMax: UPLOAD_BYTES_MAX,
+    async handle({ request, reply, body }) {
+      // The session may have ended during the upload.
+      const context = gate.contextOf(request.headers)
+      const who = { user: context.user, address: request.ip, action }
+      const result = await gate.audit.record(who, audited(body as never), () => run(context, body as never))
+      await context.watch.refresh()
+      return jsonResponse(reply, result ?? {})
+    },
+  }))
+}
+
+function downloadRoute(gate: Gate): ConsoleRoute {
+  return route({
+    method: 'GET',
+    path: '/api/download',
+    query: downloadQuery,
+    async handle({ user, query: { part, ...place }, reply }) {
+      const { record } = await gate.scanning(false, () => recordAt(user, place))
+      void asFile(reply, `${place.topic}-${place.partition}-${place.offset}.${part}`)
+      return new HttpResponse(200, record[part] ?? '')
+    },
+  })
+}
+
+function exportRoute(gate: Gate): ConsoleRoute {
+  const handle = async (call: HttpCall<CallContext, unknown, z.output<typeof exportQuery>>) => {
+    const { user: context, request, reply } = call
+    const { format, ...query } = call.query
     const end = new AbortController()
     const stop = () => end.abort()
     reply.raw.once('close', stop)
@@ -76,8 +103,8 @@ function addDownloads(server: FastifyInstance, gate: Gate): void {
     }
     const who = { user: context.user, address: request.ip, action: 'export-messages' }
     await gate.audit.record(who, query, () => gate.scanning(Boolean(query.filter), write))
-    return reply
-  })
+  }
+  return route({ method: 'GET', path: '/api/export', query: exportQuery, isStreaming: true, handle })
 }
 
 function asFile(reply: FastifyReply, name: string): FastifyReply {
@@ -85,6 +112,6 @@ function asFile(reply: FastifyReply, name: string): FastifyReply {
   return reply.type('application/octet-stream').header('content-disposition', disposition)
 }
 
-function sendJson(reply: FastifyReply, result: unknown): FastifyReply {
-  return sendText(reply.type('application/json; charset=utf-8'), JSON.stringify(result))
+function jsonResponse(reply: FastifyReply, result: unknown): HttpResponse {
+  return textResponse(reply, 'application/json; charset=utf-8', JSON.stringify(result))
 }

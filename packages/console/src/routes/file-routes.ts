@@ -1,5 +1,6 @@
 import { gzipSync } from 'node:zlib'
 import { type FastifyInstance, type FastifyReply, HttpError } from '@ottla/http-server'
+import { type Call, HttpResponse, mountApi } from '@ottla/http-server/api'
 import { asElement, firstView } from './first-view.ts'
 import type { Gate } from './gate.ts'
 
@@ -12,26 +13,28 @@ const mediaTypes: Readonly<Record<string, string>> = {
 
 const COMPRESSED_FROM = 1_500
 
-/** Sends text, compressed where that pays and the client takes it. */
-export function sendText(reply: FastifyReply, text: string, compressed?: Buffer): FastifyReply {
+/** A response with this text, compressed if that pays and the client accepts it. */
+export function textResponse(reply: FastifyReply, type: string, text: string, compressed?: Buffer): HttpResponse {
   const takesGzip = /\bgzip\b/.test(reply.request.headers['accept-encoding'] ?? '')
-  if (text.length < COMPRESSED_FROM || !takesGzip) return reply.send(text)
-  return reply.header('content-encoding', 'gzip').send(compressed ?? gzipSync(text))
+  if (text.length < COMPRESSED_FROM || !takesGzip) return new HttpResponse(200, text, type)
+  void reply.header('content-encoding', 'gzip')
+  return new HttpResponse(200, compressed ?? gzipSync(text), type)
 }
 
 /** Serves the bundle from memory. Every other path gets the page, which shows the view that the path names. */
 export function addFileRoutes(server: FastifyInstance, gate: Gate): void {
   const { 'index.html': page = '', ...assets } = gate.options.files
   const served = new Map(Object.entries(assets).map(([name, text]) => [name, { text, gzip: gzipSync(text) }]))
-  server.get<{ Params: { '*': string } }>('/*', async ({ params: { '*': path }, headers, url }, reply) => {
+  const handle = async ({ params: { '*': path = '' }, request: { headers, url }, reply }: Call) => {
     if (!/^(assets|api)\//.test(path)) {
       const view = await firstView(gate, headers, url)
-      return sendText(reply.type(mediaTypes.html!), view === undefined ? page : page + asElement(view))
+      return textResponse(reply, mediaTypes.html!, view === undefined ? page : page + asElement(view))
     }
     const file = served.get(path)
     if (file === undefined) throw new HttpError(404, 'There is no such file or call')
     // Their names change with their content.
     void reply.header('cache-control', 'public, max-age=31536000, immutable').header('vary', 'accept-encoding')
-    return sendText(reply.type(mediaTypes[path.split('.').at(-1)!]!), file.text, file.gzip)
-  })
+    return textResponse(reply, mediaTypes[path.split('.').at(-1)!]!, file.text, file.gzip)
+  }
+  mountApi(server, { routes: [{ method: 'GET', path: '/*', handle }], acceptsHead: true })
 }

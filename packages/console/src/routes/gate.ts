@@ -1,10 +1,10 @@
 import type { IncomingHttpHeaders } from 'node:http'
-import { HttpError } from '@ottla/http-server'
+import { HttpError, hostNameOf, isKnownHost, isSameOrigin } from '@ottla/http-server'
 import { isLoopback } from '@ottla/platform'
 import { Audit } from '../access/audit.ts'
 import { isSecret } from '../access/session.ts'
 import type { Sessions } from '../access/sessions.ts'
-import { cookieOf, isSameOrigin, requireKnownHost } from '../access/site.ts'
+import { cookieOf } from '../access/site.ts'
 import type { CallContext } from '../calls/call.ts'
 import type { ConsoleOptions } from '../console-options.ts'
 import { Masks } from '../messages/masks.ts'
@@ -20,6 +20,7 @@ export class Gate {
   readonly audit: Audit
   readonly isReadOnly: boolean
   readonly #publicUrl: URL | undefined
+  readonly #hosts: ReadonlySet<string>
   readonly #masks: Masks
   #scans = 0
   #filters = 0
@@ -30,12 +31,17 @@ export class Gate {
     this.audit = new Audit(options.platform)
     this.#masks = new Masks(options.masks ?? [])
     this.#publicUrl = options.publicUrl === undefined ? undefined : new URL(options.publicUrl)
+    this.#hosts = new Set([options.listener.host.toLowerCase(), this.#publicUrl?.hostname ?? 'localhost'])
     this.isReadOnly = options.isReadOnly ?? (!isLoopback(options.listener.host) || this.#publicUrl !== undefined)
   }
 
   /** Any site may link to a page. Only our own pages may call the API. */
   checkSite(headers: IncomingHttpHeaders, isApi: boolean): void {
-    requireKnownHost(headers, [this.options.listener.host.toLowerCase(), this.#publicUrl?.hostname ?? 'localhost'])
+    const { host = '' } = headers
+    if (!isKnownHost(host, this.#hosts)) {
+      const advice = 'start it with --public-url to use a host name'
+      throw new HttpError(421, `The console is not served as ${hostNameOf(host)}; ${advice}`)
+    }
     if (isApi && !this.isSameOrigin(headers)) throw new HttpError(403, 'The request comes from another site')
   }
 

@@ -1,5 +1,6 @@
 import type { IncomingHttpHeaders } from 'node:http'
 import type { FastifyInstance, FastifyReply } from '@ottla/http-server'
+import { type Call, HttpResponse, mountApi, type Route, route } from '@ottla/http-server/api'
 import { z } from 'zod'
 import { OidcFlow } from '../access/oidc.ts'
 import { SESSION_MS } from '../access/sessions.ts'
@@ -37,70 +38,82 @@ export function sessionInfo(gate: Gate, headers: IncomingHttpHeaders): SessionIn
 }
 
 export function addSignInRoutes(server: FastifyInstance, gate: Gate): void {
-  const { options, sessions, audit } = gate
-  const { signIn, platform } = options
+  const { signIn, platform } = gate.options
+  const routes: Route[] = [
+    { method: 'GET', path: '/api/session', handle: ({ request }) => sessionInfo(gate, request.headers) },
+    ...(signIn === undefined ? [] : sessionRoutes(gate)),
+    ...(signIn?.oidc === undefined ? [] : oidcRoutes(gate, new OidcFlow(signIn.oidc, platform.random))),
+  ]
+  mountApi(server, { routes, acceptsHead: true })
+}
 
-  server.get('/api/session', ({ headers }) => sessionInfo(gate, headers))
-  if (signIn === undefined) return
-
-  server.post('/api/sign-in', { bodyLimit: 16_384 }, async ({ body, ip }, reply) => {
-    const credentials = login.parse(body)
-    const user = credentials.username
-    const id = await audit.record({ user, address: ip, action: 'sign-in' }, {}, () => sessions.signIn(credentials))
-    setCookie(gate, reply, 'session', id, SESSION_MS)
+function sessionRoutes(gate: Gate): Route[] {
+  const { sessions, audit } = gate
+  const signIn = async ({ body, request, reply }: Call<unknown, z.output<typeof login>>) => {
+    const who = { user: body.username, address: request.ip, action: 'sign-in' }
+    setCookie(gate, reply, 'session', await audit.record(who, {}, () => sessions.signIn(body)), SESSION_MS)
     return {}
-  })
-
-  server.post('/api/sign-out', { bodyLimit: 1_024 }, async ({ headers }, reply) => {
+  }
+  const signOut = async ({ request: { headers }, reply }: Call) => {
     gate.requireToken(gate.contextOf(headers), headers['x-csrf-token'])
     await sessions.signOut(gate.sessionId(headers)!)
     setCookie(gate, reply, 'session', '', 0)
     return {}
-  })
-
-  if (signIn.oidc !== undefined) addOidcRoutes(server, gate, new OidcFlow(signIn.oidc, platform.random))
+  }
+  return [
+    route({ method: 'POST', path: '/api/sign-in', body: login, bodyBytesMax: 16_384, handle: signIn }),
+    { method: 'POST', path: '/api/sign-out', bodyBytesMax: 1_024, handle: signOut },
+  ]
 }
 
-function addOidcRoutes(server: FastifyInstance, gate: Gate, flow: OidcFlow): void {
+function oidcRoutes(gate: Gate, flow: OidcFlow): Route[] {
   const redirectUri = ({ request }: FastifyReply) => `${gate.originOf(request.headers)}/oidc/callback`
-  const orProblem = async (reply: FastifyReply, work: () => Promise<string>) => {
-    try {
-      return reply.redirect(await work())
-    } catch (error) {
+  const start = async (query: Record<string, unknown>, reply: FastifyReply) => {
+    const { url, verifier } = await flow.begin(redirectUri(reply))
+    const back = Buffer.from(String(query.next ?? '/').slice(0, 2_000)).toString('base64url')
+    setCookie(gate, reply, 'oidc', `${verifier}.${back}`, OIDC_WITHIN_MS)
+    return url
+  }
+  const finish = async (query: Record<string, unknown>, reply: FastifyReply) => {
+    const { headers, ip } = reply.request
+    const [verifier, back = ''] = cookieOf(headers, gate.cookieName(headers, 'oidc'))?.split('.') ?? []
+    setCookie(gate, reply, 'oidc', '', 0)
+    const grant = await flow.finish(query, verifier, redirectUri(reply))
+    const who = { user: grant.user, address: ip, action: 'sign-in' }
+    const id = await gate.audit.record(who, { by: 'oidc' }, () => gate.sessions.signInWith(grant))
+    setCookie(gate, reply, 'session', id, SESSION_MS)
+    // Only a path of ours, so that the console redirects to no other site.
+    const next = Buffer.from(back, 'base64url').toString()
+    return /^\/(?![/\\])[!-~]*$/.test(next) ? next : '/'
+  }
+  return [redirecting('/oidc/start', start), redirecting('/oidc/callback', finish)]
+}
+
+/** Redirects to the address that `work` returns, or to the page that shows its error. */
+function redirecting(
+  path: string,
+  work: (query: Record<string, unknown>, reply: FastifyReply) => Promise<string>,
+): Route {
+  const handle = async ({ query, reply }: Call) => {
+    const location = await work(query as Record<string, unknown>, reply).catch((error: unknown) => {
       const refusal = refusalOf(error)
       if (refusal === undefined) throw error
-      return reply.redirect(`/?${new URLSearchParams({ problem: refusal.message })}`)
-    }
+      return `/?${new URLSearchParams({ problem: refusal.message })}`
+    })
+    void reply.header('location', location)
+    return new HttpResponse(302)
   }
-
-  server.get<{ Querystring: { next?: unknown } }>('/oidc/start', ({ query: { next } }, reply) =>
-    orProblem(reply, async () => {
-      const { url, verifier } = await flow.begin(redirectUri(reply))
-      const back = Buffer.from(String(next ?? '/').slice(0, 2_000)).toString('base64url')
-      setCookie(gate, reply, 'oidc', `${verifier}.${back}`, OIDC_WITHIN_MS)
-      return url
-    }),
-  )
-
-  server.get<{ Querystring: Record<string, unknown> }>('/oidc/callback', ({ query, headers, ip }, reply) =>
-    orProblem(reply, async () => {
-      const [verifier, back = ''] = cookieOf(headers, gate.cookieName(headers, 'oidc'))?.split('.') ?? []
-      setCookie(gate, reply, 'oidc', '', 0)
-      const grant = await flow.finish(query, verifier, redirectUri(reply))
-      const who = { user: grant.user, address: ip, action: 'sign-in' }
-      const id = await gate.audit.record(who, { by: 'oidc' }, () => gate.sessions.signInWith(grant))
-      setCookie(gate, reply, 'session', id, SESSION_MS)
-      // Only a path of ours, so that the console redirects to no other site.
-      const next = Buffer.from(back, 'base64url').toString()
-      return /^\/(?![/\\])[!-~]*$/.test(next) ? next : '/'
-    }),
-  )
+  return { method: 'GET', path, handle }
 }
 
 function setCookie(gate: Gate, reply: FastifyReply, purpose: 'session' | 'oidc', value: string, ms: number): void {
   const { headers } = reply.request
-  // The identity provider sends the browser back from its own site, which Strict would leave without the cookie.
-  const rules = `Path=/; HttpOnly; SameSite=${purpose === 'oidc' ? 'Lax' : 'Strict'}; Max-Age=${ms / 1000}`
-  const secure = gate.originOf(headers).startsWith('https:') ? '; Secure' : ''
-  void reply.header('set-cookie', `${gate.cookieName(headers, purpose)}=${value}; ${rules}${secure}`)
+  void reply.setCookie(gate.cookieName(headers, purpose), value, {
+    path: '/',
+    httpOnly: true,
+    // The identity provider sends the browser back from its own site, which Strict would leave without the cookie.
+    sameSite: purpose === 'oidc' ? 'lax' : 'strict',
+    maxAge: ms / 1000,
+    secure: gate.originOf(headers).startsWith('https:'),
+  })
 }

@@ -1,5 +1,6 @@
-import { type FastifyInstance, HttpError, wantsWebSocket } from '@ottla/http-server'
-import { type WebSocket, WebSocketServer } from 'ws'
+import { type FastifyInstance, HttpError } from '@ottla/http-server'
+import { type Call, mountApi } from '@ottla/http-server/api'
+import { acceptWebSocket, closeWhenSilent, type WebSocket } from '@ottla/http-server/websocket'
 import { z } from 'zod'
 import type { CallContext } from '../calls/call.ts'
 import { type SearchEvent, searchPage, tail } from '../messages/search.ts'
@@ -29,33 +30,40 @@ const opening = z.object({
 /** The WebSockets at `/api/socket`: one for the live events of a page, and one for each search. */
 export class Sockets {
   readonly #gate: Gate
-  readonly #server = new WebSocketServer({ noServer: true, maxPayload: 1024 * 1024 })
+  readonly #open = new Set<WebSocket>()
+  #isStopped = false
 
   constructor(gate: Gate) {
     this.#gate = gate
   }
 
   addRoute(server: FastifyInstance): void {
-    server.get('/api/socket', ({ raw: request, headers }, reply) => {
-      const context = this.#gate.contextOf(headers)
-      if (!wantsWebSocket(request)) throw new HttpError(400, 'This address takes only WebSockets')
-      if (this.#server.clients.size >= SOCKETS_MAX) throw new HttpError(503, 'Too many pages are open')
-      reply.hijack().raw.detachSocket(request.socket)
-      this.#server.handleUpgrade(request, request.socket, Buffer.alloc(0), (opened) => this.#serve(opened, context))
+    const handle = ({ user, reply }: Call<CallContext>) => {
+      if (this.#open.size >= SOCKETS_MAX) throw new HttpError(503, 'Too many pages are open')
+      if (this.#isStopped) throw new HttpError(503, 'The console is stopping')
+      return acceptWebSocket(reply.raw, { messageBytesMax: 1024 * 1024 }, (socket) => this.#serve(socket, user))
+    }
+    mountApi(server, {
+      routes: [{ method: 'GET', path: '/api/socket', isStreaming: true, handle }],
+      authenticate: ({ headers }) => this.#gate.contextOf(headers),
+      acceptsHead: true,
     })
   }
 
   stop(): void {
-    for (const socket of this.#server.clients) socket.terminate()
-    this.#server.close()
+    this.#isStopped = true
+    for (const socket of this.#open) socket.terminate()
   }
 
   #serve(socket: WebSocket, context: CallContext): void {
     const closed = new AbortController()
     const { signal } = closed
+    this.#open.add(socket)
+    socket.once('close', () => this.#open.delete(socket))
     socket.on('error', () => socket.terminate()).once('close', () => closed.abort())
     context.ended.addEventListener('abort', () => socket.terminate(), { signal })
-    this.#closeWhenSilent(socket)
+    // A browser that has gone without closing would keep its search running.
+    closeWhenSilent(socket, this.#gate.options.platform.clock, PING_EVERY_MS)
     socket.once('message', (data) => {
       this.#answer(socket, context, String(data), signal).catch((error: unknown) => {
         if (signal.aborted || socket.readyState !== socket.OPEN) return
@@ -87,23 +95,6 @@ export class Sockets {
       await (query.from === 'live' ? tail(search) : searchPage(search)).finally(() => search.selection.close())
     })
     socket.close()
-  }
-
-  /** A browser that is gone without a word would keep its search running. */
-  #closeWhenSilent(socket: WebSocket): void {
-    const { clock } = this.#gate.options.platform
-    let hasAnswered = true
-    const check = () => {
-      if (!hasAnswered) return socket.terminate()
-      hasAnswered = false
-      socket.ping()
-      timer = clock.setTimer(PING_EVERY_MS, check)
-    }
-    let timer = clock.setTimer(PING_EVERY_MS, check)
-    socket.once('close', () => timer.cancel())
-    socket.on('pong', () => {
-      hasAnswered = true
-    })
   }
 }
 
