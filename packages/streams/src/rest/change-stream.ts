@@ -1,5 +1,6 @@
 import { PassThrough } from 'node:stream'
 import { HttpError } from '@ottla/http-server'
+import { formatEvent } from '@ottla/http-server/api'
 import type { Clock, Logger, Timer } from '@ottla/platform'
 import type { StateStore, StoreWatcher, StoreWrite } from '../state/state-store.ts'
 import { Windowed } from '../windowed.ts'
@@ -67,7 +68,7 @@ export class ChangeStream {
 
   end(reason: string): void {
     if (this.#ended.signal.aborted) return
-    this.body.end(`${this.#pending}event: end\ndata: ${JSON.stringify({ reason })}${EVENT_END}`)
+    this.body.end(this.#pending + formatEvent({ name: 'end', data: JSON.stringify({ reason }) }))
     this.#release()
   }
 
@@ -80,7 +81,7 @@ export class ChangeStream {
       // It runs inside the task, which must not fail because of a client.
       try {
         const write = read()
-        if (isWanted(write)) this.#send(`data: ${entryToJson(store, write)}${EVENT_END}`)
+        if (isWanted(write)) this.#send(formatEvent({ data: entryToJson(store, write) }))
       } catch (error) {
         this.#parts.logger.error({ store: store.name, error }, 'a change could not be converted to JSON')
         this.end('a change could not be converted to JSON')

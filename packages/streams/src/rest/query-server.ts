@@ -1,5 +1,7 @@
+import { pipeline } from 'node:stream'
 import { inspect } from 'node:util'
-import { type FastifyInstance, type FastifyReply, type FastifyRequest, HttpError, HttpServer } from '@ottla/http-server'
+import { type FastifyInstance, HttpError, HttpServer } from '@ottla/http-server'
+import { type Call, HttpResponse, mountApi, openEventStream, type Route } from '@ottla/http-server/api'
 import type { Endpoint, Logger } from '@ottla/platform'
 import { NodeClock, printLine } from '@ottla/platform/node'
 import type { KafkaStreams } from '../app/kafka-streams.ts'
@@ -22,7 +24,6 @@ const errorLogger: Pick<Logger, 'error'> = {
   error: (fields, message) => printLine('error', `${message}: ${inspect(fields)}`),
 }
 
-type Handler = (request: FastifyRequest, reply: FastifyReply) => unknown
 type Monitored = Pick<KafkaStreams, 'report' | 'metrics'>
 
 /**
@@ -83,56 +84,46 @@ export class QueryServer {
 
   #addRoutes(http: FastifyInstance, monitored: Monitored | undefined): void {
     const { router } = this.#parts
-    const page = async (request: FastifyRequest) =>
-      router.read(await parseRequest(this.#storeOf(request), request, 'entries'))
-    const entries: Handler = async (request, reply) => {
-      const json = pageToJson(await page(request))
-      return reply.type('application/json').send(json)
-    }
-    const routes: Record<string, Handler> = {
-      '/stores': () => [...this.#stores.values()].map(({ name, kind }) => ({ name, kind })),
-      '/stores/:store/hosts': (request) =>
-        metadataForStore(router.view, this.#storeOf(request).name).map(({ hostInfo }) => hostInfo),
-      '/stores/:store/entries': entries,
-      '/stores/:store/entries/:key': entries,
-      '/stores/:store/changes': (request, reply) => this.#streamChanges(request, reply),
-      '/stores/:store/page': page,
-      ...(monitored !== undefined && monitoringRoutes(monitored)),
-    }
-    for (const [path, handler] of Object.entries(routes)) {
-      http.get(path, { exposeHeadRoute: false }, (request, reply) => this.#handle(handler, request, reply))
-    }
-  }
-
-  async #handle(handler: Handler, request: FastifyRequest, reply: FastifyReply): Promise<unknown> {
     const { authorize } = this.#options
-    const { store } = request.params as { store?: string }
-    if (authorize !== undefined && !(await authorize({ store, headers: request.headers }))) {
-      throw new HttpError(403, 'the request is not authorized')
-    }
-    try {
-      return await handler(request, reply)
-    } catch (error) {
-      throw error instanceof QueryError ? new HttpError(503, error.message, { cause: error }) : error
-    }
+    const page = async (call: Call) => router.read(await parseRequest(this.#storeOf(call), call, 'entries'))
+    const entries = async (call: Call) => new HttpResponse(200, pageToJson(await page(call)), 'application/json')
+    mountApi(http, {
+      routes: [
+        get('/stores', () => [...this.#stores.values()].map(({ name, kind }) => ({ name, kind }))),
+        get('/stores/{store}/hosts', (call) =>
+          metadataForStore(router.view, this.#storeOf(call).name).map(({ hostInfo }) => hostInfo),
+        ),
+        get('/stores/{store}/entries', entries),
+        get('/stores/{store}/entries/{key}', entries),
+        { ...get('/stores/{store}/changes', (call) => this.#streamChanges(call)), isStreaming: true },
+        get('/stores/{store}/page', page),
+        ...(monitored === undefined ? [] : monitoringRoutes(monitored)),
+      ],
+      async authenticate({ params, headers }) {
+        const { store } = params as { store?: string }
+        if (authorize !== undefined && !(await authorize({ store, headers })))
+          throw new HttpError(403, 'the request is not authorized')
+      },
+      errors: {
+        explain: (cause) => (cause instanceof QueryError ? new HttpError(503, cause.message, { cause }) : undefined),
+      },
+    })
   }
 
-  async #streamChanges(request: FastifyRequest, reply: FastifyReply): Promise<unknown> {
-    const parsed = await parseRequest(this.#storeOf(request), request, 'changes')
+  async #streamChanges(call: Call): Promise<void> {
+    const parsed = await parseRequest(this.#storeOf(call), call, 'changes')
     if (this.#streams.size >= CHANGE_STREAMS_MAX)
       throw new HttpError(503, `${CHANGE_STREAMS_MAX} change streams are already open`)
     const stream = new ChangeStream(this.#parts, parsed)
     this.#streams.add(stream)
     stream.body.on('close', () => this.#streams.delete(stream))
     await stream.open()
-    return reply
-      .type('text/event-stream')
-      .headers({ 'cache-control': 'no-store', connection: 'close' })
-      .send(stream.body)
+    openEventStream(call.reply.raw)
+    // If one side closes early, the pipeline destroys the other, and nothing is left to do.
+    pipeline(stream.body, call.reply.raw, () => undefined)
   }
 
-  #storeOf(request: FastifyRequest): PublishedStore {
-    const { store: name } = request.params as { store: string }
+  #storeOf({ params: { store: name = '' } }: Call): PublishedStore {
     const store = this.#stores.get(name)
     if (store === undefined) throw new HttpError(404, `the store ${name} is not served`)
     return store
@@ -144,11 +135,15 @@ function requireMonitored(app: Queryable): Monitored {
   throw new StreamsError('config', 'monitoring: only a KafkaStreams has a report and metrics')
 }
 
-function monitoringRoutes(app: Monitored): Record<string, Handler> {
-  return {
-    '/report': () => app.report(),
-    '/metrics': (_request, reply) => reply.type('text/plain; version=0.0.4').send(toPrometheus(app.metrics())),
-  }
+function monitoringRoutes(app: Monitored): Route[] {
+  return [
+    get('/report', () => app.report()),
+    get('/metrics', () => new HttpResponse(200, toPrometheus(app.metrics()), 'text/plain; version=0.0.4')),
+  ]
+}
+
+function get(path: string, handle: Route['handle']): Route {
+  return { method: 'GET', path, handle }
 }
 
 function publish({ topology, applicationId }: InstanceView, name: string, served: ServedStore): PublishedStore {

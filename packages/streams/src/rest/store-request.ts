@@ -1,5 +1,6 @@
 import type { IncomingHttpHeaders } from 'node:http'
-import { type FastifyRequest, HttpError } from '@ottla/http-server'
+import { HttpError } from '@ottla/http-server'
+import type { Call } from '@ottla/http-server/api'
 import type { KeyRange, TimeRange } from '../query/queries.ts'
 import type { RowKey } from '../state/rows.ts'
 import { rowKeyOf } from '../state/serde-store.ts'
@@ -39,10 +40,10 @@ const parametersByKind = {
 
 export async function parseRequest(
   store: PublishedStore,
-  request: FastifyRequest,
+  call: Call,
   route: 'entries' | 'changes',
 ): Promise<StoreRequest> {
-  const parameters = parametersOf(request, route === 'changes' ? CHANGE_PARAMETERS : parametersByKind[store.kind])
+  const parameters = parametersOf(call, route === 'changes' ? CHANGE_PARAMETERS : parametersByKind[store.kind])
   const [fromMs, toMs, asOf] = ['from', 'to', 'asOf'].map((name) => parseTime(name, parameters[name]))
   if (fromMs !== undefined && toMs !== undefined && fromMs > toMs) throw new HttpError(400, 'from is later than to')
   if (parameters.key !== undefined && (parameters.lower ?? parameters.upper) !== undefined) {
@@ -63,7 +64,7 @@ export async function parseRequest(
     isStale: parseChoice('stale', parameters.stale, ['true', 'false']) === 'true',
     partitions: parameters.partitions?.split(',').map((text) => parseWhole('partitions', text)),
     parameters,
-    headers: request.headers,
+    headers: call.request.headers,
   }
 }
 
@@ -71,14 +72,14 @@ export function keyBytesOf(store: PublishedStore, key: unknown): RowKey {
   return rowKeyOf(store.key, key, store.topic)
 }
 
-function parametersOf({ query, params }: FastifyRequest, known: readonly string[]): Record<string, string> {
+function parametersOf({ query, params }: Call, known: readonly string[]): Record<string, string> {
   const parameters: Record<string, string> = {}
   for (const [name, value] of Object.entries(query as object)) {
     if (!known.includes(name)) throw new HttpError(400, `${name} is not one of the parameters ${known.join(', ')}`)
     if (typeof value !== 'string') throw new HttpError(400, `the parameter ${name} is given more than once`)
     parameters[name] = value
   }
-  const { key } = params as { key?: string }
+  const { key } = params
   return key === undefined ? parameters : { ...parameters, key }
 }
 
