@@ -1,6 +1,6 @@
-import { createHash } from 'node:crypto'
 import { type Client, type ClientOptions, connect, settingsByOwner } from '@ottla/client'
 import { HttpError } from '@ottla/http-server'
+import { LoginCache } from '@ottla/http-server/api'
 import type { Clock } from '@ottla/platform'
 import { KafkaError } from '@ottla/protocol'
 import { loginsOf, passwordMechanisms } from '@ottla/rest-proxy'
@@ -8,7 +8,6 @@ import type { BrokerAccess } from './companion.ts'
 
 /** How long a changed password or a deleted user may go unnoticed. */
 const VALID_MS = 10_000
-const LOGINS_KEPT = 1_000
 const LOGINS_AT_ONCE = 100
 const LOGIN_WITHIN_MS = 10_000
 
@@ -16,10 +15,8 @@ const LOGIN_WITHIN_MS = 10_000
 export class BrokerLogins<User> {
   readonly #connection: ClientOptions
   readonly #access: BrokerAccess
-  readonly #clock: Clock
   readonly #describe: (client: Client, authorization: string) => User | Promise<User>
-  readonly #accepted = new Map<string, { readonly user: User; readonly untilMs: number }>()
-  readonly #inFlight = new Map<string, Promise<User | undefined>>()
+  readonly #cache: LoginCache<User | undefined>
 
   /** `describe` is called with a client that has logged in as the user. Its result is cached with the login. */
   constructor(
@@ -34,37 +31,24 @@ export class BrokerLogins<User> {
       openTelemetry: false,
     }
     this.#access = access
-    this.#clock = clock
+    const error = () => new HttpError(429, `${LOGINS_AT_ONCE} logins are being checked already; try again`)
+    this.#cache = new LoginCache({ expiry: { clock, afterMs: VALID_MS }, limit: { checksMax: LOGINS_AT_ONCE, error } })
     this.#describe = describe
   }
 
   /** Resolves to `undefined` if the broker rejects the login, and rejects with an `HttpError` if it cannot be checked. */
   async verify(authorization: string | undefined): Promise<User | undefined> {
     if (authorization === undefined) return undefined
-    const key = createHash('sha256').update(authorization).digest('base64')
-    const accepted = this.#accepted.get(key)
-    if (accepted !== undefined && this.#clock.monotonicMs() < accepted.untilMs) return accepted.user
-    let login = this.#inFlight.get(key)
-    if (login === undefined) {
-      if (this.#inFlight.size >= LOGINS_AT_ONCE)
-        throw new HttpError(429, `${LOGINS_AT_ONCE} logins are being checked already; try again`)
-      login = this.#logIn(key, authorization).finally(() => this.#inFlight.delete(key))
-      this.#inFlight.set(key, login)
-    }
-    return login
+    return this.#cache.verify(authorization, () => this.#logIn(authorization))
   }
 
-  async #logIn(key: string, authorization: string): Promise<User | undefined> {
-    this.#accepted.delete(key)
+  async #logIn(authorization: string): Promise<User | undefined> {
     const mechanisms = passwordMechanisms.filter((name) => this.#access.saslMechanisms.includes(name))
     for (const sasl of loginsOf(authorization, mechanisms)) {
       let client: Client | undefined
       try {
         client = await connect({ ...this.#connection, sasl })
-        const user = await this.#describe(client, authorization)
-        if (this.#accepted.size >= LOGINS_KEPT) this.#accepted.delete(this.#accepted.keys().next().value!)
-        this.#accepted.set(key, { user, untilMs: this.#clock.monotonicMs() + VALID_MS })
-        return user
+        return await this.#describe(client, authorization)
       } catch (cause) {
         if (cause instanceof KafkaError && /SASL/.test(cause.errorName)) continue
         throw new HttpError(503, `The broker could not check the login: ${(cause as Error).message}`, { cause })

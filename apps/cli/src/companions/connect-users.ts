@@ -1,5 +1,6 @@
 import type { WorkerOptions } from '@ottla/connect/worker'
 import { HttpError } from '@ottla/http-server'
+import { unauthorized } from '@ottla/http-server/api'
 import type { Clock } from '@ottla/platform'
 import { BrokerLogins } from './broker-logins.ts'
 import type { BrokerAccess } from './companion.ts'
@@ -9,13 +10,13 @@ export function authenticateBrokerUsers(access: BrokerAccess, clock: Clock): Wor
   const logins = new BrokerLogins(access, clock, async ({ admin }) => {
     return (await admin.cluster.describe({ includeAuthorizedOperations: true })).authorizedOperations ?? []
   })
-  return async ({ method, headers, routeOptions }, reply) => {
+  return async ({ method, headers, routeOptions }) => {
     // Probes have no login, and the response shows nothing about connectors.
     if (routeOptions.url === '/health') return
     const operations = await logins.verify(headers.authorization)
     if (operations === undefined) {
-      reply.header('www-authenticate', 'Basic realm="Kafka Connect"')
-      throw new HttpError(401, 'Log in as a Kafka user, with Basic or Bearer in the Authorization header')
+      const message = 'Log in as a Kafka user, with Basic or Bearer in the Authorization header'
+      throw unauthorized(message, 'Basic realm="Kafka Connect"')
     }
     const isRead = method === 'GET' || method === 'HEAD'
     if (!operations.includes(isRead ? 'describe-configs' : 'alter-configs')) {

@@ -1,4 +1,5 @@
 import { createHash, randomBytes, timingSafeEqual } from 'node:crypto'
+import { parseAuthorization } from '@ottla/http-server/api'
 import type { SchemaRegistryServerOptions } from '@ottla/schema-registry'
 import type { Permissions } from '@ottla/security/acl'
 import { BrokerLogins } from './broker-logins.ts'
@@ -33,9 +34,10 @@ function digestOf(header: string): Buffer {
 
 /** The broker has accepted the header, so a token in it is a JWT with a valid signature. */
 export function parseUsername(authorization: string, userClaim: string): string {
-  const [scheme = '', credentials = ''] = authorization.trim().split(/ +/)
-  if (scheme.toLowerCase() === 'basic') return Buffer.from(credentials, 'base64').toString().split(':', 1)[0]!
-  const username: unknown = JSON.parse(Buffer.from(credentials.split('.')[1] ?? '', 'base64url').toString())[userClaim]
+  const credentials = parseAuthorization(authorization)
+  if (credentials?.scheme === 'basic') return credentials.username
+  const payload = credentials?.token.split('.')[1] ?? ''
+  const username: unknown = JSON.parse(Buffer.from(payload, 'base64url').toString())[userClaim]
   if (typeof username !== 'string') throw new Error(`the token has no claim ${userClaim} that names the user`)
   return username
 }
