@@ -10,7 +10,7 @@ import {
   topicDefinition,
 } from './definitions.ts'
 import { nearestOf } from './known-names.ts'
-import { parseConnectionOverrides } from './listeners.ts'
+import { parseConnectionOverrides, splitList } from './listeners.ts'
 import { openListeners, openListenersProblem } from './open-listeners.ts'
 import { hasReference } from './references.ts'
 import { groupRuleProblem, tieringChangeProblem, topicRuleProblem } from './resource-rules.ts'
@@ -123,17 +123,10 @@ function textAfter(target: ConfigTarget, { name, operation, value }: ConfigOpera
     return invalidConfig(`${isAppend ? 'APPEND' : 'SUBTRACT'} needs a list, and ${name} is not a list.`)
   }
   // An unset list starts from Kafka's default, even where the file of a broker sets another.
-  const elements = listOf(target.current.get(name) ?? settingOf(target.scope, name)?.type.defaultText ?? '')
-  const named = new Set(listOf(value))
+  const elements = splitList(target.current.get(name) ?? settingOf(target.scope, name)?.type.defaultText ?? '')
+  const named = new Set(splitList(value))
   const kept = isAppend ? elements : elements.filter((element) => !named.has(element))
   return isAppend ? [...new Set([...kept, ...named])].join(',') : kept.join(',')
-}
-
-function listOf(text: string): string[] {
-  return text
-    .split(',')
-    .map((element) => element.trim())
-    .filter((element) => element !== '')
 }
 
 function checked(target: ConfigTarget, after: SettingTexts, touched: readonly string[]): ConfigOutcome {
@@ -239,7 +232,7 @@ function brokerProblem(
 function brokerRuleProblem(name: string, text: string, { logDirs, logDirPaths }: BrokerConfig): string | undefined {
   if (name === 'cordoned.log.dirs')
     return cordonProblems(
-      listOf(text).map((folder) => logDirPaths.get(folder) ?? folder),
+      splitList(text).map((folder) => logDirPaths.get(folder) ?? folder),
       logDirs,
     )[0]
   if (name !== 'max.connections.per.ip.overrides') return undefined

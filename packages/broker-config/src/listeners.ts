@@ -107,7 +107,7 @@ export function formatListener({ name, host, port }: { name: string; host: strin
   return `${name}://${host.includes(':') ? `[${host}]` : host}:${port}`
 }
 
-function splitList(text: string): string[] {
+export function splitList(text: string): string[] {
   return text
     .split(',')
     .map((part) => part.trim())

@@ -54,6 +54,7 @@ export {
   ELR_VERSION,
   type FeatureRange,
   type Features,
+  featureEntries,
   groupVersionOf,
   hasControllerRegistration,
   hasCordonedDirectories,

@@ -33,5 +33,14 @@ export { murmur2, partitionForKey } from './murmur2.ts'
 export { Reader } from './reader.ts'
 export { isOverlongString, isShortenedString, STRING_BYTES_MAX, shortenString } from './string-limit.ts'
 export type { UnknownTag } from './unknown-tag.ts'
-export { isUuid, METADATA_TOPIC_ID, UUID_BYTES, type Uuid, uuidFromBytes, uuidToBytes, ZERO_UUID } from './uuid.ts'
+export {
+  isUuid,
+  METADATA_TOPIC_ID,
+  newUuid,
+  UUID_BYTES,
+  type Uuid,
+  uuidFromBytes,
+  uuidToBytes,
+  ZERO_UUID,
+} from './uuid.ts'
 export { MessageTooLargeError, Writer } from './writer.ts'

@@ -11,7 +11,7 @@ export type { LogConfig, StorageConfig } from './config.ts'
 export { DEFAULT_LOG_CONFIG, DEFAULT_STORAGE_CONFIG } from './config.ts'
 export type { StorageErrorKind } from './errors.ts'
 export { StorageError, storageErrorNames, storageErrorOf } from './errors.ts'
-export { readTextFile, replaceFile } from './files/atomic-file.ts'
+export { readFileIfExists, readTextFile, replaceFile } from './files/atomic-file.ts'
 export type { EpochEntry } from './files/checkpoint.ts'
 export {
   keepReceivedSnapshot,
@@ -39,4 +39,5 @@ export {
   ReadResult,
   type TimestampedOffset,
 } from './partition/read.ts'
+export { partitionKey } from './partition-key.ts'
 export { IN_OPEN_TRANSACTION, NO_GUARD, type VerifiedProducer } from './producers/verification-guards.ts'

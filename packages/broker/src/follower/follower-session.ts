@@ -1,5 +1,6 @@
 import type { MessageInput, Uuid } from '@ottla/protocol'
 import type { FetchRequest } from '@ottla/protocol/messages'
+import { partitionKey } from '@ottla/storage'
 import type { FollowedPartition } from './followed-partition.ts'
 
 type SessionFields = Pick<MessageInput<FetchRequest>, 'sessionId' | 'sessionEpoch' | 'topics' | 'forgottenTopicsData'>
@@ -31,7 +32,7 @@ export class FollowerSession {
   }
 
   add(followed: FollowedPartition): void {
-    const key = keyOf(followed.topicId, followed.partition.partition)
+    const key = partitionKey(followed.topicId, followed.partition.partition)
     const before = this.#partitions.get(key)
     if (before !== undefined) this.#changed.delete(before)
     this.#partitions.set(key, followed)
@@ -40,7 +41,7 @@ export class FollowerSession {
   }
 
   remove(followed: FollowedPartition): void {
-    const key = keyOf(followed.topicId, followed.partition.partition)
+    const key = partitionKey(followed.topicId, followed.partition.partition)
     if (this.#partitions.get(key) !== followed) return
     this.#partitions.delete(key)
     this.#changed.delete(followed)
@@ -50,7 +51,7 @@ export class FollowerSession {
 
   /** Its log ends elsewhere than the leader has been told. */
   moved(followed: FollowedPartition): void {
-    if (this.#partitions.get(keyOf(followed.topicId, followed.partition.partition)) === followed) {
+    if (this.#partitions.get(partitionKey(followed.topicId, followed.partition.partition)) === followed) {
       this.#changed.add(followed)
     }
   }
@@ -79,7 +80,7 @@ export class FollowerSession {
 
   /** The partition as it was in the last request; `undefined` where it has gone since. */
   asked(topicId: Uuid, partition: number): FollowedPartition | undefined {
-    const key = keyOf(topicId, partition)
+    const key = partitionKey(topicId, partition)
     const told = this.#told.get(key)
     return told !== undefined && this.#partitions.get(key) === told ? told : undefined
   }
@@ -89,7 +90,7 @@ export class FollowerSession {
    * replica would not get the last records.
    */
   missed(topicId: Uuid, partition: number): void {
-    this.#missed.add(keyOf(topicId, partition))
+    this.#missed.add(partitionKey(topicId, partition))
   }
 
   /** The leader has answered; without a session the next request is a full one again. */
@@ -109,7 +110,7 @@ export class FollowerSession {
       topicId,
       partitions: all.map((followed) => {
         const { log, partition, leaderEpoch } = followed
-        this.#told.set(keyOf(topicId, partition.partition), followed)
+        this.#told.set(partitionKey(topicId, partition.partition), followed)
         return {
           partition: partition.partition,
           currentLeaderEpoch: leaderEpoch,
@@ -131,10 +132,6 @@ function grouped(partitions: Iterable<FollowedPartition>): [Uuid, FollowedPartit
     else known.push(followed)
   }
   return [...byTopic]
-}
-
-function keyOf(topicId: Uuid, partition: number): string {
-  return `${topicId}/${partition}`
 }
 
 const NO_SESSION = 0

@@ -11,9 +11,8 @@ import {
   type MetadataImage,
 } from '@ottla/metadata'
 import { once, type Part } from '@ottla/platform'
-import type { Uuid } from '@ottla/protocol'
+import { newUuid, type Uuid } from '@ottla/protocol'
 import type { LogManager } from '@ottla/storage'
-import { newUuid } from '@ottla/storage/format'
 import type { BrokerServices } from '../access/broker-services.ts'
 import { Coordinators } from '../coordinator/coordinators.ts'
 import { ProducerIds } from '../coordinator/producer-ids.ts'

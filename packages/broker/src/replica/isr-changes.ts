@@ -3,6 +3,7 @@ import type { MetadataImage } from '@ottla/metadata'
 import { type Clock, type Logger, rateLimited, type Timer } from '@ottla/platform'
 import { type ErrorName, errorNameOf, KafkaError, type Uuid } from '@ottla/protocol'
 import { type AlterPartitionRequest, alterPartitionRequest } from '@ottla/protocol/messages'
+import { partitionKey } from '@ottla/storage'
 import type { IsrProposal } from './leader-state.ts'
 import type { InSyncReplicas, IsrProposer, Partition } from './partition.ts'
 import type { ReplicationCounters } from './replication-metrics.ts'
@@ -112,7 +113,7 @@ export class IsrChanges implements InSyncReplicas {
       answers = new Map(
         topics.flatMap(({ topicId, partitions }) =>
           partitions.map(({ partitionIndex, errorCode, partitionEpoch }) => [
-            keyOf(topicId, partitionIndex),
+            partitionKey(topicId, partitionIndex),
             { errorName: errorNameOf(errorCode), partitionEpoch },
           ]),
         ),
@@ -125,7 +126,7 @@ export class IsrChanges implements InSyncReplicas {
     let isDone = true
     const changed: string[] = []
     for (const [partition, proposal] of asked) {
-      const answer = answers.get(keyOf(partition.topicId, partition.partition))
+      const answer = answers.get(partitionKey(partition.topicId, partition.partition))
       if (answer?.errorName === 'NONE') changed.push(toldOf(partition, proposal))
       if (!this.#settle(partition, proposal, answer)) isDone = false
     }
@@ -180,10 +181,6 @@ function topicsOf(asked: ReadonlyMap<IsrProposer, IsrProposal>, leaderId: number
 /** As in `orders-3: 1 2`. */
 function toldOf({ topic, partition }: IsrProposer, { isr }: IsrProposal): string {
   return `${topic}-${partition}: ${isr.map(({ brokerId }) => brokerId).join(' ')}`
-}
-
-function keyOf(topicId: Uuid, partition: number): string {
-  return `${topicId}/${partition}`
 }
 
 const OUTDATED: readonly ErrorName[] = [

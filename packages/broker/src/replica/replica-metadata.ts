@@ -9,7 +9,7 @@ import {
 } from '@ottla/metadata'
 import { type Clock, type Logger, rateLimited } from '@ottla/platform'
 import { METADATA_TOPIC_ID, type Uuid, ZERO_UUID } from '@ottla/protocol'
-import { type LogManager, StorageError } from '@ottla/storage'
+import { type LogManager, partitionKey, StorageError } from '@ottla/storage'
 import type { Followers } from './followers.ts'
 import type { LocalReplicas } from './local-replicas.ts'
 import { logConfigOf, topicConfigIn } from './log-config.ts'
@@ -57,7 +57,7 @@ export class ReplicaMetadata {
     for (const topic of image.topicsById.values()) {
       const config = this.#topicConfig(image, topic.name)
       for (const [number, partition] of topic.partitions.entries()) {
-        if (partition.replicas.includes(this.#options.brokerId)) this.#known.add(keyOf(topic.id, number))
+        if (partition.replicas.includes(this.#options.brokerId)) this.#known.add(partitionKey(topic.id, number))
         work.push(this.#applyPartition(topic, number, partition, config))
       }
     }
@@ -73,7 +73,7 @@ export class ReplicaMetadata {
   /** Only those that are not there have to be remembered as such that were made before. */
   #forgetFound(): void {
     for (const partition of this.#options.replicas.partitions()) {
-      this.#known.delete(keyOf(partition.topicId, partition.partition))
+      this.#known.delete(partitionKey(partition.topicId, partition.partition))
     }
   }
 
@@ -142,10 +142,10 @@ export class ReplicaMetadata {
         partition: number,
         config: logConfigOf(config),
         ...(hasDirectory ? { directoryId } : {}),
-        isKnown: this.#known.has(keyOf(topic.id, number)),
+        isKnown: this.#known.has(partitionKey(topic.id, number)),
       })
       replicas.removeOffline(topic.id, number)
-      this.#resignedEpochs.delete(keyOf(topic.id, number))
+      this.#resignedEpochs.delete(partitionKey(topic.id, number))
       const partition = new Partition({ log, brokerId, clock, image, settings: config, inSync })
       replicas.add(partition)
       followers.follow(partition)
@@ -172,7 +172,7 @@ export class ReplicaMetadata {
     const { brokerId, inSync } = this.#options
     const others = isr.filter((id) => id !== brokerId)
     if (leader !== brokerId || others.length < minInsyncReplicas) return
-    const key = keyOf(topicId, partition)
+    const key = partitionKey(topicId, partition)
     if (this.#resignedEpochs.get(key) === partitionEpoch) return
     this.#resignedEpochs.set(key, partitionEpoch)
     const isOpen = () => this.#image?.topicsById.get(topicId)?.partitions[partition]?.partitionEpoch === partitionEpoch
@@ -196,8 +196,8 @@ export class ReplicaMetadata {
     const partition = replicas.get(topicId, number)
     if (partition !== undefined) await followers.leave(partition)
     replicas.remove(topicId, number)
-    this.#known.delete(keyOf(topicId, number))
-    this.#resignedEpochs.delete(keyOf(topicId, number))
+    this.#known.delete(partitionKey(topicId, number))
+    this.#resignedEpochs.delete(partitionKey(topicId, number))
     try {
       await logs.deleteLog(topicId, number)
     } catch (error) {
@@ -247,10 +247,6 @@ export function topicIdOfReplica(
   const known = partition!.directories[index]
   const isElsewhere = known !== undefined && known !== folder.directoryId && folder.ownIds.includes(known)
   return isElsewhere ? undefined : topic!.id
-}
-
-function keyOf(topicId: Uuid, partition: number): string {
-  return `${topicId} ${partition}`
 }
 
 /** How long after a failure for want of room the log is tried again. */

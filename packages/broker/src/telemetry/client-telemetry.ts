@@ -1,9 +1,16 @@
 import type { MetadataImage } from '@ottla/metadata'
 import { counter, defineMetrics, gauge, type Platform, RecentMap } from '@ottla/platform'
-import { crc32c, KafkaError, METADATA_TOPIC_ID, type MessageInput, type Uuid, ZERO_UUID } from '@ottla/protocol'
+import {
+  crc32c,
+  KafkaError,
+  METADATA_TOPIC_ID,
+  type MessageInput,
+  newUuid,
+  type Uuid,
+  ZERO_UUID,
+} from '@ottla/protocol'
 import { compressionById, compressionIds, DecompressionError, decompress } from '@ottla/protocol/compression'
 import type { GetTelemetrySubscriptionsResponse, PushTelemetryRequest } from '@ottla/protocol/messages'
-import { newUuid } from '@ottla/storage/format'
 import { type ClientProperties, Subscriptions, type WantedMetrics } from './subscriptions.ts'
 import type { TelemetrySink } from './telemetry-sink.ts'
 

@@ -1,9 +1,11 @@
 import {
   type EndpointImage,
+  featureEntries,
   hasCordonedDirectories,
   hasDirectories,
   imageWhere,
   type MetadataPublisher,
+  supportedFeatures,
 } from '@ottla/metadata'
 import { type Clock, type Logger, rateLimited, type Timer } from '@ottla/platform'
 import { type ErrorName, KafkaError, type Uuid } from '@ottla/protocol'
@@ -13,7 +15,6 @@ import {
   brokerRegistrationRequest,
 } from '@ottla/protocol/messages'
 import { type Controller, NODE_CONTEXT } from '../api/controller.ts'
-import { featureRanges } from '../operations/brokers.ts'
 
 export interface BrokerLifecycleOptions {
   readonly controller: Controller
@@ -120,7 +121,7 @@ async function register(options: BrokerLifecycleOptions, deadlineMs?: number): P
         port,
         securityProtocol,
       })),
-      features: featureRanges(),
+      features: featureEntries(supportedFeatures),
       rack: options.rack,
       logDirs: options.directoryIds,
       previousBrokerEpoch: options.previousBrokerEpoch,

@@ -1,6 +1,6 @@
 import { type MetadataRecord, metadataRecord } from '@ottla/metadata'
 import { once } from '@ottla/platform'
-import { errorCodes, KafkaError, type Uuid } from '@ottla/protocol'
+import { errorCodes, KafkaError, newUuid, type Uuid } from '@ottla/protocol'
 import type {
   CreateAclsRequest,
   CreateAclsResponse,
@@ -20,7 +20,6 @@ import {
   resourceTypes,
   ruleOperations,
 } from '@ottla/security/acl'
-import { newUuid } from '@ottla/storage/format'
 import { aclKey } from './acl-index.ts'
 import { type ControllerState, type Outcome, RECORDS_PER_REQUEST_MAX, requestOutcome } from './operation.ts'
 

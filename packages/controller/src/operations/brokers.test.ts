@@ -1,3 +1,4 @@
+import { featureEntries, supportedFeatures } from '@ottla/metadata'
 import { errorCodes } from '@ottla/protocol'
 import {
   brokerHeartbeatRequest,
@@ -15,14 +16,7 @@ import {
   summary,
   TestState,
 } from '../testing/test-state.ts'
-import {
-  brokerHeartbeat,
-  featureRanges,
-  fenceSilentBroker,
-  registerBroker,
-  registerController,
-  unregisterBroker,
-} from './brokers.ts'
+import { brokerHeartbeat, fenceSilentBroker, registerBroker, registerController, unregisterBroker } from './brokers.ts'
 import { createTopics } from './topics.ts'
 
 type Registration = Parameters<typeof brokerRegistrationRequest.create>[0]
@@ -34,7 +28,7 @@ const registration = (fields: Registration = {}) =>
     clusterId: CLUSTER_ID,
     incarnationId: incarnation(9),
     listeners: [{ name: 'PLAINTEXT', host: 'localhost', port: 9092, securityProtocol: 0 }],
-    features: featureRanges(),
+    features: featureEntries(supportedFeatures),
     logDirs: [directory(1)],
     ...fields,
   })

@@ -1,6 +1,7 @@
 import {
   type BrokerImage,
   type EndpointImage,
+  featureEntries,
   hasControllerRegistration,
   hasCordonedDirectories,
   hasDirectories,
@@ -344,7 +345,7 @@ export function registerController(
 export function registrationRequest(registration: ControllerRegistration): ControllerRegistrationRequest {
   const { endpoints, ...who } = registration
   const listeners = endpoints.map((endpoint) => ({ ...endpoint }))
-  return controllerRegistrationRequest.create({ ...who, listeners, features: featureRanges() })
+  return controllerRegistrationRequest.create({ ...who, listeners, features: featureEntries(supportedFeatures) })
 }
 
 /** The registration of the active controller, which has no other to ask. */
@@ -353,15 +354,6 @@ export function controllerRecord(registration: ControllerRegistration): Metadata
     controllerId: registration.controllerId,
     incarnationId: registration.incarnationId,
     endPoints: registration.endpoints.map((endpoint) => ({ ...endpoint })),
-    features: featureRanges(),
+    features: featureEntries(supportedFeatures),
   })
-}
-
-/** The levels that this version can run at, as registrations say them. */
-export function featureRanges(): { name: string; minSupportedVersion: number; maxSupportedVersion: number }[] {
-  return [...supportedFeatures].map(([name, { min, max }]) => ({
-    name,
-    minSupportedVersion: min,
-    maxSupportedVersion: max,
-  }))
 }

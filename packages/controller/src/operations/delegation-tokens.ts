@@ -14,7 +14,7 @@ import {
   tokenHmac,
 } from '@ottla/metadata'
 import type { Clock } from '@ottla/platform'
-import { KafkaError } from '@ottla/protocol'
+import { KafkaError, newUuid } from '@ottla/protocol'
 import type {
   CreateDelegationTokenRequest,
   CreateDelegationTokenResponse,
@@ -23,7 +23,6 @@ import type {
   RenewDelegationTokenRequest,
   RenewDelegationTokenResponse,
 } from '@ottla/protocol/messages'
-import { newUuid } from '@ottla/storage/format'
 import { type ControllerState, type Outcome, RECORDS_PER_REQUEST_MAX } from './operation.ts'
 
 interface Caller {

@@ -1,9 +1,15 @@
-import { ELR_VERSION, METADATA_VERSION, type MetadataRecord, metadataRecord } from '@ottla/metadata'
+import {
+  ELR_VERSION,
+  featureEntries,
+  METADATA_VERSION,
+  type MetadataRecord,
+  metadataRecord,
+  supportedFeatures,
+} from '@ottla/metadata'
 import { errorCodes } from '@ottla/protocol'
 import { updateFeaturesRequest } from '@ottla/protocol/messages'
 import { describe, expect, it } from 'vitest'
 import { brokerRecord, featureRecords, incarnation, summary, TestState, testConfig } from '../testing/test-state.ts'
-import { featureRanges } from './brokers.ts'
 import { updateFeatures } from './features.ts'
 
 const UPGRADE = 1
@@ -13,7 +19,12 @@ const UNSAFE = 3
 const registration = { controllerId: 1, incarnationId: incarnation(1), endpoints: [] }
 const level = (name: string, featureLevel: number) => metadataRecord('featureLevel', 0, { name, featureLevel })
 const ownBroker = (): MetadataRecord =>
-  metadataRecord('registerBroker', 4, { brokerId: 1, brokerEpoch: 11, features: featureRanges(), fenced: false })
+  metadataRecord('registerBroker', 4, {
+    brokerId: 1,
+    brokerEpoch: 11,
+    features: featureEntries(supportedFeatures),
+    fenced: false,
+  })
 
 const stateAt = (levels: Record<string, number>, more: readonly MetadataRecord[] = []) =>
   new TestState([...Object.entries(levels).map(([name, at]) => level(name, at)), ownBroker(), ...more])

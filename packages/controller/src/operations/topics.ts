@@ -10,14 +10,13 @@ import {
   UNASSIGNED_DIRECTORY,
 } from '@ottla/metadata'
 import { type MutationQuota, NO_MUTATION_QUOTA } from '@ottla/metadata/quota'
-import { errorCodes, KafkaError, METADATA_TOPIC_ID, type Uuid, ZERO_UUID } from '@ottla/protocol'
+import { errorCodes, KafkaError, METADATA_TOPIC_ID, newUuid, type Uuid, ZERO_UUID } from '@ottla/protocol'
 import type {
   CreateTopicsRequest,
   CreateTopicsResponse,
   DeleteTopicsRequest,
   DeleteTopicsResponse,
 } from '@ottla/protocol/messages'
-import { newUuid } from '@ottla/storage/format'
 import { type ControllerState, type Outcome, RECORDS_PER_REQUEST_MAX, requestOutcome } from './operation.ts'
 import { PartitionBudget } from './partition-budget.ts'
 import { LeaderRecoveryState } from './partition-change.ts'

@@ -1,7 +1,14 @@
-import { type MetadataImage, type MetadataRecord, metadataRecord, newestFeatures } from '@ottla/metadata'
+import {
+  featureEntries,
+  type MetadataImage,
+  type MetadataRecord,
+  metadataRecord,
+  newestFeatures,
+  supportedFeatures,
+} from '@ottla/metadata'
 import { encodeRecords, logStoreOn, type MetadataLogParts, metadataLogConfig, metadataLogOn } from '@ottla/metadata/log'
 import { World } from '@ottla/platform/simulated'
-import { errorNameOf } from '@ottla/protocol'
+import { errorNameOf, newUuid } from '@ottla/protocol'
 import {
   allocateProducerIdsRequest,
   brokerHeartbeatRequest,
@@ -12,11 +19,9 @@ import {
   incrementalAlterConfigsRequest,
 } from '@ottla/protocol/messages'
 import { DEFAULT_STORAGE_CONFIG, LogManager } from '@ottla/storage'
-import { newUuid } from '@ottla/storage/format'
 import { describe, expect, it } from 'vitest'
 import type { ControllerContext } from '../api/controller.ts'
 import { startBrokerLifecycle } from '../client/broker-lifecycle.ts'
-import { featureRanges } from '../operations/brokers.ts'
 import { startLoneController } from '../testing/lone-controller.ts'
 import { brokerRecord, CLUSTER_ID, directory, featureRecords, incarnation, testConfig } from '../testing/test-state.ts'
 import type { RunningController } from './quorum-controller.ts'
@@ -217,7 +222,7 @@ describe('a controller', () => {
         brokerId: 2,
         clusterId: CLUSTER_ID,
         incarnationId: incarnation(2),
-        features: featureRanges(),
+        features: featureEntries(supportedFeatures),
         logDirs: [directory(2)],
       })
       const { brokerEpoch } = await controller.registerBroker(registration, CONTEXT)

@@ -1,4 +1,10 @@
-import { hasCordonedDirectories, hasDirectories, METADATA_VERSION, recordVersions } from '../records/features.ts'
+import {
+  featureEntries,
+  hasCordonedDirectories,
+  hasDirectories,
+  METADATA_VERSION,
+  recordVersions,
+} from '../records/features.ts'
 import { decodeMetadataRecord, type MetadataRecord, metadataRecord } from '../records/record.ts'
 import {
   type BrokerImage,
@@ -60,7 +66,7 @@ function brokerRecord({ features }: MetadataImage, broker: BrokerImage): Metadat
     incarnationId: broker.incarnationId,
     brokerEpoch: broker.epoch,
     endPoints: broker.endpoints.map((endpoint) => ({ ...endpoint })),
-    features: featureRanges(broker.features),
+    features: featureEntries(broker.features),
     rack: broker.rack,
     fenced: broker.isFenced,
     inControlledShutdown: broker.inControlledShutdown,
@@ -75,7 +81,7 @@ function controllerRecord(controller: ControllerImage): MetadataRecord {
     incarnationId: controller.incarnationId,
     zkMigrationReady: controller.zkMigrationReady,
     endPoints: controller.endpoints.map((endpoint) => ({ ...endpoint })),
-    features: featureRanges(controller.features),
+    features: featureEntries(controller.features),
   })
 }
 
@@ -129,14 +135,4 @@ function* quotaRecords(image: MetadataImage): IterableIterator<MetadataRecord> {
       })
     }
   }
-}
-
-function featureRanges(
-  features: ReadonlyMap<string, { readonly min: number; readonly max: number }>,
-): { name: string; minSupportedVersion: number; maxSupportedVersion: number }[] {
-  return [...features].map(([name, { min, max }]) => ({
-    name,
-    minSupportedVersion: min,
-    maxSupportedVersion: max,
-  }))
 }

@@ -1,10 +1,11 @@
 import type { BrokerConfig } from '@ottla/broker-config'
-import { assert, type Disk, DiskError } from '@ottla/platform'
+import { assert, type Disk } from '@ottla/platform'
 import {
   DEFAULT_LOG_CONFIG,
   type LogConfig,
   listSnapshots,
   type PartitionLog,
+  readFileIfExists,
   readSnapshot,
   readSnapshotStart,
   removeSnapshot,
@@ -60,7 +61,7 @@ export function metadataLogOn({ log, disk }: MetadataLogParts): MetadataLog {
       await writeSnapshot(disk, log.path, id, batches)
     },
     deleteBefore: (id) => deleteBefore(log, disk, id),
-    readBootstrap: () => readIfThere(disk, `${log.directory}/${BOOTSTRAP_CHECKPOINT}`),
+    readBootstrap: () => readFileIfExists(disk, `${log.directory}/${BOOTSTRAP_CHECKPOINT}`),
   }
 }
 
@@ -88,14 +89,5 @@ async function* readLog(log: PartitionLog, from: number): AsyncIterable<Uint8Arr
     const bytes = concatenated(result.chunks)
     yield bytes
     offset = lastOffsetIn(bytes) + 1
-  }
-}
-
-async function readIfThere(disk: Disk, path: string): Promise<Uint8Array | undefined> {
-  try {
-    return await disk.readFile(path)
-  } catch (error) {
-    if (error instanceof DiskError && error.kind === 'not-found') return undefined
-    throw error
   }
 }

@@ -135,3 +135,8 @@ export const recordVersions = {
     return change.inControlledShutdown !== undefined ? 1 : 0
   },
 }
+
+/** Converts feature ranges to the form that registration records and requests use. */
+export function featureEntries(features: ReadonlyMap<string, FeatureRange>) {
+  return [...features].map(([name, { min, max }]) => ({ name, minSupportedVersion: min, maxSupportedVersion: max }))
+}

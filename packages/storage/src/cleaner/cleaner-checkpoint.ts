@@ -3,6 +3,7 @@ import { readTextFile } from '../files/atomic-file.ts'
 import { type OffsetCheckpointEntry, parseOffsetCheckpoint } from '../files/checkpoint.ts'
 import { CheckpointFile } from '../files/checkpoint-file.ts'
 import { joinPath } from '../files/disk-layout.ts'
+import { partitionKey } from '../partition-key.ts'
 
 export const CLEANER_OFFSET_CHECKPOINT = 'cleaner-offset-checkpoint'
 
@@ -21,7 +22,7 @@ export class CleanerCheckpoint {
   }
 
   private constructor(disk: Disk, directory: string, entries: readonly OffsetCheckpointEntry[]) {
-    this.#offsets = new Map(entries.map((entry) => [keyOf(entry.topic, entry.partition), entry]))
+    this.#offsets = new Map(entries.map((entry) => [partitionKey(entry.topic, entry.partition), entry]))
     this.#file = new CheckpointFile({
       disk,
       directory,
@@ -33,17 +34,17 @@ export class CleanerCheckpoint {
 
   /** `undefined` for a log that was never cleaned. */
   get(topic: string, partition: number): number | undefined {
-    return this.#offsets.get(keyOf(topic, partition))?.offset
+    return this.#offsets.get(partitionKey(topic, partition))?.offset
   }
 
   async set(topic: string, partition: number, offset: number): Promise<void> {
-    this.#offsets.set(keyOf(topic, partition), { topic, partition, offset })
+    this.#offsets.set(partitionKey(topic, partition), { topic, partition, offset })
     await this.#file.write()
   }
 
   /** The log is gone or moved away; the next one of its name starts from scratch. */
   async forget(topic: string, partition: number): Promise<void> {
-    if (this.#offsets.delete(keyOf(topic, partition))) await this.#file.write()
+    if (this.#offsets.delete(partitionKey(topic, partition))) await this.#file.write()
   }
 
   /** The log ends at `offset` now, and what comes from there on will be other records. */
@@ -51,8 +52,4 @@ export class CleanerCheckpoint {
     const known = this.get(topic, partition)
     if (known !== undefined && known > offset) await this.set(topic, partition, offset)
   }
-}
-
-function keyOf(topic: string, partition: number): string {
-  return `${topic} ${partition}`
 }

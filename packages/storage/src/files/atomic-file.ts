@@ -26,12 +26,18 @@ export async function writeUnsynced(disk: Disk, path: string, text: string): Pro
   }
 }
 
-/** `undefined` where there is no such file. */
-export async function readTextFile(disk: Disk, path: string): Promise<string | undefined> {
+/** Returns `undefined` if the file does not exist. */
+export async function readFileIfExists(disk: Disk, path: string): Promise<Uint8Array | undefined> {
   try {
-    return decoder.decode(await disk.readFile(path))
+    return await disk.readFile(path)
   } catch (error) {
     if (error instanceof DiskError && error.kind === 'not-found') return undefined
     throw error
   }
+}
+
+/** Returns `undefined` if the file does not exist. */
+export async function readTextFile(disk: Disk, path: string): Promise<string | undefined> {
+  const bytes = await readFileIfExists(disk, path)
+  return bytes && decoder.decode(bytes)
 }

@@ -1,4 +1,5 @@
 import type { Disk, Logger } from '@ottla/platform'
+import { partitionKey } from '../partition-key.ts'
 import { readTextFile, replaceFile } from './atomic-file.ts'
 import { formatOffsetCheckpoint, type OffsetCheckpointEntry, parseOffsetCheckpoint } from './checkpoint.ts'
 import { joinPath } from './disk-layout.ts'
@@ -54,14 +55,14 @@ export class CheckpointFile {
    * the file says of one that was deleted would otherwise hold for the next of its name, after a crash.
    */
   async forget(topic: string, partition: number): Promise<void> {
-    if (this.#mentioned.has(keyOf(topic, partition))) await this.write()
+    if (this.#mentioned.has(partitionKey(topic, partition))) await this.write()
   }
 
   async #run(): Promise<void> {
     const entries = this.#collect()
     const text = formatOffsetCheckpoint(entries)
     if (text === this.#written) return
-    const mentioned = new Set(entries.map(({ topic, partition }) => keyOf(topic, partition)))
+    const mentioned = new Set(entries.map(({ topic, partition }) => partitionKey(topic, partition)))
     this.#written = undefined
     this.#mentioned = new Set([...this.#mentioned, ...mentioned])
     await replaceFile(this.#disk, this.#directory, this.#name, text)
@@ -78,7 +79,7 @@ export const LOST_CHECKPOINT: CheckpointContent = new Map()
 
 /** 0 where the checkpoint says nothing of the partition. */
 export function offsetIn(content: CheckpointContent, topic: string, partition: number): number {
-  return content.get(keyOf(topic, partition)) ?? 0
+  return content.get(partitionKey(topic, partition)) ?? 0
 }
 
 export async function readCheckpoint(
@@ -93,9 +94,5 @@ export async function readCheckpoint(
   if (text !== undefined && entries === undefined) logger.warn({ path }, 'checkpoint is damaged')
   return entries === undefined
     ? LOST_CHECKPOINT
-    : new Map(entries.map(({ topic, partition, offset }) => [keyOf(topic, partition), offset]))
-}
-
-function keyOf(topic: string, partition: number): string {
-  return `${topic} ${partition}`
+    : new Map(entries.map(({ topic, partition, offset }) => [partitionKey(topic, partition), offset]))
 }

@@ -1,5 +1,5 @@
 import type { Disk, Random } from '@ottla/platform'
-import type { Uuid } from '@ottla/protocol'
+import { newUuid, type Uuid } from '@ottla/protocol'
 import { StorageError } from '../errors.ts'
 import { classifyFolder, joinPath, META_PROPERTIES, parseSegmentFileName } from '../files/disk-layout.ts'
 import {
@@ -9,7 +9,6 @@ import {
   wayToOwn,
   writeMetaProperties,
 } from '../files/identity-files.ts'
-import { newUuid } from '../files/new-uuid.ts'
 import { makeLastingDirectory } from '../manager/log-directory.ts'
 
 /**

@@ -1,5 +1,6 @@
-import { type Disk, DiskError, replaceContent } from '@ottla/platform'
+import { type Disk, replaceContent } from '@ottla/platform'
 import { readInt32 } from '@ottla/protocol/record'
+import { readFileIfExists } from '../files/atomic-file.ts'
 import { joinPath, type SegmentFileKind, segmentFileName } from '../files/disk-layout.ts'
 import type { MaxTimestamp } from './time-entry.ts'
 import { TIME_ENTRY_BYTES } from './time-index.ts'
@@ -20,13 +21,8 @@ export class IndexFiles {
     return joinPath(this.#folder, segmentFileName(this.baseOffset, kind))
   }
 
-  async read(kind: SegmentFileKind): Promise<Uint8Array | undefined> {
-    try {
-      return await this.#disk.readFile(this.path(kind))
-    } catch (error) {
-      if (error instanceof DiskError && error.kind === 'not-found') return undefined
-      throw error
-    }
+  read(kind: SegmentFileKind): Promise<Uint8Array | undefined> {
+    return readFileIfExists(this.#disk, this.path(kind))
   }
 
   /** The end of a file, at most that much of it, and how large all of it is. */

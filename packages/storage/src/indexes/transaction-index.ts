@@ -1,3 +1,5 @@
+import { readInt64, writeInt64 } from '@ottla/protocol/record'
+
 /**
  * Transaction index of one segment: the aborted transactions whose marker stands in it, in a `.txnindex` file
  * (docs/formats/transaction-index.md).
@@ -33,10 +35,10 @@ export class TransactionIndex {
     let before = baseOffset - 1
     for (let at = 0; at < bytes.length; at += TRANSACTION_ENTRY_BYTES) {
       if (view.getInt16(at) !== VERSION) return undefined
-      const producerId = int64(view, at + 2)
-      const firstOffset = int64(view, at + 10)
-      const lastOffset = int64(view, at + 18)
-      const lastStableOffset = int64(view, at + 26)
+      const producerId = readInt64(bytes, at + 2)
+      const firstOffset = readInt64(bytes, at + 10)
+      const lastOffset = readInt64(bytes, at + 18)
+      const lastStableOffset = readInt64(bytes, at + 26)
       // The marker comes behind what it has aborted.
       if (lastOffset <= before || firstOffset >= lastOffset || firstOffset < 0 || producerId < 0) return undefined
       index.append({ producerId, firstOffset, lastOffset, lastStableOffset })
@@ -124,22 +126,10 @@ export function encodeTransactionIndex(entries: readonly AbortedTransaction[]): 
   entries.forEach(({ producerId, firstOffset, lastOffset, lastStableOffset }, index) => {
     const at = index * TRANSACTION_ENTRY_BYTES
     view.setInt16(at, VERSION)
-    setInt64(view, at + 2, producerId)
-    setInt64(view, at + 10, firstOffset)
-    setInt64(view, at + 18, lastOffset)
-    setInt64(view, at + 26, lastStableOffset)
+    writeInt64(bytes, at + 2, producerId)
+    writeInt64(bytes, at + 10, firstOffset)
+    writeInt64(bytes, at + 18, lastOffset)
+    writeInt64(bytes, at + 26, lastStableOffset)
   })
   return bytes
-}
-
-const TWO_32 = 2 ** 32
-
-function int64(view: DataView, at: number): number {
-  return view.getInt32(at) * TWO_32 + view.getUint32(at + 4)
-}
-
-function setInt64(view: DataView, at: number, value: number): void {
-  const high = Math.floor(value / TWO_32)
-  view.setInt32(at, high)
-  view.setUint32(at + 4, value - high * TWO_32)
 }

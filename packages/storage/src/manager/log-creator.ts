@@ -5,6 +5,7 @@ import { StorageError, storageErrorOf } from '../errors.ts'
 import { METADATA_TOPIC, partitionFolderName } from '../files/disk-layout.ts'
 import { draftPartitionMetadata } from '../files/identity-files.ts'
 import type { PartitionLog } from '../partition/partition-log.ts'
+import { partitionKey } from '../partition-key.ts'
 import type { BackgroundWork } from './background-work.ts'
 import type { LogDirectoryState } from './log-directory.ts'
 import type { LogIdentity, LogOpener } from './log-opener.ts'
@@ -62,7 +63,7 @@ export class LogMaker {
   create(options: CreateLogOptions): Promise<PartitionLog> {
     const existing = this.#logs.get(options.topicId, options.partition)
     if (existing !== undefined) return Promise.resolve(existing)
-    const key = keyOf(options.topicId, options.partition)
+    const key = partitionKey(options.topicId, options.partition)
     const create = () => this.#slots.run(() => this.#create(options)).finally(() => this.#creating.delete(key))
     const creating = this.#creating.get(key) ?? create()
     this.#creating.set(key, creating)
@@ -76,12 +77,12 @@ export class LogMaker {
 
   /** A log that is not there yet will be made in this directory. */
   prefer(topicId: Uuid, partition: number, directory: LogDirectoryState): void {
-    this.#preferred.set(keyOf(topicId, partition), directory)
+    this.#preferred.set(partitionKey(topicId, partition), directory)
   }
 
   /** Removes what is left of a log whose making failed. */
   removeUnfinished(topicId: Uuid, partition: number): Promise<void> {
-    return this.#removeUnfinished(({ key }) => key === keyOf(topicId, partition))
+    return this.#removeUnfinished(({ key }) => key === partitionKey(topicId, partition))
   }
 
   async #create(options: CreateLogOptions): Promise<PartitionLog> {
@@ -96,7 +97,7 @@ export class LogMaker {
         cause: offline.failure,
       })
     }
-    const key = keyOf(options.topicId, options.partition)
+    const key = partitionKey(options.topicId, options.partition)
     const preferred = this.#preferred.get(key)
     const directory =
       ownDirectory ??
@@ -144,7 +145,7 @@ export class LogMaker {
       if (topic === METADATA_TOPIC) await log.syncFolder()
     } catch (error) {
       await log?.discard()
-      await this.#takeBack({ directory, name, key: keyOf(topicId, partition) })
+      await this.#takeBack({ directory, name, key: partitionKey(topicId, partition) })
       throw storageErrorOf(error, `create ${path}`)
     }
     this.#logs.remember(directory, log)
@@ -189,8 +190,4 @@ export class LogMaker {
       this.#unfinished.delete(folder)
     }
   }
-}
-
-function keyOf(topicId: Uuid, partition: number): string {
-  return `${topicId} ${partition}`
 }

@@ -1,5 +1,5 @@
 import type { Disk, Logger, Random } from '@ottla/platform'
-import type { Uuid } from '@ottla/protocol'
+import { newUuid, type Uuid } from '@ottla/protocol'
 import { StorageError, storageErrorOf } from '../errors.ts'
 import {
   type CheckpointContent,
@@ -26,7 +26,6 @@ import {
   writeCleanShutdownMark,
   writeMetaProperties,
 } from '../files/identity-files.ts'
-import { newUuid } from '../files/new-uuid.ts'
 import type { OpenLogOptions, PartitionLog } from '../partition/partition-log.ts'
 
 export interface ClaimOptions {

@@ -1,5 +1,6 @@
 import type { Disk } from '@ottla/platform'
 import { crc32c } from '@ottla/protocol'
+import { readInt64, writeInt64 } from '@ottla/protocol/record'
 import { joinPath, segmentFileName } from '../files/disk-layout.ts'
 import type { ProducerEntry } from './producer-state.ts'
 
@@ -22,14 +23,14 @@ export function encodeProducerSnapshot(producers: Iterable<ProducerEntry>, count
   let at = HEADER_BYTES
   for (const producer of producers) {
     const last = producer.batches.at(-1)
-    setInt64(view, at, producer.producerId)
+    writeInt64(bytes, at, producer.producerId)
     view.setInt16(at + 8, producer.producerEpoch)
     view.setInt32(at + 10, last?.lastSequence ?? -1)
-    setInt64(view, at + 14, last?.lastOffset ?? -1)
+    writeInt64(bytes, at + 14, last?.lastOffset ?? -1)
     view.setInt32(at + 22, last?.offsetDelta ?? 0)
-    setInt64(view, at + 26, producer.lastTimestamp)
+    writeInt64(bytes, at + 26, producer.lastTimestamp)
     view.setInt32(at + 34, producer.coordinatorEpoch)
-    setInt64(view, at + 38, producer.currentTxnFirstOffset)
+    writeInt64(bytes, at + 38, producer.currentTxnFirstOffset)
     at += PRODUCER_BYTES
   }
   view.setUint32(CRC_AT, crc32c(bytes.subarray(COUNT_AT)))
@@ -44,7 +45,7 @@ export function decodeProducerSnapshot(bytes: Uint8Array): ProducerEntry[] | und
   if (view.getInt16(0) !== VERSION || bytes.length !== HEADER_BYTES + count * PRODUCER_BYTES) return undefined
   if (view.getUint32(CRC_AT) !== crc32c(bytes.subarray(COUNT_AT))) return undefined
   const producers: ProducerEntry[] = []
-  for (let at = HEADER_BYTES; at < bytes.length; at += PRODUCER_BYTES) producers.push(producerAt(view, at))
+  for (let at = HEADER_BYTES; at < bytes.length; at += PRODUCER_BYTES) producers.push(producerAt(bytes, view, at))
   return producers
 }
 
@@ -76,9 +77,9 @@ export async function syncProducerSnapshot(disk: Disk, folder: string, offset: n
   }
 }
 
-function producerAt(view: DataView, at: number): ProducerEntry {
-  const lastOffset = int64(view, at + 14)
-  const lastTimestamp = int64(view, at + 26)
+function producerAt(bytes: Uint8Array, view: DataView, at: number): ProducerEntry {
+  const lastOffset = readInt64(bytes, at + 14)
+  const lastTimestamp = readInt64(bytes, at + 26)
   const last = {
     lastSequence: view.getInt32(at + 10),
     lastOffset,
@@ -86,25 +87,11 @@ function producerAt(view: DataView, at: number): ProducerEntry {
     timestamp: lastTimestamp,
   }
   return {
-    producerId: int64(view, at),
+    producerId: readInt64(bytes, at),
     producerEpoch: view.getInt16(at + 8),
     coordinatorEpoch: view.getInt32(at + 34),
     lastTimestamp,
-    currentTxnFirstOffset: int64(view, at + 38),
+    currentTxnFirstOffset: readInt64(bytes, at + 38),
     batches: lastOffset >= 0 ? [last] : [],
   }
-}
-
-const TWO_32 = 2 ** 32
-const TWO_63 = 2 ** 63
-
-function int64(view: DataView, at: number): number {
-  return view.getInt32(at) * TWO_32 + view.getUint32(at + 4)
-}
-
-/** A timestamp of all 64 bits was rounded when it was read; beyond the range it becomes the limit again. */
-function setInt64(view: DataView, at: number, value: number): void {
-  const isAbove = value >= TWO_63
-  view.setInt32(at, isAbove ? 0x7fffffff : Math.floor(value / TWO_32))
-  view.setInt32(at + 4, isAbove ? -1 : value - Math.floor(value / TWO_32) * TWO_32)
 }

@@ -16,7 +16,7 @@ import {
   targetEpochTombstone,
   targetTombstone,
 } from './consumer-records.ts'
-import { GroupSubscription } from './group-subscription.ts'
+import { count, GroupSubscription } from './group-subscription.ts'
 import { NO_PARTITION_EPOCHS, NO_PARTITIONS, type PartitionEpochs, type TopicPartitions } from './partitions.ts'
 
 /** Kafka's words, as clients are shown them. */
@@ -189,11 +189,4 @@ export class ConsumerGroup {
       groupEpochTombstone(groupId),
     ]
   }
-}
-
-function count(counts: Map<string, number>, name: string | null | undefined, by: number): void {
-  if (name === null || name === undefined) return
-  const next = (counts.get(name) ?? 0) + by
-  if (next === 0) counts.delete(name)
-  else counts.set(name, next)
 }

@@ -1,3 +1,4 @@
+import type { Uuid } from '@ottla/protocol'
 import type { MemberState } from './member-state.ts'
 import { areEpochsEqual, NO_PARTITION_EPOCHS, type PartitionEpochs } from './partitions.ts'
 
@@ -98,4 +99,15 @@ export function haveSameAssignment(one: MemberAssignmentState, other: MemberAssi
     areEpochsEqual(one.assigned, other.assigned) &&
     areEpochsEqual(one.revoking, other.revoking)
   )
+}
+
+/** The assigned partitions and those pending revocation, which the member still consumes. */
+export function ownedPartitions({ assigned, revoking }: ConsumerMember): Map<Uuid, ReadonlySet<number>> {
+  const owned = new Map<Uuid, Set<number>>()
+  for (const partitions of [assigned, revoking]) {
+    for (const [topicId, epochs] of partitions) {
+      owned.set(topicId, new Set([...(owned.get(topicId) ?? []), ...epochs.keys()]))
+    }
+  }
+  return owned
 }

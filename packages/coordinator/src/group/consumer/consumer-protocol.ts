@@ -1,5 +1,5 @@
 import type { Clock, Logger, Random } from '@ottla/platform'
-import { errorCodes, KafkaError, type MessageInput, type Uuid } from '@ottla/protocol'
+import { errorCodes, KafkaError, type MessageInput, newUuid, type Uuid } from '@ottla/protocol'
 import type { ConsumerGroupHeartbeatRequest, ConsumerGroupHeartbeatResponse } from '@ottla/protocol/messages'
 import type { GroupMeter } from '../../meters.ts'
 import type { CoordinatorRecord, Outcome } from '../../shard.ts'
@@ -35,7 +35,6 @@ import { ConsumerSessions } from './consumer-sessions.ts'
 import type { Departure, Downgrade } from './departure.ts'
 import { GroupSubscription, type SubscriptionType } from './group-subscription.ts'
 import { checkHeartbeat, checkMemberEpoch } from './heartbeat-check.ts'
-import { newMemberId } from './new-member-id.ts'
 import { areEpochsEqual, arePartitionsEqual, listed, NO_PARTITIONS, type TopicPartitions } from './partitions.ts'
 import { reconcile } from './reconciliation.ts'
 import { RegexResolution, TOPICS_INTERVAL_MS } from './regex-resolution.ts'
@@ -143,7 +142,7 @@ export class ConsumerProtocol {
     const decision = new Decision()
     const group = memberEpoch === JOIN_EPOCH ? this.#groups.prepare(groupId, decision) : this.#existing(groupId)
     this.checkRoom(group, request.memberId)
-    const memberId = request.memberId === '' ? newMemberId(this.#random) : request.memberId
+    const memberId = request.memberId === '' ? newUuid(this.#random) : request.memberId
     const before = this.#memberOf(group, { ...request, memberId }, decision)
     const told = toldBy(before, request, context)
     const after = this.bringUp(group, { before, told, owned: request.topicPartitions, context }, decision)

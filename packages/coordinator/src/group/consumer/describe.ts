@@ -5,7 +5,7 @@ import type {
 } from '@ottla/protocol/messages'
 import type { TopicView } from '../topic-view.ts'
 import type { ConsumerGroup } from './consumer-group.ts'
-import type { ConsumerMember } from './consumer-member.ts'
+import { type ConsumerMember, ownedPartitions } from './consumer-member.ts'
 import { listed } from './partitions.ts'
 
 const CLASSIC_MEMBER = 0
@@ -43,21 +43,10 @@ function describeMember(
     clientHost,
     subscribedTopicRegex,
     subscribedTopicNames: [...member.subscribedTopicNames],
-    assignment: { topicPartitions: named(stillOwned(member), topics) },
+    assignment: { topicPartitions: named(ownedPartitions(member), topics) },
     targetAssignment: { topicPartitions: named(group.target.get(memberId) ?? new Map(), topics) },
     memberType: classic === undefined ? CONSUMER_MEMBER : CLASSIC_MEMBER,
   }
-}
-
-/** What it is about to give up it still reads. */
-function stillOwned({ assigned, revoking }: ConsumerMember): Map<Uuid, ReadonlySet<number>> {
-  const owned = new Map<Uuid, Set<number>>()
-  for (const partitions of [assigned, revoking]) {
-    for (const [topicId, epochs] of partitions) {
-      owned.set(topicId, new Set([...(owned.get(topicId) ?? []), ...epochs.keys()]))
-    }
-  }
-  return owned
 }
 
 /** Topics that are gone have no name any more, and are left out. */

@@ -111,13 +111,15 @@ export class GroupSubscription {
   }
 }
 
-function count(counts: Map<string, number>, name: string, by: number): void {
-  const next = (counts.get(name) ?? 0) + by
-  if (next === 0) counts.delete(name)
-  else counts.set(name, next)
-}
-
 function areAll(counts: ReadonlyMap<string, number>, expected: number): boolean {
   for (const found of counts.values()) if (found !== expected) return false
   return true
+}
+
+/** Changes the number of uses of a name, and removes the name at zero. */
+export function count(counts: Map<string, number>, name: string | null | undefined, by: number): void {
+  if (name === null || name === undefined) return
+  const next = (counts.get(name) ?? 0) + by
+  if (next === 0) counts.delete(name)
+  else counts.set(name, next)
 }

@@ -1,5 +1,6 @@
 import { KafkaError } from '@ottla/protocol'
 import type { ConsumerGroupHeartbeatRequest } from '@ottla/protocol/messages'
+import { rejectIf } from '../reject-if.ts'
 import { type ConsumerMember, JOIN_EPOCH, LEAVE_EPOCH, STATIC_LEAVE_EPOCH } from './consumer-member.ts'
 import { areAllIn, type PartitionsOfTopic } from './partitions.ts'
 
@@ -14,23 +15,23 @@ export function checkHeartbeat(
 ): void {
   const { memberEpoch, serverAssignor } = request
   if (apiVersion >= OWN_MEMBER_ID_VERSION || memberEpoch > 0 || memberEpoch === LEAVE_EPOCH) {
-    refuse(request.memberId.trim() === '', "MemberId can't be empty.")
+    rejectIf(request.memberId.trim() === '', "MemberId can't be empty.")
   }
-  refuse(request.groupId.trim() === '', "GroupId can't be empty.")
-  refuse(request.instanceId?.trim() === '', "InstanceId can't be empty.")
-  refuse(request.rackId?.trim() === '', "RackId can't be empty.")
+  rejectIf(request.groupId.trim() === '', "GroupId can't be empty.")
+  rejectIf(request.instanceId?.trim() === '', "InstanceId can't be empty.")
+  rejectIf(request.rackId?.trim() === '', "RackId can't be empty.")
   if (memberEpoch === JOIN_EPOCH) {
-    refuse(request.rebalanceTimeoutMs === -1, 'RebalanceTimeoutMs must be provided in first request.')
+    rejectIf(request.rebalanceTimeoutMs === -1, 'RebalanceTimeoutMs must be provided in first request.')
     const isEmptyHanded = request.topicPartitions !== null && request.topicPartitions.length === 0
-    refuse(!isEmptyHanded, 'TopicPartitions must be empty when (re-)joining.')
-    refuse(
+    rejectIf(!isEmptyHanded, 'TopicPartitions must be empty when (re-)joining.')
+    rejectIf(
       request.subscribedTopicNames === null && request.subscribedTopicRegex === null,
       'Either SubscribedTopicNames or SubscribedTopicRegex must be non-null when (re-)joining.',
     )
   } else if (memberEpoch === STATIC_LEAVE_EPOCH) {
-    refuse(request.instanceId === null, "InstanceId can't be null.")
+    rejectIf(request.instanceId === null, "InstanceId can't be null.")
   } else {
-    refuse(memberEpoch < STATIC_LEAVE_EPOCH, 'MemberEpoch is invalid.')
+    rejectIf(memberEpoch < STATIC_LEAVE_EPOCH, 'MemberEpoch is invalid.')
   }
   if (serverAssignor !== null && !assignors.includes(serverAssignor)) {
     throw new KafkaError(
@@ -60,8 +61,4 @@ export function checkMemberEpoch(
     `The consumer group member has a ${difference} member epoch (${memberEpoch}) than the one known by the group ` +
       `coordinator (${member.memberEpoch}). The member must abandon all its partitions and rejoin.`,
   )
-}
-
-function refuse(isWrong: boolean, detail: string): void {
-  if (isWrong) throw new KafkaError('INVALID_REQUEST', detail)
 }

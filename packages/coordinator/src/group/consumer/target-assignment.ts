@@ -2,7 +2,7 @@ import type { Uuid } from '@ottla/protocol'
 import type { TopicView } from '../topic-view.ts'
 import type { AssignorMember, GroupAssignment, PartitionAssignor } from './assignors/assignor.ts'
 import type { ConsumerGroup } from './consumer-group.ts'
-import type { ConsumerMember } from './consumer-member.ts'
+import { type ConsumerMember, haveSameTopicNames } from './consumer-member.ts'
 import type { SubscriptionType } from './group-subscription.ts'
 
 export interface TargetWanted {
@@ -78,8 +78,5 @@ function topicIdsBySubscription(
 const SUBSCRIPTIONS_SHARED_MAX = 4
 
 function subscribesLike(one: ConsumerMember, other: ConsumerMember): boolean {
-  const [names, others] = [one.subscribedTopicNames, other.subscribedTopicNames]
-  if (one.subscribedTopicRegex !== other.subscribedTopicRegex || names.size !== others.size) return false
-  for (const name of names) if (!others.has(name)) return false
-  return true
+  return one.subscribedTopicRegex === other.subscribedTopicRegex && haveSameTopicNames(one, other)
 }

@@ -1,5 +1,5 @@
 import type { Logger, Random } from '@ottla/platform'
-import { type ErrorName, errorCodes, KafkaError } from '@ottla/protocol'
+import { type ErrorName, errorCodes, KafkaError, newUuid } from '@ottla/protocol'
 import type {
   HeartbeatRequest,
   JoinGroupRequest,
@@ -35,7 +35,6 @@ import {
   newMember,
 } from '../consumer/consumer-member.ts'
 import type { ConsumerProtocol } from '../consumer/consumer-protocol.ts'
-import { newMemberId } from '../consumer/new-member-id.ts'
 import { Decision } from '../decision.ts'
 import type { GroupConfig } from '../group-config.ts'
 import type { GroupRequestContext } from '../group-request-context.ts'
@@ -96,7 +95,7 @@ export class ClassicMembers {
     const { random, consumer, logger } = this.#options
     const { groupInstanceId: instanceId, protocolType, protocols } = request
     const isNew = request.memberId === UNKNOWN_MEMBER_ID
-    const memberId = isNew ? newMemberId(random) : request.memberId
+    const memberId = isNew ? newUuid(random) : request.memberId
     consumer.checkRoom(group, request.memberId)
     const supported = keptProtocols(protocols)
     const subscription = readSubscription(supported[0]?.metadata ?? NO_BYTES)

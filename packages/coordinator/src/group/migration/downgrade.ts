@@ -1,8 +1,7 @@
-import type { Uuid } from '@ottla/protocol'
 import { ClassicGroup, CONSUMER_PROTOCOL_TYPE } from '../classic/classic-group.ts'
 import { ClassicMember } from '../classic/classic-member.ts'
 import type { ConsumerGroup } from '../consumer/consumer-group.ts'
-import type { ConsumerMember } from '../consumer/consumer-member.ts'
+import { ownedPartitions } from '../consumer/consumer-member.ts'
 import type { Departure } from '../consumer/departure.ts'
 import { listed, type PartitionEpochs, type TopicPartitions } from '../consumer/partitions.ts'
 import type { GroupConfig } from '../group-config.ts'
@@ -49,20 +48,9 @@ export function downgradedGroup(
   classic.generation = group.epoch
   for (const member of staying) {
     const by = classic.members.get(member.memberId)!
-    by.assignment = writeAssignment(namedTopics(owned(member), topics), by.metadataFor(classic.protocolName))
+    by.assignment = writeAssignment(namedTopics(ownedPartitions(member), topics), by.metadataFor(classic.protocolName))
   }
   return classic
-}
-
-/** What it is about to give up it still reads. */
-function owned({ assigned, revoking }: ConsumerMember): Map<Uuid, Set<number>> {
-  const all = new Map<Uuid, Set<number>>()
-  for (const partitions of [assigned, revoking]) {
-    for (const [topicId, epochs] of partitions) {
-      all.set(topicId, new Set([...(all.get(topicId) ?? []), ...epochs.keys()]))
-    }
-  }
-  return all
 }
 
 /** By name; topics that are gone have none. */

@@ -1,37 +1,34 @@
 import { KafkaError } from '@ottla/protocol'
 import type { StreamsGroupHeartbeatRequest } from '@ottla/protocol/messages'
 import { JOIN_EPOCH, LEAVE_EPOCH } from '../consumer/consumer-member.ts'
+import { rejectIf } from '../reject-if.ts'
 import type { StreamsMember } from './streams-member.ts'
 import { ROLES, type Tasks, taskId } from './tasks.ts'
 import type { TopicPlan } from './topic-plan.ts'
 import { checkTopology } from './topology.ts'
 
-function refuseIf(isWrong: boolean, detail: string): void {
-  if (isWrong) throw new KafkaError('INVALID_REQUEST', detail)
-}
-
 /** Throws for a heartbeat that no group could accept. */
 export function checkStreamsHeartbeat(request: StreamsGroupHeartbeatRequest): void {
   const { memberEpoch, topology } = request
   const lists = ROLES.map((role) => request[`${role}Tasks`])
-  refuseIf(request.instanceId !== null, 'Streams groups have no static members: unset group.instance.id.')
+  rejectIf(request.instanceId !== null, 'Streams groups have no static members: unset group.instance.id.')
   const hasPattern = topology?.subtopologies.some(({ sourceTopicRegex }) => sourceTopicRegex.length > 0) ?? false
-  refuseIf(hasPattern, 'Streams groups do not take patterns for source topics.')
-  refuseIf(request.memberId.trim() === '', 'The member id is empty.')
-  refuseIf(request.groupId.trim() === '', 'The group id is empty.')
-  refuseIf(request.rackId?.trim() === '', 'The rack id is empty.')
-  refuseIf(memberEpoch < LEAVE_EPOCH, `${memberEpoch} is not a valid member epoch.`)
+  rejectIf(hasPattern, 'Streams groups do not take patterns for source topics.')
+  rejectIf(request.memberId.trim() === '', 'The member id is empty.')
+  rejectIf(request.groupId.trim() === '', 'The group id is empty.')
+  rejectIf(request.rackId?.trim() === '', 'The rack id is empty.')
+  rejectIf(memberEpoch < LEAVE_EPOCH, `${memberEpoch} is not a valid member epoch.`)
   if (memberEpoch !== JOIN_EPOCH) {
-    refuseIf(new Set(lists.map((list) => list === null)).size > 1, 'A heartbeat lists tasks of all roles or of none.')
-    refuseIf(topology !== null, 'Only a member that joins may send a topology.')
+    rejectIf(new Set(lists.map((list) => list === null)).size > 1, 'A heartbeat lists tasks of all roles or of none.')
+    rejectIf(topology !== null, 'Only a member that joins may send a topology.')
     return
   }
-  refuseIf(request.rebalanceTimeoutMs === -1, 'A member that joins must send its rebalance timeout.')
-  refuseIf(
+  rejectIf(request.rebalanceTimeoutMs === -1, 'A member that joins must send its rebalance timeout.')
+  rejectIf(
     lists.some((list) => list?.length !== 0),
     'A member that joins must send empty lists of tasks.',
   )
-  refuseIf(topology === null, 'A member that joins must send its topology.')
+  rejectIf(topology === null, 'A member that joins must send its topology.')
   checkTopology(topology!)
 }
 

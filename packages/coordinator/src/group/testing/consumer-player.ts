@@ -1,8 +1,9 @@
-import { type ErrorName, errorNameOf, KafkaError, type MessageInput } from '@ottla/protocol'
+import { errorNameOf, type MessageInput } from '@ottla/protocol'
 import type { ConsumerGroupHeartbeatRequest, ConsumerGroupHeartbeatResponse } from '@ottla/protocol/messages'
 import type { MigrationPolicy } from '../consumer/consumer-config.ts'
 import { ClassicClients } from './classic-clients.ts'
 import { defaultGroupConfig, GroupScene } from './group-scene.ts'
+import { type Actions, ScenarioRunner } from './scenario-runner.ts'
 import type { ScenarioBlock, ScenarioCommand } from './scenario-script.ts'
 
 type Assignment = readonly { readonly topicId?: string; readonly partitions?: readonly number[] }[]
@@ -18,8 +19,6 @@ interface Client {
   hasReported: boolean
 }
 
-type Action = (command: ScenarioCommand) => Promise<void> | void
-
 const NOT_LISTED = '-'
 
 /**
@@ -28,15 +27,14 @@ const NOT_LISTED = '-'
  */
 export class ConsumerPlayer {
   readonly #scene = new GroupScene()
+  readonly #runner = new ScenarioRunner(this.#scene)
   readonly #clients = new Map<string, Client>()
-  readonly #classicClients = new ClassicClients(this.#scene, (label, run) => this.#start(label, run))
-  #lines: string[] = []
+  readonly #classicClients = new ClassicClients(this.#scene, (label, run) => this.#runner.start(label, run))
 
-  readonly #actions: Record<string, Action> = {
+  readonly #actions: Actions = {
     config: ({ options }) => this.#configure(options),
     topic: ({ words }) => this.#scene.setTopic(words[0]!, Number(words[1])),
     drop: ({ words }) => this.#scene.deleteTopic(words[0]!),
-    wait: ({ words }) => this.#scene.sleep(Number(words[0])),
     join: (command) => this.#join(command),
     beat: (command) => this.#beats(command),
     leave: (command) => this.#leave(command),
@@ -44,47 +42,15 @@ export class ConsumerPlayer {
     fetch: (command) => this.#fetch(command),
     end: ({ words }) => this.#endTransaction(words[0] as 'COMMIT' | 'ABORT'),
     classic: ({ words }) => this.#classic(words[0]!),
-    expire: () => this.#scene.operate((shard) => shard.expireOffsets()),
-    delete: () => this.#start('delete', () => this.#delete()),
-    describe: () => this.#start('group', () => this.#describe()),
-    list: ({ words }) => this.#start('groups', () => this.#list(words)),
-    reload: () => this.#scene.reload(),
-    hold: () => {
-      this.#scene.log.isHeld = true
-    },
-    release: () => this.#scene.log.release(),
-    fail: ({ words }) => this.#scene.log.failNext(words[0] as ErrorName),
+    delete: () => this.#runner.start('delete', () => this.#delete()),
+    describe: () => this.#runner.start('group', () => this.#describe()),
+    list: ({ words }) => this.#runner.start('groups', () => this.#list(words)),
     ...this.#classicClients.actions,
-    timers: () => this.#print(`${this.#scene.timers!.count} timers, ${this.#scene.shard!.waitingCount} wait`),
   }
 
   /** The lines that come of each block. */
   play(blocks: readonly ScenarioBlock[]): Promise<string[][]> {
-    return this.#scene.run(async () => {
-      const played: string[][] = []
-      for (const { commands } of blocks) {
-        this.#lines = []
-        for (const command of commands) {
-          const action = this.#actions[command.name]
-          if (action === undefined) throw new Error(`no command ${command.name}`)
-          await action(command)
-          await this.#scene.settle()
-        }
-        played.push(this.#lines)
-      }
-      return played
-    })
-  }
-
-  #print(line: string): void {
-    this.#lines.push(line)
-  }
-
-  #start(label: string, run: () => Promise<string>): void {
-    run().then(
-      (line) => this.#print(`${label}: ${line}`),
-      (error: unknown) => this.#print(`${label}: ${error instanceof KafkaError ? `failed ${error.errorName}` : error}`),
-    )
+    return this.#runner.play(blocks, this.#actions)
   }
 
   #configure(options: ReadonlyMap<string, string>): void {
@@ -174,7 +140,7 @@ export class ConsumerPlayer {
       ...(options.has('owned') ? { topicPartitions: this.#partitionsIn(options.get('owned')!) } : {}),
     }
     const apiVersion = Number(options.get('version') ?? 1)
-    this.#start(`${name} ${verb}`, async () => {
+    this.#runner.start(`${name} ${verb}`, async () => {
       const response = await this.#scene.consumerHeartbeat(request, { apiVersion, clientId: name })
       if (!words.includes('lost')) this.#learn(client, request, response)
       return this.#answer(response) + (words.includes('lost') ? ', unheard' : '')
@@ -212,7 +178,7 @@ export class ConsumerPlayer {
     const topics = [
       { name: topic, partitions: [{ partitionIndex: Number(partition), committedOffset: Number(offset) }] },
     ]
-    this.#start(`${name} commit`, async () => {
+    this.#runner.start(`${name} commit`, async () => {
       const memberEpoch = Number(options.get('epoch') ?? client.epoch)
       const isTransactional = words.includes('transaction')
       const response = isTransactional
@@ -230,7 +196,7 @@ export class ConsumerPlayer {
     const isMember = name !== NOT_LISTED
     const client = this.#client(name)
     const [topic = '', partition = '0'] = place.split(':')
-    this.#start(`${name} fetch`, async () => {
+    this.#runner.start(`${name} fetch`, async () => {
       const topics = [{ name: topic, topicId: 'AAAAAAAAAAAAAAAAAAAAAA', partitionIndexes: [Number(partition)] }]
       const memberEpoch = Number(options.get('epoch') ?? (isMember ? client.epoch : -1))
       const group = { groupId: 'g', memberId: isMember ? client.memberId : null, memberEpoch, topics }
@@ -247,7 +213,7 @@ export class ConsumerPlayer {
 
   /** A client of the classic protocol wants to join. */
   #classic(name: string): void {
-    this.#start(`${name} classic join`, async () => {
+    this.#runner.start(`${name} classic join`, async () => {
       const response = await this.#scene.join({ memberId: '' }, { clientId: name })
       return errorNameOf(response.errorCode ?? 0)
     })
@@ -267,7 +233,7 @@ export class ConsumerPlayer {
     const each = members.map(({ memberId = '', memberEpoch, assignment, targetAssignment, rackId, ...member }) => {
       const owned = (assignment?.topicPartitions ?? []) as Assignment
       for (const place of this.#places(owned)) {
-        if (owners.has(place)) this.#print(`${place} has two owners: ${owners.get(place)} and ${memberId}`)
+        if (owners.has(place)) this.#runner.print(`${place} has two owners: ${owners.get(place)} and ${memberId}`)
         owners.set(place, memberId)
       }
       const target = this.#listed((targetAssignment?.topicPartitions ?? []) as Assignment)

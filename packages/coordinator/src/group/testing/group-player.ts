@@ -1,7 +1,8 @@
-import { type ErrorName, errorNameOf, KafkaError, type MessageInput } from '@ottla/protocol'
+import { type ErrorName, errorNameOf, type MessageInput } from '@ottla/protocol'
 import type { JoinGroupResponse } from '@ottla/protocol/messages'
 import type { GroupConfig } from '../group-config.ts'
 import { defaultGroupConfig, GroupScene } from './group-scene.ts'
+import { type Actions, ScenarioRunner } from './scenario-runner.ts'
 import type { ScenarioBlock, ScenarioCommand } from './scenario-script.ts'
 
 interface Client {
@@ -13,65 +14,29 @@ interface Client {
   members: readonly string[]
 }
 
-type Action = (command: ScenarioCommand) => Promise<void> | void
-
 /** Plays scenarios: clients `a`, `b`, ... in group `g`, and one coordinator. Ids of members appear as `a-1`, `a-2`. */
 export class GroupPlayer {
   readonly #scene = new GroupScene()
+  readonly #runner = new ScenarioRunner(this.#scene)
   readonly #clients = new Map<string, Client>()
   readonly #aliases = new Map<string, string>()
-  #lines: string[] = []
 
-  readonly #actions: Record<string, Action> = {
+  readonly #actions: Actions = {
     config: ({ options }) => this.#configure(options),
-    wait: ({ words }) => this.#scene.sleep(Number(words[0])),
     join: (command) => this.#join(command),
     sync: (command) => this.#sync(command),
     heartbeat: (command) => this.#heartbeat(command),
     leave: (command) => this.#leave(command),
     commit: (command) => this.#commit(command),
     fetch: ({ words }) => this.#fetch(words[0]!),
-    expire: () => this.#scene.operate((shard) => shard.expireOffsets()),
-    delete: () => this.#start('delete', () => this.#delete()),
-    describe: () => this.#start('group', () => this.#describe()),
-    list: () => this.#start('groups', () => this.#list()),
-    reload: () => this.#scene.reload(),
-    hold: () => {
-      this.#scene.log.isHeld = true
-    },
-    release: () => this.#scene.log.release(),
-    fail: ({ words }) => this.#scene.log.failNext(words[0] as ErrorName),
-    timers: () => this.#print(`${this.#scene.timers!.count} timers, ${this.#scene.shard!.waitingCount} wait`),
+    delete: () => this.#runner.start('delete', () => this.#delete()),
+    describe: () => this.#runner.start('group', () => this.#describe()),
+    list: () => this.#runner.start('groups', () => this.#list()),
   }
 
   /** The lines that come of each block. */
   play(blocks: readonly ScenarioBlock[]): Promise<string[][]> {
-    return this.#scene.run(async () => {
-      const played: string[][] = []
-      for (const { commands } of blocks) {
-        this.#lines = []
-        for (const command of commands) {
-          const action = this.#actions[command.name]
-          if (action === undefined) throw new Error(`no command ${command.name}`)
-          await action(command)
-          await this.#scene.settle()
-        }
-        played.push(this.#lines)
-      }
-      return played
-    })
-  }
-
-  #print(line: string): void {
-    this.#lines.push(line)
-  }
-
-  /** What it comes to is printed when it has come to it. */
-  #start(label: string, run: () => Promise<string>): void {
-    run().then(
-      (line) => this.#print(`${label}: ${line}`),
-      (error: unknown) => this.#print(`${label}: ${error instanceof KafkaError ? `failed ${error.errorName}` : error}`),
-    )
+    return this.#runner.play(blocks, this.#actions)
   }
 
   #configure(options: ReadonlyMap<string, string>): void {
@@ -112,7 +77,7 @@ export class GroupPlayer {
         return { name: protocolName, metadata: bytesOf(metadata) }
       }),
     }
-    this.#start(`${name} join`, async () => {
+    this.#runner.start(`${name} join`, async () => {
       const context = { apiVersion, clientId: name }
       let response = await this.#scene.join({ ...request, memberId: client.memberId }, context)
       this.#name(name, response.memberId ?? '')
@@ -160,7 +125,7 @@ export class GroupPlayer {
             const [alias = '', assignment = ''] = pair.split(':')
             return { memberId: this.#idOf(alias), assignment: bytesOf(assignment) }
           })
-    this.#start(`${name} sync`, async () => {
+    this.#runner.start(`${name} sync`, async () => {
       const response = await this.#scene.sync(
         {
           memberId: options.has('id') ? this.#idOf(options.get('id')!) : client.memberId,
@@ -179,7 +144,7 @@ export class GroupPlayer {
   #heartbeat({ words, options }: ScenarioCommand): void {
     for (const name of words) {
       const { memberId, generation, instance } = this.#client(name)
-      this.#start(`${name} heartbeat`, () =>
+      this.#runner.start(`${name} heartbeat`, () =>
         this.#scene.heartbeat({
           memberId: options.has('id') ? this.#idOf(options.get('id')!) : memberId,
           generationId: Number(options.get('generation') ?? generation),
@@ -196,7 +161,7 @@ export class GroupPlayer {
       memberId: '',
       groupInstanceId,
     }))
-    this.#start(`${[...words, ...options.values()].join(' ')} leave`, async () => {
+    this.#runner.start(`${[...words, ...options.values()].join(' ')} leave`, async () => {
       const all = [...members, ...byInstance]
       const response = await this.#scene.leave({ members: all, memberId: all[0]!.memberId }, { apiVersion })
       const each = (response.members ?? []).map(errorOf)
@@ -208,7 +173,7 @@ export class GroupPlayer {
     const [name, place = 't:0', offset = '0'] = words
     const client = this.#client(name!)
     const [topic = '', partition = '0'] = place.split(':')
-    this.#start(`${name} commit`, async () => {
+    this.#runner.start(`${name} commit`, async () => {
       const response = await this.#scene.commit(
         {
           memberId: client.memberId,
@@ -226,7 +191,7 @@ export class GroupPlayer {
 
   #fetch(place: string): void {
     const [name = '', partition = '0'] = place.split(':')
-    this.#start(`fetch ${place}`, async () => {
+    this.#runner.start(`fetch ${place}`, async () => {
       const topics = [{ name, topicId: 'AAAAAAAAAAAAAAAAAAAAAA', partitionIndexes: [Number(partition)] }]
       const group = { groupId: 'g', memberId: null, memberEpoch: -1, topics }
       const response = await this.#scene.operate((shard) => shard.fetchOffsets({ group, requireStable: true }))

@@ -1,7 +1,7 @@
 import { SeededRandom } from '@ottla/platform/simulated'
 import { isUuid, uuidToBytes } from '@ottla/protocol'
 import { expect, it } from 'vitest'
-import { newUuid } from './new-uuid.ts'
+import { newUuid } from './index.ts'
 
 it('makes ids of version 4 that do not look like an option', () => {
   const random = new SeededRandom(1)
