@@ -193,11 +193,15 @@ export class CommittedFeed {
   }
 
   #give(batches: Uint8Array): void {
-    this.#offset = recordsIn(batches, { isTrusted: true })!.endOffset
+    const records = recordsIn(batches, { isTrusted: true })
+    assert(records !== undefined, 'raft: committed bytes are complete batches')
+    this.#offset = records.endOffset
     this.#listener.committed(batches)
   }
 
   #forgetOldest(): void {
-    this.#recentBytes -= this.#recent.shift()!.bytes.length
+    const oldest = this.#recent.shift()
+    assert(oldest !== undefined, 'raft: only cached batches are evicted')
+    this.#recentBytes -= oldest.bytes.length
   }
 }

@@ -1,4 +1,4 @@
-import { AssertionError, type Clock, type Logger, rateLimited } from '@ottla/platform'
+import { AssertionError, assert, type Clock, type Logger, rateLimited } from '@ottla/platform'
 import { KafkaError, UnsupportedFieldError, UnsupportedVersionError } from '@ottla/protocol'
 import type { CommittedFeed } from './committed-feed.ts'
 import type { Complaint, Effect, SnapshotRead } from './core/effects.ts'
@@ -104,7 +104,9 @@ export class EffectPerformer {
         return this.#write(effect.records)
       case 'write-control': {
         const place = { ...effect, timestampMs: this.#options.clock.now() }
-        return this.#write(recordsIn(encodeControlRecords(effect.records, place), { isTrusted: true })!)
+        const records = recordsIn(encodeControlRecords(effect.records, place), { isTrusted: true })
+        assert(records !== undefined, 'raft: control records encode to a complete batch')
+        return this.#write(records)
       }
       case 'cut':
         return this.#cut(effect)

@@ -1,6 +1,6 @@
 import type { BrokerConfig } from '@ottla/broker-config'
 import { type Connection, ConnectionError } from '@ottla/client/connection'
-import { backoffAfter, type Clock, type Logger, rateLimited } from '@ottla/platform'
+import { assert, backoffAfter, type Clock, type Logger, rateLimited } from '@ottla/platform'
 import { type ErrorName, errorNameOf, KafkaError } from '@ottla/protocol'
 import { type FetchResponse, fetchApi, listOffsetsApi } from '@ottla/protocol/messages'
 import { BatchView, CorruptBatchError } from '@ottla/protocol/record'
@@ -303,14 +303,15 @@ export class ReplicaFetcher {
   async #leaderOffset(followed: FollowedPartition, timestamp: number): Promise<number | undefined> {
     const { partition, leaderEpoch: currentLeaderEpoch } = followed
     const asked = { partitionIndex: partition.partition, currentLeaderEpoch, timestamp }
-    const response = await this.#connection!.send(
+    assert(this.#connection !== undefined, 'the leader is asked for an offset only after a fetch from it')
+    const response = await this.#connection.send(
       listOffsetsApi,
       { replicaId: this.#options.config.nodeId, topics: [{ name: partition.topic, partitions: [asked] }] },
       { timeoutMs: this.#options.config.replicaSocketTimeoutMs },
     )
     const answer = response.topics[0]?.partitions[0]
     const errorName = answer === undefined ? 'UNKNOWN_SERVER_ERROR' : errorNameOf(answer.errorCode)
-    if (errorName === 'NONE') return answer!.offset
+    if (answer !== undefined && errorName === 'NONE') return answer.offset
     this.#retryLater(followed, errorName)
     return undefined
   }

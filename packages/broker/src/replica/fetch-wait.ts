@@ -1,4 +1,4 @@
-import type { Clock, Timer } from '@ottla/platform'
+import { assert, type Clock, type Timer } from '@ottla/platform'
 import type { ReadLimit } from '@ottla/storage'
 import type { Partition, PartitionWatcher } from './partition.ts'
 
@@ -58,8 +58,9 @@ export class FetchWait implements PartitionWatcher {
 
   onNewBytes(partition: Partition, sizeBytes: number): void {
     if (this.#committed !== undefined && this.#isHeldBack(partition, this.#committed)) return
-    const { maxBytes } = this.#partitions.find((waited) => waited.partition === partition)!
-    this.#missingBytes -= Math.min(sizeBytes, maxBytes)
+    const waited = this.#partitions.find((each) => each.partition === partition)
+    assert(waited !== undefined, 'a fetch is notified only by the partitions that it waits for')
+    this.#missingBytes -= Math.min(sizeBytes, waited.maxBytes)
     if (this.#missingBytes <= 0) this.end()
   }
 
@@ -68,7 +69,9 @@ export class FetchWait implements PartitionWatcher {
     const { lastStableOffset, highWatermark } = partition.log
     if (lastStableOffset === highWatermark && !heldBack.has(partition)) return false
     heldBack.add(partition)
-    if (lastStableOffset > stableOffsets.get(partition)!) {
+    const offsetAtStart = stableOffsets.get(partition)
+    assert(offsetAtStart !== undefined, 'a fetch is notified only by the partitions that it waits for')
+    if (lastStableOffset > offsetAtStart) {
       this.#isUnsure = true
       this.end()
     }

@@ -1,5 +1,5 @@
 import type { PartitionImage } from '@ottla/metadata'
-import type { Clock, SharedMemory } from '@ottla/platform'
+import { assert, type Clock, type SharedMemory } from '@ottla/platform'
 import type { ErrorName, Uuid } from '@ottla/protocol'
 import type { AppendOrigin, AppendResult, PartitionLog, ReadLimit, ReadOptions, ReadResult } from '@ottla/storage'
 import { DeleteWaits } from './delete-waits.ts'
@@ -325,7 +325,8 @@ export class Partition {
     }
     if (this.#leading?.leaderEpoch === image.leaderEpoch) this.#leading.update(image)
     else this.#lead(image)
-    this.#advanceHighWatermark(this.#leading!)
+    assert(this.#leading !== undefined, 'a partition that this broker leads has leader state')
+    this.#advanceHighWatermark(this.#leading)
   }
 
   #lead(image: PartitionImage): void {

@@ -242,11 +242,12 @@ export function topicIdOfReplica(
 ): Uuid | undefined {
   const topic = image.topicsByName.get(folder.topic)
   const partition = topic?.partitions[folder.partition]
-  const index = partition?.replicas.indexOf(folder.brokerId) ?? -1
+  if (topic === undefined || partition === undefined) return undefined
+  const index = partition.replicas.indexOf(folder.brokerId)
   if (index === -1) return undefined
-  const known = partition!.directories[index]
+  const known = partition.directories[index]
   const isElsewhere = known !== undefined && known !== folder.directoryId && folder.ownIds.includes(known)
-  return isElsewhere ? undefined : topic!.id
+  return isElsewhere ? undefined : topic.id
 }
 
 /** How long after a failure for want of room the log is tried again. */

@@ -54,7 +54,7 @@ export class LogView {
 
   /** Of the last record. */
   get lastEpoch(): number {
-    return this.#epochs.at(-1)!.epoch
+    return this.#epochEntry(-1).epoch
   }
 
   get end(): LogEnd {
@@ -63,7 +63,7 @@ export class LogView {
 
   /** Of the record at `offset`. */
   epochAt(offset: number): number {
-    return this.#epochs.findLast(({ startOffset }) => startOffset <= offset)?.epoch ?? this.#epochs[0]!.epoch
+    return this.#epochs.findLast(({ startOffset }) => startOffset <= offset)?.epoch ?? this.#epochEntry(0).epoch
   }
 
   /** The largest epoch at or below `epoch`, and where it ends. */
@@ -86,7 +86,7 @@ export class LogView {
   /** An empty log gets a snapshot too, where there is one: it is shorter than the log that it stands for. */
   #lacksStart({ offset, epoch }: LogEnd): boolean {
     if (offset === 0) return true
-    const startEpoch = this.#epochs[0]!.epoch
+    const startEpoch = this.#epochEntry(0).epoch
     if (this.#startOffset === 0) return false
     return offset < this.#startOffset || epoch < startEpoch || (offset === this.#startOffset && epoch !== startEpoch)
   }
@@ -144,6 +144,12 @@ export class LogView {
     if (cutCount !== this.#cutCount) return
     assert(offset <= this.#endOffset, `raft log: synced up to ${offset}, and it ends at ${this.#endOffset}`)
     this.#syncedOffset = Math.max(this.#syncedOffset, offset)
+  }
+
+  #epochEntry(index: number): EpochStart {
+    const entry = this.#epochs.at(index)
+    assert(entry !== undefined, 'raft: a log has at least one epoch, even if it is empty')
+    return entry
   }
 }
 

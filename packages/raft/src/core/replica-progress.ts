@@ -1,3 +1,4 @@
+import { assert } from '@ottla/platform'
 import { isReplica, type ReplicaKey, textOfReplica } from './replica-key.ts'
 import { majorityOf, type Voter } from './voters.ts'
 
@@ -86,14 +87,16 @@ export class ReplicaProgress {
 
   /** The highest offset that most voters have reached, if the leader itself has reached `ownOffset`. */
   majorityOffset(ownOffset: number): number {
-    const offsets = this.#voters.map(({ id }) => (id === this.#selfId ? ownOffset : this.#ofVoters.get(id)!.endOffset))
+    const offsets = this.#voters.map(({ id }) => (id === this.#selfId ? ownOffset : this.#ofVoter(id).endOffset))
     offsets.sort((left, right) => right - left)
-    return offsets[majorityOf(offsets.length) - 1]!
+    const offset = offsets[majorityOf(offsets.length) - 1]
+    assert(offset !== undefined, 'raft: a quorum has at least one voter')
+    return offset
   }
 
   /** Those of these voters that have not fetched since then. The leader is never among them. */
   silentSince(voters: readonly Voter[], sinceMs: number): readonly Voter[] {
-    return voters.filter(({ id }) => id !== this.#selfId && this.#ofVoters.get(id)!.lastFetchMs < sinceMs)
+    return voters.filter(({ id }) => id !== this.#selfId && this.#ofVoter(id).lastFetchMs < sinceMs)
   }
 
   /** The other voters, the one that has most first. */
@@ -110,6 +113,12 @@ export class ReplicaProgress {
     this.#ofObservers.set(text, replica)
     if (this.#ofObservers.size > OBSERVERS_MAX) this.#ofObservers.delete(this.#ofObservers.keys().next().value!)
     return replica
+  }
+
+  #ofVoter(id: number): Replica {
+    const progress = this.#ofVoters.get(id)
+    assert(progress !== undefined, 'raft: the leader tracks the progress of every other voter')
+    return progress
   }
 }
 

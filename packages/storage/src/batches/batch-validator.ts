@@ -1,4 +1,4 @@
-import { type Clock, letGo, type MemoryPool, nextTurn } from '@ottla/platform'
+import { assert, type Clock, letGo, type MemoryPool, nextTurn } from '@ottla/platform'
 import type { ErrorName } from '@ottla/protocol'
 import {
   type CompressionType,
@@ -197,7 +197,7 @@ function validateCompressed(view: BatchView, context: ValidationContext): MaybeP
     return isTooLarge(error) ? validateLarge(view, context).catch(refusalOf) : refusalOf(error)
   }
   try {
-    if (expectedBytes(view.compression!, view.recordsBytes) > AT_ONCE_BYTES_MAX) {
+    if (expectedBytes(codecOf(view), view.recordsBytes) > AT_ONCE_BYTES_MAX) {
       return validateLarge(view, context).catch(refusalOf)
     }
     const cursor = codecs.decode(view, AT_ONCE_BYTES_MAX, (sizeBytes) => {
@@ -226,7 +226,7 @@ async function validateLarge(view: BatchView, context: ValidationContext): Promi
   records.end()
   const { sizeBytes } = records
   const content = { sizeBytes, bytes: async () => (await codecs.decode(view, sizeBytes)).bytes }
-  return inTurn(() => store(view, summary, content, context, view.compression!))
+  return inTurn(() => store(view, summary, content, context, codecOf(view)))
 }
 
 /** What producers from before record batches send: one batch is made of all their messages. */
@@ -366,7 +366,7 @@ function checkRecords(
   view: BatchView,
   cursor: RecordIterator,
   context: ValidationContext,
-  producerCodec: CompressionType = view.compression!,
+  producerCodec: CompressionType = codecOf(view),
 ): MaybePromise<Validated> {
   const summary = new RecordSummary(view, context)
   summary.add(cursor)
@@ -383,7 +383,7 @@ function store(
   producerCodec: CompressionType,
 ): MaybePromise<Validated> {
   const { config, nowMs } = context
-  const source = view.compression!
+  const source = codecOf(view)
   const target = config.compressionType === 'producer' ? producerCodec : config.compressionType
   if (summary.errors !== undefined) return summary.errors.refusal()
   const stampsTime = config.timestampType === 'append'
@@ -603,4 +603,9 @@ function refusalOf(error: unknown): Refusal {
     return isOfBatch ? refused('CORRUPT_MESSAGE', error.message, false) : invalidRecord(error.message)
   }
   throw error
+}
+
+function codecOf({ compression }: BatchView): CompressionType {
+  assert(compression !== undefined, 'a batch with an unknown codec is rejected before its records are read')
+  return compression
 }

@@ -1,4 +1,4 @@
-import type { Clock, Disk } from '@ottla/platform'
+import { assert, type Clock, type Disk } from '@ottla/platform'
 import type { Throttle } from '../concurrency/throttle.ts'
 import type { CleaningStats } from './batch-cleaner.ts'
 import { ChunkMemory, ChunkReader } from './chunk-reader.ts'
@@ -199,7 +199,7 @@ class Round {
       return await this.#cleanGroup(group, group.length === 1 ? before : structuredClone(before))
     } catch (error) {
       if (!(error instanceof CleanedTooLargeError)) throw error
-      if (group.length === 1) throw new SegmentTooLargeError(this.#log.path, group[0]!, error)
+      if (group.length === 1) throw new SegmentTooLargeError(this.#log.path, boundsOf(group).first, error)
       Object.assign(this.#stats, stats)
       return undefined
     }
@@ -210,8 +210,9 @@ class Round {
     const log = this.#log
     const { indexSizeBytesMax, segmentSizeBytes } = log.config
     const bytesMax = this.#options.segmentBytesMax ?? SEGMENT_BYTES_MAX
+    const { first, last } = boundsOf(group)
     const writer = await CleanedWriter.create(disk, log.path, {
-      baseOffset: group[0]!.baseOffset,
+      baseOffset: first.baseOffset,
       indexBytesMax: indexSizeBytesMax,
       // One segment alone may have been made when segments could be larger.
       logBytesMax: group.length === 1 ? bytesMax : Math.min(bytesMax, segmentSizeBytes),
@@ -222,7 +223,7 @@ class Round {
       for (const segment of group)
         transactions = await this.#cleanSegment(segment, { writer, transactions, lastRecords })
       const kept = new TransactionWalk(transactions).takeKept()
-      const cleaned = await writer.finish(group.at(-1)!.modifiedMs, log.encodeAborted(kept))
+      const cleaned = await writer.finish(last.modifiedMs, log.encodeAborted(kept))
       signal.throwIfAborted()
       if (!(await log.replace(group, cleaned))) throw new SegmentsGoneError(log.path)
     } catch (error) {
@@ -300,10 +301,18 @@ class Round {
 
   /** Only those that a batch of these segments could be the last of. */
   *#lastRecordsIn(group: readonly CleanableSegment[]): IterableIterator<LastRecord> {
-    const from = group[0]!.baseOffset
-    const to = this.#endOf(group.at(-1)!)
+    const { first, last } = boundsOf(group)
+    const from = first.baseOffset
+    const to = this.#endOf(last)
     for (const record of this.#log.lastRecords()) {
       if (record.lastOffset < 0 || (record.lastOffset >= from && record.lastOffset < to)) yield record
     }
   }
+}
+
+function boundsOf(group: readonly CleanableSegment[]): { first: CleanableSegment; last: CleanableSegment } {
+  const first = group[0]
+  const last = group.at(-1)
+  assert(first !== undefined && last !== undefined, 'a group of segments to clean is not empty')
+  return { first, last }
 }

@@ -1,3 +1,4 @@
+import { assert } from '@ottla/platform'
 import type { CleanableLog, CleanableSegment } from './cleanable-log.ts'
 
 /** What of a log is clean, what can be cleaned, and how badly it needs to be. */
@@ -28,7 +29,8 @@ export async function cleanableRange(
 ): Promise<CleanableRange> {
   const { logStartOffset, logEndOffset, lastStableOffset, recoveryPoint, config } = log
   const segments = log.segments()
-  const active = segments.at(-1)!
+  const active = segments.at(-1)
+  assert(active !== undefined, 'a log has at least one segment')
   const isCheckpointWrong = checkpoint !== undefined && (checkpoint < logStartOffset || checkpoint > logEndOffset)
   const firstDirtyOffset = checkpoint === undefined || isCheckpointWrong ? logStartOffset : checkpoint
   const dirty = finishedFrom(segments, firstDirtyOffset)
@@ -86,5 +88,7 @@ function finishedFrom(segments: readonly CleanableSegment[], offset: number): re
 }
 
 function segmentBase(segments: readonly CleanableSegment[], offset: number): number {
-  return segments.findLast((segment) => segment.baseOffset <= offset)?.baseOffset ?? segments[0]!.baseOffset
+  const segment = segments.findLast(({ baseOffset }) => baseOffset <= offset) ?? segments[0]
+  assert(segment !== undefined, 'a log has at least one segment')
+  return segment.baseOffset
 }

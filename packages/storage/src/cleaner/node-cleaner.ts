@@ -1,4 +1,4 @@
-import type { Clock, Disk, Logger, Metrics, Workers } from '@ottla/platform'
+import { assert, type Clock, type Disk, type Logger, type Metrics, type Workers } from '@ottla/platform'
 import type { LogCleanerConfig } from '../cleaner-config.ts'
 import type { StorageError } from '../errors.ts'
 import type { CleanableLog } from './cleanable-log.ts'
@@ -39,7 +39,12 @@ export class NodeCleaner {
     this.#checkpoints = checkpoints
     const { config } = options
     if (config === undefined) return
-    this.#cleaner = new LogCleaner({ ...options, config, checkpointOf: (directory) => checkpoints.get(directory)! })
+    const checkpointOf = (directory: string) => {
+      const checkpoint = checkpoints.get(directory)
+      assert(checkpoint !== undefined, 'a log directory with logs to clean has a cleaner checkpoint')
+      return checkpoint
+    }
+    this.#cleaner = new LogCleaner({ ...options, config, checkpointOf })
   }
 
   start(): void {

@@ -1,3 +1,4 @@
+import { assert } from '@ottla/platform'
 import { BatchCursor, BatchView } from '@ottla/protocol/record'
 import { RecentBytes } from '../batches/recent-batches.ts'
 import type { Throttle } from '../concurrency/throttle.ts'
@@ -84,7 +85,7 @@ export class LogCopy {
 
   /** Keeps of what a stop has left what the log has too, and in the same segments. */
   async settle(): Promise<void> {
-    const future = this.#future!
+    const future = this.#openFuture
     const log = this.#log
     const endOffset = this.#agreedEnd()
     const mayAgree = log.cutCount === this.#cutCount && endOffset > log.logStartOffset
@@ -109,7 +110,7 @@ export class LogCopy {
     for (;;) {
       if (signal.aborted) throw new StorageError('offline', `${this.path} is not wanted any more`)
       if (log.cutCount !== this.#cutCount) await this.#restart()
-      const future = this.#future!
+      const future = this.#openFuture
       const copied = future.logEndOffset
       const { logEndOffset } = log
       if (copied === logEndOffset) return
@@ -134,7 +135,7 @@ export class LogCopy {
 
   /** To be called when all is copied, before the copy gets the name of the log. */
   keepRemotePart(): void {
-    if (this.#log.retainedStartOffset < this.#log.logStartOffset) this.#future!.copyEpochsOf(this.#log)
+    if (this.#log.retainedStartOffset < this.#log.logStartOffset) this.#openFuture.copyEpochsOf(this.#log)
   }
 
   /** Brings everything to the disk and lets go of the files. */
@@ -195,7 +196,7 @@ export class LogCopy {
 
   /** Forgets what was copied: the log begins further on by now, or was truncated. */
   async #restart(): Promise<void> {
-    const future = this.#future!
+    const future = this.#openFuture
     const { logStartOffset, cutCount } = this.#log
     this.#cutCount = cutCount
     if (future.logStartOffset !== logStartOffset || future.logEndOffset !== logStartOffset) {
@@ -204,7 +205,7 @@ export class LogCopy {
   }
 
   async #append(bytes: Uint8Array, copied: number): Promise<void> {
-    const future = this.#future!
+    const future = this.#openFuture
     const { baseOffset } = new BatchView(bytes)
     // The start of the log lies in the middle of its first batch.
     if (baseOffset < copied) await future.truncateFullyAndStartAt(baseOffset)
@@ -226,7 +227,7 @@ export class LogCopy {
 
   /** Up to where both may hold the same, as their ends and leader epochs tell (KIP-101). */
   #agreedEnd(): number {
-    const future = this.#future!
+    const future = this.#openFuture
     const endOffset = Math.min(future.logEndOffset, this.#endWhenFound, this.#log.logEndOffset)
     if (future.leaderEpoch < 0) return endOffset
     const theirs = this.#log.endOffsetForEpoch(future.leaderEpoch)
@@ -240,7 +241,7 @@ export class LogCopy {
    * was copied, takes bytes away or joins segments.
    */
   async #agreesBelow(endOffset: number): Promise<boolean> {
-    const future = this.#future!
+    const future = this.#openFuture
     const log = this.#log
     const [ours, theirs] = await Promise.all([future.layoutBelow(endOffset), log.layoutBelow(endOffset)])
     const sizes = new Map(theirs.map(({ baseOffset, sizeBytes }) => [baseOffset, sizeBytes]))
@@ -271,6 +272,11 @@ export class LogCopy {
     const failure = storageErrorOf(error, what)
     if (failure.kind === 'io') this.#environment.onFailure(this.#target.path, failure)
     return failure
+  }
+
+  get #openFuture(): PartitionLog {
+    assert(this.#future !== undefined, 'the future log is opened before it is used')
+    return this.#future
   }
 }
 

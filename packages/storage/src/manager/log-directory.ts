@@ -1,4 +1,4 @@
-import type { Disk, Logger, Random } from '@ottla/platform'
+import { assert, type Disk, type Logger, type Random } from '@ottla/platform'
 import { newUuid, type Uuid } from '@ottla/protocol'
 import { StorageError, storageErrorOf } from '../errors.ts'
 import {
@@ -103,7 +103,11 @@ export async function claimDirectories(options: ClaimOptions): Promise<ClaimedDi
       fail(path, error)
     }
   }
-  const claimed = directories.map((path) => states.get(path)!)
+  const claimed = directories.map((path) => {
+    const state = states.get(path)
+    assert(state !== undefined, 'each log directory is either open or offline')
+    return state
+  })
   return { clusterId, isNewlyFormatted: known === undefined, directories: claimed }
 }
 

@@ -164,7 +164,8 @@ export class LogManager {
    * below its newest snapshot it begins there.
    */
   async openMetadataLog(config: LogConfig): Promise<PartitionLog> {
-    const directory = this.#logs.directories[0]!
+    const directory = this.#logs.directories[0]
+    assert(directory !== undefined, 'a node has at least one log directory')
     const name = partitionFolderName(METADATA_TOPIC, 0)
     const isThere = (await this.#environment.disk.stat(directory.pathOf(name))) !== undefined
     const identity = { topic: METADATA_TOPIC, topicId: METADATA_TOPIC_ID, partition: 0, config }

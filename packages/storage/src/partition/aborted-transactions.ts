@@ -1,3 +1,4 @@
+import { assert } from '@ottla/platform'
 import type { AbortedTransaction } from '../indexes/transaction-index.ts'
 import type { LogState } from './log-state.ts'
 
@@ -38,7 +39,7 @@ export class AbortedSearch {
   run(): Promise<void> | undefined {
     const { segments } = this.#state
     for (; this.#index < segments.count; this.#index += 1) {
-      const segment = segments.at(this.#index)!
+      const segment = segments.get(this.#index)
       if (!segment.hasTransactions) continue
       if (this.#toOffset === undefined) {
         const loading = this.#findEnd()
@@ -47,7 +48,8 @@ export class AbortedSearch {
       const loading = segment.loadTransactions()
       if (loading !== undefined) return loading
       this.#found ??= []
-      if (segment.collectAborted(this.#fromOffset, this.#toOffset!, this.#found)) return undefined
+      assert(this.#toOffset !== undefined, 'the end of the search is found before transactions are collected')
+      if (segment.collectAborted(this.#fromOffset, this.#toOffset, this.#found)) return undefined
     }
     return undefined
   }
@@ -55,7 +57,7 @@ export class AbortedSearch {
   #findEnd(): Promise<void> | undefined {
     const { segments, logEndOffset } = this.#state
     const index = segments.indexFor(Math.max(this.#nextOffset - 1, this.#fromOffset))
-    const segment = segments.at(index)!
+    const segment = segments.get(index)
     const loading = segment.loadIndexes()
     if (loading !== undefined) return loading
     const end = segment.indexedOffsetFrom(this.#nextOffset) ?? segments.at(index + 1)?.baseOffset ?? logEndOffset

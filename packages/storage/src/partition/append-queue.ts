@@ -1,3 +1,4 @@
+import { assert } from '@ottla/platform'
 import type { MaybePromise } from '@ottla/protocol/compression'
 import type { AppendOptions, AppendResult } from '../batches/append.ts'
 import type { Validated } from '../batches/batch-validator.ts'
@@ -46,8 +47,10 @@ export class AppendLine {
 
   /** For an append that comes while the line is held: it begins when the line is released. */
   afterHold(append: () => Promise<AppendResult>): Promise<AppendResult> {
+    const held = this.#held
+    assert(held !== undefined, 'an append is deferred only while the queue is held')
     return new Promise((resolve, reject) => {
-      this.#held!.push(() => append().then(resolve, reject))
+      held.push(() => append().then(resolve, reject))
     })
   }
 

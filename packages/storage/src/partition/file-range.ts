@@ -1,4 +1,4 @@
-import { DiskError, type DiskFile, type Socket } from '@ottla/platform'
+import { assert, DiskError, type DiskFile, type Socket } from '@ottla/platform'
 import { BatchView, batchSizeAt } from '@ottla/protocol/record'
 import type { Within } from '../batches/recent-batches.ts'
 import { StorageError, storageErrorOf } from '../errors.ts'
@@ -83,7 +83,7 @@ class Headers {
   /** Remembers the last answer, because asking takes three system calls. */
   areCached(from: number, to: number): boolean {
     if (from >= this.#cachedFrom && to <= this.#cachedTo) return true
-    if (!this.#file.isCached!(from, to - from)) return false
+    if (!isCached(this.#file, from, to - from)) return false
     this.#cachedFrom = from
     this.#cachedTo = to
     return true
@@ -141,7 +141,7 @@ class SegmentRange implements FileRange {
     const file = this.#state.failure === undefined ? this.#segment.openLog : undefined
     const nowMs = this.#state.environment.clock.monotonicMs()
     if (file === undefined || nowMs - this.#cachedAtMs < CACHED_FOR_MS) return file
-    if (!file.isCached!(this.#position + start, this.length - start)) return undefined
+    if (!isCached(file, this.#position + start, this.length - start)) return undefined
     this.#cachedAtMs = nowMs
     return file
   }
@@ -161,4 +161,9 @@ class SegmentRange implements FileRange {
     if (readBytes < sizeBytes) throw new StorageError('offline', `${this.#segment.log.path} was truncated`)
     return bytes
   }
+}
+
+function isCached(file: DiskFile, position: number, length: number): boolean {
+  assert(file.isCached !== undefined, 'a file range exists only on a disk that can query the page cache')
+  return file.isCached(position, length)
 }

@@ -12,7 +12,7 @@ export async function layoutBelow({ segments }: LogState, endOffset: number): Pr
   const extents: SegmentExtent[] = []
   const last = segments.indexFor(endOffset - 1)
   for (let index = 0; index <= last; index += 1) {
-    const segment = segments.at(index)!
+    const segment = segments.get(index)
     const sizeBytes = index < last ? segment.sizeBytes : await sizeBelow(segment, endOffset)
     extents.push({ baseOffset: segment.baseOffset, sizeBytes })
   }

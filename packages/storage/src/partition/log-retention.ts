@@ -1,3 +1,4 @@
+import { assert } from '@ottla/platform'
 import type { Segment } from '../segment/segment.ts'
 import type { LogState } from './log-state.ts'
 import { findBreach, type RetainedSegment } from './retention.ts'
@@ -19,7 +20,9 @@ export async function deleteOldSegments(state: LogState, actions: RetentionActio
   const nowMs = environment.clock.now()
   const breach = await findBreach(segments, { config, logStartOffset, highWatermark, nowMs })
   if (breach === undefined) return 0
-  if (segments[breach.count - 1]!.isActive) await actions.roll()
+  const last = segments[breach.count - 1]
+  assert(last !== undefined, 'a retention breach covers at least one segment of the log')
+  if (last.isActive) await actions.roll()
   await actions.flushFinished()
   const removed = await state.fileWork.runExclusive(() => remove(state, list.slice(0, breach.count)))
   if (removed > 0) {
@@ -44,7 +47,7 @@ async function remove(state: LogState, found: readonly Segment[]): Promise<numbe
     count += 1
   }
   if (count === 0) return 0
-  state.moveStart(segments.at(count)!.baseOffset)
+  state.moveStart(segments.get(count).baseOffset)
   await state.environment.onLogStartMoved(state.directory)
   let removed = 0
   while (removed < count && isRemovable(state)) {

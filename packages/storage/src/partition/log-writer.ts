@@ -359,7 +359,8 @@ export class LogWriter {
     try {
       if (!this.#state.isFolderSynced) await this.#state.syncFolder()
       if (this.#hasLooseEnd) await this.cutLooseEnd()
-      const head = this.#queue[0]!
+      const head = this.#queue[0]
+      assert(head !== undefined, 'the write queue is not emptied during a step')
       if (head.kind === 'append') return await this.#writeGroup()
       await this.#roll(head)
     } catch (error) {
@@ -370,7 +371,10 @@ export class LogWriter {
 
   async #writeGroup(): Promise<readonly PendingAppend[]> {
     const group = this.#group()
-    const { segment } = group[0]!
+    const first = group[0]
+    const last = group.at(-1)
+    assert(first !== undefined && last !== undefined, 'a write has at least one append')
+    const { segment } = first
     const state = this.#state
     const gathered = gather(group, state.environment.pool)
     if (gathered.length > 0) {
@@ -386,7 +390,6 @@ export class LogWriter {
         segment.log.release()
       }
     }
-    const last = group[group.length - 1]!
     if (gathered.length > 0) {
       segment.commit(last.endPosition, last.max)
       for (const { records, baseOffset, lastOffset } of gathered) state.recent.add(records, baseOffset, lastOffset)

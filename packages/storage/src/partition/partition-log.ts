@@ -114,7 +114,7 @@ export class PartitionLog {
   /** The file that holds an offset, for messages to the operator. */
   fileOf(offset: number): string {
     const { segments } = this.#state
-    return segments.at(segments.indexFor(offset))!.log.path
+    return segments.containing(offset).log.path
   }
 
   /** First offset that readers may ask for. */
@@ -177,7 +177,7 @@ export class PartitionLog {
     const { segments } = this.#state
     const index = segments.indexFor(offset)
     const endOffset = segments.at(index + 1)?.baseOffset ?? Number.POSITIVE_INFINITY
-    return { baseOffset: segments.at(index)!.baseOffset, endOffset }
+    return { baseOffset: segments.get(index).baseOffset, endOffset }
   }
 
   get segmentCount(): number {

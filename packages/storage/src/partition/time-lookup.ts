@@ -15,7 +15,7 @@ export async function findTimestamp(state: LogState, timestampMs: number): Promi
   const low = lowOf(timestampMs)
   const { segments, logStartOffset } = state
   for (let index = segments.indexFor(logStartOffset); index < segments.count; index += 1) {
-    const segment = segments.at(index)!
+    const segment = segments.get(index)
     if (segment.sizeBytes === 0) continue
     const max = await segment.maxTimestamp()
     if (compareInt64(max.high, max.low, high, low) < 0) continue
@@ -48,7 +48,7 @@ export async function findMaxTimestamp(state: LogState): Promise<TimestampedOffs
 
 /** The batch that holds the log start offset. */
 async function readFirstBatch({ segments, logStartOffset }: LogState): Promise<BatchView | undefined> {
-  const segment = segments.at(segments.indexFor(logStartOffset))!
+  const segment = segments.containing(logStartOffset)
   if (segment.sizeBytes === 0) return undefined
   const from = await segment.withIndexes(() => segment.positionFor(logStartOffset))
   let first: Uint8Array | undefined
@@ -64,7 +64,7 @@ async function findMaxFrom(state: LogState, fromOffset: number): Promise<Timesta
   const { segments } = state
   let best: { segment: Segment; max: MaxTimestamp } | undefined
   for (let index = segments.indexFor(fromOffset); index < segments.count; index += 1) {
-    const segment = segments.at(index)!
+    const segment = segments.get(index)
     if (segment.sizeBytes === 0) continue
     const max = await maxFrom(segment, fromOffset)
     if (best === undefined || compareInt64(max.high, max.low, best.max.high, best.max.low) > 0) best = { segment, max }

@@ -22,7 +22,7 @@ import { removeFiles } from './segment-removal.ts'
 export async function lowerRecoveryPoint(state: LogState, offset: number): Promise<void> {
   const { recoveryPoint, indexedOffset, segments } = state
   state.recoveryPoint = Math.min(recoveryPoint, offset)
-  state.indexedOffset = Math.min(indexedOffset, segments.at(segments.indexFor(offset))!.baseOffset)
+  state.indexedOffset = Math.min(indexedOffset, segments.containing(offset).baseOffset)
   try {
     await state.environment.onRecoveryPointMoved(state.directory)
   } catch (error) {
@@ -35,7 +35,7 @@ export async function lowerRecoveryPoint(state: LogState, offset: number): Promi
 export async function truncateTo(state: LogState, offset: number): Promise<void> {
   const { segments, producers, environment, epochs } = state
   const index = segments.indexFor(offset)
-  const holding = segments.at(index)!
+  const holding = segments.get(index)
   const hasTransactions = holding.hasTransactions
   const sizeBytes = await sizeBelow(holding, offset)
   const isStartLowered = offset < state.logStartOffset

@@ -1,4 +1,4 @@
-import type { Logger } from '@ottla/platform'
+import { assert, type Logger } from '@ottla/platform'
 import { finishSwaps, isOfUnfinishedSwap } from '../cleaner/swap-files.ts'
 import type { LogConfig } from '../config.ts'
 import type { LogEnvironment } from '../environment.ts'
@@ -136,7 +136,7 @@ class LogLoader {
     if (this.#segments.length === 0) await this.#createFirst(logEndOffset)
     await this.#checkTransactionIndexes(logEndOffset)
     if (this.#areEpochsLost) await this.#remakeEpochs()
-    const logStartOffset = Math.max(checkpointedStart, this.#segments[0]!.baseOffset)
+    const logStartOffset = Math.max(checkpointedStart, this.#segmentAt(0).baseOffset)
     this.#epochs.truncateFromEnd(logEndOffset)
     const remoteStartOffset = this.#findRemoteStart(checkpointedStart, logStartOffset)
     this.#epochs.truncateFromStart(remoteStartOffset ?? logStartOffset)
@@ -274,6 +274,12 @@ class LogLoader {
     return this.#recover()
   }
 
+  #segmentAt(index: number): Segment {
+    const segment = this.#segments[index]
+    assert(segment !== undefined, 'the index of a segment is within the log')
+    return segment
+  }
+
   async #recover(): Promise<number> {
     const { recoveryPoint, wasCleanShutdown, path } = this.#options
     const { clock } = this.#environment
@@ -283,18 +289,18 @@ class LogLoader {
     const holding = this.#segments.findLastIndex((segment) => segment.baseOffset <= recoveryPoint)
     const first = wasCleanShutdown ? activeIndex : Math.max(holding, 0)
     if (first === 0) this.#areEpochsLost = false
-    await this.#loadProducers(this.#segments[first]!.baseOffset)
-    let endOffset = this.#segments[first]!.baseOffset
+    await this.#loadProducers(this.#segmentAt(first).baseOffset)
+    let endOffset = this.#segmentAt(first).baseOffset
     let recoveredBytes = 0
     for (let index = first; index < this.#segments.length; index += 1) {
-      const segment = this.#segments[index]!
+      const segment = this.#segmentAt(index)
       if (segment.baseOffset < endOffset) {
         throw new StorageError('corrupt', `${path}: segment ${segment.baseOffset} begins before offset ${endOffset}`)
       }
       // The end of an unsynced segment may be lost while a later one has reached the disk. Compaction leaves such gaps
       // too, above a recovery point that may be old. So a compacted log syncs each segment before it creates the next.
       if (index > first && segment.baseOffset > endOffset && segment.baseOffset > recoveryPoint && isGapAHole) {
-        const sizeBytes = this.#segments[index - 1]!.sizeBytes
+        const sizeBytes = this.#segmentAt(index - 1).sizeBytes
         await this.#cut(index - 1, { sizeBytes, endOffset, damage: `offset ${endOffset} is missing` })
         break
       }
@@ -333,7 +339,7 @@ class LogLoader {
    */
   async #trimmed(index: number, { end, nextOffset }: { end: number; nextOffset: number }): Promise<boolean> {
     const { path, isRotRefused, recoveryPoint, config } = this.#options
-    const segment = this.#segments[index]!
+    const segment = this.#segmentAt(index)
     const next = this.#segments[index + 1]
     if (isRotRefused === true || (next === undefined ? nextOffset < recoveryPoint : nextOffset !== next.baseOffset)) {
       return false
@@ -352,7 +358,7 @@ class LogLoader {
   /** Removes everything behind the last good batch: later ones may build on what is lost. */
   async #cut(index: number, cut: Cut): Promise<void> {
     const { sizeBytes, damage } = cut
-    const segment = this.#segments[index]!
+    const segment = this.#segmentAt(index)
     const { path, recoveryPoint, wasCleanShutdown } = this.#options
     const behind = await this.#wholeBehind(index, cut)
     if (this.#options.isRotRefused === true) await this.#refuseRot(index, cut, behind[0])
@@ -390,7 +396,7 @@ class LogLoader {
   }
 
   async #refuseRot(index: number, cut: Cut, whole: (WholeBehind & { segment: Segment }) | undefined): Promise<void> {
-    const segment = this.#segments[index]!
+    const segment = this.#segmentAt(index)
     const { sizeBytes, endOffset, damage } = cut
     const reason = await this.#reasonAgainst(segment, cut, whole)
     if (reason === undefined) return

@@ -1,3 +1,4 @@
+import { assert } from '@ottla/platform'
 import type { LogEnvironment } from '../environment.ts'
 import { StorageError } from '../errors.ts'
 import { joinPath, segmentFileName } from '../files/disk-layout.ts'
@@ -43,11 +44,13 @@ export async function abortedInSegment(source: ProducerSource, segment: Segment)
 async function loadSnapshot(source: ProducerSource, producers: ProducerState, offset: number): Promise<number> {
   const { environment, path: folder, snapshots, segments } = source
   const { disk, clock, config, logger } = environment
+  const [first] = segments
+  assert(first !== undefined, 'a log has at least one segment')
   for (let index = snapshots.length - 1; index >= 0; index -= 1) {
     const snapshotOffset = snapshots[index]!
     if (snapshotOffset > offset) continue
     // What came between it and the first segment was deleted, and with it the ends of transactions that it calls open.
-    if (snapshotOffset < segments[0]!.baseOffset) break
+    if (snapshotOffset < first.baseOffset) break
     const path = joinPath(folder, segmentFileName(snapshotOffset, 'snapshot'))
     const entries = decodeProducerSnapshot(await disk.readFile(path))
     if (entries !== undefined) {
@@ -59,7 +62,7 @@ async function loadSnapshot(source: ProducerSource, producers: ProducerState, of
     await disk.remove(path)
     snapshots.splice(index, 1)
   }
-  return segments[0]!.baseOffset
+  return first.baseOffset
 }
 
 async function replay({ segments }: ProducerSource, producers: ProducerState, from: number, to: number): Promise<void> {

@@ -1,4 +1,4 @@
-import type { Disk, DiskFile, Logger } from '@ottla/platform'
+import { assert, type Disk, type DiskFile, type Logger } from '@ottla/platform'
 import { batches, CorruptBatchError } from '@ottla/protocol/record'
 import { scanBatches } from '../files/batch-scan.ts'
 import { joinPath, parseSegmentFileName, type SegmentFileKind, segmentFileName } from '../files/disk-layout.ts'
@@ -146,7 +146,9 @@ class Check {
    * snapshot; `undefined` where nothing whole follows. Refuses a log of which something above the snapshot is missing, or may be.
    */
   async #goesOn(index: number, damage: Damage): Promise<Place | undefined> {
-    const { file, sizeBytes, baseOffset } = this.#segments[index]!
+    const segment = this.#segments[index]
+    assert(segment !== undefined, 'damage is found in a segment of the log')
+    const { file, sizeBytes, baseOffset } = segment
     const end = this.#snapshotOffset
     const beyond = `what stood from offset ${end} on, where its newest snapshot ends, is damaged or missing too`
     if (baseOffset > end) throw rotRefusal(damage, beyond)
@@ -200,7 +202,12 @@ async function carryOut({ disk, logger, path }: MetadataFolder, id: SnapshotId, 
   }
   const { made, removed } = plan
   if (made !== undefined) {
-    const source = made.from === undefined ? undefined : { file: removed.at(-1)!, from: made.from }
+    let source: { file: SegmentFile; from: number } | undefined
+    if (made.from !== undefined) {
+      const file = removed.at(-1)
+      assert(file !== undefined, 'the batches of the new segment come from a segment that is removed')
+      source = { file, from: made.from }
+    }
     await makeSegment(disk, path, made.baseOffset, source)
   }
   // Each for good before the next: a hole in the middle would look like damage again.

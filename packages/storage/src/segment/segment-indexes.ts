@@ -1,4 +1,4 @@
-import type { Logger } from '@ottla/platform'
+import { assert, type Logger } from '@ottla/platform'
 import type { BatchView } from '@ottla/protocol/record'
 import type { IndexFiles } from '../indexes/index-files.ts'
 import { OFFSET_ENTRY_BYTES, OffsetIndex } from '../indexes/offset-index.ts'
@@ -45,11 +45,11 @@ export class SegmentIndexes {
 
   /** Where the last batch begins that the offset index names. */
   get lastPosition(): number {
-    return this.#offsetIndex!.lastPosition
+    return this.#loadedOffsetIndex.lastPosition
   }
 
   get lastTimeEntry(): MaxTimestamp {
-    const index = this.#timeIndex!
+    const index = this.#loadedTimeIndex
     return { high: index.lastHigh, low: index.lastLow, lastOffset: this.#files.baseOffset + index.lastRelativeOffset }
   }
 
@@ -68,16 +68,16 @@ export class SegmentIndexes {
   /** Whether one of the files would outgrow `segment.index.bytes` with one more batch. */
   areFull(sizeBytesMax: number): boolean {
     return (
-      (this.#offsetIndex!.count + 1) * OFFSET_ENTRY_BYTES > sizeBytesMax ||
+      (this.#loadedOffsetIndex.count + 1) * OFFSET_ENTRY_BYTES > sizeBytesMax ||
       // Room for one more is kept for the entry that is made when the segment is left behind.
-      (this.#timeIndex!.count + 2) * TIME_ENTRY_BYTES > sizeBytesMax
+      (this.#loadedTimeIndex.count + 2) * TIME_ENTRY_BYTES > sizeBytesMax
     )
   }
 
   /** Notes the batch that begins at this position. */
   plan(view: BatchView, position: number): void {
     this.noteTimestamp(view)
-    const offsetIndex = this.#offsetIndex!
+    const offsetIndex = this.#loadedOffsetIndex
     if (position - offsetIndex.lastPosition > this.#intervalBytes) {
       offsetIndex.append(view.lastOffset - this.#files.baseOffset, position)
       this.#addTimeEntry()
@@ -88,18 +88,19 @@ export class SegmentIndexes {
     const timestamp = timestampOf(view)
     if (timestamp === undefined) return
     const { high, low } = timestamp
-    const max = this.plannedMax!
+    const max = this.plannedMax
+    assert(max !== undefined, 'a segment that is written to knows its largest timestamp')
     if (compareInt64(high, low, max.high, max.low) > 0) this.plannedMax = { high, low, lastOffset: view.lastOffset }
   }
 
   /** Forgets the batches from this position and this offset on. */
   revert(sizeBytes: number, endOffset: number): void {
-    this.#offsetIndex!.truncate(sizeBytes)
-    this.#timeIndex!.truncate(endOffset - this.#files.baseOffset)
+    this.#loadedOffsetIndex.truncate(sizeBytes)
+    this.#loadedTimeIndex.truncate(endOffset - this.#files.baseOffset)
   }
 
   positionFor(offset: number): number {
-    return this.#offsetIndex!.lookup(offset - this.#files.baseOffset)
+    return this.#loadedOffsetIndex.lookup(offset - this.#files.baseOffset)
   }
 
   /** 0 where they are not loaded. */
@@ -108,11 +109,11 @@ export class SegmentIndexes {
   }
 
   offsetBefore(timestampHigh: number, timestampLow: number): number {
-    return this.#files.baseOffset + this.#timeIndex!.lookup(timestampHigh, timestampLow)
+    return this.#files.baseOffset + this.#loadedTimeIndex.lookup(timestampHigh, timestampLow)
   }
 
   indexedOffsetFrom(offset: number): number | undefined {
-    const relativeOffset = this.#offsetIndex!.firstFrom(offset - this.#files.baseOffset)
+    const relativeOffset = this.#loadedOffsetIndex.firstFrom(offset - this.#files.baseOffset)
     return relativeOffset === undefined ? undefined : this.#files.baseOffset + relativeOffset
   }
 
@@ -144,15 +145,26 @@ export class SegmentIndexes {
   replaceFiles(): Promise<void>[] {
     this.#addTimeEntry()
     return [
-      this.#files.replace('index', this.#offsetIndex!.encode()),
-      this.#files.replace('timeindex', this.#timeIndex!.encode()),
+      this.#files.replace('index', this.#loadedOffsetIndex.encode()),
+      this.#files.replace('timeindex', this.#loadedTimeIndex.encode()),
     ]
   }
 
   #addTimeEntry(): void {
-    const max = this.plannedMax!
-    const timeIndex = this.#timeIndex!
+    const max = this.plannedMax
+    assert(max !== undefined, 'a segment that is written to knows its largest timestamp')
+    const timeIndex = this.#loadedTimeIndex
     if (timeIndex.isLater(max.high, max.low))
       timeIndex.append(max.high, max.low, max.lastOffset - this.#files.baseOffset)
+  }
+
+  get #loadedOffsetIndex(): OffsetIndex {
+    assert(this.#offsetIndex !== undefined, 'the offset index is loaded before it is used')
+    return this.#offsetIndex
+  }
+
+  get #loadedTimeIndex(): TimeIndex {
+    assert(this.#timeIndex !== undefined, 'the time index is loaded before it is used')
+    return this.#timeIndex
   }
 }

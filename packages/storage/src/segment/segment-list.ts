@@ -12,16 +12,18 @@ export class SegmentList {
   }
 
   get first(): Segment {
-    return this.#segments[0]!
+    return this.get(0)
   }
 
   get active(): Segment {
-    return this.#segments[this.#segments.length - 1]!
+    return this.get(this.#segments.length - 1)
   }
 
   /** The one that is written to now: those after it wait for their turn to be made. */
   get lastCreated(): Segment {
-    return this.#segments.findLast((segment) => segment.isCreated)!
+    const segment = this.#segments.findLast(({ isCreated }) => isCreated)
+    assert(segment !== undefined, 'a log has at least one segment on disk')
+    return segment
   }
 
   get count(): number {
@@ -36,6 +38,18 @@ export class SegmentList {
 
   at(index: number): Segment | undefined {
     return this.#segments[index]
+  }
+
+  /** Like `at`, for an index that must exist. */
+  get(index: number): Segment {
+    const segment = this.#segments[index]
+    assert(segment !== undefined, 'the index of a segment is within the log')
+    return segment
+  }
+
+  /** The segment that would contain `offset`; the first one for an offset before all of them. */
+  containing(offset: number): Segment {
+    return this.get(this.indexFor(offset))
   }
 
   /** The one that follows, by offset; `undefined` after the active one. */

@@ -1,3 +1,4 @@
+import { assert } from '@ottla/platform'
 import type { ScanOptions, ScanResult, scanBatches } from '../files/batch-scan.ts'
 import type { IndexFiles } from '../indexes/index-files.ts'
 import { OFFSET_ENTRY_BYTES } from '../indexes/offset-index.ts'
@@ -73,7 +74,7 @@ export class SegmentMax {
   }
 
   async find(): Promise<MaxTimestamp> {
-    if (this.#isSure) return this.#max!
+    if (this.#isSure) return this.#verifiedMax
     this.#finding ??= this.#find().finally(() => {
       this.#finding = undefined
     })
@@ -109,7 +110,7 @@ export class SegmentMax {
         await loading()
       }
     }
-    return this.#max!
+    return this.#verifiedMax
   }
 
   async #makeSureOf(entry: MaxTimestamp): Promise<void> {
@@ -132,5 +133,10 @@ export class SegmentMax {
       if (found !== undefined) return found
     }
     return segment.withIndexes(() => segment.positionFor(offset))
+  }
+
+  get #verifiedMax(): MaxTimestamp {
+    assert(this.#max !== undefined, 'a verified largest timestamp has a value')
+    return this.#max
   }
 }

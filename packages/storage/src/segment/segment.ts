@@ -1,4 +1,4 @@
-import type { Disk, DiskFile, Logger, Random } from '@ottla/platform'
+import { assert, type Disk, type DiskFile, type Logger, type Random } from '@ottla/platform'
 import { BATCH_HEADER_BYTES, type BatchView, batchSizeAt } from '@ottla/protocol/record'
 import type { LogConfig } from '../config.ts'
 import { StorageError } from '../errors.ts'
@@ -127,7 +127,9 @@ export class Segment implements IndexHolder {
 
   /** The largest timestamp of all that has a place. To be given to `commit` once it is written. */
   get plannedMax(): MaxTimestamp {
-    return this.#indexes.plannedMax!
+    const max = this.#indexes.plannedMax
+    assert(max !== undefined, 'a segment that is written to knows its largest timestamp')
+    return max
   }
 
   /** Whether this batch has to go to a new segment. */
