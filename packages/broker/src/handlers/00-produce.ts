@@ -15,11 +15,11 @@ import type { ProducedRecords } from '../replica/replicas.ts'
 import type { Rights } from '../security/rights.ts'
 import type { RequestContext } from '../server/context.ts'
 import { CloseConnection, defineHandler, NO_RESPONSE } from '../server/handler.ts'
-import { LeaderHints } from './data/current-leader.ts'
-import { isTransactional, refusalOfFirstBatch, refusalOfRecords } from './data/produced-records.ts'
-import { checkSchemas } from './data/produced-schemas.ts'
-import { admitTransaction, tellOfEndedTransaction } from './data/produced-transaction.ts'
-import type { AskedPartition } from './data/requested-partition.ts'
+import { LeaderHints } from './partitions/current-leader.ts'
+import { isTransactional, refusalOfFirstBatch, refusalOfRecords } from './partitions/produced-records.ts'
+import { checkSchemas } from './partitions/produced-schemas.ts'
+import { admitTransaction, tellOfEndedTransaction } from './partitions/produced-transaction.ts'
+import type { AskedPartition } from './partitions/requested-partition.ts'
 
 /**
  * Produce. Every batch is handed to the log of its partition in the order of the request; then the next request of the

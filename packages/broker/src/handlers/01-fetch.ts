@@ -10,8 +10,8 @@ import { fetchedBytesOf } from '../replica/topic-meter.ts'
 import type { RequestContext } from '../server/context.ts'
 import { defineHandler } from '../server/handler.ts'
 import { ANSWER_BYTES_MAX, MEMORY_BACKOFF_MS } from './admin/response-size.ts'
-import { LeaderHints } from './data/current-leader.ts'
-import { convertForOldConsumer } from './data/down-conversion.ts'
+import { LeaderHints } from './partitions/current-leader.ts'
+import { convertForOldConsumer } from './partitions/down-conversion.ts'
 
 type PartitionData = MessageInput<FetchResponse['responses'][number]['partitions'][number]>
 

@@ -3,7 +3,7 @@ import { errorCodes } from '@ottla/protocol'
 import { type InitProducerIdRequest, type InitProducerIdResponse, initProducerIdApi } from '@ottla/protocol/messages'
 import type { RequestContext } from '../server/context.ts'
 import { defineHandler } from '../server/handler.ts'
-import { asKnownBefore } from './data/transaction-errors.ts'
+import { asKnownBefore } from './partitions/transaction-errors.ts'
 
 const FENCED_FROM = 4
 

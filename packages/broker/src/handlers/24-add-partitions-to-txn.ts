@@ -12,7 +12,7 @@ import {
 import type { TopicAccess } from '../access/topics.ts'
 import type { RequestContext } from '../server/context.ts'
 import { defineHandler } from '../server/handler.ts'
-import { asKnownBefore } from './data/transaction-errors.ts'
+import { asKnownBefore } from './partitions/transaction-errors.ts'
 
 const MANY_FROM = 4
 const FENCED_FROM = 2

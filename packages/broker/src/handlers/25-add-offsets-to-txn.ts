@@ -2,7 +2,7 @@ import { CONSUMER_OFFSETS } from '@ottla/metadata'
 import { errorCodes } from '@ottla/protocol'
 import { type AddOffsetsToTxnRequest, type AddOffsetsToTxnResponse, addOffsetsToTxnApi } from '@ottla/protocol/messages'
 import { defineHandler } from '../server/handler.ts'
-import { asKnownBefore } from './data/transaction-errors.ts'
+import { asKnownBefore } from './partitions/transaction-errors.ts'
 
 const FENCED_FROM = 2
 

@@ -2,7 +2,7 @@ import { NO_PRODUCER } from '@ottla/coordinator'
 import { errorCodes } from '@ottla/protocol'
 import { type EndTxnRequest, type EndTxnResponse, endTxnApi } from '@ottla/protocol/messages'
 import { defineHandler } from '../server/handler.ts'
-import { asKnownBefore } from './data/transaction-errors.ts'
+import { asKnownBefore } from './partitions/transaction-errors.ts'
 
 const FENCED_FROM = 2
 /** From here on, the answer tells the producer the epoch that it goes on with (KIP-890). */

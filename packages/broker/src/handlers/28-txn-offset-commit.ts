@@ -10,7 +10,7 @@ import type { AuthorizedGroup } from '../access/groups.ts'
 import type { AuthorizedTransactions } from '../access/transactions.ts'
 import type { RequestContext } from '../server/context.ts'
 import { defineHandler } from '../server/handler.ts'
-import { ofVerification } from './data/transaction-errors.ts'
+import { ofVerification } from './partitions/transaction-errors.ts'
 
 const LOADING_FROM = 2
 const ABORTABLE_FROM = 4

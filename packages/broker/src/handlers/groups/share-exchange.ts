@@ -5,7 +5,7 @@ import type { PartitionId } from '../../replica/replicas.ts'
 import type { RequestContext } from '../../server/context.ts'
 import { type AcknowledgementBatch, acknowledgementsOf } from '../../share/acknowledgements.ts'
 import type { ShareSession } from '../../share/share-sessions.ts'
-import { LeaderHints } from '../data/current-leader.ts'
+import { LeaderHints } from '../partitions/current-leader.ts'
 import { requireShareGroups } from './share-group-gate.ts'
 
 /** What ShareFetch and ShareAcknowledge have in common. */

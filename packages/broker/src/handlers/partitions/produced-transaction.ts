@@ -3,8 +3,8 @@ import { BatchView } from '@ottla/protocol/record'
 import { IN_OPEN_TRANSACTION } from '@ottla/storage'
 import { failedProduce } from '../../replica/failed-produce.ts'
 import type { RequestContext } from '../../server/context.ts'
-import type { AskedPartition } from './requested-partition.ts'
 import { isOfTransaction } from './produced-records.ts'
+import type { AskedPartition } from './requested-partition.ts'
 import { ofVerification } from './transaction-errors.ts'
 
 const ABORTABLE_FROM = 11
