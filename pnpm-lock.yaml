@@ -877,9 +877,6 @@ importers:
       '@ottla/storage':
         specifier: workspace:*
         version: link:../storage
-      zod:
-        specifier: 'catalog:'
-        version: 4.6.7
     devDependencies:
       esbuild:
         specifier: 'catalog:'
