@@ -8,7 +8,7 @@ const NAMES_MAX = 10
  * Says what has become of topics and settings, which an operator looks for when something is gone or behaves otherwise:
  * one line for each kind of change, however many there are.
  */
-export function tellNews(logger: Logger, image: MetadataImage, delta: ImageChanges): void {
+export function logMetadataChanges(logger: Logger, image: MetadataImage, delta: ImageChanges): void {
   const created = new Map<string, number>()
   const grown = new Map<string, number>()
   for (const topicId of delta.changedPartitions.keys()) {

@@ -19,7 +19,7 @@ import { LeaderHints } from './partitions/current-leader.ts'
 import { isTransactional, refusalOfFirstBatch, refusalOfRecords } from './partitions/produced-records.ts'
 import { checkSchemas } from './partitions/produced-schemas.ts'
 import { admitTransaction, tellOfEndedTransaction } from './partitions/produced-transaction.ts'
-import type { AskedPartition } from './partitions/requested-partition.ts'
+import type { RequestedPartition } from './partitions/requested-partition.ts'
 
 /**
  * Produce. Every batch is handed to the log of its partition in the order of the request; then the next request of the
@@ -56,7 +56,7 @@ export const handler = defineHandler<ProduceRequest, ProduceResponse>({
 })
 
 /** Throws for the whole request. */
-function refuseNonsense(asked: readonly AskedPartition[], { acks }: ProduceRequest): void {
+function refuseNonsense(asked: readonly RequestedPartition[], { acks }: ProduceRequest): void {
   for (const { name, index, records } of asked) {
     const refusal = records === null ? undefined : refusalOfFirstBatch(records)
     if (refusal === undefined) continue
@@ -66,10 +66,10 @@ function refuseNonsense(asked: readonly AskedPartition[], { acks }: ProduceReque
   }
 }
 
-function partitionsOf(request: ProduceRequest, context: RequestContext): AskedPartition[] {
+function partitionsOf(request: ProduceRequest, context: RequestContext): RequestedPartition[] {
   const { topics } = context.access
   const byId = context.apiVersion >= 13
-  const asked: AskedPartition[] = []
+  const asked: RequestedPartition[] = []
   for (const { name, topicId, partitionData } of request.topicData) {
     const found = byId ? topics.withId('WRITE', topicId) : topics.named('WRITE', name)
     const topic = typeof found === 'string' ? undefined : found
@@ -82,8 +82,8 @@ function partitionsOf(request: ProduceRequest, context: RequestContext): AskedPa
 }
 
 /** A partition that is named twice is written and answered once, with its last records. */
-function withoutRepeats(asked: AskedPartition[]): AskedPartition[] {
-  const byPartition = new Map<string, AskedPartition>()
+function withoutRepeats(asked: RequestedPartition[]): RequestedPartition[] {
+  const byPartition = new Map<string, RequestedPartition>()
   for (const partition of asked) {
     const key = `${partition.topicId} ${partition.name} ${partition.index}`
     const earlier = byPartition.get(key)
@@ -94,7 +94,7 @@ function withoutRepeats(asked: AskedPartition[]): AskedPartition[] {
 }
 
 /** Resolves when all partitions have their result. Tells the connection when their place in the logs is fixed. */
-function append(asked: readonly AskedPartition[], request: ProduceRequest, context: RequestContext): Promise<void> {
+function append(asked: readonly RequestedPartition[], request: ProduceRequest, context: RequestContext): Promise<void> {
   const wholeRefusal = refusalOfRequest(asked, request, context.access.rights)
   for (const partition of asked) {
     const refusal = wholeRefusal ?? refusalOf(partition, context)
@@ -106,7 +106,7 @@ function append(asked: readonly AskedPartition[], request: ProduceRequest, conte
 }
 
 function admitAndAppend(
-  asked: readonly AskedPartition[],
+  asked: readonly RequestedPartition[],
   request: ProduceRequest,
   context: RequestContext,
 ): Promise<void> {
@@ -117,11 +117,11 @@ function admitAndAppend(
 
 /** Calls every log before it returns. */
 function appendAdmitted(
-  asked: readonly AskedPartition[],
+  asked: readonly RequestedPartition[],
   request: ProduceRequest,
   context: RequestContext,
 ): Promise<void> {
-  const waiting: AskedPartition[] = []
+  const waiting: RequestedPartition[] = []
   const partitions: WithAuthorizedIds<ProducedRecords>[] = []
   for (const partition of asked) {
     const { topic, index, records, guard, result } = partition
@@ -146,7 +146,7 @@ function appendAdmitted(
 }
 
 function refusalOfRequest(
-  asked: readonly AskedPartition[],
+  asked: readonly RequestedPartition[],
   { acks, transactionalId }: ProduceRequest,
   rights: Rights,
 ): ErrorName | undefined {
@@ -157,7 +157,10 @@ function refusalOfRequest(
   return acks === 0 || acks === 1 || acks === -1 ? undefined : 'INVALID_REQUIRED_ACKS'
 }
 
-function refusalOf({ topic, absence, index, records }: AskedPartition, context: RequestContext): ErrorName | undefined {
+function refusalOf(
+  { topic, absence, index, records }: RequestedPartition,
+  context: RequestContext,
+): ErrorName | undefined {
   if (topic === undefined) return absence
   if (topic.partitions[index] === undefined) return 'UNKNOWN_TOPIC_OR_PARTITION'
   const badRecords = refusalOfRecords(records, context.apiVersion)
@@ -166,10 +169,10 @@ function refusalOf({ topic, absence, index, records }: AskedPartition, context: 
   return undefined
 }
 
-function responseOf(asked: readonly AskedPartition[], context: RequestContext): MessageInput<ProduceResponse> {
+function responseOf(asked: readonly RequestedPartition[], context: RequestContext): MessageInput<ProduceResponse> {
   const hints = new LeaderHints(context)
   const responses: (MessageInput<ProduceResponse['responses'][number]> & { partitionResponses: unknown[] })[] = []
-  let last: AskedPartition | undefined
+  let last: RequestedPartition | undefined
   for (const partition of asked) {
     const response = partitionResponseOf(partition, hints, context.apiVersion)
     if (last !== undefined && last.name === partition.name && last.topicId === partition.topicId) {
@@ -184,7 +187,7 @@ function responseOf(asked: readonly AskedPartition[], context: RequestContext): 
 }
 
 function partitionResponseOf(
-  { topic, index, result, refusalText }: AskedPartition,
+  { topic, index, result, refusalText }: RequestedPartition,
   hints: LeaderHints,
   apiVersion: number,
 ) {

@@ -9,7 +9,7 @@ import type { FetchFromReplicas, FetchResult } from '../replica/replicas.ts'
 import { fetchedBytesOf } from '../replica/topic-meter.ts'
 import type { RequestContext } from '../server/context.ts'
 import { defineHandler } from '../server/handler.ts'
-import { ANSWER_BYTES_MAX, MEMORY_BACKOFF_MS } from './admin/response-size.ts'
+import { MEMORY_BACKOFF_MS, RESPONSE_BYTES_MAX } from './admin/response-size.ts'
 import { LeaderHints } from './partitions/current-leader.ts'
 import { convertForOldConsumer } from './partitions/down-conversion.ts'
 
@@ -41,7 +41,7 @@ export const handler = defineHandler<FetchRequest, FetchResponse>({
         maxBytes: Math.min(
           request.maxBytes,
           context.broker.config.fetchMaxBytes,
-          ANSWER_BYTES_MAX,
+          RESPONSE_BYTES_MAX,
           quotaBytes,
           memoryBytes,
         ),

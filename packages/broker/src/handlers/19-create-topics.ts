@@ -3,7 +3,7 @@ import { type CreateTopicsRequest, type CreateTopicsResponse, createTopicsApi } 
 import { sift } from '../access/authorized.ts'
 import type { Rights } from '../security/rights.ts'
 import { defineNodeHandler } from '../server/handler.ts'
-import { repeatedNames } from './admin/duplicate-names.ts'
+import { duplicateNames } from './admin/duplicate-names.ts'
 import { controllerContext } from './controller/controller-context.ts'
 
 type CreatedTopic = CreateTopicsResponse['topics'][number]
@@ -14,7 +14,7 @@ export const handler = defineNodeHandler<CreateTopicsRequest, CreateTopicsRespon
 
   async handle(request, context) {
     const { access } = context
-    const repeated = repeatedNames(request.topics.map(({ name }) => name))
+    const repeated = duplicateNames(request.topics.map(({ name }) => name))
     const { allowed, refused } = sift(request.topics, ({ name }) =>
       repeated.has(name) ? undefined : access.topics.refusalOf('CREATE', name),
     )

@@ -3,7 +3,7 @@ import { type DeleteTopicsRequest, type DeleteTopicsResponse, deleteTopicsApi } 
 import type { NodeAccess } from '../access/access.ts'
 import { sift } from '../access/authorized.ts'
 import { defineNodeHandler } from '../server/handler.ts'
-import { repeatedNames } from './admin/duplicate-names.ts'
+import { duplicateNames } from './admin/duplicate-names.ts'
 import { controllerContext } from './controller/controller-context.ts'
 
 type Wanted = DeleteTopicsRequest['topics'][number]
@@ -15,7 +15,7 @@ export const handler = defineNodeHandler<DeleteTopicsRequest, DeleteTopicsRespon
 
   async handle(request, context) {
     const { topics, controller } = context.access
-    const repeated = repeatedNames([
+    const repeated = duplicateNames([
       ...request.topicNames,
       ...request.topics.map(({ name, topicId }) => name ?? topicId),
     ])

@@ -6,7 +6,7 @@ import {
 } from '@ottla/protocol/messages'
 import { sift } from '../access/authorized.ts'
 import { defineNodeHandler } from '../server/handler.ts'
-import { repeatedNames } from './admin/duplicate-names.ts'
+import { duplicateNames } from './admin/duplicate-names.ts'
 import { controllerContext } from './controller/controller-context.ts'
 
 /** CreatePartitions: the controller's to do. */
@@ -15,7 +15,7 @@ export const handler = defineNodeHandler<CreatePartitionsRequest, CreatePartitio
 
   async handle(request, context) {
     const { topics, controller } = context.access
-    const repeated = repeatedNames(request.topics.map(({ name }) => name))
+    const repeated = duplicateNames(request.topics.map(({ name }) => name))
     const { allowed, refused } = sift(request.topics, ({ name }) =>
       repeated.has(name) ? undefined : topics.refusalOf('ALTER', name),
     )

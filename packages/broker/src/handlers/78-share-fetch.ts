@@ -12,7 +12,7 @@ import type { RequestContext } from '../server/context.ts'
 import { defineHandler } from '../server/handler.ts'
 import type { SharePartition } from '../share/share-partition.ts'
 import { CLOSE_EPOCH, OPEN_EPOCH, type ShareSession } from '../share/share-sessions.ts'
-import { ANSWER_BYTES_MAX, MEMORY_BACKOFF_MS } from './admin/response-size.ts'
+import { MEMORY_BACKOFF_MS, RESPONSE_BYTES_MAX } from './admin/response-size.ts'
 import { ShareExchange } from './groups/share-exchange.ts'
 import { errorFields, orRefusal } from './groups/share-group-gate.ts'
 
@@ -115,7 +115,7 @@ async function fetchRecords(
   const memoryBytes = context.recordBytesMax
   if (memoryBytes === 0) return broker.clock.sleep(Math.max(0, Math.min(request.maxWaitMs, MEMORY_BACKOFF_MS)))
   const quotaBytes = broker.quotas.fetchBytesMax(context)
-  const bytesMax = Math.min(broker.config.fetchMaxBytes, ANSWER_BYTES_MAX, quotaBytes, memoryBytes)
+  const bytesMax = Math.min(broker.config.fetchMaxBytes, RESPONSE_BYTES_MAX, quotaBytes, memoryBytes)
   const outcomes = await exchange.queues.fetch(session, partitions, {
     maxRecords: request.maxRecords,
     isStrict: request.shareAcquireMode === RECORD_LIMIT,

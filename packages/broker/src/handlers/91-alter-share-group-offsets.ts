@@ -9,7 +9,7 @@ import { ShareAccess } from '../access/share-groups.ts'
 import { defineHandler } from '../server/handler.ts'
 import { errorFields, orRefusal, requireShareGroups } from './groups/share-group-gate.ts'
 
-type AskedPartition = AlterShareGroupOffsetsRequest['topics'][number]['partitions'][number]
+type RequestedPartition = AlterShareGroupOffsetsRequest['topics'][number]['partitions'][number]
 
 /** AlterShareGroupOffsets: a share group without members begins again at these offsets, and forgets its deliveries. */
 export const handler = defineHandler<AlterShareGroupOffsetsRequest, AlterShareGroupOffsetsResponse>({
@@ -45,7 +45,10 @@ export const handler = defineHandler<AlterShareGroupOffsetsRequest, AlterShareGr
   failed: (_request, errorCode) => errorFields(errorCode),
 })
 
-function refusalOf(topic: AuthorizedTopic, { partitionIndex, startOffset }: AskedPartition): KafkaError | undefined {
+function refusalOf(
+  topic: AuthorizedTopic,
+  { partitionIndex, startOffset }: RequestedPartition,
+): KafkaError | undefined {
   if (topic.partitions[partitionIndex] === undefined) return new KafkaError('UNKNOWN_TOPIC_OR_PARTITION')
   if (startOffset >= -1 && startOffset < Number.MAX_SAFE_INTEGER) return undefined
   return new KafkaError('INVALID_REQUEST', `${startOffset} is not a valid start offset.`)

@@ -14,7 +14,7 @@ import {
 import { beforeAll, describe, expect, it } from 'vitest'
 import type { Need } from '../testing/required-permissions/need.ts'
 import { onShareGroups } from '../testing/required-permissions/share-groups.ts'
-import { neededRights } from '../testing/required-permissions.ts'
+import { requiredPermissions } from '../testing/required-permissions.ts'
 import { ScriptedAuthorizer } from '../testing/scripted-authorizer.ts'
 import { batchOf, ServedBroker, UNKNOWN_ID } from '../testing/served-broker.ts'
 import { handlers, nodeHandlers } from './index.ts'
@@ -106,7 +106,7 @@ async function expectNeeded(need: Need, ask: Ask): Promise<void> {
 const titled = (needs: readonly Need[]) => needs.map((need) => [`${need.name}, version ${need.version}`, need] as const)
 
 describe('what callers of a broker hear', () => {
-  it.each(titled(neededRights.filter((need) => !onShareGroups.includes(need))))('to %s', (_name, need) =>
+  it.each(titled(requiredPermissions.filter((need) => !onShareGroups.includes(need))))('to %s', (_name, need) =>
     expectNeeded(
       need,
       askOn(() => served.connection),
@@ -136,7 +136,7 @@ describe('what callers of a broker hear', () => {
   })
 
   it('is known of every API that is served', () => {
-    const keys = new Set(neededRights.map(({ api }) => api.key))
+    const keys = new Set(requiredPermissions.map(({ api }) => api.key))
     expect(handlers.filter(({ key }) => !keys.has(key))).toEqual([])
   })
 })
@@ -152,7 +152,9 @@ describe('what callers of a controller hear', () => {
     connection = await served.world.run(() => Connection.open({ network, clock, logger, ...where, clientId: 'test' }))
   })
 
-  const needs = neededRights.filter(({ api }) => controllerKeys.has(api.key) && api.key !== describeClusterApi.key)
+  const needs = requiredPermissions.filter(
+    ({ api }) => controllerKeys.has(api.key) && api.key !== describeClusterApi.key,
+  )
   it.each(titled(needs))('to %s', (_name, need) =>
     expectNeeded(
       need,

@@ -13,7 +13,7 @@ import * as messages from '@ottla/protocol/messages'
 import { beforeAll, expect, it } from 'vitest'
 import type { RequestContext } from '../server/context.ts'
 import { SimulatedCluster } from '../testing/index.ts'
-import { neededRights } from '../testing/required-permissions.ts'
+import { requiredPermissions } from '../testing/required-permissions.ts'
 import { batchOf, UNKNOWN_ID } from '../testing/served-broker.ts'
 import { handlers, quorumHandlers } from './index.ts'
 
@@ -66,7 +66,7 @@ function fitted(api: AnyApi, version: number, request: object): object {
 function* requestsOf(api: AnyApi): Generator<{ readonly version: number; readonly request: object }> {
   const samples = [
     {},
-    ...neededRights.filter((need) => need.api.key === api.key).map(({ request }) => request(idOf)),
+    ...requiredPermissions.filter((need) => need.api.key === api.key).map(({ request }) => request(idOf)),
     ...quorumRequests.filter(([{ key }]) => key === api.key).map(([, request]) => request),
   ]
   for (let version = api.oldest; version <= api.latestStable; version += 1) {

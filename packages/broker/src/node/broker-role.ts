@@ -20,7 +20,7 @@ import { ReplicaFetchers } from '../follower/replica-fetchers.ts'
 import { handlers } from '../handlers/index.ts'
 import { loggingAs } from '../instruments/log-levels.ts'
 import { LagWatch } from '../lag/lag-watch.ts'
-import { tellNews } from '../log-metadata-changes.ts'
+import { logMetadataChanges } from '../log-metadata-changes.ts'
 import { monitorBroker } from '../monitoring/broker-monitor.ts'
 import { FetchSessions } from '../replica/fetch-sessions.ts'
 import { IsrChanges } from '../replica/isr-changes.ts'
@@ -288,7 +288,7 @@ export class BrokerRole {
 
   async #apply(next: MetadataImage, changes: ImageChanges, replicaMetadata: ReplicaMetadata): Promise<void> {
     const { logger } = this.#parts.options.platform
-    tellNews(logger, next, changes)
+    logMetadataChanges(logger, next, changes)
     if (changes.changedConfigs.size > 0) warnOfSettings(logger, next, changes.base, changes.changedConfigs)
     if (hasOtherSettings(changes, this.#config.nodeId)) {
       await this.#applyDynamicConfig(next)

@@ -7,7 +7,7 @@ import { onTopics } from './required-permissions/topics.ts'
 import { onTransactions } from './required-permissions/transactions.ts'
 
 /** For tests: requests of every API. The test creates the topics, groups and transactional ids that they name. */
-export const neededRights: readonly Need[] = [
+export const requiredPermissions: readonly Need[] = [
   ...onTopics,
   ...onGroups,
   ...onShareGroups,

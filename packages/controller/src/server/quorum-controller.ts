@@ -10,7 +10,7 @@ import type { QuorumMember } from '../quorum/quorum-member.ts'
 import { OperationRunner } from '../runner/operation-runner.ts'
 import { refuseUnguardedAcls } from './acl-guard.ts'
 import { ActiveController } from './active-controller.ts'
-import { isForQuorum, QuorumQuestions } from './quorum-requests.ts'
+import { isForQuorum, QuorumRequests } from './quorum-requests.ts'
 import { unlessStopped } from './stoppable-wait.ts'
 
 export interface ControllerOptions {
@@ -111,7 +111,7 @@ export async function startController(options: ControllerOptions): Promise<Runni
     await stop()
     throw error
   }
-  const questions = new QuorumQuestions(quorum, active.submit)
+  const questions = new QuorumRequests(quorum, active.submit)
   const submit: Submit = (row, request, context) =>
     isForQuorum(row, request) ? questions.answer(row, request, context) : active.submit(row, request, context)
   return { submit, controller: controllerBehind(submit), registration, metadata: loader.published, stop }

@@ -26,7 +26,7 @@ export function isForQuorum<Request>({ api }: { readonly api: { readonly key: nu
 }
 
 /** What clients ask a controller, and its quorum answers. */
-export class QuorumQuestions {
+export class QuorumRequests {
   readonly #quorum: Pick<QuorumMember, 'answer' | 'upgrade'>
   readonly #submit: Submit
 

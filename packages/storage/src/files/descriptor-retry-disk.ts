@@ -7,7 +7,7 @@ const SHORTAGE_MS = 5_000
  * A disk for a process that may have few files open. A call that finds no descriptor has files closed that are idle, and is
  * tried again.
  */
-export class SparingDisk implements Disk {
+export class DescriptorRetryDisk implements Disk {
   readonly openFilesMax: number | undefined
   readonly replace: Disk['replace']
   readonly #disk: Disk

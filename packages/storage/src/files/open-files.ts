@@ -1,5 +1,5 @@
 import type { Clock, Disk, DiskFile, OpenMode } from '@ottla/platform'
-import { SparingDisk } from './descriptor-retry-disk.ts'
+import { DescriptorRetryDisk } from './descriptor-retry-disk.ts'
 
 /** So long an open waits for another file to be idle, when all are in use: some are held for long. */
 const IDLE_WAIT_MS = 100
@@ -21,7 +21,7 @@ export class OpenFiles {
   readonly #waiting = new Set<() => void>()
 
   constructor(disk: Disk, openMax: number, clock: Clock) {
-    this.disk = new SparingDisk(disk, clock, () => this.#closeIdle() ?? this.#nextClosed())
+    this.disk = new DescriptorRetryDisk(disk, clock, () => this.#closeIdle() ?? this.#nextClosed())
     this.#openMax = openMax
     this.#clock = clock
   }

@@ -28,7 +28,7 @@ interface UnfinishedFolder {
   readonly key: string
 }
 
-export interface LogMakerOptions {
+export interface LogCreatorOptions {
   readonly environment: LogEnvironment
   readonly logs: NodeLogs
   readonly background: BackgroundWork
@@ -38,12 +38,12 @@ export interface LogMakerOptions {
 }
 
 /** Makes logs, and takes back what was made of one that failed on its way. */
-export class LogMaker {
+export class LogCreator {
   readonly #environment: LogEnvironment
   readonly #logs: NodeLogs
   readonly #background: BackgroundWork
   readonly #opener: LogOpener
-  readonly #whenDeleted: LogMakerOptions['whenDeleted']
+  readonly #whenDeleted: LogCreatorOptions['whenDeleted']
   readonly #creating = new Map<string, Promise<PartitionLog>>()
   /** As long as they could not be removed. */
   readonly #unfinished = new Set<UnfinishedFolder>()
@@ -51,7 +51,7 @@ export class LogMaker {
   readonly #preferred = new Map<string, LogDirectoryState>()
   readonly #slots = new Slots(CREATE_PARALLELISM)
 
-  constructor(options: LogMakerOptions) {
+  constructor(options: LogCreatorOptions) {
     this.#environment = options.environment
     this.#logs = options.logs
     this.#background = options.background

@@ -27,13 +27,13 @@ import { startAtSnapshotBehindDamage } from '../recovery/snapshot-start.ts'
 import { BackgroundWork } from './background-work.ts'
 import { describeDirectory, type LogDirectory, type LogDirectoryDescription } from './directory-description.ts'
 import { flushMetrics } from './flush-metrics.ts'
-import { type CreateLogOptions, LogMaker } from './log-creator.ts'
+import { type CreateLogOptions, LogCreator } from './log-creator.ts'
 import { claimDirectories, type LogDirectoryState } from './log-directory.ts'
 import { LogMoves } from './log-moves.ts'
 import { type KnownLogs, LogOpener } from './log-opener.ts'
 import { LogRemover } from './log-remover.ts'
 import { NodeLogs } from './node-logs.ts'
-import { startUpkeep } from './periodic-tasks.ts'
+import { startPeriodicTasks } from './periodic-tasks.ts'
 
 export interface LogManagerOptions {
   readonly disk: Disk
@@ -77,7 +77,7 @@ export class LogManager {
   readonly #logs: NodeLogs
   readonly #background: BackgroundWork
   readonly #opener: LogOpener
-  readonly #maker: LogMaker
+  readonly #maker: LogCreator
   readonly #moves: LogMoves
   readonly #remover: LogRemover
   #cleaner: NodeCleaner | undefined
@@ -134,7 +134,7 @@ export class LogManager {
       whileNotCompacted,
       forgetCompaction: async (log) => this.#cleaner?.forget(log.cleanable),
     })
-    this.#maker = new LogMaker({
+    this.#maker = new LogCreator({
       environment,
       logs,
       background,
@@ -196,7 +196,7 @@ export class LogManager {
     await this.#opener.openAll({ configFor, topicIdFor })
     this.#areLogsOpen = true
     await this.#openCleaner()
-    startUpkeep(this.#environment, this.#background)
+    startPeriodicTasks(this.#environment, this.#background)
     await this.#moves.moveAgain(this.#opener.leftCopies)
   }
 

@@ -5,7 +5,7 @@ import type { BackgroundWork } from './background-work.ts'
 import type { LogDirectoryState } from './log-directory.ts'
 
 /** Begins what is done for all logs again and again: checkpoints, retention, flushes, producers that expire. */
-export function startUpkeep(environment: LogEnvironment, background: BackgroundWork): void {
+export function startPeriodicTasks(environment: LogEnvironment, background: BackgroundWork): void {
   const { config, disk } = environment
   const delayMs = config.initialTaskDelayMs
   background.every(config.recoveryPointCheckpointMs, (directory) => directory.recoveryPoints.write())

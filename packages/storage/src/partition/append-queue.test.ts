@@ -1,15 +1,15 @@
 import { expect, it } from 'vitest'
 import type { AppendOptions, AppendResult } from '../batches/append.ts'
 import type { Validated } from '../batches/batch-validator.ts'
-import { AppendLine } from './append-queue.ts'
+import { AppendQueue } from './append-queue.ts'
 
 const options: AppendOptions = { leaderEpoch: 0, origin: 'client' }
 
 /** A line that notes the names of what it admits. */
-function notingLine(): { line: AppendLine; noted: string[]; validated: (name: string) => Validated } {
+function notingLine(): { line: AppendQueue; noted: string[]; validated: (name: string) => Validated } {
   const noted: string[] = []
   const names = new Map<Validated, string>()
-  const line = new AppendLine((validated, _options, resolve) => {
+  const line = new AppendQueue((validated, _options, resolve) => {
     noted.push(names.get(validated)!)
     resolve({ errorName: 'NONE' } as AppendResult)
   })

@@ -14,7 +14,7 @@ type Admit = (validated: Validated, options: AppendOptions, resolve: (result: Ap
  * Where appends to one log wait for their turn: for the look at their records, which may happen on another thread, and
  * for a change of the log during which nothing may be appended. They are admitted in the order in which they came.
  */
-export class AppendLine {
+export class AppendQueue {
   readonly #admit: Admit
   /** Appends whose records are still being looked at, and what came after them. */
   readonly #arrivals: Arrival[] = []

@@ -13,7 +13,7 @@ import type { ProducerEntry } from '../producers/producer-state.ts'
 import type { VerifiedProducer } from '../producers/verification-guards.ts'
 import { loadLog } from '../recovery/log-loader.ts'
 import { abortedIn } from './aborted-transactions.ts'
-import { AppendLine } from './append-queue.ts'
+import { AppendQueue } from './append-queue.ts'
 import { CleanablePartition } from './cleanable-partition.ts'
 import { LogFlusher } from './log-flusher.ts'
 import { layoutBelow, type SegmentExtent } from './log-layout.ts'
@@ -65,7 +65,7 @@ export class PartitionLog {
   #writer: LogWriter
   #flusher: LogFlusher
   #reader: LogReader
-  readonly #line = new AppendLine((validated, options, resolve) => this.#admit(validated, options, resolve))
+  readonly #line = new AppendQueue((validated, options, resolve) => this.#admit(validated, options, resolve))
   #closing: Promise<void> | undefined
   #cleanable: CleanableLog | undefined
   /** Rises when records go that stood at the end: what was read before may not be in the log any more. */

@@ -9,7 +9,7 @@ export interface Damage {
 }
 
 /** Why a log is not opened with this damage in it, in words for the operator who has to mend it. */
-export function rotRefusal({ file, position, offset, damage }: Damage, reason: string): StorageError {
+export function corruptionError({ file, position, offset, damage }: Damage, reason: string): StorageError {
   return new StorageError(
     'corrupt',
     `${file} is damaged at position ${position}, where offset ${offset} should stand (${damage}), and ${reason}. ` +

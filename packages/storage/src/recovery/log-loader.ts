@@ -19,9 +19,9 @@ import { LeaderEpochs } from '../indexes/leader-epochs.ts'
 import { noteProducer } from '../producers/producer-batch.ts'
 import { ProducerState } from '../producers/producer-state.ts'
 import { randomJitterMs, Segment } from '../segment/segment.ts'
-import { rotRefusal } from './corruption-error.ts'
+import { corruptionError } from './corruption-error.ts'
 import { epochsInBatches, startInEpochs } from './epoch-recovery.ts'
-import { findWholeBehind, hasUnwrittenSector, type WholeBehind } from './next-valid-batch.ts'
+import { type BatchesAfterDamage, findNextValidBatch, hasUnwrittenSector } from './next-valid-batch.ts'
 import { abortedInSegment, loadProducers, type ProducerSource } from './producer-recovery.ts'
 
 export interface LoadOptions {
@@ -384,30 +384,37 @@ class LogLoader {
   }
 
   /** Whole batches that are about to be truncated, by segment. */
-  async #wholeBehind(index: number, { sizeBytes, endOffset }: Cut): Promise<(WholeBehind & { segment: Segment })[]> {
-    const found: (WholeBehind & { segment: Segment })[] = []
+  async #wholeBehind(
+    index: number,
+    { sizeBytes, endOffset }: Cut,
+  ): Promise<(BatchesAfterDamage & { segment: Segment })[]> {
+    const found: (BatchesAfterDamage & { segment: Segment })[] = []
     for (const segment of this.#segments.slice(index)) {
       const from = segment === this.#segments[index] ? sizeBytes : 0
       const range = { from, to: segment.sizeBytes, nextOffset: endOffset }
-      const whole = await segment.withLog((file) => findWholeBehind(file, range))
+      const whole = await segment.withLog((file) => findNextValidBatch(file, range))
       if (whole !== undefined) found.push({ ...whole, segment })
     }
     return found
   }
 
-  async #refuseRot(index: number, cut: Cut, whole: (WholeBehind & { segment: Segment }) | undefined): Promise<void> {
+  async #refuseRot(
+    index: number,
+    cut: Cut,
+    whole: (BatchesAfterDamage & { segment: Segment }) | undefined,
+  ): Promise<void> {
     const segment = this.#segmentAt(index)
     const { sizeBytes, endOffset, damage } = cut
     const reason = await this.#reasonAgainst(segment, cut, whole)
     if (reason === undefined) return
-    throw rotRefusal({ file: segment.log.path, position: sizeBytes, offset: endOffset, damage }, reason)
+    throw corruptionError({ file: segment.log.path, position: sizeBytes, offset: endOffset, damage }, reason)
   }
 
   /** Why this cannot be the end of a write that a crash has interrupted. */
   async #reasonAgainst(
     segment: Segment,
     { sizeBytes, endOffset }: Cut,
-    whole: (WholeBehind & { segment: Segment }) | undefined,
+    whole: (BatchesAfterDamage & { segment: Segment }) | undefined,
   ): Promise<string | undefined> {
     const { path, wasCleanShutdown } = this.#options
     if (wasCleanShutdown) return 'its last stop was a clean one'

@@ -3,11 +3,11 @@ import { SeededRandom, World } from '@ottla/platform/simulated'
 import { BatchView, LENGTH_AT, writeInt32, writeInt64 } from '@ottla/protocol/record'
 import { describe, expect, test } from 'vitest'
 import { joined, testBatch } from '../testing/test-logs.ts'
-import { findWholeBehind, hasUnwrittenSector } from './next-valid-batch.ts'
+import { findNextValidBatch, hasUnwrittenSector } from './next-valid-batch.ts'
 
 const batchAt = (baseOffset: number, valueBytes = 100) => testBatch(2, { baseOffset, valueBytes })
 
-/** What `findWholeBehind` makes of a file with these bytes from `from` on, and how many bytes it reads for that. */
+/** What `findNextValidBatch` makes of a file with these bytes from `from` on, and how many bytes it reads for that. */
 async function foundIn(bytes: Uint8Array, from = 0, nextOffset = 0) {
   const world = new World(1)
   const { disk } = world.node('a').platform
@@ -22,7 +22,7 @@ async function foundIn(bytes: Uint8Array, from = 0, nextOffset = 0) {
         return read
       },
     } as DiskFile
-    return { whole: await findWholeBehind(counted, { from, to: bytes.length, nextOffset }), readBytes }
+    return { whole: await findNextValidBatch(counted, { from, to: bytes.length, nextOffset }), readBytes }
   })
 }
 

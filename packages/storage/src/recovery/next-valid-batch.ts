@@ -11,7 +11,7 @@ import {
 import { FileChecksums } from './file-checksums.ts'
 
 /** What stands whole behind damage in a `.log` file. */
-export interface WholeBehind {
+export interface BatchesAfterDamage {
   readonly bytes: number
   /** Of the first of these batches. */
   readonly position: number
@@ -42,10 +42,10 @@ const OFFSET_SPAN_MAX = 0x7fffffff
  * The end of the damaged batch is unknown, so every byte may be the first of one that reaches as far as the file does.
  * What is done for each is bounded whatever its size, or a start beside damage would take the square of the file's size.
  */
-export async function findWholeBehind(
+export async function findNextValidBatch(
   file: DiskFile,
   { from, to, nextOffset }: DamagedRange,
-): Promise<WholeBehind | undefined> {
+): Promise<BatchesAfterDamage | undefined> {
   const checksums = new FileChecksums(file, from)
   const buffer = new Uint8Array(Math.min(CHUNK_BYTES, to - from))
   let first: { position: number; offset: number } | undefined

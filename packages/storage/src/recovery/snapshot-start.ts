@@ -3,8 +3,8 @@ import { batches, CorruptBatchError } from '@ottla/protocol/record'
 import { scanBatches } from '../files/batch-scan.ts'
 import { joinPath, parseSegmentFileName, type SegmentFileKind, segmentFileName } from '../files/disk-layout.ts'
 import { listSnapshots, readSnapshot, type SnapshotId, snapshotFileName } from '../files/snapshot-files.ts'
-import { type Damage, rotRefusal } from './corruption-error.ts'
-import { findWholeBehind } from './next-valid-batch.ts'
+import { corruptionError, type Damage } from './corruption-error.ts'
+import { findNextValidBatch } from './next-valid-batch.ts'
 
 export interface MetadataFolder {
   readonly disk: Disk
@@ -92,7 +92,7 @@ class Check {
         continue
       }
       if (damage.offset >= end) {
-        if (wasCleanShutdown) throw rotRefusal(damage, 'its last stop was a clean one')
+        if (wasCleanShutdown) throw corruptionError(damage, 'its last stop was a clean one')
         expected = damage.offset
         break
       }
@@ -151,11 +151,11 @@ class Check {
     const { file, sizeBytes, baseOffset } = segment
     const end = this.#snapshotOffset
     const beyond = `what stood from offset ${end} on, where its newest snapshot ends, is damaged or missing too`
-    if (baseOffset > end) throw rotRefusal(damage, beyond)
+    if (baseOffset > end) throw corruptionError(damage, beyond)
     let { position, offset: nextOffset } = damage
     for (;;) {
       const range = { from: position, to: sizeBytes, nextOffset }
-      const whole = await this.#withFile(file, (opened) => findWholeBehind(opened, range))
+      const whole = await this.#withFile(file, (opened) => findNextValidBatch(opened, range))
       if (whole === undefined) break
       const places: Place[] = []
       const scan = { from: whole.position, to: sizeBytes, verifyCrc: true }
@@ -168,13 +168,13 @@ class Check {
         }),
       )
       const [place] = places
-      if (place !== undefined && place.offset > end) throw rotRefusal(damage, beyond)
+      if (place !== undefined && place.offset > end) throw corruptionError(damage, beyond)
       if (place !== undefined) return place
       position = scanned.end
     }
-    if (index < this.#segments.length - 1) throw rotRefusal(damage, beyond)
+    if (index < this.#segments.length - 1) throw corruptionError(damage, beyond)
     if (this.#folder.wasCleanShutdown && position < sizeBytes) {
-      throw rotRefusal(damage, `the records from offset ${end} on, where its newest snapshot ends, are unknown`)
+      throw corruptionError(damage, `the records from offset ${end} on, where its newest snapshot ends, are unknown`)
     }
     return undefined
   }

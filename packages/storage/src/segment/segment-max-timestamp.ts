@@ -35,7 +35,7 @@ export interface MaxSource {
  * The largest timestamp of what is written in a segment. What the time index says of it is held against the log once:
  * nothing else would notice an entry that is wrong, for who looks for the age of a segment reads no further.
  */
-export class SegmentMax {
+export class SegmentMaxTimestamp {
   readonly #source: MaxSource
   #max: MaxTimestamp | undefined
   /** What the time index says of it was held against the log, or comes from there. */

@@ -11,7 +11,7 @@ import type { IndexHolder, LoadedIndexes } from '../indexes/loaded-indexes.ts'
 import { isYounger, type MaxTimestamp, namesNothing, verdictOn } from '../indexes/time-entry.ts'
 import type { AbortedTransaction } from '../indexes/transaction-index.ts'
 import { SegmentIndexes } from './segment-indexes.ts'
-import { SegmentMax } from './segment-max-timestamp.ts'
+import { SegmentMaxTimestamp } from './segment-max-timestamp.ts'
 import { SegmentTransactions } from './segment-transactions.ts'
 
 const OFFSET_SPAN_MAX = 0x7fffffff
@@ -77,7 +77,7 @@ export class Segment implements IndexHolder {
   readonly #transactions: SegmentTransactions
   readonly #loadedIndexes: LoadedIndexes
   readonly #logger: Logger | undefined
-  readonly #max: SegmentMax
+  readonly #max: SegmentMaxTimestamp
   #loading: Promise<void> | undefined
   #remaking: Promise<boolean> | undefined
   #writing: Promise<void> | undefined
@@ -105,7 +105,7 @@ export class Segment implements IndexHolder {
     this.#files = files
     this.#indexes = new SegmentIndexes(files, options.indexIntervalBytes, options.logger)
     this.#transactions = new SegmentTransactions(files, options.hasTransactionIndex ?? false, () => this.#touch())
-    this.#max = new SegmentMax({
+    this.#max = new SegmentMaxTimestamp({
       segment: this,
       files,
       areIndexesLoaded: () => this.#indexes.isLoaded,

@@ -1,14 +1,14 @@
 import type { ProduceResult } from '../../replica/replicas.ts'
 import { checkBatchSchemas } from '../../replica/schema-check.ts'
 import type { RequestContext } from '../../server/context.ts'
-import type { AskedPartition } from './requested-partition.ts'
+import type { RequestedPartition } from './requested-partition.ts'
 
 /**
  * Keeps out records that do not carry a schema of their subject, where the settings of their topic want one. Refused partitions get
  * their result. It gives a promise only where schemas have to be asked for, or a codec takes one: `undefined` where there is nothing
  * to wait for.
  */
-export function checkSchemas(asked: readonly AskedPartition[], context: RequestContext): Promise<void> | undefined {
+export function checkSchemas(asked: readonly RequestedPartition[], context: RequestContext): Promise<void> | undefined {
   const topics = context.access.topics.withSchemas
   if (topics.size === 0) return undefined
   const waiting: Promise<void>[] = []
@@ -22,7 +22,7 @@ export function checkSchemas(asked: readonly AskedPartition[], context: RequestC
   return waiting.length === 0 ? undefined : Promise.all(waiting).then(() => undefined)
 }
 
-function refuse(partition: AskedPartition, result: ProduceResult | undefined): void {
+function refuse(partition: RequestedPartition, result: ProduceResult | undefined): void {
   partition.result = result
   if (result?.errorName === 'REQUEST_TIMED_OUT' && result.errorMessage !== null)
     partition.refusalText = result.errorMessage

@@ -4,7 +4,7 @@ import { IN_OPEN_TRANSACTION } from '@ottla/storage'
 import { failedProduce } from '../../replica/failed-produce.ts'
 import type { RequestContext } from '../../server/context.ts'
 import { isOfTransaction } from './produced-records.ts'
-import type { AskedPartition } from './requested-partition.ts'
+import type { RequestedPartition } from './requested-partition.ts'
 import { ofVerification } from './transaction-errors.ts'
 
 const ABORTABLE_FROM = 11
@@ -18,7 +18,7 @@ const ADDING_FROM = 12
  * `undefined` where there is nothing to wait for.
  */
 export function admitTransaction(
-  asked: readonly AskedPartition[],
+  asked: readonly RequestedPartition[],
   transactionalId: string | null,
   context: RequestContext,
 ): Promise<void> | undefined {
@@ -27,7 +27,7 @@ export function admitTransaction(
   if (admittance === 'verify' && !context.broker.config.transactionPartitionVerificationEnable) return undefined
   const raisesEpoch = admittance === 'add'
   let producer: { producerId: number; producerEpoch: number } | undefined
-  const unknown: AskedPartition[] = []
+  const unknown: RequestedPartition[] = []
   for (const partition of asked) {
     if (partition.result !== undefined || !isOfTransaction(partition.records!)) continue
     const { producerId, producerEpoch, baseSequence } = new BatchView(partition.records!)
@@ -54,12 +54,12 @@ export function admitTransaction(
 }
 
 /** What a producer is told where the log has refused its records because their transaction has ended. */
-export function tellOfEndedTransaction(partition: AskedPartition, apiVersion: number): void {
+export function tellOfEndedTransaction(partition: RequestedPartition, apiVersion: number): void {
   if (partition.result?.errorName === 'TRANSACTION_ABORTABLE') refuse(partition, 'TRANSACTION_ABORTABLE', apiVersion)
 }
 
 /** With a text where the error alone would not say what is wrong. */
-function refuse(partition: AskedPartition, errorName: ErrorName, apiVersion: number): void {
+function refuse(partition: RequestedPartition, errorName: ErrorName, apiVersion: number): void {
   const told = asProduceError(errorName, apiVersion)
   partition.result = failedProduce(told)
   if (told === 'INVALID_TXN_STATE') partition.refusalText = 'The partition does not belong to the transaction.'

@@ -3,7 +3,7 @@ import type { AuthorizedTopic } from '../../access/authorized.ts'
 import type { ProduceResult } from '../../replica/replicas.ts'
 
 /** One partition of a Produce request, on its way from the request to the response. */
-export interface AskedPartition {
+export interface RequestedPartition {
   readonly name: string
   readonly topicId: string
   readonly index: number
