@@ -28,6 +28,7 @@ export type { DelegationToken, NewDelegationToken, Principal } from './admin/del
 export type { FeatureDescription, FeatureLevels, FeatureUpdate, FeatureUpdateResult } from './admin/features.ts'
 export { FeatureAdmin } from './admin/features.ts'
 export type { DescribeGroupsOptions, GroupDescription, GroupMember } from './admin/group-descriptions.ts'
+export type { PartitionLag } from './admin/group-lag.ts'
 export type { CommittedOffset, OffsetToSet, WantedOffsets } from './admin/group-offsets.ts'
 export type { GroupListing, GroupsFilter, MemberToRemove, PartitionOutcome } from './admin/groups.ts'
 export { GroupAdmin } from './admin/groups.ts'

@@ -1,6 +1,7 @@
 import { setTimeout } from 'node:timers/promises'
 import { type Client, type ConsumedRecord, isRetriableError, type TopicPartition } from '@ottla/client'
 import { ConnectionError } from '@ottla/client/connection'
+import { consumerLag } from '@ottla/protocol'
 import { Outage } from '../outage.ts'
 import { countText } from '../output/amounts.ts'
 import { Progress } from '../output/progress.ts'
@@ -75,7 +76,7 @@ export class PlannedReader {
   /** A bar for a plan with an end, and the lag otherwise. */
   status(): string {
     if (this.#options.isBounded) return this.progress.text(fractionRead(this.#plan))
-    const lag = this.#plan.reduce((sum, { next, latest }) => sum + Math.max(latest - next, 0), 0)
+    const lag = this.#plan.reduce((sum, { next, latest }) => sum + consumerLag(next, latest), 0)
     return `${this.progress.text()}  lag ${countText(lag)}`
   }
 

@@ -1,5 +1,4 @@
-import type { Client, CommittedOffset, GroupDescription, GroupMember, TopicPartition } from '@ottla/client'
-import { KafkaError } from '@ottla/protocol'
+import type { Client, GroupDescription, GroupMember, PartitionLag, TopicPartition } from '@ottla/client'
 import { withClient } from '../connect.ts'
 import { render } from '../output/format.ts'
 import { UsageError } from '../report.ts'
@@ -87,49 +86,35 @@ export interface OffsetRow extends TopicPartition {
 
 /** First the partitions that a member reads, then those that have an offset and no reader. */
 export async function offsetRows(client: Client, group: GroupDescription): Promise<OffsetRow[]> {
-  const committed = new Map((await client.admin.groups.committed(group.groupId)).map((one) => [keyOf(one), one]))
   const read = group.members.flatMap((member) => member.assignment.map((partition) => ({ partition, member })))
-  const unread = new Map(committed)
+  const found = await client.admin.groups.lag(group.groupId, { include: read.map(({ partition }) => partition) })
+  const lags = new Map(found.map((one) => [keyOf(one), one]))
+  const unread = new Map(lags)
   for (const { partition } of read) unread.delete(keyOf(partition))
   const parts: { partition: TopicPartition; member: GroupMember | undefined }[] = [
     ...read.sort((left, right) => compareParts(left.partition, right.partition)),
     ...[...unread.values()].sort(compareParts).map((partition) => ({ partition, member: undefined })),
   ]
-  return Promise.all(
-    parts.map(({ partition, member }) => offsetRow(client, group, partition, committed.get(keyOf(partition)), member)),
-  )
+  return parts.map(({ partition, member }) => offsetRow(group, lags.get(keyOf(partition))!, member))
 }
 
-async function offsetRow(
-  client: Client,
+function offsetRow(
   { groupId }: GroupDescription,
-  { topic, partition }: TopicPartition,
-  committed: CommittedOffset | undefined,
+  { topic, partition, committed, endOffset }: PartitionLag,
   member: GroupMember | undefined,
-): Promise<OffsetRow> {
-  const logEndOffset = await logEnd(client, { topic, partition })
-  const isKnown = committed !== undefined && logEndOffset !== null
+): OffsetRow {
   return {
     group: groupId,
     topic,
     partition,
     leaderEpoch: committed?.leaderEpoch ?? null,
     currentOffset: committed?.offset ?? null,
-    logEndOffset,
-    lag: isKnown ? logEndOffset - committed.offset : null,
+    logEndOffset: endOffset ?? null,
+    // Like Kafka's tool, it shows a negative lag for an offset beyond the end.
+    lag: committed && endOffset !== undefined ? endOffset - committed.offset : null,
     consumerId: member?.memberId ?? null,
     host: member?.host ?? null,
     clientId: member?.clientId ?? null,
-  }
-}
-
-/** `null` for a partition that is not there any more. */
-async function logEnd(client: Client, { topic, partition }: TopicPartition): Promise<number | null> {
-  try {
-    return await client.admin.offsetAt(topic, partition, 'latest')
-  } catch (error) {
-    if (error instanceof KafkaError && error.errorName === 'UNKNOWN_TOPIC_OR_PARTITION') return null
-    throw error
   }
 }
 

@@ -1,3 +1,4 @@
+import { consumerLag } from '@ottla/protocol'
 import { nameOf } from '../partitions/partition-names.ts'
 import type { ClusterSample, GroupSample } from './cluster-sample.ts'
 
@@ -92,7 +93,7 @@ function partitionActivity(
     partition,
     offset: offsets.get(name) ?? null,
     end: now.ends.get(name) ?? null,
-    lag: difference(now.ends.get(name), progress.get(name)),
+    lag: now.ends.has(name) && progress.has(name) ? consumerLag(progress.get(name)!, now.ends.get(name)!) : null,
     writeRate: rateOf(now.ends.get(name), before.ends.get(name), elapsedMs),
     readRate: rateOf(progress.get(name), progressBefore.get(name), elapsedMs),
     client: owners.get(name)?.clientId ?? null,

@@ -2,6 +2,7 @@ import type { GroupProgress } from '@ottla/coordinator'
 import type { MetadataImage } from '@ottla/metadata'
 import { type Clock, inTurns } from '@ottla/platform'
 import { OffsetHistory } from '@ottla/platform/history'
+import { consumerLag } from '@ottla/protocol'
 import type { LeaderReads, LedPartition, NextRecord } from './leader-reads.ts'
 
 export interface GroupLagOptions {
@@ -221,8 +222,8 @@ function lagOf(position: Position, ends: OffsetHistory, nowMs: number): Partitio
     topic: followed.led.topic,
     partition: followed.led.partition,
     committedOffset: offset,
-    records: Math.max(0, ends.endOffset - offset),
-    readableRecords: Math.max(0, ends.endOffset - Math.max(offset, followed.startOffset)),
+    records: consumerLag(offset, ends.endOffset),
+    readableRecords: consumerLag(offset, ends.endOffset, followed.startOffset),
     seconds: isBehind ? secondsOf(nowMs - writtenMs) : 0,
     isAgeKnown: !isBehind || interpolatedMs !== undefined || lastRead?.timestampMs !== undefined,
     stalledSeconds: secondsOf(nowMs - waitingSinceMs),

@@ -6,6 +6,7 @@ import { coordinatorOf } from '../coordinator.ts'
 import type { Router } from '../routing.ts'
 import { askEach, atCoordinators } from './ask-each.ts'
 import { type DescribeGroupsOptions, describeGroups, type GroupDescription } from './group-descriptions.ts'
+import { measureLag, type PartitionLag } from './group-lag.ts'
 import {
   type CommittedOffset,
   committedOffsets,
@@ -23,6 +24,7 @@ import {
 } from './lag-history.ts'
 import { type Outcome, outcomesOf } from './outcome.ts'
 import { nameOf } from './partition-results.ts'
+import { PartitionAdmin } from './partitions.ts'
 import { ShareGroupAdmin } from './share-groups.ts'
 import { describeStreamsGroups, type StreamsGroupDescription } from './streams-groups.ts'
 import { throwIfFailed } from './throw-if-failed.ts'
@@ -143,6 +145,19 @@ export class GroupAdmin {
       wanted.map(({ groupId }) => ({ groupId })),
       found,
     )
+  }
+
+  /**
+   * The current lag of a group in each partition that it has committed an offset for, and in those of `include`.
+   *
+   * @example
+   * for (const { topic, partition, lag } of await client.admin.groups.lag('billing')) console.log(topic, partition, lag)
+   */
+  async lag(
+    groupId: string,
+    { include = [] }: { readonly include?: readonly TopicPartition[] } = {},
+  ): Promise<PartitionLag[]> {
+    return measureLag(new PartitionAdmin(this.#router), await this.committed(groupId), include)
   }
 
   /**

@@ -1,4 +1,5 @@
 import { endsWithin, type LogFields, type Timer } from '@ottla/platform'
+import { consumerLag } from '@ottla/protocol'
 import type { CommittedOffset } from '../admin/group-offsets.ts'
 import type { Cluster } from '../cluster.ts'
 import { warnOfUnknownOptions } from '../config/unknown-options.ts'
@@ -293,9 +294,9 @@ export class Consumer<R extends ConsumedRecord<unknown, unknown> = ConsumedRecor
     const lags = this.#chosen(partition === undefined ? undefined : [partition]).map(async (one) => {
       const position = await this.position(one)
       const known = config.isolationLevel === 'read_committed' ? one.lastStableOffset : one.highWatermark
-      return Math.max(
-        0,
-        (known < 0 ? await this.#withinApiTimeout('lag', this.#offsetAt(one, 'latest')) : known) - position,
+      return consumerLag(
+        position,
+        known < 0 ? await this.#withinApiTimeout('lag', this.#offsetAt(one, 'latest')) : known,
       )
     })
     return (await Promise.all(lags)).reduce((sum, lag) => sum + lag, 0)

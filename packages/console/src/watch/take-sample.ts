@@ -1,7 +1,7 @@
 import { type Client, type GroupListing, isRetriableError, type TopicPartition } from '@ottla/client'
 import { ConnectionError } from '@ottla/client/connection'
 import { type Clock, inTurns, nextTurn } from '@ottla/platform'
-import { KafkaError } from '@ottla/protocol'
+import { consumerLag, KafkaError } from '@ottla/protocol'
 import type { RecordAges } from './record-ages.ts'
 import {
   type BrokerSample,
@@ -160,8 +160,7 @@ function groupOf({ groupId: id, type, protocolType, state, offsets }: CommittedG
     const read = topics.get(topic)
     if (read === undefined || offset < 0) continue
     const { start = 0, end } = read.partitions[partition] ?? {}
-    // Deleted records will never be read, and do not count.
-    const lag = told ?? distance(Math.max(offset, start), end)
+    const lag = told ?? consumerLag(offset, end ?? 0, start)
     positions.push({ topic, partition, offset, end, lag, lagSeconds: 0 })
     lags.set(read, (lags.get(read) ?? 0) + lag)
   }

@@ -1,4 +1,3 @@
-import { succeeded } from '@ottla/client'
 import { z } from 'zod'
 import type { Call } from '../routing/route.ts'
 import { found } from '../topics.ts'
@@ -74,16 +73,11 @@ export const lagRoutes = [
 async function lagsOf(call: Call): Promise<z.output<typeof lagShape>[]> {
   const { admin } = call.client
   const { groupId, members } = await namedGroup(call)
-  const committed = await admin.groups.committed(groupId)
-  const wanted = committed.map(({ topic, partition }) => ({ topic, partition, at: 'latest' as const }))
-  const ends = await admin.partitions.offsets(wanted)
   const owners = new Map(
     members.flatMap((member) => member.assignment.map(({ topic, partition }) => [`${topic}-${partition}`, member])),
   )
-  const lags = committed.flatMap(({ topic, partition, offset }, index) => {
-    // Offsets outlive their topic for a while.
-    if (ends[index]!.error?.errorName === 'UNKNOWN_TOPIC_OR_PARTITION') return []
-    const end = succeeded([ends[index]!])[0]!.offset
+  const lags = (await admin.groups.lag(groupId)).flatMap(({ topic, partition, committed, endOffset, lag }) => {
+    if (committed === undefined || endOffset === undefined || lag === undefined) return []
     const member = owners.get(`${topic}-${partition}`)
     return {
       ...groupPlace(call).child('lags', topic).child('partitions', partition).head('KafkaConsumerLag'),
@@ -93,9 +87,9 @@ async function lagsOf(call: Call): Promise<z.output<typeof lagShape>[]> {
       consumer_id: member?.memberId ?? '',
       instance_id: member?.instanceId ?? null,
       client_id: member?.clientId ?? '',
-      current_offset: offset,
-      log_end_offset: end,
-      lag: Math.max(end - offset, 0),
+      current_offset: committed.offset,
+      log_end_offset: endOffset,
+      lag,
     }
   })
   return lags.sort((a, b) => b.lag - a.lag)
