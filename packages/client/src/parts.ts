@@ -18,6 +18,7 @@ export {
   encodeAssignment,
   encodeSubscription,
 } from './consumer/group/consumer-protocol.ts'
+export { HeartbeatLoop, isUnsupportedGroupError } from './consumer/group/heartbeat-loop.ts'
 export { logFailure } from './consumer/group/log-failure.ts'
 export type { Committer, GroupOffset } from './consumer/offsets/group-offsets.ts'
 export { commitGroupOffsets, fetchGroupOffsets } from './consumer/offsets/group-offsets.ts'
