@@ -10,6 +10,7 @@ export { parseSettings } from './config/parse-settings.ts'
 export type { Setting } from './config/setting.ts'
 export { choice, list, optionalText, optionalWhole, whole } from './config/setting.ts'
 export { describeUnknownOptions } from './config/unknown-options.ts'
+export { CompactedTopicReader } from './consumer/compacted-topic-reader.ts'
 export type { PartitionFeed } from './consumer/fetch/partition-feeds.ts'
 export { PartitionFeeds } from './consumer/fetch/partition-feeds.ts'
 export {

@@ -1,45 +1,32 @@
-import type { Client } from '@ottla/client'
-import type { RecordBytes } from './records.ts'
+import type { Client, ConsumedRecord } from '@ottla/client'
+import { CompactedTopicReader } from '@ottla/client/parts'
 
-/** Reads one of MirrorMaker's own topics, each time from where it stopped. Records that are not valid are logged and skipped. */
-export class OwnTopicReader<Item> {
-  readonly #client: Client
-  readonly #topic: string
-  readonly #decode: (record: RecordBytes) => Item
-  #position = 0
+/** Starts to follow one of MirrorMaker's own topics. Returns `undefined` if the topic does not exist. */
+export async function followOwnTopic(
+  client: Client,
+  topic: string,
+  apply: (record: ConsumedRecord) => void,
+): Promise<CompactedTopicReader | undefined> {
+  const [described] = await client.admin.topics.describe([topic])
+  if (described?.error?.errorName === 'UNKNOWN_TOPIC_OR_PARTITION') return undefined
+  if (described?.error !== undefined) throw described.error
+  const { logger } = client.cluster
+  return new CompactedTopicReader(client, {
+    topic,
+    partitionCount: 1,
+    isolationLevel: 'read_uncommitted',
+    apply,
+    logger,
+  })
+}
 
-  constructor(client: Client, topic: string, decode: (record: RecordBytes) => Item) {
-    this.#client = client
-    this.#topic = topic
-    this.#decode = decode
-  }
-
-  /** Returns false where the topic does not exist. */
-  async readToEnd(apply: (item: Item) => void): Promise<boolean> {
-    const client = this.#client
-    const topic = this.#topic
-    const [described] = await client.admin.topics.describe([topic])
-    if (described?.error?.errorName === 'UNKNOWN_TOPIC_OR_PARTITION') return false
-    const { earliest, latest } = await client.admin.offsets(topic, 0)
-    // A position beyond the end is from an earlier topic of this name.
-    const from = this.#position < earliest || this.#position > latest ? earliest : this.#position
-    for await (const records of client.read({ topic, partition: 0, from, until: latest }).batches()) {
-      for (const record of records) {
-        this.#position = record.offset + 1
-        const item = this.#decodeOrSkip(record)
-        if (item !== undefined) apply(item)
-      }
-    }
-    return true
-  }
-
-  #decodeOrSkip(record: RecordBytes & { readonly offset: number }): Item | undefined {
-    try {
-      return this.#decode(record)
-    } catch (error) {
-      const fields = { topic: this.#topic, offset: record.offset, reason: String(error) }
-      this.#client.cluster.logger?.warn(fields, 'skipped an invalid record of MirrorMaker')
-      return undefined
-    }
-  }
+/** Reads such a topic once. Returns whether it exists. */
+export async function readOwnTopic(
+  client: Client,
+  topic: string,
+  apply: (record: ConsumedRecord) => void,
+): Promise<boolean> {
+  const reader = await followOwnTopic(client, topic, apply)
+  await reader?.readToEnd().finally(() => reader.close())
+  return reader !== undefined
 }

@@ -1,5 +1,6 @@
-import type { Client } from '@ottla/client'
-import type { Clock, Logger } from '@ottla/platform'
+import type { Client, ConsumedRecord, MetadataSnapshot } from '@ottla/client'
+import { CompactedTopicReader } from '@ottla/client/parts'
+import type { Logger } from '@ottla/platform'
 import { KafkaError, type Uuid } from '@ottla/protocol'
 import type { TopicRecord } from './registry/records.ts'
 import { RegistryError } from './registry/registry-error.ts'
@@ -7,127 +8,95 @@ import { RegistryError } from './registry/registry-error.ts'
 export interface SchemasTopicOptions {
   readonly client: Client
   readonly topic: string
-  readonly clock: Clock
   readonly logger: Logger
   /** Hears of each record, in order, those that this registry has written among them. */
   readonly apply: (record: TopicRecord, offset: number) => void
 }
 
 const READ_BACK_WITHIN_MS = 30_000
-const RETRY_AFTER_MS = 1_000
-
-interface Waiting {
-  readonly offset: number
-  readonly resolve: () => void
-}
+const GO_ON = 'The registry still answers what it has read, and takes no changes. Restart it to begin anew'
 
 /** The topic that holds the registry, read from its beginning on for as long as the registry runs. */
 export class SchemasTopic {
   /** Absent where the brokers are too old to know topic ids. */
   readonly id: Uuid | undefined
   readonly #options: SchemasTopicOptions
-  readonly #stop = new AbortController()
-  #reading: Promise<void> = Promise.resolve()
-  #nextOffset = 0
-  #waiting: Waiting[] = []
+  readonly #reader: CompactedTopicReader
+  readonly #stopWatching: () => void
 
   /** Makes the topic where there is none, and resolves when all that is in it has been read. */
   static async open(options: SchemasTopicOptions): Promise<SchemasTopic> {
     const topic = new SchemasTopic(options, await prepareTopic(options))
-    await topic.#readOn({ until: 'end' })
-    topic.#reading = topic.#read()
+    try {
+      await topic.#reader.readToEnd()
+    } catch (error) {
+      await topic.close()
+      throw error
+    }
     return topic
   }
 
   private constructor(options: SchemasTopicOptions, id: Uuid | undefined) {
+    const { client, topic, logger } = options
     this.#options = options
     this.id = id
+    this.#stopWatching = client.cluster.onMetadata((metadata) => this.#logIfDeleted(metadata))
+    const apply = (record: ConsumedRecord) => this.#apply(record)
+    this.#reader = new CompactedTopicReader(client, {
+      topic,
+      partitionCount: 1,
+      isolationLevel: 'read_uncommitted',
+      apply,
+      logger,
+    })
   }
 
   /** Resolves when everything up to this offset has been applied. */
   async caughtUpWith(offset: number): Promise<void> {
-    if (offset < this.#nextOffset) return
-    const { topic, clock } = this.#options
-    await new Promise<void>((resolve, reject) => {
-      const timer = clock.setTimer(READ_BACK_WITHIN_MS, () => {
-        this.#waiting = this.#waiting.filter((one) => one !== waiting)
-        reject(new RegistryError('storeTimedOut', `What was written to ${topic} could not be read back in time`))
-      })
-      const waiting = {
-        offset,
-        resolve: () => {
-          timer.cancel()
-          resolve()
-        },
-      }
-      this.#waiting.push(waiting)
-    })
+    if (await this.#reader.waitForRecord(0, offset, READ_BACK_WITHIN_MS)) return
+    throw new RegistryError(
+      'storeTimedOut',
+      `What was written to ${this.#options.topic} could not be read back in time`,
+    )
   }
 
   /** Asks brokers whether the topic is still the one that the registry began with. */
   async throwIfDeleted(): Promise<void> {
     const { client, topic } = this.#options
-    const goOn = 'The registry still answers what it has read, and takes no changes. Restart it to begin anew'
     let id: Uuid | undefined
     try {
       ;({ id } = await client.topic(topic, { fresh: true }))
     } catch (cause) {
       // Whatever else went wrong says nothing about the topic.
       if (!(cause instanceof KafkaError) || cause.errorName !== 'UNKNOWN_TOPIC_OR_PARTITION') return
-      throw new RegistryError('storeFailed', `The topic ${topic} was deleted under the registry. ${goOn}`, { cause })
+      throw new RegistryError('storeFailed', `The topic ${topic} was deleted under the registry. ${GO_ON}`, { cause })
     }
     if (id === this.id) return
-    throw new RegistryError('storeFailed', `The topic ${topic} was deleted and made anew under the registry. ${goOn}`)
+    throw new RegistryError('storeFailed', `The topic ${topic} was deleted and made anew under the registry. ${GO_ON}`)
   }
 
-  async close(): Promise<void> {
-    this.#stop.abort()
-    await this.#reading
+  close(): Promise<void> {
+    this.#stopWatching()
+    return this.#reader.close()
   }
 
-  /** Reads until it is closed, past outages of the brokers. */
-  async #read(): Promise<void> {
-    const { topic, clock, logger } = this.#options
-    const { signal } = this.#stop
-    let isTold = false
-    while (!signal.aborted) {
-      try {
-        await this.throwIfDeleted()
-        await this.#readOn({})
-      } catch (error) {
-        if (signal.aborted) return
-        if (!(error instanceof RegistryError)) {
-          logger.warn({ topic, error }, 'the schemas topic cannot be read; trying again')
-        } else if (!isTold) {
-          isTold = true
-          logger.error({ topic }, error.message)
-        }
-        await clock.sleep(RETRY_AFTER_MS, signal).catch(() => {})
-      }
-    }
+  #apply({ key, value, offset, timestampMs }: ConsumedRecord): void {
+    const { client, apply } = this.#options
+    // The records of a new topic of the same name do not belong to the state that has been read.
+    if (key === null || this.#isReplaced(client.metadata.snapshot)) return
+    apply({ key: textOf(key), value: value === null ? null : textOf(value), timestampMs }, offset)
   }
 
-  async #readOn(options: { readonly until?: 'end' }): Promise<void> {
-    const { client, topic, apply } = this.#options
-    const { signal } = this.#stop
-    const from = this.#nextOffset === 0 ? 'earliest' : this.#nextOffset
-    for await (const records of client.read({ topic, partition: 0, from, signal, ...options }).batches()) {
-      // What was made in its place may be as long already.
-      const known = client.metadata.topic(topic)
-      if (known !== undefined && known.id !== this.id) return
-      for (const { key, value, offset, timestampMs } of records) {
-        if (key !== null) apply({ key: textOf(key), value: value === null ? null : textOf(value), timestampMs }, offset)
-        this.#nextOffset = offset + 1
-      }
-      this.#wake()
-    }
+  #isReplaced(metadata: MetadataSnapshot): boolean {
+    const known = metadata.topic(this.#options.topic)
+    return known !== undefined && known.id !== this.id
   }
 
-  #wake(): void {
-    const done = this.#waiting.filter(({ offset }) => offset < this.#nextOffset)
-    if (done.length === 0) return
-    this.#waiting = this.#waiting.filter(({ offset }) => offset >= this.#nextOffset)
-    for (const { resolve } of done) resolve()
+  #logIfDeleted(metadata: MetadataSnapshot): void {
+    const { topic, logger } = this.#options
+    if (!this.#isReplaced(metadata) && !isNamed(metadata.errors.get(topic), 'UNKNOWN_TOPIC_OR_PARTITION')) return
+    this.#stopWatching()
+    logger.error({ topic }, `The topic ${topic} was deleted under the registry. ${GO_ON}`)
   }
 }
 

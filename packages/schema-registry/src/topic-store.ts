@@ -51,7 +51,6 @@ export class TopicStore<State extends TopicState> {
     store.#topic = await SchemasTopic.open({
       client,
       topic,
-      clock,
       logger,
       apply: (record, offset) => {
         const problem = state.apply(record)

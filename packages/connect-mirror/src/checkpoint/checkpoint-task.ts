@@ -1,4 +1,5 @@
 import type { CommittedOffset } from '@ottla/client'
+import type { CompactedTopicReader } from '@ottla/client/parts'
 import {
   type RecordMetadata,
   type SourceContext,
@@ -13,8 +14,8 @@ import { type Flow, offsetSyncsPlace } from '../flow.ts'
 import { type GroupMeasures, groupMetrics, publish, Timing } from '../metrics.ts'
 import { repeat } from '../mirror-connector.ts'
 import { topicFilter } from '../name-filter.ts'
-import { OwnTopicReader } from '../own-topic-reader.ts'
-import { type Checkpoint, decodeCheckpoint, decodeOffsetSync, encodeCheckpoint, type OffsetSync } from '../records.ts'
+import { followOwnTopic, readOwnTopic } from '../own-topic-reader.ts'
+import { type Checkpoint, decodeCheckpoint, decodeOffsetSync, encodeCheckpoint } from '../records.ts'
 import { type CheckpointConfig, intervalMsOf } from '../settings.ts'
 import { syncGroupOffsets } from './group-sync.ts'
 import { idOf, OffsetTranslator } from './offset-translator.ts'
@@ -28,20 +29,19 @@ const POLL_MS = 1_000
 /** Writes a checkpoint whenever the translated offset of one of its groups has moved. */
 export class CheckpointTask implements SourceTask {
   readonly #flow: Flow<CheckpointConfig>
-  readonly #syncs: OwnTopicReader<OffsetSync>
   readonly #translator = new OffsetTranslator()
   /** The last checkpoints, by group and then by partition of the target. */
   readonly #checkpoints: ReadonlyMap<string, Map<string, Checkpoint>>
   readonly #measures = new Map<string, GroupMeasures>()
   readonly #unpublish: () => void
+  /** It stops when the flow closes its clients. */
+  #syncs: CompactedTopicReader | undefined
   #isRestored = false
   #dueAtMs = 0
 
   constructor(flow: Flow<CheckpointConfig>, context: SourceContext) {
-    const { side, topic } = offsetSyncsPlace(flow)
     const groupIds = listOf(flow.context.properties[ASSIGNED_GROUPS]).map(groupIdOf)
     this.#flow = flow
-    this.#syncs = new OwnTopicReader(flow.client(side, 'consumer'), topic, decodeOffsetSync)
     this.#checkpoints = new Map(groupIds.map((groupId) => [groupId, new Map()]))
     this.#unpublish = publish(context, groupMetrics, () => this.#measures.values())
     flow.closeOnStop()
@@ -82,26 +82,24 @@ export class CheckpointTask implements SourceTask {
     const flow = this.#flow
     if (!this.#isRestored) await this.#restore()
     const offsets = await sourceOffsets(flow, [...this.#checkpoints.keys()])
-    if (!(await this.#syncs.readToEnd((sync) => this.#translator.add(sync))))
-      flow.logger.warn(
-        offsetSyncsPlace(flow),
-        'offsets cannot be translated, because the offset syncs topic does not exist',
-      )
+    const { side, topic } = offsetSyncsPlace(flow)
+    this.#syncs ??= await followOwnTopic(flow.client(side, 'consumer'), topic, (record) =>
+      this.#translator.add(decodeOffsetSync(record)),
+    )
+    if (this.#syncs !== undefined) await this.#syncs.readToEnd()
+    else
+      flow.logger.warn({ side, topic }, 'offsets cannot be translated, because the offset syncs topic does not exist')
     return [...offsets].flatMap(([groupId, committed]) => committed.flatMap((one) => this.#advance(groupId, one) ?? []))
   }
 
   /** Compaction removes old syncs. Without its earlier checkpoints, a restarted task could move a group back. */
   async #restore(): Promise<void> {
     const { policy, logger } = this.#flow
-    const reader = new OwnTopicReader(
-      this.#flow.client('target', 'consumer'),
-      policy.checkpointsTopic,
-      decodeCheckpoint,
-    )
     try {
-      await reader.readToEnd((checkpoint) =>
-        this.#checkpoints.get(checkpoint.groupId)?.set(idOf(checkpoint), checkpoint),
-      )
+      await readOwnTopic(this.#flow.client('target', 'consumer'), policy.checkpointsTopic, (record) => {
+        const checkpoint = decodeCheckpoint(record)
+        this.#checkpoints.get(checkpoint.groupId)?.set(idOf(checkpoint), checkpoint)
+      })
     } catch (error) {
       if (!(error instanceof KafkaError && error.errorName === 'TOPIC_AUTHORIZATION_FAILED')) throw error
       logger.warn({ topic: policy.checkpointsTopic }, 'not allowed to read earlier checkpoints; starting without them')

@@ -1,6 +1,6 @@
 import type { Client, OffsetToSet } from '@ottla/client'
 import { ConnectError } from '@ottla/connect'
-import { OwnTopicReader } from '../own-topic-reader.ts'
+import { readOwnTopic } from '../own-topic-reader.ts'
 import { decodeCheckpoint } from '../records.ts'
 import { type PolicyOptions, ReplicationPolicy } from '../replication-policy.ts'
 import { idOf } from './offset-translator.ts'
@@ -17,7 +17,8 @@ export async function translatedOffsets(
 ): Promise<OffsetToSet[]> {
   const { checkpointsTopic } = new ReplicationPolicy(options)
   const offsets = new Map<string, OffsetToSet>()
-  const exists = await new OwnTopicReader(target, checkpointsTopic, decodeCheckpoint).readToEnd((checkpoint) => {
+  const exists = await readOwnTopic(target, checkpointsTopic, (record) => {
+    const checkpoint = decodeCheckpoint(record)
     const { groupId, topic, partition, downstreamOffset: offset, metadata } = checkpoint
     if (groupId === options.groupId) offsets.set(idOf(checkpoint), { topic, partition, offset, metadata })
   })

@@ -1,0 +1,150 @@
+import { backoffAfter, endsWithin, type Logger, nextTurn } from '@ottla/platform'
+import type { Client } from '../client.ts'
+import { ClientError, recoveryOf } from '../errors.ts'
+import type { ConsumedRecord } from './consumed-record.ts'
+import type { Consumer } from './consumer.ts'
+import type { TopicPartition } from './offsets/topic-partition.ts'
+
+export interface CompactedTopicReaderOptions {
+  readonly topic: string
+  readonly partitionCount: number
+  readonly isolationLevel: 'read_committed' | 'read_uncommitted'
+  /** Receives the records of each partition in order. If it throws, the record is logged and skipped. */
+  readonly apply: (record: ConsumedRecord) => void
+  readonly logger: Logger | undefined
+}
+
+interface Waiter {
+  readonly isDone: () => boolean
+  readonly resolve: () => void
+  readonly reject: (error: unknown) => void
+}
+
+/** Transaction markers do not end a poll, so a caller that waits for one waits this long at most. */
+const POLL_MS = 250
+const RETRY_BACKOFF = { backoffMs: 1_000, backoffMaxMs: 5_000 }
+/** An end offset is never reached if the log is truncated, so a long wait asks for it again. */
+const END_CHECK_MS = 5_000
+
+/**
+ * Reads a topic that holds state from its beginning, and follows it through outages until `close`. It continues at the log start
+ * offset if its position has been deleted or the topic has been created again.
+ *
+ * @example
+ * const reader = new CompactedTopicReader(client, { topic, partitionCount: 1, isolationLevel: 'read_committed', apply, logger })
+ * await reader.readToEnd()
+ */
+export class CompactedTopicReader {
+  readonly #client: Client
+  readonly #options: CompactedTopicReaderOptions
+  readonly #partitions: readonly TopicPartition[]
+  readonly #consumer: Consumer
+  readonly #stopping = new AbortController()
+  readonly #waiters = new Set<Waiter>()
+  readonly #following: Promise<void>
+  /** By partition: all records before these offsets have been applied. */
+  #positions: readonly number[] = []
+  #nextRead: Promise<void> | undefined
+
+  constructor(client: Client, options: CompactedTopicReaderOptions) {
+    const { topic, partitionCount, isolationLevel } = options
+    this.#client = client
+    this.#options = options
+    this.#partitions = Array.from({ length: partitionCount }, (_, partition) => ({ topic, partition }))
+    const { signal } = this.#stopping
+    // A broker would create a deleted topic again without compaction.
+    this.#consumer = client.consumer({
+      autoOffsetReset: 'earliest',
+      allowAutoCreateTopics: false,
+      isolationLevel,
+      signal,
+    })
+    this.#following = this.#follow()
+  }
+
+  /** Resolves when every record that was written before the call has been applied. Calls in the same turn share one request. */
+  readToEnd(): Promise<void> {
+    this.#nextRead ??= nextTurn(this.#client.clock).then(() => {
+      this.#nextRead = undefined
+      return this.#readToEnd()
+    })
+    return this.#nextRead
+  }
+
+  /** Returns whether the record at this offset has been applied in time. */
+  waitForRecord(partition: number, offset: number, timeoutMs: number): Promise<boolean> {
+    return this.#waitUntil(() => (this.#positions[partition] ?? 0) > offset, timeoutMs)
+  }
+
+  async close(): Promise<void> {
+    this.#stopping.abort()
+    await this.#consumer.close({ timeoutMs: 0 })
+    await this.#following
+  }
+
+  async #readToEnd(): Promise<void> {
+    // These ends include open transactions. Committed records may follow one, so the reader waits for its outcome.
+    const listEnds = () => this.#client.admin.partitions.offsetsAt(this.#partitions, 'latest')
+    let ends = await listEnds()
+    const isRead = () => ends.every((end, partition) => (this.#positions[partition] ?? 0) >= end)
+    while (!(await this.#waitUntil(isRead, END_CHECK_MS))) {
+      ends = (await listEnds()).map((end, partition) => Math.min(end, ends[partition]!))
+    }
+  }
+
+  /** Rejects if the reader is closed, or meets an error that is not retriable. */
+  async #waitUntil(isDone: () => boolean, timeoutMs: number): Promise<boolean> {
+    if (isDone()) return true
+    if (this.#stopping.signal.aborted) throw this.#closedError()
+    let waiter!: Waiter
+    const waiting = new Promise<void>((resolve, reject) => {
+      waiter = { isDone, resolve, reject }
+    })
+    this.#waiters.add(waiter)
+    return endsWithin(this.#client.clock, timeoutMs, waiting).finally(() => this.#waiters.delete(waiter))
+  }
+
+  async #follow(): Promise<void> {
+    const { topic, logger } = this.#options
+    const { signal } = this.#stopping
+    const consumer = this.#consumer
+    let records: readonly ConsumedRecord[] = []
+    for (let failureCount = 0; !signal.aborted; ) {
+      try {
+        if (consumer.assigned.length === 0) await consumer.assign(this.#partitions)
+        // A poll that does not wait moves the positions past the marker that may follow the records.
+        records = await consumer.poll({ timeoutMs: records.length > 0 ? 0 : POLL_MS })
+        for (const record of records) this.#applyOrSkip(record)
+        this.#positions = await Promise.all(this.#partitions.map((partition) => consumer.position(partition)))
+        failureCount = 0
+        for (const { isDone, resolve } of this.#waiters) if (isDone()) resolve()
+      } catch (error) {
+        if (signal.aborted || (error instanceof ClientError && error.kind === 'closed')) break
+        if (recoveryOf(error) !== 'retriable') for (const { reject } of this.#waiters) reject(error)
+        logger?.warn({ topic, error }, 'could not read an internal topic; retrying')
+        // The sleep rejects only when the reader is closed.
+        await Promise.allSettled([this.#client.clock.sleep(backoffAfter(++failureCount, RETRY_BACKOFF), signal)])
+      }
+    }
+    this.#stopping.abort()
+    for (const { reject } of this.#waiters) reject(this.#closedError())
+  }
+
+  #applyOrSkip(record: ConsumedRecord): void {
+    try {
+      this.#options.apply(record)
+    } catch (error) {
+      const { topic, partition, offset } = record
+      // Only the kind of error is logged: a parser's message quotes the value, which may hold a password.
+      const reason = (error as Error).name
+      this.#options.logger?.error(
+        { topic, partition, offset, reason },
+        'skipped an invalid record of an internal topic',
+      )
+    }
+  }
+
+  #closedError(): ClientError {
+    return new ClientError('closed', `the reader of ${this.#options.topic} has stopped`)
+  }
+}
