@@ -1,5 +1,6 @@
 import { type DiskBroker, startDiskBroker } from '@ottla/broker/testing'
-import { type Client, connect } from '@ottla/client'
+import { type Client, connect, succeeded } from '@ottla/client'
+import type { Logger } from '@ottla/platform'
 import { KafkaError } from '@ottla/protocol'
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import { SchemasTopic } from './schemas-topic.ts'
@@ -20,7 +21,8 @@ afterAll(async () => {
 /** The client of a login that may read and write topics, and nothing else. */
 function withFewRights(): Client {
   const refuse = async () => [{ error: new KafkaError('TOPIC_AUTHORIZATION_FAILED') }]
-  const admin = { cluster: client.admin.cluster, topics: { create: refuse }, configs: { describe: refuse } }
+  const { cluster, partitions } = client.admin
+  const admin = { cluster, partitions, topics: { create: refuse }, configs: { describe: refuse } }
   return new Proxy(client, {
     get(target, name) {
       const value: unknown = name === 'admin' ? admin : Reflect.get(target, name, target)
@@ -46,4 +48,30 @@ it('refuses a topic that would lose schemas, or their order', async () => {
   await client.admin.createTopic({ name: 'wide', partitions: 2, configs: { 'cleanup.policy': 'compact' } })
   await expect(open('deleting')).rejects.toThrow('has cleanup.policy=delete, which deletes schemas')
   await expect(open('wide')).rejects.toThrow('has 2 partitions; schemas need one')
+})
+
+it('reports once that its topic was replaced, and applies nothing from the new one', async () => {
+  const wanted = [{ name: 'replaced', partitions: 1, configs: { 'cleanup.policy': 'compact' } }]
+  succeeded(await client.admin.topics.create(wanted))
+  await client.produce('replaced', [{ key: 'old', value: '1' }])
+  const keys: string[] = []
+  const errors: string[] = []
+  const ignore = () => undefined
+  const logger = { debug: ignore, info: ignore, warn: ignore, error: (_: unknown, text: string) => errors.push(text) }
+  const topic = await SchemasTopic.open({
+    client,
+    topic: 'replaced',
+    logger: logger as unknown as Logger,
+    apply: ({ key }) => keys.push(key),
+  })
+  succeeded(await client.admin.topics.delete(['replaced']))
+  succeeded(await client.admin.topics.create(wanted))
+  await client.produce('replaced', [
+    { key: 'new', value: '2' },
+    { key: 'newer', value: '3' },
+  ])
+  await topic.caughtUpWith(1)
+  await topic.close()
+  expect(keys).toEqual(['old'])
+  expect(errors).toEqual([expect.stringContaining('The topic replaced was deleted under the registry')])
 })
