@@ -11,8 +11,8 @@ import {
   withAdmin,
 } from './entity.ts'
 import { describeQuotaEntity, describeResources, singularOf } from './kafka-describe.ts'
-import { alterQuotas } from './quota-values.ts'
-import { alterSettings, type Changes } from './resource-settings.ts'
+import { alterQuotas } from '@ottla/operations'
+import { alterSettings, type Changes } from '@ottla/operations'
 
 interface KafkaConfigsOptions extends ConfigsOptions {
   readonly describe?: boolean

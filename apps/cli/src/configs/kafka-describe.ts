@@ -1,7 +1,7 @@
 import { type Admin, type ConfigSetting, type ConfigSource, succeeded } from '@ottla/client'
 import { type ConfigsOptions, type EntityPart, quotaEntityOf, resourceOf } from './entity.ts'
-import { entityText } from './quota-values.ts'
-import { namesOf, refuseAbsentBroker, settingsOf } from './resource-settings.ts'
+import { entityText } from '@ottla/operations'
+import { namesOf, refuseAbsentBroker, settingsOf } from '@ottla/operations'
 
 /** The lines of `kafka-configs --describe`. */
 

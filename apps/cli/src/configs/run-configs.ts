@@ -5,8 +5,8 @@ import { assignments } from '../options.ts'
 import { type OutputFormat, printOutcome, printRows } from '../output/format.ts'
 import { InputError, UsageError } from '../report.ts'
 import { type ConfigsOptions, entityOf, quotaEntityOf, resourceOf, withAdmin } from './entity.ts'
-import { alterQuotas, entityText, quotasInForce, quotasOf, type StoredQuota } from './quota-values.ts'
-import { alterSettings, type Changes, namesOf, refuseAbsentBroker, settingsOf } from './resource-settings.ts'
+import { alterQuotas, entityText, quotasInForce, quotasOf, type StoredQuota } from '@ottla/operations'
+import { alterSettings, type Changes, namesOf, refuseAbsentBroker, settingsOf } from '@ottla/operations'
 
 /** What each command of `ottla configs` and `ottla quotas` does. */
 

@@ -1,5 +1,5 @@
 import type { Client, ShareConsumer } from '@ottla/client'
-import { shareOffsets } from '../groups/share-groups.ts'
+import { shareOffsets } from '@ottla/operations'
 import { outlivingReader, printFlushed } from '../output/print-text.ts'
 import { Progress } from '../output/progress.ts'
 import { withStatus } from '../output/status-line.ts'

@@ -7,7 +7,7 @@ import { UsageError } from '../report.ts'
 import { type ChosenGroups, type Common, chosenGroups } from './chosen-groups.ts'
 import { kafkaTable } from './group-table.ts'
 import { topicScope } from './reset-texts.ts'
-import { findShareGroup } from './share-groups.ts'
+import { findShareGroup } from '@ottla/operations'
 
 /** `ottla groups delete`: each group by itself. */
 export async function deleteGroups(options: ChosenGroups): Promise<void> {

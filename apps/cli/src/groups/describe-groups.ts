@@ -4,7 +4,7 @@ import { render } from '../output/format.ts'
 import { UsageError } from '../report.ts'
 import { type ChosenGroups, chosenGroups } from './chosen-groups.ts'
 import { assignmentText, type Column, compareParts, coordinatorText, tableOf } from './group-table.ts'
-import { findShareGroup } from './share-groups.ts'
+import { findShareGroup } from '@ottla/operations'
 import { shareTable } from './share-tables.ts'
 import { streamsGroup, streamsMemberTable } from './streams-groups.ts'
 

@@ -7,7 +7,7 @@ import { InputError, UsageError } from '../report.ts'
 import { type ChosenGroups, chosenGroups } from './chosen-groups.ts'
 import { compareParts, kafkaTable } from './group-table.ts'
 import { datetimeMs, durationMs, type OffsetLine, offsetLines, topicScope } from './reset-texts.ts'
-import { findShareGroup, shareGroup, shareOffsets } from './share-groups.ts'
+import { findShareGroup, shareGroup, shareOffsets } from '@ottla/operations'
 
 export interface ResetOptions extends ChosenGroups {
   readonly topic?: readonly string[]

@@ -1,6 +1,6 @@
 import type { Client } from '@ottla/client'
 import { assignmentText, column, compareParts, coordinatorText, tableOf } from './group-table.ts'
-import { type ShareGroup, shareOffsets } from './share-groups.ts'
+import { type ShareGroup, shareOffsets } from '@ottla/operations'
 
 /** The table of a share group, with the columns of `kafka-share-groups`: its members, its state, or else its offsets. */
 export async function shareTable(

@@ -1,5 +1,5 @@
+import { nameOf } from '@ottla/operations'
 import { consumerLag } from '@ottla/protocol'
-import { nameOf } from '../partitions/partition-names.ts'
 import type { ClusterSample, GroupSample } from './cluster-sample.ts'
 
 /** Rates are records in a second, and `null` until there are two samples. */

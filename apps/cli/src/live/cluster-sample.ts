@@ -1,8 +1,8 @@
 import type { Client, GroupMember, TopicMetadata, TopicPartition } from '@ottla/client'
 import { KafkaError } from '@ottla/protocol'
 import { unhealthyPartitions } from '../cluster/run-cluster.ts'
-import { findShareGroup, shareOffsets } from '../groups/share-groups.ts'
-import { nameOf } from '../partitions/partition-names.ts'
+import { findShareGroup, shareOffsets } from '@ottla/operations'
+import { nameOf } from '@ottla/operations'
 
 export interface GroupSample {
   readonly group: string

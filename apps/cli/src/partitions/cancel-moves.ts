@@ -1,9 +1,9 @@
 import type { Client, ReplicaPlace } from '@ottla/client'
 import { explain, InputError } from '../report.ts'
 import type { PlannedPartition } from './move-plan.ts'
-import { inOrder, nameOf } from './partition-names.ts'
+import { inOrder, nameOf } from '@ottla/operations'
 import { moveFolders, placesIn } from './start-moves.ts'
-import { StoredReplicas } from './stored-replicas.ts'
+import { StoredReplicas } from '@ottla/operations'
 import { clearThrottles } from './verify-moves.ts'
 
 export interface CancelOptions {

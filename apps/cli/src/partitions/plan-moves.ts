@@ -1,11 +1,11 @@
 import type { Client } from '@ottla/client'
 import { type OutputFormat, printRows } from '../output/format.ts'
 import { InputError } from '../report.ts'
-import { balance, TooFewBrokersError } from './balance.ts'
-import { placesNow, placesOfTopics, withFolders } from './current-plan.ts'
+import { balance, TooFewBrokersError } from '@ottla/operations'
+import { placesNow, placesOfTopics, withFolders } from '@ottla/operations'
 import { type PlannedPartition, planText } from './move-plan.ts'
-import { counted, nameOf } from './partition-names.ts'
-import { StoredReplicas } from './stored-replicas.ts'
+import { counted, nameOf } from '@ottla/operations'
+import { StoredReplicas } from '@ottla/operations'
 
 export interface PlanOptions {
   /** All topics where none is named. */

@@ -3,7 +3,7 @@ import { type ClusterAccess, withClient } from '../connect.ts'
 import { type OutputFormat, printData } from '../output/format.ts'
 import { InputError, UsageError } from '../report.ts'
 import { listIn, partitionIn, readJsonFile, refuseRepeated } from './json-file.ts'
-import { nameOf } from './partition-names.ts'
+import { nameOf } from '@ottla/operations'
 
 /** The flags of kafka-leader-election. */
 export interface ElectOptions extends ClusterAccess {

@@ -1,9 +1,9 @@
 import type { Client, OngoingMove, ReplicaPlace } from '@ottla/client'
 import { explain, InputError } from '../report.ts'
-import { placesNow, withFolders } from './current-plan.ts'
+import { placesNow, withFolders } from '@ottla/operations'
 import { ANY_DIRECTORY, type PlannedPartition, planText } from './move-plan.ts'
-import { inOrder, nameOf } from './partition-names.ts'
-import { type CopiedPartition, throttleCopies, throttleFolders } from './throttles.ts'
+import { inOrder, nameOf } from '@ottla/operations'
+import { type CopiedPartition, throttleCopies, throttleFolders } from '@ottla/operations'
 
 export interface StartOptions {
   /** Beside moves that are under way. */

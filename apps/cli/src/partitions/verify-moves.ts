@@ -1,10 +1,10 @@
 import type { Client, OngoingMove, ReplicaPlace } from '@ottla/client'
-import { placesOfTopics } from './current-plan.ts'
+import { placesOfTopics } from '@ottla/operations'
 import type { PlannedPartition } from './move-plan.ts'
-import { counted, inOrder, nameOf } from './partition-names.ts'
+import { counted, inOrder, nameOf } from '@ottla/operations'
 import { placesIn } from './start-moves.ts'
-import { StoredReplicas } from './stored-replicas.ts'
-import { clearBrokers, clearTopics, throttledTopics } from './throttles.ts'
+import { StoredReplicas } from '@ottla/operations'
+import { clearBrokers, clearTopics, throttledTopics } from '@ottla/operations'
 
 /** Says how far a plan is, or all that is being moved. Takes the throttles away once nothing is. */
 export async function verifyMoves(

@@ -11,7 +11,7 @@ import {
   WILDCARD,
   WILDCARD_PRINCIPAL,
 } from '@ottla/security/acl'
-import { constantOf, operationsOn, parseOperations, type Resource } from './acl-rules.ts'
+import { constantOf, operationsOn, parseOperations, type Resource } from '@ottla/operations'
 
 export interface PolicyFlags {
   readonly superUsers?: string

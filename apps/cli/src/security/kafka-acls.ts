@@ -14,8 +14,8 @@ import {
   requireResources,
   resourcesOf,
   rulesOn,
-} from './acl-rules.ts'
-import { typedPrincipalOf } from './principal.ts'
+} from '@ottla/operations'
+import { typedPrincipalOf } from '@ottla/operations'
 import { askTerminal } from './terminal-input.ts'
 
 type Switch = 'list' | 'add' | 'remove' | 'producer' | 'consumer' | 'idempotent' | 'force'

@@ -2,7 +2,7 @@ import type { Admin, DelegationToken } from '@ottla/client'
 import { type ClusterAccess, withClient } from '../connect.ts'
 import { printable } from '../output/printable.ts'
 import { UsageError } from '../report.ts'
-import { typedPrincipalOf } from './principal.ts'
+import { typedPrincipalOf } from '@ottla/operations'
 
 const ACTIONS = { create, renew, expire, describe }
 

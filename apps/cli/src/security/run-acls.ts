@@ -17,9 +17,9 @@ import {
   requireResources,
   resourcesOf,
   rulesOn,
-} from './acl-rules.ts'
+} from '@ottla/operations'
 import { explainRights, type PolicyFlags, policyOptionsOf } from './explain-rights.ts'
-import { principalOf } from './principal.ts'
+import { principalOf } from '@ottla/operations'
 
 /** What each command of `ottla acls` does. */
 

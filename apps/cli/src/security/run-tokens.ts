@@ -3,7 +3,7 @@ import { askingFirst, type ConfirmOptions } from '../confirm.ts'
 import { type ClusterAccess, withClient } from '../connect.ts'
 import { type OutputFormat, printOutcome, printRows, render } from '../output/format.ts'
 import { InputError } from '../report.ts'
-import { principalOf } from './principal.ts'
+import { principalOf } from '@ottla/operations'
 
 /** What each command of `ottla tokens` does. */
 

@@ -1,6 +1,6 @@
 import { type Acl, type AclFilter, type AclResourceType, type Admin, type Operation, succeeded } from '@ottla/client'
 import { CLUSTER_NAME, operationsByResourceType, type ResourceType } from '@ottla/security/acl'
-import { UsageError } from '../report.ts'
+import { UsageError } from '../../../../apps/cli/src/report.ts'
 
 export interface ResourceFlags {
   readonly topic?: readonly string[]

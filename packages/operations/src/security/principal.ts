@@ -1,5 +1,5 @@
 import type { Principal } from '@ottla/client'
-import { UsageError } from '../report.ts'
+import { UsageError } from '../../../../apps/cli/src/report.ts'
 
 /** `ann` is `User:ann`. A colon after `=` belongs to the subject of a certificate, and does not end a type. */
 export function principalOf(text: string): Principal {

@@ -1,7 +1,7 @@
 import { type Admin, type ConfigResource, type ConfigSetting, type ConfigSource, succeeded } from '@ottla/client'
 import { ConnectionError } from '@ottla/client/connection'
-import { InputError } from '../report.ts'
-import type { ConfigsOptions } from './entity.ts'
+import { InputError } from '../../../../apps/cli/src/report.ts'
+import type { ConfigsOptions } from '../../../../apps/cli/src/configs/entity.ts'
 
 /** New values by name; `undefined` removes one. */
 export type Changes = ReadonlyMap<string, string | undefined>

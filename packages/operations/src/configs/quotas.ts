@@ -1,5 +1,5 @@
 import { type Admin, type QuotaEntity, type QuotaValues, succeeded } from '@ottla/client'
-import { InputError, UsageError } from '../report.ts'
+import { InputError, UsageError } from '../../../../apps/cli/src/report.ts'
 import type { Changes } from './resource-settings.ts'
 
 export interface StoredQuota {

@@ -1,5 +1,5 @@
 import { type Client, type ConfigChange, type ConfigChanges, type ConfigResource, succeeded } from '@ottla/client'
-import { byTopic } from './partition-names.ts'
+import { byTopic } from '../partition-order.ts'
 
 /** A partition that is copied: who has it, and who gets it. */
 export interface CopiedPartition {

@@ -1,7 +1,7 @@
 import { type Client, succeeded, type TopicPartition } from '@ottla/client'
-import { InputError } from '../report.ts'
-import { ANY_DIRECTORY, type PlannedPartition } from './move-plan.ts'
-import { inOrder, nameOf } from './partition-names.ts'
+import { InputError } from '../../../../apps/cli/src/report.ts'
+import { ANY_DIRECTORY, type PlannedPartition } from '../../../../apps/cli/src/partitions/move-plan.ts'
+import { inOrder, nameOf } from '../partition-order.ts'
 import { StoredReplicas } from './stored-replicas.ts'
 
 /** Where these partitions are now, in order; refuses any that is not there. */
