@@ -1,24 +1,25 @@
 import type { TopicPartition } from '@ottla/client'
 
 /** `orders-0` */
-export function nameOf({ topic, partition }: TopicPartition): string {
+export function partitionName({ topic, partition }: TopicPartition): string {
   return `${topic}-${partition}`
 }
 
-/** By topic, then by number. */
-export function inOrder<One extends TopicPartition>(partitions: Iterable<One>): One[] {
-  return [...partitions].sort(
-    (one, other) =>
-      Number(one.topic > other.topic) - Number(one.topic < other.topic) || one.partition - other.partition,
-  )
+/** Compares by UTF-16 code units, as Java and so Kafka's tools do. */
+export function compareText(left: string, right: string): number {
+  return left < right ? -1 : Number(left > right)
 }
 
-/** `broker 1`, `brokers 1,2` */
-export function counted(noun: string, items: readonly unknown[]): string {
-  return `${noun}${items.length === 1 ? '' : 's'} ${items.join(',')}`
+/** Compares by topic, then by partition number. */
+export function comparePartitions(left: TopicPartition, right: TopicPartition): number {
+  return compareText(left.topic, right.topic) || left.partition - right.partition
 }
 
-export function byTopic<One extends TopicPartition>(partitions: Iterable<One>): Map<string, One[]> {
+export function sortPartitions<One extends TopicPartition>(partitions: Iterable<One>): One[] {
+  return [...partitions].sort(comparePartitions)
+}
+
+export function groupByTopic<One extends TopicPartition>(partitions: Iterable<One>): Map<string, One[]> {
   const topics = new Map<string, One[]>()
   for (const one of partitions) {
     const known = topics.get(one.topic)

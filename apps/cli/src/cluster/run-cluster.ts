@@ -1,5 +1,5 @@
 import { exitCode } from '@ottla/app-kit/exit-code'
-import type { TopicMetadata } from '@ottla/client'
+import { unhealthyPartitions } from '@ottla/operations'
 import { type ConfirmOptions, isConfirmed } from '../confirm.ts'
 import { type ClusterAccess, withClient } from '../connect.ts'
 import { counted } from '../output/amounts.ts'
@@ -37,18 +37,6 @@ export function describeCluster(options: ClusterOptions): Promise<void> {
     process.stdout.write(`cluster ${printable(clusterId ?? '-')}: ${sizes.join(', ')}\n\n`)
     process.stdout.write(tableOf(brokers, ['id', 'host', 'port', 'rack', 'leaders', 'replicas']))
   })
-}
-
-/** The partitions that have no leader, or fewer replicas in sync than they should. */
-export function unhealthyPartitions(topics: readonly TopicMetadata[]) {
-  return topics.flatMap(({ name: topic, partitions }) =>
-    partitions.flatMap(({ partition, leader, replicas, isr }) => {
-      const problem = leader < 0 ? 'no leader' : isr.length < replicas.length ? 'under-replicated' : undefined
-      return problem === undefined
-        ? []
-        : [{ topic, partition, problem, leader: leader < 0 ? null : leader, replicas, isr }]
-    }),
-  )
 }
 
 export function checkHealth(options: ClusterOptions): Promise<void> {

@@ -1,5 +1,5 @@
+import { unhealthyPartitions } from '@ottla/operations'
 import { afterAll, beforeAll, expect, it } from 'vitest'
-import { unhealthyPartitions } from '../cluster/run-cluster.ts'
 import { type CommandFixture, startCommandFixture } from '../testing/command-fixture.ts'
 
 let kafka: CommandFixture

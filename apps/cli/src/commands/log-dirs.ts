@@ -1,5 +1,6 @@
 import { exitCode } from '@ottla/app-kit/exit-code'
 import type { Client, LogDirectory } from '@ottla/client'
+import { topicPartitions } from '@ottla/operations'
 import { Command, Option } from 'commander'
 import { brokerOption, chosenBrokers } from '../cluster/broker-option.ts'
 import { accessOptions, type ClusterAccess, withClient } from '../connect.ts'
@@ -38,9 +39,7 @@ export function logDirsCommand(): Command {
 
 /** A broker or directory that fails is reported and sets the exit code; the others are shown. */
 async function directoriesOf(client: Client, { broker, topic }: LogDirsOptions): Promise<Directory[]> {
-  const partitions = (topic && (await client.admin.describeTopics(topic)))?.flatMap(({ name, partitions }) =>
-    partitions.map(({ partition }) => ({ topic: name, partition })),
-  )
+  const partitions = topic && topicPartitions(await client.admin.describeTopics(topic))
   const fail = (where: string, error: unknown) => {
     tell(`ottla: ${where}: ${explain(error).text}`)
     process.exitCode = exitCode.failed

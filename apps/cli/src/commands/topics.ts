@@ -1,9 +1,9 @@
-import type { Client, ConfigChange, TopicMetadata } from '@ottla/client'
+import type { ConfigChange } from '@ottla/client'
+import { describeTopic, estimateRecords, findTopic, findTopics, isUnknownTopic } from '@ottla/operations'
 import { KafkaError } from '@ottla/protocol'
 import { Command } from 'commander'
 import { askingFirst, confirmOptions } from '../confirm.ts'
 import { accessOptions, type ClusterAccess, withClient } from '../connect.ts'
-import { findTopic } from '../copy/target-topic.ts'
 import { ofTopic, ofTopics, TOPIC_OPTION } from '../named-topic.ts'
 import { assignments, several, wholeNumber } from '../options.ts'
 import { counted } from '../output/amounts.ts'
@@ -95,15 +95,13 @@ async function create(
 
 async function list(options: Common & { excludeInternal?: boolean }): Promise<void> {
   await withClient(options, async (client) => {
-    const rows = (await client.admin.listTopics())
-      .filter((topic) => !(options.excludeInternal && topic.isInternal))
-      .map(({ name, id, partitions, isInternal }) => ({
-        name,
-        partitions: partitions.length,
-        replicationFactor: partitions[0]?.replicas.length ?? 0,
-        isInternal,
-        id: id ?? null,
-      }))
+    const rows = (await findTopics(client.admin, options)).map(({ name, id, partitions, isInternal }) => ({
+      name,
+      partitions: partitions.length,
+      replicationFactor: partitions[0]?.replicas.length ?? 0,
+      isInternal,
+      id: id ?? null,
+    }))
     printRows(rows, ['name', 'partitions', 'replicationFactor', 'id'], options.output)
   })
 }
@@ -124,27 +122,6 @@ async function describe(named: string[], options: Common & { topic?: string[] })
       process.stdout.write(`${tableOf(partitions, ['partition', 'leader', 'replicas', 'isr', 'earliest', 'latest'])}\n`)
     }
   })
-}
-
-async function describeTopic(client: Client, topic: TopicMetadata) {
-  const [configs, partitions] = await Promise.all([
-    client.admin.describeConfigs({ type: 'topic', name: topic.name }),
-    Promise.all(
-      topic.partitions.map(async (partition) => ({
-        ...partition,
-        ...(await client.admin.offsets(topic.name, partition.partition)),
-      })),
-    ),
-  ])
-  const topicSource = 1
-  const changed = configs.filter(({ configSource }) => configSource === topicSource)
-  return {
-    name: topic.name,
-    id: topic.id ?? null,
-    isInternal: topic.isInternal,
-    configs: Object.fromEntries(changed.map(({ name, value }) => [name, value])),
-    partitions,
-  }
 }
 
 async function alter(
@@ -177,15 +154,7 @@ function describeRemoval(names: string[], options: RemoveOptions): Promise<strin
     const describeOne = async (name: string) => {
       const topic = await (options.ifExists ? findTopic(client, name) : client.topic(name))
       if (topic === undefined) return `${name} (not there)`
-      // A topic without leaders can be deleted too, and has no offsets to count.
-      const led = topic.partitions
-        .filter(({ leader }) => leader >= 0)
-        .map(({ partition }) => ({ topic: name, partition }))
-      const [starts, ends] = await Promise.all([
-        client.admin.partitions.offsetsAt(led, 'earliest'),
-        client.admin.partitions.offsetsAt(led, 'latest'),
-      ])
-      const records = ends.reduce((sum, end, index) => sum + end - starts[index]!, 0)
+      const records = await estimateRecords(client.admin, topic)
       return `${name} (${counted(topic.partitions.length, 'partition')}, about ${counted(records, 'record')})`
     }
     return `delete ${(await Promise.all(names.map(describeOne))).join(', ')}`
@@ -199,7 +168,7 @@ async function remove(names: string[], options: RemoveOptions): Promise<void> {
       for (const topic of names) {
         const deleted = await client.admin.deleteTopics([topic]).then(
           () => true,
-          (error) => (options.ifExists && isNamed(error, 'UNKNOWN_TOPIC_OR_PARTITION') ? false : Promise.reject(error)),
+          (error) => (options.ifExists && isUnknownTopic(error) ? false : Promise.reject(error)),
         )
         process.stderr.write(deleted ? `deleted ${topic}\n` : `${topic} is not there\n`)
         rows.push({ topic, deleted })

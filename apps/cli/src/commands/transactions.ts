@@ -1,10 +1,11 @@
-import type { Client, PartitionName } from '@ottla/client'
+import type { PartitionName } from '@ottla/client'
+import { findHangingTransactions, transactionProducerAt } from '@ottla/operations'
 import { Command } from 'commander'
 import { type ConfirmOptions, confirmOptions, isConfirmed } from '../confirm.ts'
 import { accessOptions, type ClusterAccess, withClient } from '../connect.ts'
 import { wholeNumber } from '../options.ts'
 import { type OutputFormat, outputOption, printData, printRows } from '../output/format.ts'
-import { InputError, UsageError } from '../report.ts'
+import { UsageError } from '../report.ts'
 
 interface Common extends ClusterAccess {
   output: OutputFormat
@@ -167,7 +168,7 @@ async function abort(
   await withClient(options, async (client) => {
     const producer = isNamed
       ? { producerId, producerEpoch, coordinatorEpoch }
-      : await producerAt(client, { topic, partition }, startOffset!)
+      : await transactionProducerAt(client, { topic, partition }, startOffset!)
     const what = `the transaction of producer ${producer.producerId} in ${topic}-${partition}`
     const aborted = await isConfirmed(options, `abort ${what}`)
     if (aborted) {
@@ -178,33 +179,15 @@ async function abort(
   })
 }
 
-async function producerAt(client: Client, name: PartitionName, startOffset: number) {
-  const producers = await client.admin.transactions.producers(name)
-  const found = producers.find(({ transactionStartOffset }) => transactionStartOffset === startOffset)
-  if (found === undefined) {
-    throw new InputError(`no transaction is open in ${name.topic}-${name.partition} that begins at ${startOffset}`)
-  }
-  // -1 before the producer's first marker. 0 is the lowest epoch of a coordinator, so it fences none.
-  return { ...found, coordinatorEpoch: Math.max(0, found.coordinatorEpoch) }
-}
-
 async function findHanging(
   options: Common & { brokerId?: number; maxTransactionTimeout: number; topic?: string; partition?: number },
 ): Promise<void> {
-  const { brokerId, maxTransactionTimeout, topic, partition } = options
+  const { maxTransactionTimeout, topic, partition } = options
   if (partition !== undefined && topic === undefined) {
     throw new UsageError('transactions find-hanging: --partition needs --topic')
   }
   await withClient(options, async (client) => {
-    const topics = topic === undefined ? await client.admin.listTopics() : await client.admin.describeTopics([topic])
-    const names = topics.flatMap(({ name, partitions }) =>
-      partitions
-        .filter((one) => partition === undefined || one.partition === partition)
-        .filter(({ replicas }) => brokerId === undefined || replicas.includes(brokerId))
-        .map((one) => ({ topic: name, partition: one.partition })),
-    )
-    if (partition !== undefined && names.length === 0) throw new InputError(`there is no ${topic}-${partition}`)
-    const found = await client.admin.transactions.hanging(names, maxTransactionTimeout * MINUTE_MS, brokerId)
+    const found = await findHangingTransactions(client, options, maxTransactionTimeout * MINUTE_MS)
     const nowMs = client.clock.now()
     const rows = found.map((one) => ({
       topic: one.topic,

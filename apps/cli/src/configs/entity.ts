@@ -1,5 +1,6 @@
 import { isIP } from 'node:net'
 import type { Admin, ConfigResource, QuotaEntity } from '@ottla/client'
+import { alterSettings, requireRunningBroker, type SettingChanges } from '@ottla/operations'
 import type { OutputFormat } from '../output/format.ts'
 import { type QuorumAccess, withAnyAdmin } from '../quorum/quorum-access.ts'
 import { UsageError } from '../report.ts'
@@ -95,4 +96,19 @@ function checkPart({ type, name }: EntityPart): void {
   if (name === '') throw new UsageError('the name of the entity is empty')
   if (type.startsWith('broker') && !/^\d+$/.test(name)) throw new UsageError(`'${name}' is not a valid broker id`)
   if (type === 'ips' && isIP(name) === 0) throw new UsageError(`'${name}' is not a valid IP address`)
+}
+
+/** A controller cannot say which brokers are running, so the check needs a connection to brokers. */
+export async function checkResource(admin: Admin, resource: ConfigResource, options: ConfigsOptions): Promise<void> {
+  if (options.bootstrapController === undefined) await requireRunningBroker(admin, resource)
+}
+
+export async function changeSettings(
+  admin: Admin,
+  resource: ConfigResource,
+  changes: SettingChanges,
+  options: ConfigsOptions,
+): Promise<void> {
+  await checkResource(admin, resource, options)
+  await alterSettings(admin, resource, changes, options.dryRun)
 }

@@ -1,8 +1,10 @@
 import { readSettingsFile } from '@ottla/app-kit/settings-file'
 import { type Admin, type NewScramCredential, succeeded } from '@ottla/client'
+import { alterQuotas, type SettingChanges } from '@ottla/operations'
 import { UsageError } from '../report.ts'
 import {
   type ConfigsOptions,
+  changeSettings,
   type EntityPart,
   entityOf,
   isQuotaEntity,
@@ -11,8 +13,6 @@ import {
   withAdmin,
 } from './entity.ts'
 import { describeQuotaEntity, describeResources, singularOf } from './kafka-describe.ts'
-import { alterQuotas } from '@ottla/operations'
-import { alterSettings, type Changes } from '@ottla/operations'
 
 interface KafkaConfigsOptions extends ConfigsOptions {
   readonly describe?: boolean
@@ -45,7 +45,7 @@ export function runKafkaConfigs(options: KafkaConfigsOptions): Promise<void> {
   if (parts.some(({ name }) => name === undefined))
     throw new UsageError('--alter needs --entity-name or --entity-default for each --entity-type')
   return withAdmin(options, async (admin) => {
-    if (!isQuotaEntity(parts)) await alterSettings(admin, resourceOf(parts[0]!), changes, options)
+    if (!isQuotaEntity(parts)) await changeSettings(admin, resourceOf(parts[0]!), changes, options)
     else if (MECHANISMS.some((mechanism) => changes.has(mechanism))) await alterCredentials(admin, parts, changes)
     else await alterQuotas(admin, quotaEntityOf(parts), changes, false)
     const { type, name } = reportedPart(parts, options)
@@ -61,7 +61,7 @@ function reportedPart(parts: readonly EntityPart[], { entityFlags }: ConfigsOpti
   return sorted.find(({ name }) => name !== null) ?? sorted[0]!
 }
 
-function changesOf({ addConfig, addConfigFile, deleteConfig = [] }: KafkaConfigsOptions): Changes {
+function changesOf({ addConfig, addConfigFile, deleteConfig = [] }: KafkaConfigsOptions): SettingChanges {
   if (addConfig !== undefined && addConfigFile !== undefined)
     throw new UsageError('give --add-config or --add-config-file, not both')
   const changes = new Map<string, string | undefined>(
@@ -85,7 +85,7 @@ function pairsOf(text: string): [string, string][] {
   })
 }
 
-async function alterCredentials(admin: Admin, parts: readonly EntityPart[], changes: Changes): Promise<void> {
+async function alterCredentials(admin: Admin, parts: readonly EntityPart[], changes: SettingChanges): Promise<void> {
   const { type, name: user } = parts[0]!
   if (parts.length > 1 || type !== 'users' || typeof user !== 'string')
     throw new UsageError('SCRAM credentials belong to one named user')

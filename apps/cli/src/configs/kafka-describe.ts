@@ -1,7 +1,7 @@
 import { type Admin, type ConfigSetting, type ConfigSource, succeeded } from '@ottla/client'
-import { type ConfigsOptions, type EntityPart, quotaEntityOf, resourceOf } from './entity.ts'
-import { entityText } from '@ottla/operations'
-import { namesOf, refuseAbsentBroker, settingsOf } from '@ottla/operations'
+import { describeSettings, quotaEntityText, resourceNames } from '@ottla/operations'
+import { print } from '../output/print-text.ts'
+import { type ConfigsOptions, checkResource, type EntityPart, quotaEntityOf, resourceOf } from './entity.ts'
 
 /** The lines of `kafka-configs --describe`. */
 
@@ -24,19 +24,19 @@ export function singularOf(type: string): string {
 export async function describeResources(admin: Admin, part: EntityPart, options: ConfigsOptions): Promise<void> {
   const { type, name } = resourceOf(part)
   const word = singularOf(part.type)
-  const known = options.bootstrapController === undefined ? await namesOf(admin, type) : [name]
+  const known = options.bootstrapController === undefined ? await resourceNames(admin, type) : [name]
   if (part.name !== undefined && !known.includes(name) && !options.all) {
     print(`The ${word} '${name}' doesn't exist and doesn't have dynamic config.`)
     return
   }
-  await refuseAbsentBroker(admin, { type, name }, options)
+  await checkResource(admin, { type, name }, options)
   for (const each of part.name === undefined ? known : [name]) {
     print(
       each === ''
         ? 'Default configs for brokers in the cluster are:'
         : `${options.all ? 'All' : 'Dynamic'} configs for ${word} ${each} are:`,
     )
-    const [settings = []] = await settingsOf(admin, [{ type, name: each }], options.all === true)
+    const [settings = []] = await describeSettings(admin, [{ type, name: each }], options.all === true)
     for (const setting of settings) print(lineOf(setting))
   }
 }
@@ -44,14 +44,14 @@ export async function describeResources(admin: Admin, part: EntityPart, options:
 export async function describeQuotaEntity(admin: Admin, parts: readonly EntityPart[]): Promise<void> {
   for (const { entity, values } of await admin.quotas.list({ entity: quotaEntityOf(parts), isStrict: true })) {
     const pairs = Object.entries(values).map(([name, value]) => `${name}=${javaDouble(value)}`)
-    print(`Quota configs for ${entityText(entity)} are ${pairs.sort().join(', ')}`)
+    print(`Quota configs for ${quotaEntityText(entity)} are ${pairs.sort().join(', ')}`)
   }
   const { type, name } = parts[0]!
   if (parts.length > 1 || type !== 'users' || name === null) return
   for (const { user, credentials } of succeeded(await admin.scramUsers.describe())) {
     if (name !== undefined && user !== name) continue
     const pairs = credentials.map(({ mechanism, iterations }) => `${mechanism}=iterations=${iterations}`)
-    print(`SCRAM credential configs for ${entityText({ user })} are ${pairs.join(', ')}`)
+    print(`SCRAM credential configs for ${quotaEntityText({ user })} are ${pairs.join(', ')}`)
   }
 }
 
@@ -65,8 +65,4 @@ function javaDouble(value: number): string {
   if (!Number.isFinite(value)) return String(value)
   const [digits = '', exponent] = (value >= 1e-3 && value < 1e7 ? String(value) : value.toExponential()).split('e')
   return `${digits}${digits.includes('.') ? '' : '.0'}${exponent === undefined ? '' : `E${Number(exponent)}`}`
-}
-
-function print(line: string): void {
-  process.stdout.write(`${line}\n`)
 }

@@ -1,12 +1,28 @@
 import { readSettingsFile } from '@ottla/app-kit/settings-file'
 import type { Admin, ConfigResource, QuotaEntity } from '@ottla/client'
+import {
+  alterQuotas,
+  describeSettings,
+  findQuotas,
+  quotaEntityText,
+  quotasInForce,
+  resourceNames,
+  type SettingChanges,
+  type StoredQuota,
+} from '@ottla/operations'
 import { askIfAttended, type ConfirmOptions } from '../confirm.ts'
 import { assignments } from '../options.ts'
 import { type OutputFormat, printOutcome, printRows } from '../output/format.ts'
 import { InputError, UsageError } from '../report.ts'
-import { type ConfigsOptions, entityOf, quotaEntityOf, resourceOf, withAdmin } from './entity.ts'
-import { alterQuotas, entityText, quotasInForce, quotasOf, type StoredQuota } from '@ottla/operations'
-import { alterSettings, type Changes, namesOf, refuseAbsentBroker, settingsOf } from '@ottla/operations'
+import {
+  type ConfigsOptions,
+  changeSettings,
+  checkResource,
+  entityOf,
+  quotaEntityOf,
+  resourceOf,
+  withAdmin,
+} from './entity.ts'
 
 /** What each command of `ottla configs` and `ottla quotas` does. */
 
@@ -15,9 +31,9 @@ const DEFAULT_NAME = '<default>'
 export function describeConfigs(names: readonly string[], options: ConfigsOptions): Promise<void> {
   const [named] = entityOf(options.entityFlags).map(resourceOf)
   return withAdmin(options, async (admin) => {
-    if (named !== undefined) await refuseAbsentBroker(admin, named, options)
+    if (named !== undefined) await checkResource(admin, named, options)
     const resources = named === undefined ? await allResources(admin) : [named]
-    const found = await settingsOf(admin, resources, options.all === true || names.length > 0)
+    const found = await describeSettings(admin, resources, options.all === true || names.length > 0)
     const rows = resources
       .flatMap(({ type, name: entity }, index) =>
         found[index]!.map(({ name, value, source, isSensitive, synonyms }) => ({
@@ -78,22 +94,22 @@ export function setQuotas(pairs: readonly string[], options: ConfigsOptions): Pr
   const changes = changesOf(pairs)
   return withAdmin(options, async (admin) => {
     await alterQuotas(admin, entity, changes, options.dryRun === true)
-    printChange(changes, entityText(entity), options)
+    printChange(changes, quotaEntityText(entity), options)
   })
 }
 
 export function deleteQuotas(names: readonly string[], options: ConfigsOptions & ConfirmOptions): Promise<void> {
   const entity = requiredQuotaEntity(options)
   return withAdmin(options, async (admin) => {
-    const changes = removalsOf(names.length > 0 ? names : Object.keys(await quotasOf(admin, entity)))
-    if (changes.size === 0) throw new InputError(`${entityText(entity)} has no quota`)
-    await askIfAttended(options, `remove ${[...changes.keys()].join(', ')} of ${entityText(entity)}`)
+    const changes = removalsOf(names.length > 0 ? names : Object.keys(await findQuotas(admin, entity)))
+    if (changes.size === 0) throw new InputError(`${quotaEntityText(entity)} has no quota`)
+    await askIfAttended(options, `remove ${[...changes.keys()].join(', ')} of ${quotaEntityText(entity)}`)
     await alterQuotas(admin, entity, changes, options.dryRun === true)
-    printChange(changes, entityText(entity), options)
+    printChange(changes, quotaEntityText(entity), options)
   })
 }
 
-function changeConfigs(changes: Changes, options: ConfigsOptions): Promise<void> {
+function changeConfigs(changes: SettingChanges, options: ConfigsOptions): Promise<void> {
   const [resource] = entityOf(options.entityFlags).map(resourceOf)
   if (resource === undefined) {
     throw new UsageError(
@@ -101,14 +117,14 @@ function changeConfigs(changes: Changes, options: ConfigsOptions): Promise<void>
     )
   }
   return withAdmin(options, async (admin) => {
-    await alterSettings(admin, resource, changes, options)
+    await changeSettings(admin, resource, changes, options)
     printChange(changes, resourceText(resource), options)
   })
 }
 
 async function allResources(admin: Admin): Promise<ConfigResource[]> {
   const types = ['broker', 'topic', 'group', 'client-metrics'] as const
-  const ofEach = types.map(async (type) => (await namesOf(admin, type)).map((name) => ({ type, name })))
+  const ofEach = types.map(async (type) => (await resourceNames(admin, type)).map((name) => ({ type, name })))
   return (await Promise.all(ofEach)).flat()
 }
 
@@ -118,12 +134,12 @@ function requiredQuotaEntity({ entityFlags }: ConfigsOptions): QuotaEntity {
   return quotaEntityOf(entityOf(entityFlags))
 }
 
-function changesOf(pairs: readonly string[]): Changes {
+function changesOf(pairs: readonly string[]): SettingChanges {
   const add = assignments('set')
   return new Map(Object.entries(pairs.reduce<Record<string, string>>((before, pair) => add(pair, before), {})))
 }
 
-function removalsOf(names: readonly string[]): Changes {
+function removalsOf(names: readonly string[]): SettingChanges {
   return new Map(names.map((name) => [name, undefined]))
 }
 
@@ -132,7 +148,7 @@ function resourceText({ type, name }: ConfigResource): string {
 }
 
 /** Names only: a value may be a secret. */
-function printChange(changes: Changes, whose: string, { dryRun = false, output }: ConfigsOptions): void {
+function printChange(changes: SettingChanges, whose: string, { dryRun = false, output }: ConfigsOptions): void {
   const [wanted, done] = [...changes.values()].includes(undefined) ? ['delete', 'deleted'] : ['set', 'set']
   const names = [...changes.keys()]
   printOutcome(

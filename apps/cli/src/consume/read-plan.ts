@@ -1,4 +1,5 @@
 import type { Client, ReadOptions, TopicMetadata, TopicPartition } from '@ottla/client'
+import { findTopics, topicPartitions } from '@ottla/operations'
 import { Outage } from '../outage.ts'
 import { InputError, UsageError } from '../report.ts'
 import {
@@ -59,12 +60,12 @@ export function topicPattern(patterns: readonly string[]): RegExp {
 /** The topics with these names, or those that a pattern matches, internal ones left out. */
 export async function chosenTopics(client: Client, wanted: readonly string[] | RegExp): Promise<TopicMetadata[]> {
   if (!(wanted instanceof RegExp)) return Promise.all(wanted.map((name) => client.topic(name, { fresh: true })))
-  return (await client.admin.listTopics()).filter(({ name, isInternal }) => !isInternal && wanted.test(name))
+  return findTopics(client.admin, { pattern: wanted, excludeInternal: true })
 }
 
 /** The partitions of the topics, or those of them that `--partition` names. */
 export function chosenPartitions(topics: readonly TopicMetadata[], numbers?: readonly number[]): TopicPartition[] {
-  const all = topics.flatMap(({ name, partitions }) => partitions.map(({ partition }) => ({ topic: name, partition })))
+  const all = topicPartitions(topics)
   const absent = numbers?.find((number) => !all.some(({ partition }) => partition === number))
   if (absent !== undefined && topics.length > 0) {
     const there = topics.map(({ name, partitions }) => `${name} has partitions 0 to ${partitions.length - 1}`)

@@ -2,21 +2,12 @@ import type { Client, TopicMetadata } from '@ottla/client'
 import { KafkaError } from '@ottla/protocol'
 import { counted } from '../output/amounts.ts'
 import { tell } from '../output/status-line.ts'
-import { isUnknownTopic } from '../produce/written-topic.ts'
 
 const TOPIC_SOURCE = 1
 
 /** Settings about the records themselves. Others, such as `min.insync.replicas`, depend on the cluster. */
 const CARRIED =
   /^(cleanup\.policy|compression\.type|max\.message\.bytes|(delete\.)?retention\.(ms|bytes)|m(in|ax)\.compaction\.lag\.ms)$/
-
-/** The topic of this name, or `undefined` where there is none. */
-export function findTopic(client: Client, name: string): Promise<TopicMetadata | undefined> {
-  return client.topic(name, { fresh: true }).catch((error: unknown) => {
-    if (isUnknownTopic(error)) return undefined
-    throw error
-  })
-}
 
 /** Creates a topic with the partitions of the source, and with its own settings for retention, compaction and size. */
 export async function createLike(source: Client, like: TopicMetadata, target: Client, name: string): Promise<void> {

@@ -1,4 +1,5 @@
 import type { Client } from '@ottla/client'
+import { groupsOfType } from '@ottla/operations'
 import type { ClusterAccess } from '../connect.ts'
 import type { OutputFormat } from '../output/format.ts'
 import { UsageError } from '../report.ts'
@@ -23,15 +24,9 @@ export async function chosenGroups(
   const { group: named = [], allGroups = false } = options
   if (allGroups === named.length > 0) throw new UsageError(`groups ${command}: name groups, or give --all-groups`)
   if (!allGroups) return [...new Set(named)]
-  if (options.share) return (await groupsOfType(client, 'Share')).map(({ groupId }) => groupId)
+  if (options.share) return (await groupsOfType(client.admin, 'Share')).map(({ groupId }) => groupId)
   // Only what consumers share partitions in: nothing is known of the offsets of other groups.
   const groups = await client.admin.groups.list()
   const consumers = groups.filter(({ protocolType }) => ['consumer', 'streams', ''].includes(protocolType))
   return consumers.map(({ groupId }) => groupId).sort()
-}
-
-/** Sorted by name. */
-export async function groupsOfType(client: Client, type: 'Share' | 'Streams', states: readonly string[] = []) {
-  const groups = await client.admin.groups.list({ states })
-  return groups.filter((group) => group.type === type).sort((left, right) => (left.groupId < right.groupId ? -1 : 1))
 }

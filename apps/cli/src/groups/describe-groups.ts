@@ -1,12 +1,13 @@
-import type { Client, GroupDescription, GroupMember, PartitionLag, TopicPartition } from '@ottla/client'
+import type { Client, CommittedOffset, GroupDescription, GroupMember, TopicPartition } from '@ottla/client'
+import { comparePartitions, findShareGroup, streamsGroup } from '@ottla/operations'
+import { KafkaError } from '@ottla/protocol'
 import { withClient } from '../connect.ts'
 import { render } from '../output/format.ts'
 import { UsageError } from '../report.ts'
 import { type ChosenGroups, chosenGroups } from './chosen-groups.ts'
-import { assignmentText, type Column, compareParts, coordinatorText, tableOf } from './group-table.ts'
-import { findShareGroup } from '@ottla/operations'
+import { assignmentText, type Column, coordinatorText, tableOf } from './group-table.ts'
 import { shareTable } from './share-tables.ts'
-import { streamsGroup, streamsMemberTable } from './streams-groups.ts'
+import { streamsMemberTable } from './streams-groups.ts'
 
 export interface DescribeOptions extends ChosenGroups {
   readonly members?: boolean
@@ -92,8 +93,8 @@ export async function offsetRows(client: Client, group: GroupDescription): Promi
   const unread = new Map(lags)
   for (const { partition } of read) unread.delete(keyOf(partition))
   const parts: { partition: TopicPartition; member: GroupMember | undefined }[] = [
-    ...read.sort((left, right) => compareParts(left.partition, right.partition)),
-    ...[...unread.values()].sort(compareParts).map((partition) => ({ partition, member: undefined })),
+    ...read.sort((left, right) => comparePartitions(left.partition, right.partition)),
+    ...[...unread.values()].sort(comparePartitions).map((partition) => ({ partition, member: undefined })),
   ]
   return parts.map(({ partition, member }) => offsetRow(group, lags.get(keyOf(partition))!, member))
 }

@@ -1,4 +1,5 @@
-import type { Client, TopicPartition } from '@ottla/client'
+import type { Client } from '@ottla/client'
+import { groupByTopic, sortPartitions } from '@ottla/operations'
 
 export interface Column<Row> {
   readonly title: string
@@ -35,20 +36,13 @@ function textOf(value: string | number | null | undefined): string {
 
 /** Partitions as Kafka's tools write them: `orders:0,1, payments:2`. */
 export function assignmentText(partitions: readonly { readonly topic: string; readonly partition: number }[]): string {
-  const topics = new Map<string, number[]>()
-  for (const { topic, partition } of partitions) topics.set(topic, [...(topics.get(topic) ?? []), partition])
-  const sorted = [...topics].sort(([left], [right]) => (left < right ? -1 : 1))
-  return sorted.map(([topic, numbers]) => `${topic}:${numbers.sort((a, b) => a - b).join(',')}`).join(', ')
+  const topics = [...groupByTopic(sortPartitions(partitions))]
+  return topics.map(([topic, own]) => `${topic}:${own.map(({ partition }) => partition).join(',')}`).join(', ')
 }
 
 /** Rows as data, and as text. */
 export function tableOf<Row>(rows: readonly Row[], columns: readonly Column<Row>[]) {
   return { rows: rows as readonly object[], text: (style?: { isPadded: boolean }) => kafkaTable(columns, rows, style) }
-}
-
-export function compareParts(left: TopicPartition, right: TopicPartition): number {
-  if (left.topic !== right.topic) return left.topic < right.topic ? -1 : 1
-  return left.partition - right.partition
 }
 
 export function coordinatorText(client: Client, coordinatorId: number): string {

@@ -1,4 +1,5 @@
 import type { GroupListing } from '@ottla/client'
+import { findGroups } from '@ottla/operations'
 import { withClient } from '../connect.ts'
 import { printData } from '../output/format.ts'
 import { UsageError } from '../report.ts'
@@ -32,10 +33,8 @@ export async function listGroups(options: ListOptions): Promise<void> {
   const states = namesIn('--state', options.state, STATES)
   const types = namesIn('--type', options.type, TYPES)
   await withClient(options, async (client) => {
-    const found = (await client.admin.groups.list({ states, types }))
-      .filter(({ protocolType }) => options.protocol === undefined || protocolType === options.protocol)
-      .filter((group) => !options.consumer || isConsumerGroup(group))
-      .sort((left, right) => (left.groupId < right.groupId ? -1 : 1))
+    const { protocol, consumer: consumersOnly } = options
+    const found = await findGroups(client.admin, { states, types, protocol, consumersOnly })
     if (options.output !== 'table') {
       const rows = found.map(({ groupId, type, protocolType, state }) => ({
         group: groupId,
@@ -55,12 +54,6 @@ export async function listGroups(options: ListOptions): Promise<void> {
     ]
     process.stdout.write(kafkaTable(columns, found))
   })
-}
-
-/** Groups that share partitions, by either protocol, and those that are offsets and nothing else. */
-export function isConsumerGroup({ type, protocolType }: GroupListing): boolean {
-  if (type === 'Consumer') return true
-  return type !== 'Share' && type !== 'Streams' && (protocolType === 'consumer' || protocolType === '')
 }
 
 export function namesIn(option: string, text: string | true | undefined, known: readonly string[]): string[] {

@@ -1,3 +1,4 @@
+import type { TopicScope } from '@ottla/operations'
 import { utcTimeMs } from '@ottla/record-io'
 import { UsageError } from '../report.ts'
 
@@ -20,12 +21,6 @@ export function datetimeMs(text: string): number {
   const ms = utcTimeMs(text)
   if (ms === undefined) throw new UsageError(`--to-datetime: '${text}' is not of the form YYYY-MM-DDThh:mm:ss.sss`)
   return ms
-}
-
-export interface TopicScope {
-  readonly topic: string
-  /** All of them where there are none. */
-  readonly partitions: readonly number[]
 }
 
 /** `orders`, or `orders:0,1` for some of its partitions. */

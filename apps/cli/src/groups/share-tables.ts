@@ -1,6 +1,6 @@
 import type { Client } from '@ottla/client'
-import { assignmentText, column, compareParts, coordinatorText, tableOf } from './group-table.ts'
-import { type ShareGroup, shareOffsets } from '@ottla/operations'
+import { comparePartitions, type ShareGroup, shareOffsets } from '@ottla/operations'
+import { assignmentText, column, coordinatorText, tableOf } from './group-table.ts'
 
 /** The table of a share group, with the columns of `kafka-share-groups`: its members, its state, or else its offsets. */
 export async function shareTable(
@@ -18,7 +18,7 @@ export async function shareTable(
 }
 
 async function offsetTable(client: Client, { groupId }: ShareGroup, isVerbose: boolean) {
-  const rows = (await shareOffsets(client, groupId)).sort(compareParts).map((one) => ({
+  const rows = (await shareOffsets(client, groupId)).sort(comparePartitions).map((one) => ({
     group: groupId,
     topic: one.topic,
     partition: one.partition,

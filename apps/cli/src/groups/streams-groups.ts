@@ -1,23 +1,6 @@
-import { type Client, type StreamsGroupDescription, type StreamsTasks, succeeded } from '@ottla/client'
+import type { StreamsTasks } from '@ottla/client'
+import type { StreamsGroup } from '@ottla/operations'
 import { type Column, column, tableOf } from './group-table.ts'
-
-export type StreamsGroup = StreamsGroupDescription & { readonly groupId: string }
-
-/** Throws GROUP_ID_NOT_FOUND where there is no streams group of this name. */
-export async function streamsGroup(client: Client, groupId: string): Promise<StreamsGroup> {
-  return succeeded(await client.admin.groups.describeStreams([groupId]))[0]!
-}
-
-export function inputTopicsOf({ subtopologies }: StreamsGroup): string[] {
-  return [...new Set(subtopologies.flatMap(({ sourceTopics }) => sourceTopics))].sort()
-}
-
-/** The topics that were created for the application. An input topic that serves as a changelog is not among them. */
-export function internalTopicsOf(group: StreamsGroup): string[] {
-  const inputs = inputTopicsOf(group)
-  const named = group.subtopologies.flatMap((one) => [...one.repartitionSourceTopics, ...one.changelogTopics])
-  return [...new Set(named)].filter((name) => name.startsWith(`${group.groupId}-`) && !inputs.includes(name)).sort()
-}
 
 /** The members and their tasks, with the columns of `kafka-streams-groups`. */
 export function streamsMemberTable(group: StreamsGroup, isVerbose: boolean) {

@@ -1,6 +1,7 @@
 import type { Connection } from '@ottla/client/connection'
 import { type ApiInfo, apisByKey, negotiateVersion } from '@ottla/protocol'
-import { failureText, flagTool, print } from './flag-tool.ts'
+import { print } from '../output/print-text.ts'
+import { failureText, flagTool } from './flag-tool.ts'
 import { ACCESS_FLAGS, accessOf, withToolClient } from './tool-client.ts'
 
 export const main = flagTool({

@@ -1,10 +1,11 @@
-import { type Admin, type ConfigChange, succeeded } from '@ottla/client'
+import { type Admin, succeeded } from '@ottla/client'
+import { alterSettings, compareText } from '@ottla/operations'
 import { NodeRandom } from '@ottla/platform/node'
 import { newUuid } from '@ottla/storage/format'
+import { print } from '../output/print-text.ts'
 import { UsageError } from '../report.ts'
-import { flagTool, print, toBothStreams } from './flag-tool.ts'
+import { flagTool, toBothStreams } from './flag-tool.ts'
 import type { Flags } from './flags.ts'
-import { byText } from './name-pattern.ts'
 import { ACCESS_FLAGS, accessOf, withToolClient } from './tool-client.ts'
 
 const SETTINGS = { interval: 'interval.ms', match: 'match', metrics: 'metrics' }
@@ -35,11 +36,9 @@ export const main = flagTool({
   },
 })
 
+const namesOf = async (admin: Admin) =>
+  (await admin.configs.resources(['client-metrics'])).map(({ name }) => name).sort()
 const resourceOf = (name: string) => ({ type: 'client-metrics', name }) as const
-
-async function namesOf(admin: Admin): Promise<string[]> {
-  return (await admin.configs.resources(['client-metrics'])).map(({ name }) => name).sort(byText)
-}
 
 const actions = {
   list: async (admin: Admin) => print((await namesOf(admin)).join('\n')),
@@ -51,7 +50,7 @@ const actions = {
     }
     const resources = (asked === undefined ? names : [asked]).map(resourceOf)
     for (const { resource, settings } of succeeded(await admin.configs.describe(resources))) {
-      const lines = settings.map(({ name, value }) => `  ${name}=${value ?? ''}`).sort(byText)
+      const lines = settings.map(({ name, value }) => `  ${name}=${value ?? ''}`).sort(compareText)
       print(`Client metrics configs for ${resource.name} are:`, ...lines)
     }
   },
@@ -60,20 +59,14 @@ const actions = {
     const name = flags.text('name') ?? newUuid(new NodeRandom())
     const changes = Object.entries(SETTINGS)
       .filter(([flag]) => flags.has(flag))
-      .map(([flag, setting]): ConfigChange => {
-        const value = flags.all(flag).join()
-        return value === '' ? { name: setting, operation: 'delete' } : { name: setting, operation: 'set', value }
-      })
-    await admin.alterConfigs(resourceOf(name), changes)
+      .map(([flag, setting]) => [setting, flags.all(flag).join() || undefined] as const)
+    await alterSettings(admin, resourceOf(name), new Map(changes))
     print(`Altered client metrics config for ${name}.`)
   },
 
   async delete(admin: Admin, flags: Flags) {
     const name = flags.required('name')
-    await admin.alterConfigs(
-      resourceOf(name),
-      Object.values(SETTINGS).map((setting) => ({ name: setting, operation: 'delete' })),
-    )
+    await alterSettings(admin, resourceOf(name), new Map(Object.values(SETTINGS).map((one) => [one, undefined])))
     print(`Deleted client metrics config for ${name}.`)
   },
 }

@@ -1,10 +1,10 @@
 import type { Admin, DescribedBroker } from '@ottla/client'
 import { Command, Option } from 'commander'
 import { wholeNumber } from '../options.ts'
+import { print } from '../output/print-text.ts'
 import { controllersOf, withAnyAdmin } from '../quorum/quorum-access.ts'
 import { UsageError } from '../report.ts'
 import { commandTool } from './command-tool.ts'
-import { print } from './flag-tool.ts'
 import { fileSettings, withToolClient } from './tool-client.ts'
 
 interface Options {

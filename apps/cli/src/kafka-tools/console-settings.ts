@@ -1,6 +1,6 @@
 import { constants } from 'node:os'
 import { onStopSignal } from '@ottla/app-kit/signal-listener'
-import { print } from './flag-tool.ts'
+import { print } from '../output/print-text.ts'
 import type { Flags } from './flags.ts'
 import { fileSettings } from './tool-client.ts'
 

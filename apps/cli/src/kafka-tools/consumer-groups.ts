@@ -1,16 +1,17 @@
 import type { Client } from '@ottla/client'
-import { KafkaError } from '@ottla/protocol'
+import { compareText, deleteGroupOffsets, findGroups } from '@ottla/operations'
 import { chosenGroups } from '../groups/chosen-groups.ts'
 import { groupTables, noticeOf } from '../groups/describe-groups.ts'
 import { type Column, column, kafkaTable } from '../groups/group-table.ts'
-import { isConsumerGroup, namesIn, STATES } from '../groups/list-groups.ts'
+import { namesIn, STATES } from '../groups/list-groups.ts'
 import { topicScope } from '../groups/reset-texts.ts'
+import { print } from '../output/print-text.ts'
 import { UsageError } from '../report.ts'
 import { printDeletions } from './deleted-groups.ts'
-import { failureText, flagTool, print, toBothStreams, warn } from './flag-tool.ts'
+import { failureText, flagTool, toBothStreams, warn } from './flag-tool.ts'
 import type { Flags } from './flags.ts'
-import { byText } from './name-pattern.ts'
-import { GOAL_FLAGS, resetGroups } from './reset-groups.ts'
+import { viewOf } from './listed-groups.ts'
+import { GOAL_FLAGS, GOAL_NAMES, resetGroups } from './reset-groups.ts'
 import { ACCESS_FLAGS, accessOf, withToolClient } from './tool-client.ts'
 
 export const main = flagTool({
@@ -48,7 +49,7 @@ export const main = flagTool({
     await withToolClient(access, async (client) => {
       if (action === 'list') return list(client, flags)
       const chosen = { group: flags.all('group'), allGroups: flags.has('all-groups') }
-      await actions[action](client, (await chosenGroups(client, action, chosen)).sort(byText), flags)
+      await actions[action](client, (await chosenGroups(client, action, chosen)).sort(compareText), flags)
     })
   },
 })
@@ -66,16 +67,14 @@ function checkFlags(flags: Flags, action: string): void {
   for (const topic of flags.all('topic')) topicScope(topic)
   if (action !== 'reset-offsets') return
   flags.atMostOne(['dry-run', 'execute'])
-  const goal = flags.exactlyOne(Object.keys(GOAL_FLAGS).map((usage) => usage.split(' ')[0]!))
+  const goal = flags.exactlyOne(GOAL_NAMES)
   if (goal !== 'from-file') flags.exactlyOne(['topic', 'all-topics'])
 }
 
 async function list(client: Client, flags: Flags): Promise<void> {
   const states = namesIn('--state', flags.text('state'), STATES)
   const types = namesIn('--type', flags.text('type'), ['Classic', 'Consumer'])
-  const groups = (await client.admin.groups.list({ states, types }))
-    .filter(isConsumerGroup)
-    .sort((left, right) => byText(left.groupId, right.groupId))
+  const groups = await findGroups(client.admin, { states, types, consumersOnly: true })
   const shown = (['type', 'state'] as const).filter((name) => flags.has(name))
   if (shown.length === 0) return void process.stdout.write(groups.map(({ groupId }) => `${groupId}\n`).join(''))
   const width = groups.reduce((widest, { groupId }) => Math.max(widest, groupId.length), 15) + 10
@@ -89,7 +88,7 @@ const actions = {
 
   async describe(client: Client, groupIds: readonly string[], flags: Flags) {
     const groups = await Promise.all(groupIds.map((groupId) => client.admin.groups.describe(groupId)))
-    const view = { members: flags.has('members'), state: flags.has('state'), verbose: flags.has('verbose') }
+    const view = viewOf(flags)
     for (const [index, { rows, text }] of (await groupTables(client, groups, view)).entries()) {
       const notice = noticeOf(groups[index]!)
       if (notice !== undefined) warn(`\n${notice}`)
@@ -104,23 +103,8 @@ const actions = {
   },
 
   async 'delete-offsets'(client: Client, [groupId = '']: readonly string[], flags: Flags) {
-    const rows: { topic: string; partition?: number; error: Error | undefined }[] = []
-    for (const { topic, partitions: named } of flags.all('topic').map(topicScope)) {
-      const [found] = named.length > 0 ? [] : await client.admin.topics.describe([topic])
-      if (found?.error !== undefined) rows.push({ topic, error: found.error })
-      else {
-        const places = (found?.partitions.map(({ partition }) => partition) ?? named).map((partition) => ({
-          topic,
-          partition,
-        }))
-        const failed = (error: unknown) => {
-          if (!(error instanceof KafkaError)) throw error
-          return places.map((place) => ({ ...place, error }))
-        }
-        rows.push(...(await client.admin.groups.deleteOffsets(groupId, places).catch(failed)))
-      }
-    }
-    const hasFailed = rows.some(({ partition, error }) => partition !== undefined && error !== undefined)
+    const rows = await deleteGroupOffsets(client.admin, groupId, flags.all('topic').map(topicScope), 'report')
+    const hasFailed = rows.some(({ partition, error }) => partition !== null && error !== undefined)
     print(
       hasFailed
         ? '\nError: some offsets could not be deleted.'
@@ -130,8 +114,8 @@ const actions = {
     const line = (topic: string, partition: string, status: string) =>
       `${topic.padEnd(width)} ${partition.padEnd(10)} ${status.padEnd(15)}`
     print('', line('TOPIC', 'PARTITION', 'STATUS'))
-    for (const { topic, partition = '-', error } of rows.sort((left, right) => byText(left.topic, right.topic))) {
-      print(line(topic, String(partition), error === undefined ? 'Successful' : `Error: ${failureText(error)}`))
+    for (const { topic, partition, error } of rows.sort((left, right) => compareText(left.topic, right.topic))) {
+      print(line(topic, String(partition ?? '-'), error === undefined ? 'Successful' : `Error: ${failureText(error)}`))
     }
   },
 }

@@ -1,7 +1,8 @@
 import { ConnectionError } from '@ottla/client/connection'
+import { print } from '../output/print-text.ts'
 import { isWholeNumber, listIn, partitionIn, readJsonFile, refuseRepeated } from '../partitions/json-file.ts'
 import { InputError } from '../report.ts'
-import { failureText, flagTool, print } from './flag-tool.ts'
+import { failureText, flagTool } from './flag-tool.ts'
 import { ACCESS_FLAGS, accessOf, withToolClient } from './tool-client.ts'
 
 export const main = flagTool({

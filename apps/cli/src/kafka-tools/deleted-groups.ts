@@ -1,4 +1,5 @@
-import { failureText, print } from './flag-tool.ts'
+import { print } from '../output/print-text.ts'
+import { failureText } from './flag-tool.ts'
 
 /** What Kafka's tools for groups print after `--delete`. `kind` is their word for the groups, such as `consumer`. */
 export function printDeletions(

@@ -1,8 +1,8 @@
 import { type Client, type ConfigSetting, type OngoingMove, type PartitionDescription, succeeded } from '@ottla/client'
+import { compareText } from '@ottla/operations'
 import { KafkaError, ZERO_UUID } from '@ottla/protocol'
-import { print } from './flag-tool.ts'
+import { print } from '../output/print-text.ts'
 import type { Flags } from './flags.ts'
-import { byText } from './name-pattern.ts'
 
 interface Partition extends PartitionDescription {
   readonly move: OngoingMove | undefined
@@ -67,7 +67,7 @@ function topicLine(
   partitions: readonly Partition[],
   overrides: readonly ConfigSetting[],
 ): string {
-  const configs = overrides.map((setting) => `${setting.name}=${setting.value}`).sort(byText)
+  const configs = overrides.map((setting) => `${setting.name}=${setting.value}`).sort(compareText)
   return fields({
     Topic: name,
     ...(id !== ZERO_UUID && { TopicId: id }),

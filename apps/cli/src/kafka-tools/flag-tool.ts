@@ -1,3 +1,4 @@
+import { print } from '../output/print-text.ts'
 import { explain, UsageError } from '../report.ts'
 import { Flags, type FlagTable, FlagValueError } from './flags.ts'
 import { KAFKA_VERSION, type ToolMain } from './tool-main.ts'
@@ -50,10 +51,6 @@ export function toBothStreams(prefix: string, code: number): (text: string) => n
     toStandardError(text)
     return code
   }
-}
-
-export function print(...lines: readonly string[]): void {
-  process.stdout.write(lines.map((line) => `${line}\n`).join(''))
 }
 
 export function warn(text: string): void {

@@ -1,7 +1,8 @@
 import type { TopicPartition, WantedPlace } from '@ottla/client'
-import { compareParts } from '../groups/group-table.ts'
+import { comparePartitions, findTopics, topicPartitions } from '@ottla/operations'
+import { print } from '../output/print-text.ts'
 import { InputError } from '../report.ts'
-import { failureText, flagTool, print, warn } from './flag-tool.ts'
+import { failureText, flagTool, warn } from './flag-tool.ts'
 import { type Flags, FlagValueError, integerOf } from './flags.ts'
 import { namePattern } from './name-pattern.ts'
 import { ACCESS_FLAGS, accessOf, withToolClient } from './tool-client.ts'
@@ -34,11 +35,11 @@ export const main = flagTool({
     flags.exclude('topic-partitions', ['topic', 'partitions'])
     const [access, isWanted, at] = [accessOf(flags), filterOf(flags), placeOf(flags.text('time') ?? 'latest')]
     await withToolClient(access, async ({ admin }) => {
-      const wanted = (await admin.topics.list())
-        .filter(({ isInternal }) => !(isInternal && flags.has('exclude-internal-topics')))
-        .flatMap(({ name, partitions }) => partitions.map(({ partition }) => ({ topic: name, partition, at })))
+      const topics = await findTopics(admin, { excludeInternal: flags.has('exclude-internal-topics') })
+      const wanted = topicPartitions(topics)
+        .map((partition) => ({ ...partition, at }))
         .filter(isWanted)
-        .sort(compareParts)
+        .sort(comparePartitions)
       if (wanted.length === 0) throw new InputError('no partition matches')
       if (typeof at === 'number' && at < 0) return warn(`Skip getting offsets: ${at} is not a time that brokers know`)
       for (const outcome of await admin.partitions.offsets(wanted, { isolation: 'read-uncommitted' })) {

@@ -1,6 +1,7 @@
-import { isConsumerGroup, namesIn, TYPES } from '../groups/list-groups.ts'
-import { flagTool, print, toBothStreams } from './flag-tool.ts'
-import { byText } from './name-pattern.ts'
+import { findGroups } from '@ottla/operations'
+import { namesIn, TYPES } from '../groups/list-groups.ts'
+import { print } from '../output/print-text.ts'
+import { flagTool, toBothStreams } from './flag-tool.ts'
 import { ACCESS_FLAGS, accessOf, withToolClient } from './tool-client.ts'
 
 export const main = flagTool({
@@ -22,13 +23,8 @@ export const main = flagTool({
     const types = namesIn('--group-type', kind === 'consumer' ? undefined : (kind ?? flags.text('group-type')), TYPES)
     const protocol = flags.text('protocol')
     await withToolClient(accessOf(flags), async ({ admin }) => {
-      const rows = (await admin.groups.list())
-        .filter(
-          (group) =>
-            (types.length === 0 || types.includes(group.type)) && (kind !== 'consumer' || isConsumerGroup(group)),
-        )
-        .filter(({ protocolType }) => protocol === undefined || protocolType === protocol)
-        .sort((left, right) => byText(left.groupId, right.groupId))
+      const groups = await findGroups(admin, { protocol, consumersOnly: kind === 'consumer' })
+      const rows = groups.filter(({ type }) => types.length === 0 || types.includes(type))
       const width = rows.reduce((widest, { groupId }) => Math.max(widest, groupId.length), 20)
       const line = (...cells: string[]) => cells.map((cell) => cell.padEnd(width)).join(' ')
       print(line('GROUP', 'TYPE', 'PROTOCOL'))

@@ -1,11 +1,12 @@
 import { setTimeout } from 'node:timers/promises'
+import { compareText } from '@ottla/operations'
 import { maskUrlPasswords } from '@ottla/platform'
+import { print } from '../output/print-text.ts'
 import { dateText } from '../perf/date-text.ts'
 import { InputError } from '../report.ts'
-import { flagTool, print, warn } from './flag-tool.ts'
+import { flagTool, warn } from './flag-tool.ts'
 import type { Flags } from './flags.ts'
 import { type Attributes, isPattern, JolokiaClient } from './jolokia-client.ts'
-import { byText } from './name-pattern.ts'
 
 /** How long the server, and with `--wait` the objects, may take to appear. */
 const WAIT_MS = 10_000
@@ -41,7 +42,7 @@ export const main = flagTool({
     const isOnce = intervalMs < 0 || (flags.has('one-time') && flags.text('one-time') !== 'false')
     warn(`Trying to connect to JMX url: ${maskUrlPasswords(url)}`)
     let objects = await firstReading(client, names, flags.has('wait'))
-    const report = reporterOf(flags, [...valuesOf(objects, flags).keys()].sort(byText))
+    const report = reporterOf(flags, [...valuesOf(objects, flags).keys()].sort(compareText))
     for (;;) {
       const startMs = Date.now()
       report(valuesOf(objects, flags), startMs)

@@ -1,7 +1,8 @@
 import { type LogDirectory, succeeded } from '@ottla/client'
-import { compareParts } from '../groups/group-table.ts'
+import { comparePartitions } from '@ottla/operations'
+import { print } from '../output/print-text.ts'
 import { InputError } from '../report.ts'
-import { flagTool, print } from './flag-tool.ts'
+import { flagTool } from './flag-tool.ts'
 import { integerOf } from './flags.ts'
 import { ACCESS_FLAGS, accessOf, withToolClient } from './tool-client.ts'
 
@@ -37,7 +38,7 @@ export const main = flagTool({
 function directoryJson({ path, error, replicas }: LogDirectory, topics: readonly string[]) {
   const partitions = replicas
     .filter(({ topic }) => topics.length === 0 || topics.includes(topic))
-    .sort(compareParts)
+    .sort(comparePartitions)
     .map(({ topic, partition, sizeBytes, offsetLag, isFuture }) => ({
       partition: `${topic}-${partition}`,
       size: sizeBytes,

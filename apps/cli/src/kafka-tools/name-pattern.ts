@@ -17,7 +17,3 @@ export function wholeMatch(source: string): RegExp {
     throw new FlagValueError(`${source} is not a valid regular expression`, { cause })
   }
 }
-
-export function byText(left: string, right: string): number {
-  return left < right ? -1 : Number(left > right)
-}

@@ -3,9 +3,10 @@ import { readSettingsFile } from '@ottla/app-kit/settings-file'
 import { type AnyPlugin, BUILT_IN_VERSION, searchPlugins, shortNames } from '@ottla/connect/worker'
 import { Command } from 'commander'
 import { several } from '../options.ts'
+import { print } from '../output/print-text.ts'
 import { UsageError } from '../report.ts'
 import { commandTool } from './command-tool.ts'
-import { print, warn } from './flag-tool.ts'
+import { warn } from './flag-tool.ts'
 
 interface Places {
   readonly pluginLocation?: readonly string[]

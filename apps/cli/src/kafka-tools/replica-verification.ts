@@ -1,12 +1,12 @@
 import { type Client, isRetriableError, type WantedPlace } from '@ottla/client'
+import { comparePartitions, groupByTopic } from '@ottla/operations'
 import { errorCodes, KafkaError } from '@ottla/protocol'
 import { fetchApi } from '@ottla/protocol/messages'
-import { compareParts } from '../groups/group-table.ts'
-import { byTopic } from '@ottla/operations'
+import { print } from '../output/print-text.ts'
 import { dateText } from '../perf/date-text.ts'
 import { InputError } from '../report.ts'
 import { untilSignal } from './console-settings.ts'
-import { failureText, flagTool, print, warn } from './flag-tool.ts'
+import { failureText, flagTool, warn } from './flag-tool.ts'
 import { namePattern } from './name-pattern.ts'
 import { type ReplicaAnswer, ReplicaComparison } from './replica-comparison.ts'
 import { ACCESS_FLAGS, fileSettings, serversOf, withToolClient } from './tool-client.ts'
@@ -122,7 +122,7 @@ async function comparisonsOf({ admin }: Client, { topics, at }: Verification): P
     .flatMap(({ name, partitions }) =>
       partitions.map(({ partition, replicas }) => ({ topic: name, partition, replicas })),
     )
-    .sort(compareParts)
+    .sort(comparePartitions)
   if (partitions.length === 0) throw new InputError('no topic matches --topics-include')
   const ends = await admin.partitions.offsetsAt(partitions, 'latest')
   const starts = await admin.partitions.offsetsAt(partitions, at)
@@ -140,7 +140,7 @@ async function fetchFrom(
 ): Promise<void> {
   const { answers, fetchBytes: partitionMaxBytes, maxWaitMs, onProblem } = options
   const own = new Map(all.filter(({ replicas }) => replicas.includes(brokerId)).map((one) => [`${one}`, one]))
-  const topics = [...byTopic(own.values())].map(([topic, ones]) => ({
+  const topics = [...groupByTopic(own.values())].map(([topic, ones]) => ({
     topic,
     partitions: ones.map(({ partition, offset }) => ({ partition, fetchOffset: offset, partitionMaxBytes })),
   }))

@@ -1,15 +1,9 @@
 import type { Client } from '@ottla/client'
-import {
-  activeState,
-  commit,
-  goalOf,
-  type NewOffset,
-  type PlanOptions,
-  planFor,
-  printPlans,
-} from '../groups/reset-offsets.ts'
+import { activeState, applyOffsetReset, type NewOffset } from '@ottla/operations'
+import { goalOf, type PlanOptions, planFor, printPlans } from '../groups/reset-offsets.ts'
+import { print } from '../output/print-text.ts'
 import { InputError, UsageError } from '../report.ts'
-import { print, warn } from './flag-tool.ts'
+import { warn } from './flag-tool.ts'
 import type { Flags } from './flags.ts'
 
 export const GOAL_FLAGS = {
@@ -22,6 +16,8 @@ export const GOAL_FLAGS = {
   'by-duration <duration>': 'reset to the first record within the last PnDTnHnMnS',
   'from-file <file>': 'reset as the lines topic,partition,offset say; with several groups, the group comes first',
 }
+
+export const GOAL_NAMES = Object.keys(GOAL_FLAGS).map((usage) => usage.split(' ')[0]!)
 
 export function planOptionsOf(flags: Flags): PlanOptions {
   const given = {
@@ -64,7 +60,7 @@ export async function resetGroups(client: Client, groupIds: readonly string[], f
     // A bad date or file is a failure in Kafka's tool, not wrong use.
     throw cause instanceof UsageError ? new InputError(cause.message, { cause }) : cause
   }
-  if (flags.has('execute')) for (const groupId of inactive) await commit(client, groupId, plans)
+  if (flags.has('execute')) for (const groupId of inactive) await applyOffsetReset(client, groupId, plans)
   printPlans(plans, { isExport: flags.has('export'), hasManyGroups: flags.all('group').length !== 1, output: 'table' })
   if (flags.has('export')) print('')
 }

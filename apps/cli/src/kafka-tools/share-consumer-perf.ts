@@ -1,9 +1,10 @@
 import type { Client, SettingsByOwner } from '@ottla/client'
+import { print } from '../output/print-text.ts'
 import { dateText } from '../perf/date-text.ts'
 import { MEGABYTE, metricsText } from '../perf/tool-settings.ts'
 import { UsageError } from '../report.ts'
 import { mergedSettings, untilSignal } from './console-settings.ts'
-import { flagTool, print } from './flag-tool.ts'
+import { flagTool } from './flag-tool.ts'
 import type { Flags } from './flags.ts'
 import { ACCESS_FLAGS, serversOf, withToolClient } from './tool-client.ts'
 

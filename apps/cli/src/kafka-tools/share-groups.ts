@@ -1,16 +1,16 @@
 import type { Client } from '@ottla/client'
+import { activeState, applyOffsetReset, compareText, groupsOfType, type NewOffset, shareGroup } from '@ottla/operations'
 import { KafkaError } from '@ottla/protocol'
-import { groupsOfType } from '../groups/chosen-groups.ts'
 import { kafkaTable } from '../groups/group-table.ts'
-import { activeState, commit, goalOf, type NewOffset, planFor, printPlans } from '../groups/reset-offsets.ts'
-import { shareGroup } from '@ottla/operations'
+import { goalOf, planFor, printPlans } from '../groups/reset-offsets.ts'
 import { shareTable } from '../groups/share-tables.ts'
+import { print } from '../output/print-text.ts'
 import { InputError, UsageError } from '../report.ts'
 import { printDeletions } from './deleted-groups.ts'
-import { failureText, flagTool, print, toBothStreams, warn } from './flag-tool.ts'
+import { failureText, flagTool, toBothStreams, warn } from './flag-tool.ts'
 import type { Flags } from './flags.ts'
-import { namedGroups, printGroups } from './listed-groups.ts'
-import { byText } from './name-pattern.ts'
+import { namedGroups, printGroups, viewOf } from './listed-groups.ts'
+import { planOptionsOf } from './reset-groups.ts'
 import { ACCESS_FLAGS, accessOf, withToolClient } from './tool-client.ts'
 
 const STATES = ['Stable', 'Dead', 'Empty']
@@ -70,7 +70,7 @@ function checkFlags(flags: Flags, action: string): void {
 
 const actions = {
   async describe(client: Client, groupIds: readonly string[], flags: Flags) {
-    const view = { members: flags.has('members'), state: flags.has('state'), verbose: flags.has('verbose') }
+    const view = viewOf(flags)
     for (const group of await Promise.all(groupIds.map((groupId) => shareGroup(client, groupId)))) {
       const { rows, text, notice } = await shareTable(client, group, view)
       if (notice !== undefined) warn(`\n${notice}`)
@@ -79,15 +79,7 @@ const actions = {
   },
 
   async 'reset-offsets'(client: Client, groupIds: readonly string[], flags: Flags) {
-    const toDatetime = flags.text('to-datetime')
-    const options = {
-      share: true,
-      topic: flags.all('topic'),
-      allTopics: flags.has('all-topics'),
-      toEarliest: flags.has('to-earliest'),
-      toLatest: flags.has('to-latest'),
-      ...(toDatetime !== undefined && { toDatetime }),
-    }
+    const options = { ...planOptionsOf(flags), share: true }
     const plans: NewOffset[] = []
     for (const groupId of groupIds) {
       if ((await activeState(client, groupId, options)) !== undefined) {
@@ -97,13 +89,13 @@ const actions = {
       }
       plans.push(...(await planFor(client, groupId, { options, goal: goalOf(options), isOnlyGroup: true })))
     }
-    if (flags.has('execute')) for (const groupId of groupIds) await commit(client, groupId, plans, options)
+    if (flags.has('execute')) for (const groupId of groupIds) await applyOffsetReset(client, groupId, plans, options)
     printPlans(plans, { isExport: false, hasManyGroups: false, output: 'table' })
   },
 
   async delete(client: Client, groupIds: readonly string[]) {
     // DeleteGroups takes groups of every type, and this tool must not delete those of another.
-    const shares = new Set((await groupsOfType(client, 'Share')).map(({ groupId }) => groupId))
+    const shares = new Set((await groupsOfType(client.admin, 'Share')).map(({ groupId }) => groupId))
     const outcomes = [
       ...(await client.admin.groups.deleteAll(groupIds.filter((groupId) => shares.has(groupId)))),
       ...groupIds
@@ -114,7 +106,7 @@ const actions = {
   },
 
   async 'delete-offsets'(client: Client, _groupIds: readonly string[], flags: Flags) {
-    const topics = [...new Set(flags.all('topic'))].sort(byText)
+    const topics = [...new Set(flags.all('topic'))].sort(compareText)
     const rows = await client.admin.groups.share.deleteOffsets(flags.required('group'), topics).catch((error) => {
       if (!(error instanceof KafkaError)) throw error
       print(`\nError: ${failureText(error)}`)

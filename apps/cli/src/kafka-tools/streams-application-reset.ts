@@ -1,14 +1,14 @@
 import { type Client, succeeded } from '@ottla/client'
-import { activeState, commit, goalOf, type NewOffset, type PlanOptions, planFor } from '../groups/reset-offsets.ts'
+import { activeState, applyOffsetReset, compareText, type NewOffset } from '@ottla/operations'
+import { goalOf, type PlanOptions, planFor } from '../groups/reset-offsets.ts'
+import { print } from '../output/print-text.ts'
 import { InputError } from '../report.ts'
-import { flagTool, print } from './flag-tool.ts'
+import { flagTool } from './flag-tool.ts'
 import type { Flags } from './flags.ts'
-import { byText } from './name-pattern.ts'
-import { GOAL_FLAGS, planOptionsOf } from './reset-groups.ts'
+import { GOAL_FLAGS, GOAL_NAMES, planOptionsOf } from './reset-groups.ts'
 import { ACCESS_FLAGS, fileSettings, serversOf, withToolClient } from './tool-client.ts'
 
 const { 'to-current': _notHere, ...GOALS } = GOAL_FLAGS
-const GOAL_NAMES = Object.keys(GOALS).map((usage) => usage.split(' ')[0]!)
 /** The endings of the topics that Streams makes for an application. */
 const INTERNAL =
   /-(changelog|repartition|subscription-(registration|response)(-\d+)?-topic)$|-KTABLE-FK-JOIN-SUBSCRIPTION-(REGISTRATION|RESPONSE)-\d+-topic$/
@@ -36,7 +36,7 @@ export const main = flagTool({
     const servers = flags.has('bootstrap-server') ? serversOf(flags) : 'localhost:9092'
     await withToolClient({ servers, settings: fileSettings(file && flags.text(file)) }, async (client) => {
       await refuseActive(client, application, flags)
-      const existing = (await client.admin.topics.list()).map(({ name }) => name).sort(byText)
+      const existing = (await client.admin.topics.list()).map(({ name }) => name).sort(compareText)
       // Checked before anything is changed.
       const doomed = internalTopics(application, existing, flags)
       if (flags.has('dry-run'))
@@ -112,6 +112,6 @@ async function resetOffsets(
     print(`Following intermediate topics offsets will be reset to end (for consumer group ${application})`)
     print(...new Set(skipped.map(({ topic }) => `Topic: ${topic}`)))
   }
-  if (!flags.has('dry-run')) await commit(client, application, [...rewound, ...skipped])
+  if (!flags.has('dry-run')) await applyOffsetReset(client, application, [...rewound, ...skipped])
   print('Done.')
 }

@@ -1,22 +1,28 @@
 import { type Client, succeeded } from '@ottla/client'
-import { groupsOfType } from '../groups/chosen-groups.ts'
-import { offsetRows } from '../groups/describe-groups.ts'
-import { coordinatorText, kafkaTable } from '../groups/group-table.ts'
-import { activeState, commit, goalOf, type NewOffset, planFor, printPlans } from '../groups/reset-offsets.ts'
-import { topicScope } from '../groups/reset-texts.ts'
 import {
+  activeState,
+  applyOffsetReset,
+  existingPartitions,
+  groupsOfType,
   inputTopicsOf,
   internalTopicsOf,
+  type NewOffset,
   type StreamsGroup,
+  sortPartitions,
   streamsGroup,
-  streamsMemberTable,
-} from '../groups/streams-groups.ts'
+} from '@ottla/operations'
+import { offsetRows } from '../groups/describe-groups.ts'
+import { coordinatorText, kafkaTable } from '../groups/group-table.ts'
+import { goalOf, planFor, printPlans } from '../groups/reset-offsets.ts'
+import { topicScope } from '../groups/reset-texts.ts'
+import { streamsMemberTable } from '../groups/streams-groups.ts'
+import { print } from '../output/print-text.ts'
 import { InputError, UsageError } from '../report.ts'
 import { printDeletions } from './deleted-groups.ts'
-import { failureText, flagTool, print, toBothStreams } from './flag-tool.ts'
+import { failureText, flagTool, toBothStreams } from './flag-tool.ts'
 import type { Flags } from './flags.ts'
 import { namedGroups, printGroups } from './listed-groups.ts'
-import { GOAL_FLAGS, planOptionsOf } from './reset-groups.ts'
+import { GOAL_FLAGS, GOAL_NAMES, planOptionsOf } from './reset-groups.ts'
 import { ACCESS_FLAGS, accessOf, withToolClient } from './tool-client.ts'
 
 const STATES = ['Stable', 'NotReady', 'Assigning', 'Reconciling', 'Dead', 'Empty']
@@ -77,7 +83,7 @@ function checkFlags(flags: Flags, action: string): void {
 
 function checkResetFlags(flags: Flags): void {
   flags.exactlyOne(['execute', 'dry-run'])
-  flags.exactlyOne(Object.keys(GOAL_FLAGS).map((usage) => usage.split(' ')[0]!))
+  flags.exactlyOne(GOAL_NAMES)
   flags.exactlyOne([...SCOPES, 'from-file'])
   flags.atMostOne(TOPIC_DELETIONS)
   if (flags.has('dry-run')) flags.exclude('dry-run', TOPIC_DELETIONS)
@@ -96,7 +102,7 @@ function printTable(
 
 /** The named groups that exist and are streams groups. */
 async function found(client: Client, groupIds: readonly string[]): Promise<Map<string, StreamsGroup>> {
-  const known = new Set((await groupsOfType(client, 'Streams')).map(({ groupId }) => groupId))
+  const known = new Set((await groupsOfType(client.admin, 'Streams')).map(({ groupId }) => groupId))
   const groups = succeeded(await client.admin.groups.describeStreams(groupIds.filter((groupId) => known.has(groupId))))
   return new Map(groups.map((group) => [group.groupId, group]))
 }
@@ -122,7 +128,7 @@ const actions = {
       else resets.push(reset)
     }
     for (const { groupId, plans, doomed } of flags.has('execute') ? resets : []) {
-      await commit(client, groupId, plans)
+      await applyOffsetReset(client, groupId, plans)
       await deleteTopics(client, doomed)
     }
     printReset(
@@ -152,10 +158,9 @@ const actions = {
   async 'delete-offsets'(client: Client, [groupId]: readonly string[], flags: Flags) {
     const group = await streamsGroup(client, groupId!)
     const inputs = inputTopicsOf(group)
-    const options = { topic: flags.all('input-topic'), toEarliest: true }
     const partitions = flags.has('all-input-topics')
       ? (await client.admin.groups.committed(group.groupId)).filter(({ topic }) => inputs.includes(topic))
-      : await planFor(client, group.groupId, { options, goal: goalOf(options), isOnlyGroup: true })
+      : sortPartitions(await existingPartitions(client, flags.all('input-topic').map(topicScope)))
     const outcomes = await client.admin.groups.deleteOffsets(group.groupId, partitions)
     const hasFailed = outcomes.some(({ error }) => error !== undefined)
     print(

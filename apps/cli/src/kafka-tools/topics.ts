@@ -1,10 +1,12 @@
 import { type Client, succeeded, type TopicMetadata } from '@ottla/client'
+import { findTopics } from '@ottla/operations'
 import { isUuid } from '@ottla/protocol'
+import { print } from '../output/print-text.ts'
 import { InputError, UsageError } from '../report.ts'
 import { describeTopics, PARTITION_FILTERS } from './describe-topics.ts'
-import { flagTool, print, toBothStreams, warn } from './flag-tool.ts'
+import { flagTool, toBothStreams, warn } from './flag-tool.ts'
 import { type Flags, FlagValueError, integerOf } from './flags.ts'
-import { byText, namePattern } from './name-pattern.ts'
+import { namePattern } from './name-pattern.ts'
 import { ACCESS_FLAGS, accessOf, withToolClient } from './tool-client.ts'
 
 export const main = flagTool({
@@ -113,9 +115,7 @@ function namesOf(topics: readonly TopicMetadata[]): string[] {
 async function matching(client: Client, flags: Flags): Promise<TopicMetadata[]> {
   const text = flags.text('topic')
   const pattern = text === undefined ? undefined : namePattern(text)
-  return (await client.admin.topics.list())
-    .filter(({ name, isInternal }) => (pattern?.test(name) ?? true) && !(isInternal && flags.has('exclude-internal')))
-    .sort((left, right) => byText(left.name, right.name))
+  return findTopics(client.admin, { pattern, excludeInternal: flags.has('exclude-internal') })
 }
 
 async function existing(client: Client, flags: Flags): Promise<TopicMetadata[]> {

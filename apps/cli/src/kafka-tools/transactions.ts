@@ -1,9 +1,9 @@
 import { succeeded } from '@ottla/client'
 import { transactionsCommand } from '../commands/transactions.ts'
 import { accessOptions, type ClusterAccess, withClient } from '../connect.ts'
+import { print } from '../output/print-text.ts'
 import { UsageError } from '../report.ts'
 import { commandTool, splitAccess } from './command-tool.ts'
-import { print } from './flag-tool.ts'
 import { KAFKA_VERSION, type ToolMain } from './tool-main.ts'
 
 const run = commandTool(() => {

@@ -1,9 +1,10 @@
 import type { AcknowledgementOutcome, Client, SettingsByOwner } from '@ottla/client'
 import { Command, Option } from 'commander'
 import { integer } from '../options.ts'
+import { print } from '../output/print-text.ts'
 import { commandTool } from './command-tool.ts'
 import { untilSignal } from './console-settings.ts'
-import { failureText, print } from './flag-tool.ts'
+import { failureText } from './flag-tool.ts'
 import { fileSettings, withToolClient } from './tool-client.ts'
 import { emit, eventLine, recordData } from './verifiable-events.ts'
 

@@ -1,4 +1,4 @@
-import { nameOf } from '@ottla/operations'
+import { comparePartitions, partitionName } from '@ottla/operations'
 import { consumerLag } from '@ottla/protocol'
 import type { ClusterSample, GroupSample } from './cluster-sample.ts'
 
@@ -40,7 +40,7 @@ export function topicActivity(now: ClusterSample, before: ClusterSample): TopicA
   const rows = now.topics
     .filter(({ isInternal }) => !isInternal)
     .map(({ name: topic, partitions }) => {
-      const names = partitions.map(({ partition }) => nameOf({ topic, partition }))
+      const names = partitions.map(({ partition }) => partitionName({ topic, partition }))
       const records = sumOf(names.map((name) => difference(now.ends.get(name), now.starts.get(name)))) ?? 0
       const writeRate = sumOf(
         names.map((name) => rateOf(now.ends.get(name), before.ends.get(name), now.atMs - before.atMs)),
@@ -79,13 +79,16 @@ function partitionActivity(
   now: ClusterSample,
   before: ClusterSample,
 ): PartitionActivity[] {
-  const offsets = new Map(group.offsets.map((one) => [nameOf(one), one.offset]))
+  const offsets = new Map(group.offsets.map((one) => [partitionName(one), one.offset]))
   const [progress, progressBefore] = [progressOf(group, now), progressOf(earlier, before)]
   const owners = new Map(
-    group.members.flatMap((member) => member.assignment.map((one) => [nameOf(one), member] as const)),
+    group.members.flatMap((member) => member.assignment.map((one) => [partitionName(one), member] as const)),
   )
   const all = new Map(
-    [...group.offsets, ...group.members.flatMap(({ assignment }) => assignment)].map((one) => [nameOf(one), one]),
+    [...group.offsets, ...group.members.flatMap(({ assignment }) => assignment)].map((one) => [
+      partitionName(one),
+      one,
+    ]),
   )
   const elapsedMs = now.atMs - before.atMs
   const rows = [...all].map(([name, { topic, partition }]) => ({
@@ -99,16 +102,14 @@ function partitionActivity(
     client: owners.get(name)?.clientId ?? null,
     host: owners.get(name)?.host ?? null,
   }))
-  return rows.sort((one, other) =>
-    one.topic === other.topic ? one.partition - other.partition : one.topic < other.topic ? -1 : 1,
-  )
+  return rows.sort(comparePartitions)
 }
 
 /** By partition: where the group would be if it finished records in order. */
 function progressOf(group: GroupSample | undefined, { ends }: ClusterSample): Map<string, number> {
   const entries = group?.offsets.map(({ offset, lag, ...partition }) => {
-    const end = ends.get(nameOf(partition))
-    return [nameOf(partition), lag === undefined || end === undefined ? offset : end - lag] as const
+    const end = ends.get(partitionName(partition))
+    return [partitionName(partition), lag === undefined || end === undefined ? offset : end - lag] as const
   })
   return new Map(entries)
 }

@@ -1,8 +1,6 @@
 import type { Client, GroupMember, TopicMetadata, TopicPartition } from '@ottla/client'
+import { findShareGroup, partitionName, shareOffsets, unhealthyPartitions } from '@ottla/operations'
 import { KafkaError } from '@ottla/protocol'
-import { unhealthyPartitions } from '../cluster/run-cluster.ts'
-import { findShareGroup, shareOffsets } from '@ottla/operations'
-import { nameOf } from '@ottla/operations'
 
 export interface GroupSample {
   readonly group: string
@@ -44,7 +42,7 @@ export async function sampleCluster(
     )
   const offsetsAt = async (at: 'earliest' | 'latest') => {
     const found = await client.admin.partitions.offsets(partitions.map((one) => ({ ...one, at })))
-    return new Map(found.flatMap((one) => (one.error === undefined ? [[nameOf(one), one.offset] as const] : [])))
+    return new Map(found.flatMap((one) => (one.error === undefined ? [[partitionName(one), one.offset] as const] : [])))
   }
   const [starts, ends] = await Promise.all([offsetsAt('earliest'), offsetsAt('latest')])
   const unhealthy = unhealthyPartitions(topics).length

@@ -24,3 +24,8 @@ export function secondsText(seconds: number): string {
 export function counted(count: number, noun: string): string {
   return `${count} ${noun}${count === 1 ? '' : 's'}`
 }
+
+/** `broker 1`, `brokers 1,2` */
+export function listed(noun: string, items: readonly unknown[]): string {
+  return `${noun}${items.length === 1 ? '' : 's'} ${items.join(',')}`
+}

@@ -40,3 +40,7 @@ export async function outlivingReader(work: () => Promise<void>): Promise<void> 
     process.stdout.off('error', ignore)
   }
 }
+
+export function print(...lines: readonly string[]): void {
+  process.stdout.write(lines.map((line) => `${line}\n`).join(''))
+}

@@ -1,9 +1,13 @@
-import type { Client, ReplicaPlace } from '@ottla/client'
+import type { Client } from '@ottla/client'
+import {
+  logDirRollbacks,
+  type PlannedPartition,
+  partitionName,
+  plannedLogDirs,
+  sortPartitions,
+} from '@ottla/operations'
 import { explain, InputError } from '../report.ts'
-import type { PlannedPartition } from './move-plan.ts'
-import { inOrder, nameOf } from '@ottla/operations'
-import { moveFolders, placesIn } from './start-moves.ts'
-import { StoredReplicas } from '@ottla/operations'
+import { moveFolders } from './start-moves.ts'
 import { clearThrottles } from './verify-moves.ts'
 
 export interface CancelOptions {
@@ -20,24 +24,26 @@ export async function cancelMoves(
   plan: readonly PlannedPartition[] | undefined,
   { preserveThrottles = false, timeout, lineEnd }: CancelOptions,
 ): Promise<void> {
-  const wanted = plan && new Set(plan.map(nameOf))
-  const underWay = inOrder(await client.admin.partitions.moves()).filter((move) => wanted?.has(nameOf(move)) ?? true)
+  const wanted = plan && new Set(plan.map(partitionName))
+  const underWay = sortPartitions(await client.admin.partitions.moves()).filter(
+    (move) => wanted?.has(partitionName(move)) ?? true,
+  )
   const ended = await client.admin.partitions.move(
     underWay.map(({ topic, partition }) => ({ topic, partition, replicas: undefined })),
   )
   // One that has come to its end meanwhile needs no cancelling.
   const refused = ended.filter(({ error }) => error !== undefined && error.errorName !== 'NO_REASSIGNMENT_IN_PROGRESS')
   if (refused.length > 0) {
-    const lines = refused.map((one) => `${nameOf(one)}: ${explain(one.error).text}`)
+    const lines = refused.map((one) => `${partitionName(one)}: ${explain(one.error).text}`)
     throw new InputError(`moves that cannot be cancelled:\n${lines.join('\n')}`)
   }
-  const names = ended.filter(({ error }) => error === undefined).map(nameOf)
+  const names = ended.filter(({ error }) => error === undefined).map(partitionName)
   process.stdout.write(
     names.length === 0
       ? 'None of the specified partition reassignments are active.\n'
       : `Successfully cancelled partition reassignment${names.length === 1 ? '' : 's'} for: ${names.join(',')}\n`,
   )
-  const back = await waysBack(client, placesIn(plan ?? []))
+  const back = await logDirRollbacks(client, plannedLogDirs(plan ?? []))
   if (back.length > 0) await moveFolders(client, back, timeout)
   else process.stdout.write(`None of the specified partition moves are active.${lineEnd}`)
   if (!preserveThrottles)
@@ -45,17 +51,4 @@ export async function cancelMoves(
       client,
       plan?.map(({ topic }) => topic),
     )
-}
-
-/** A replica stops moving to another folder when it is told to be where it is. */
-async function waysBack(client: Client, places: readonly ReplicaPlace[]): Promise<ReplicaPlace[]> {
-  const stored = await StoredReplicas.of(
-    client,
-    places.map(({ brokerId }) => brokerId),
-    places,
-  )
-  return places.flatMap((place) => {
-    const { directory, nextDirectory } = stored.get(place.brokerId, place) ?? {}
-    return nextDirectory === place.directory && directory !== undefined ? [{ ...place, directory }] : []
-  })
 }

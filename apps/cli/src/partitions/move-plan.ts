@@ -1,17 +1,6 @@
+import { ANY_DIRECTORY, type PlannedPartition } from '@ottla/operations'
 import { InputError } from '../report.ts'
 import { isWholeNumber, listIn, partitionIn, readJsonFile, refuseRepeated } from './json-file.ts'
-
-/** Where a partition is, or is to be: an entry of the files of kafka-reassign-partitions. */
-export interface PlannedPartition {
-  readonly topic: string
-  readonly partition: number
-  readonly replicas: readonly number[]
-  /** A folder for each replica, where it matters. */
-  readonly logDirs?: readonly string[]
-}
-
-/** Any folder of the broker. */
-export const ANY_DIRECTORY = 'any'
 
 /** One line of JSON that Kafka's tool and this one read. */
 export function planText(partitions: readonly PlannedPartition[]): string {

@@ -1,9 +1,9 @@
 import type { Client, TopicPartition } from '@ottla/client'
+import { partitionName } from '@ottla/operations'
 import { type ClusterAccess, withClient } from '../connect.ts'
 import { type OutputFormat, printData } from '../output/format.ts'
 import { InputError, UsageError } from '../report.ts'
 import { listIn, partitionIn, readJsonFile, refuseRepeated } from './json-file.ts'
-import { nameOf } from '@ottla/operations'
 
 /** The flags of kafka-leader-election. */
 export interface ElectOptions extends ClusterAccess {
@@ -47,7 +47,7 @@ async function electLeaders(
   const say = (text: string) => output === 'table' && process.stdout.write(text)
   const outcomes = await admin.partitions.electLeaders(type, partitions)
   const isNeedless = (one: (typeof outcomes)[number]) => one.error?.errorName === 'ELECTION_NOT_NEEDED'
-  const names = (some: typeof outcomes) => some.map(nameOf).join(', ')
+  const names = (some: typeof outcomes) => some.map(partitionName).join(', ')
   const kind = type.toUpperCase()
   const elected = outcomes.filter(({ error }) => error === undefined)
   if (elected.length > 0) {
@@ -58,7 +58,7 @@ async function electLeaders(
   const failed = outcomes.filter((one) => one.error !== undefined && !isNeedless(one))
   for (const one of failed) {
     const { errorName, message } = one.error!
-    say(`Error completing leader election (${kind}) for partition: ${nameOf(one)}: ${errorName}: ${message}\n`)
+    say(`Error completing leader election (${kind}) for partition: ${partitionName(one)}: ${errorName}: ${message}\n`)
   }
   printData(
     outcomes.map(({ topic, partition, error }) => ({ topic, partition, error: error?.errorName ?? null })),

@@ -1,11 +1,11 @@
 import type { Admin } from '@ottla/client'
+import { type PlannedPartition, partitionName, sortPartitions } from '@ottla/operations'
 import { type ClusterAccess, withClient } from '../connect.ts'
 import type { OutputFormat } from '../output/format.ts'
 import { withAnyAdmin } from '../quorum/quorum-access.ts'
 import { InputError, UsageError } from '../report.ts'
 import { cancelMoves } from './cancel-moves.ts'
-import { type PlannedPartition, readPlan, readTopics } from './move-plan.ts'
-import { inOrder, nameOf } from '@ottla/operations'
+import { readPlan, readTopics } from './move-plan.ts'
 import { planMoves, previewMoves, printPlans } from './plan-moves.ts'
 import { startMoves } from './start-moves.ts'
 import { verifyMoves } from './verify-moves.ts'
@@ -125,10 +125,10 @@ async function list(options: ReassignOptions): Promise<void> {
 }
 
 async function printMoves(admin: Admin): Promise<void> {
-  const lines = inOrder(await admin.partitions.moves()).map((move) => {
+  const lines = sortPartitions(await admin.partitions.moves()).map((move) => {
     const { replicas, adding, removing } = move
     const part = (name: string, ids: readonly number[]) => (ids.length === 0 ? '' : ` ${name}: ${ids.join(',')}.`)
-    return `${nameOf(move)}:${part('replicas', replicas)}${part('adding', adding)}${part('removing', removing)}\n`
+    return `${partitionName(move)}:${part('replicas', replicas)}${part('adding', adding)}${part('removing', removing)}\n`
   })
   process.stdout.write(
     lines.length === 0 ? 'No partition reassignments found.\n' : `Current partition reassignments:\n${lines.join('')}`,

@@ -4,11 +4,12 @@ import { Command, Option } from 'commander'
 import { KAFKA_RELEASE } from '../commands/partitions.ts'
 import { topicPattern } from '../consume/read-plan.ts'
 import { several, wholeNumber } from '../options.ts'
+import { print } from '../output/print-text.ts'
 import { Progress } from '../output/progress.ts'
 import { UsageError } from '../user-errors.ts'
 import { consumeLoad } from './consume-load.ts'
 import { dateText } from './date-text.ts'
-import { MEGABYTE, metricsText, printLine, withToolClient } from './tool-settings.ts'
+import { MEGABYTE, metricsText, withToolClient } from './tool-settings.ts'
 
 interface Flags {
   readonly bootstrapServer: string
@@ -75,9 +76,9 @@ async function run(flags: Flags): Promise<void> {
   const records = flags.numRecords ?? flags.messages
   if (topics === undefined) throw new UsageError('give one of --topic and --include')
   if (records === undefined) throw new UsageError('--num-records is missing')
-  if (flags.messages !== undefined) printLine('--messages is an old name: use --num-records')
-  if (flags['consumer.config'] !== undefined) printLine('--consumer.config is an old name: use --command-config')
-  if (!flags.hideHeader) printLine(`${showDetailedStats ? 'time, threadId' : 'start.time, end.time'}, ${COLUMNS}`)
+  if (flags.messages !== undefined) print('--messages is an old name: use --num-records')
+  if (flags['consumer.config'] !== undefined) print('--consumer.config is an old name: use --command-config')
+  if (!flags.hideHeader) print(`${showDetailedStats ? 'time, threadId' : 'start.time, end.time'}, ${COLUMNS}`)
   await withToolClient(settingsOf(flags), async (client, settings) => {
     if (flags.printMetrics) client.metrics()
     const progress = new Progress()
@@ -91,16 +92,16 @@ async function run(flags: Flags): Promise<void> {
     const onBatch = () => {
       if (!showDetailedStats || Date.now() - reported.atMs < flags.reportingInterval) return
       const now = read()
-      printLine(`${dateText(now.atMs, flags.dateFormat)}, 0, ${figures(reported, now)}`)
+      print(`${dateText(now.atMs, flags.dateFormat)}, 0, ${figures(reported, now)}`)
       reported = now
     }
     const consumer = client.consumer({ ...settings.consumer, topics, onAssigned })
     await untilStopped((stop) => consumeLoad(consumer, { records, idleMs, progress, stop, onBatch }))
     const end = read()
     if (end.records < records)
-      printLine(`WARNING: fewer records than expected: none came for ${idleMs} ms, which --timeout sets.`)
+      print(`WARNING: fewer records than expected: none came for ${idleMs} ms, which --timeout sets.`)
     const times = [start, end].map(({ atMs }) => dateText(atMs, flags.dateFormat))
-    if (!showDetailedStats) printLine(`${times.join(', ')}, ${figures(start, end)}`)
+    if (!showDetailedStats) print(`${times.join(', ')}, ${figures(start, end)}`)
     if (flags.printMetrics) process.stdout.write(metricsText(client.metrics(), settings.client['client.id']))
   })
 }

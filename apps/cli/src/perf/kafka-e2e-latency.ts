@@ -1,10 +1,11 @@
 import { untilStopped } from '@ottla/app-kit/stop-signal'
 import { Command, Option } from 'commander'
 import { wholeNumber } from '../options.ts'
+import { print } from '../output/print-text.ts'
 import { UsageError } from '../user-errors.ts'
 import { randomLetters } from './payloads.ts'
 import { measureRoundTrips } from './round-trips.ts'
-import { printLine, withToolClient } from './tool-settings.ts'
+import { withToolClient } from './tool-settings.ts'
 
 interface Flags {
   readonly bootstrapServer?: string | undefined
@@ -44,7 +45,7 @@ export function kafkaEndToEndLatency(): Command {
 function positional(words: readonly string[]): Partial<Flags> {
   if (words.length !== 5 && words.length !== 6)
     throw new UsageError(`the old form has 5 or 6 arguments, not ${words.length}`)
-  printLine('WARNING: arguments by position are the old form: use --bootstrap-server, --topic and the other flags')
+  print('WARNING: arguments by position are the old form: use --bootstrap-server, --topic and the other flags')
   const [bootstrapServer, topic, numRecords, producerAcks, recordSize, commandConfig] = words
   return { bootstrapServer, topic, numRecords, producerAcks, recordSize, commandConfig }
 }
@@ -59,15 +60,15 @@ async function run(flags: Flags): Promise<void> {
   const nextRecord = recordsOf(wholeNumber('--record-size')(recordSize), flags)
   const settings = { bootstrapServer, file: flags.commandConfig, defaults: {}, overrides: { acks, 'linger.ms': '0' } }
   const onTrip = (index: number, ms: number) => {
-    if (index % REPORTED_EVERY === 0) printLine(`${index}\t${ms.toFixed(6)}`)
+    if (index % REPORTED_EVERY === 0) print(`${index}\t${ms.toFixed(6)}`)
   }
   await withToolClient(settings, async (client, { producer }) => {
     const latencies = await untilStopped((stop) =>
       measureRoundTrips(client, { topic, records, nextRecord, producer, stop, onTrip }),
     )
     const { averageMs, p50Ms, p99Ms, p999Ms } = latencies.summary()
-    printLine(`Avg latency: ${averageMs.toFixed(4)} ms`)
-    printLine(`Percentiles: 50th = ${Math.floor(p50Ms)}, 99th = ${Math.floor(p99Ms)}, 99.9th = ${Math.floor(p999Ms)}`)
+    print(`Avg latency: ${averageMs.toFixed(4)} ms`)
+    print(`Percentiles: 50th = ${Math.floor(p50Ms)}, 99th = ${Math.floor(p99Ms)}, 99.9th = ${Math.floor(p999Ms)}`)
   })
 }
 

@@ -4,11 +4,12 @@ import { untilStopped } from '@ottla/app-kit/stop-signal'
 import { readTextFile } from '@ottla/app-kit/text-file'
 import { Command, Option } from 'commander'
 import { wholeNumber } from '../options.ts'
+import { print } from '../output/print-text.ts'
 import { InputError, UsageError } from '../user-errors.ts'
 import { Latencies } from './latencies.ts'
 import { type Payloads, randomLetters } from './payloads.ts'
 import { produceLoad, type WrittenSlice } from './produce-load.ts'
-import { MEGABYTE, metricsText, printLine, withToolClient } from './tool-settings.ts'
+import { MEGABYTE, metricsText, withToolClient } from './tool-settings.ts'
 
 interface Flags {
   readonly bootstrapServer?: string
@@ -69,8 +70,8 @@ function throughputOf(text: string): number {
 async function run(flags: Flags): Promise<void> {
   const { topic, numRecords: records, throughput, warmupRecords, transactionalId, transactionDurationMs } = flags
   if (warmupRecords >= records) throw new UsageError('--warmup-records has to be less than --num-records')
-  if (flags.producerProps) printLine('--producer-props is an old name: use --command-property')
-  if (flags['producer.config']) printLine('--producer.config is an old name: use --command-config')
+  if (flags.producerProps) print('--producer-props is an old name: use --command-property')
+  if (flags['producer.config']) print('--producer.config is an old name: use --command-config')
   const payloads = payloadsOf(flags)
   const settings = {
     bootstrapServer: flags.bootstrapServer,
@@ -86,7 +87,7 @@ async function run(flags: Flags): Promise<void> {
     // The first call begins the measuring.
     if (flags.printMetrics) client.metrics()
     if (warmupRecords > 0)
-      printLine(`The first ${warmupRecords} records warm up; a summary without them follows the whole one.`)
+      print(`The first ${warmupRecords} records warm up; a summary without them follows the whole one.`)
     const transactionMs = 'transactional.id' in config ? (transactionDurationMs ?? TRANSACTION_MS) : undefined
     const report = new Report(flags)
     const load = { topic, records, payloads, transactionMs, rate: throughput > 0 ? throughput : undefined }
@@ -104,13 +105,13 @@ function payloadsOf({ recordSize, payloadFile, payloadDelimiter, payloadMonotoni
   if (payloadMonotonic) return () => Buffer.from(String(next++))
   if (payloadFile === undefined)
     throw new UsageError('give one of --record-size, --payload-file and --payload-monotonic')
-  printLine(`Reading payloads from: ${resolve(payloadFile)}`)
+  print(`Reading payloads from: ${resolve(payloadFile)}`)
   const lines = readTextFile(payloadFile).text.split(
     payloadDelimiter === '\\n' ? /\r?\n/ : new RegExp(payloadDelimiter),
   )
   const values = (lines.at(-1) === '' ? lines.slice(0, -1) : lines).map((line) => Buffer.from(line))
   if (values.length === 0) throw new InputError(`${payloadFile} is empty`)
-  printLine(`Number of records read: ${values.length}`)
+  print(`Number of records read: ${values.length}`)
   return () => values[Math.floor(Math.random() * values.length)]!
 }
 
@@ -161,12 +162,12 @@ class Report {
       this.#steady.add({ ...slice, count, bytes: (slice.bytes * count) / slice.count })
     }
     if (performance.now() - this.#window.startMs < reportingInterval) return
-    printLine(this.#window.text('', false))
+    print(this.#window.text('', false))
     this.#window = new Period()
   }
 
   end(): void {
-    printLine(this.#whole.text('', true))
-    if (this.#steady !== undefined) printLine(this.#steady.text('steady state ', true))
+    print(this.#whole.text('', true))
+    if (this.#steady !== undefined) print(this.#steady.text('steady state ', true))
   }
 }

@@ -47,8 +47,4 @@ export function metricsText(metrics: readonly ClientMetric[], clientId: unknown)
   return `\n${'Metric Name'.padEnd(width)}   Value\n${lines.join('')}`
 }
 
-export function printLine(text: string): void {
-  process.stdout.write(`${text}\n`)
-}
-
 export const MEGABYTE = 1024 * 1024

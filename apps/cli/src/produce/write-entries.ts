@@ -1,5 +1,6 @@
 import { untilStopped } from '@ottla/app-kit/stop-signal'
 import type { Client } from '@ottla/client'
+import { isUnknownTopic } from '@ottla/operations'
 import { type ClusterAccess, withClient } from '../connect.ts'
 import { LastWarning } from '../last-warning.ts'
 import { Outage, outlasting } from '../outage.ts'
@@ -9,7 +10,6 @@ import { Progress } from '../output/progress.ts'
 import { tell, withStatus } from '../output/status-line.ts'
 import { type Entries, paced, repartitioned, repeated } from './entry-flow.ts'
 import { RecordWriter, sizeOf, type WriterOptions } from './record-writer.ts'
-import { isUnknownTopic } from './written-topic.ts'
 
 /** The options that `produce` and `import` share. */
 export interface WriteOptions extends ClusterAccess, Pick<WriterOptions, 'acks' | 'compression' | 'batchSize'> {

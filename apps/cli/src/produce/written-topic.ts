@@ -1,4 +1,5 @@
 import type { Client, TopicMetadata } from '@ottla/client'
+import { isUnknownTopic } from '@ottla/operations'
 import { KafkaError } from '@ottla/protocol'
 import { tell } from '../output/status-line.ts'
 
@@ -48,8 +49,4 @@ export class WrittenTopic {
     }
     return topic
   }
-}
-
-export function isUnknownTopic(error: unknown): boolean {
-  return error instanceof KafkaError && error.errorName === 'UNKNOWN_TOPIC_OR_PARTITION'
 }

@@ -1,4 +1,5 @@
 import type { Acl, Admin } from '@ottla/client'
+import { type AclResource, aclConstant, operationsOn, parseOperations } from '@ottla/operations'
 import {
   type AclOperation,
   AclPolicy,
@@ -11,7 +12,6 @@ import {
   WILDCARD,
   WILDCARD_PRINCIPAL,
 } from '@ottla/security/acl'
-import { constantOf, operationsOn, parseOperations, type Resource } from '@ottla/operations'
 
 export interface PolicyFlags {
   readonly superUsers?: string
@@ -20,7 +20,7 @@ export interface PolicyFlags {
 }
 
 export interface Question {
-  readonly resource: Resource
+  readonly resource: AclResource
   /** Each of these is filled from the rules where it is undefined. */
   readonly principal: string | undefined
   readonly hosts: readonly string[] | undefined
@@ -67,12 +67,12 @@ export function explainRights(question: Question, acls: readonly Acl[], options:
   const operations = asked.includes('all') ? operationsOn(resourceType) : asked
   const named = acls.map(({ principal }) => principal).filter((principal) => principal !== WILDCARD_PRINCIPAL)
   const principals = question.principal ? [question.principal] : [...(options.superUsers ?? []), ...named, OTHERS]
-  const type = constantOf(resourceType) as ResourceType
+  const type = aclConstant(resourceType) as ResourceType
   return [...new Set(principals)].flatMap((principal) =>
     (question.hosts ?? hostsOf(principal, acls)).flatMap((host) =>
       operations.flatMap((operation) => {
         const caller = { principal, clientHost: host }
-        const verdict = policy.decide(caller, constantOf(operation) as AclOperation, type, resourceName)
+        const verdict = policy.decide(caller, aclConstant(operation) as AclOperation, type, resourceName)
         if (!question.principal && !verdict.isAllowed && verdict.reason !== 'acl') return []
         const decision = verdict.isAllowed ? 'allowed' : 'denied'
         return [{ resourceType, resourceName, principal, host, operation, decision, because: reasonOf(verdict) }]

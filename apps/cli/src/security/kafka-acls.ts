@@ -1,21 +1,24 @@
-import { type AclFilter, type Admin, type NewAcl, type Operation, succeeded } from '@ottla/client'
+import { type AclFilter, type Admin, type NewAcl, succeeded } from '@ottla/client'
+import {
+  type AclResource,
+  type AclResourceNames,
+  aclConstant,
+  aclKey,
+  aclResources,
+  type ClientRole,
+  deleteRules,
+  distinctAcls,
+  findRules,
+  parseOperations,
+  parseTypedPrincipal,
+  roleOperations,
+  rulesOn,
+} from '@ottla/operations'
+import { print } from '../output/print-text.ts'
 import { printable } from '../output/printable.ts'
 import { type QuorumAccess, withAnyAdmin } from '../quorum/quorum-access.ts'
 import { UsageError } from '../report.ts'
-import {
-  constantOf,
-  deleteRules,
-  distinct,
-  findRules,
-  keyOf,
-  parseOperations,
-  type Resource,
-  type ResourceFlags,
-  requireResources,
-  resourcesOf,
-  rulesOn,
-} from '@ottla/operations'
-import { typedPrincipalOf } from '@ottla/operations'
+import { requireResources } from './required-resources.ts'
 import { askTerminal } from './terminal-input.ts'
 
 type Switch = 'list' | 'add' | 'remove' | 'producer' | 'consumer' | 'idempotent' | 'force'
@@ -23,14 +26,14 @@ type Repeated = 'principal' | 'allowPrincipal' | 'denyPrincipal' | 'allowHost' |
 
 interface KafkaAclsOptions
   extends QuorumAccess,
-    ResourceFlags,
+    AclResourceNames,
     Partial<Record<Switch, boolean>>,
     Partial<Record<Repeated, readonly string[]>> {
   readonly resourcePatternType: string
 }
 
 interface ResourceRules {
-  readonly resource: Resource
+  readonly resource: AclResource
   readonly rules: readonly AclFilter[]
 }
 
@@ -43,7 +46,7 @@ export function runKafkaAcls(options: KafkaAclsOptions): Promise<void> {
   const mistake = mistakesIn(options).find(([isMade]) => isMade)
   if (mistake !== undefined) throw new UsageError(mistake[1])
   const cluster = options.cluster === true || options.idempotent === true
-  const resources = resourcesOf({ ...options, cluster }, patternType)
+  const resources = aclResources({ ...options, cluster }, patternType)
   if (options.list) return withAnyAdmin(options, (admin) => list(admin, resources, options.principal))
   const all = requireResources(resources).map((resource) => ({ resource, rules: rulesOf(resource, options) }))
   // A resource that a role needs no rule for must not lose all of its rules.
@@ -77,33 +80,26 @@ function mistakesIn(options: KafkaAclsOptions): [isMade: unknown, message: strin
   ]
 }
 
-function rulesOf(resource: Resource, options: KafkaAclsOptions): AclFilter[] {
+function rulesOf(resource: AclResource, options: KafkaAclsOptions): AclFilter[] {
+  const roles: ClientRole[] = options.producer ? ['producer', 'topic-creator'] : []
+  if (options.idempotent) roles.push('idempotent-producer')
+  if (options.consumer) roles.push('consumer')
   const operations =
-    options.producer || options.consumer
-      ? operationsOfRoles(resource, options)
+    roles.length > 0
+      ? roleOperations(roles, resource.resourceType)
       : parseOperations(options.operation ?? ['all'], resource.resourceType)
   const of = (permission: 'allow' | 'deny') =>
     rulesOn(resource, operations, {
       permission,
-      principals: (options[`${permission}Principal`] ?? []).map(typedPrincipalOf),
+      principals: (options[`${permission}Principal`] ?? []).map(parseTypedPrincipal),
       hosts: options[`${permission}Host`],
     })
-  return distinct([...of('allow'), ...of('deny')])
+  return distinctAcls([...of('allow'), ...of('deny')])
 }
 
-function operationsOfRoles({ resourceType }: Resource, options: KafkaAclsOptions): Operation[] {
-  type Role = Partial<Record<typeof resourceType, Operation[]>>
-  const roles: [isAsked: boolean | undefined, role: Role][] = [
-    [options.producer, { topic: ['write', 'describe', 'create'], 'transactional-id': ['write', 'describe'] }],
-    [options.idempotent, { cluster: ['idempotent-write'] }],
-    [options.consumer, { topic: ['read', 'describe'], group: ['read'] }],
-  ]
-  return roles.flatMap(([isAsked, role]) => (isAsked && role[resourceType]) || [])
-}
-
-async function list(admin: Admin, resources: readonly Resource[], principals?: readonly string[]): Promise<void> {
+async function list(admin: Admin, resources: readonly AclResource[], principals?: readonly string[]): Promise<void> {
   const acls = await findRules(admin, resources.length === 0 ? [{}] : resources)
-  for (const principal of principals?.map(typedPrincipalOf) ?? [undefined]) {
+  for (const principal of principals?.map(parseTypedPrincipal) ?? [undefined]) {
     if (principal !== undefined) print(`ACLs for principal \`${printable(principal)}\``)
     const byResource = new Map<string, string>()
     for (const acl of acls.filter((each) => principal === undefined || each.principal === principal)) {
@@ -115,12 +111,12 @@ async function list(admin: Admin, resources: readonly Resource[], principals?: r
 }
 
 async function add(admin: Admin, { resource, rules }: ResourceRules): Promise<void> {
-  const existing = new Set((await admin.acls.list(resource)).map(keyOf))
+  const existing = new Set((await admin.acls.list(resource)).map(aclKey))
   const pattern = patternText(resource)
-  for (const rule of rules.filter((each) => existing.has(keyOf(each)))) {
+  for (const rule of rules.filter((each) => existing.has(aclKey(each)))) {
     print(`Acl (pattern=${pattern}, entry=${entryText(rule)}) already exists.`)
   }
-  const missing = rules.filter((rule) => !existing.has(keyOf(rule)))
+  const missing = rules.filter((rule) => !existing.has(aclKey(rule)))
   if (missing.length === 0) return
   print(`Adding ACLs for resource \`${pattern}\`: \n ${entriesText(missing)}\n`)
   succeeded(await admin.acls.create(missing as NewAcl[]))
@@ -137,12 +133,12 @@ async function remove(admin: Admin, { resource, rules }: ResourceRules, { force 
 }
 
 function patternText({ resourceType, resourceName, patternType }: AclFilter): string {
-  const [type, pattern] = [resourceType!, patternType!].map(constantOf)
+  const [type, pattern] = [resourceType!, patternType!].map(aclConstant)
   return `ResourcePattern(resourceType=${type}, name=${printable(resourceName!)}, patternType=${pattern})`
 }
 
 function entryText({ principal, host, operation, permission }: AclFilter): string {
-  const [operationName, permissionName] = [operation!, permission!].map(constantOf)
+  const [operationName, permissionName] = [operation!, permission!].map(aclConstant)
   return printable(
     `(principal=${principal}, host=${host}, operation=${operationName}, permissionType=${permissionName})`,
   )
@@ -150,8 +146,4 @@ function entryText({ principal, host, operation, permission }: AclFilter): strin
 
 function entriesText(rules: readonly AclFilter[]): string {
   return rules.map((rule) => `\t${entryText(rule)}`).join('\n')
-}
-
-function print(line: string): void {
-  process.stdout.write(`${line}\n`)
 }

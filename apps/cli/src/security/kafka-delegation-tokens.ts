@@ -1,8 +1,8 @@
 import type { Admin, DelegationToken } from '@ottla/client'
+import { parseTypedPrincipal } from '@ottla/operations'
 import { type ClusterAccess, withClient } from '../connect.ts'
 import { printable } from '../output/printable.ts'
 import { UsageError } from '../report.ts'
-import { typedPrincipalOf } from '@ottla/operations'
 
 const ACTIONS = { create, renew, expire, describe }
 
@@ -34,8 +34,8 @@ export function runKafkaDelegationTokens(options: KafkaTokenOptions): Promise<vo
 
 function create(options: KafkaTokenOptions): Work {
   const lifetimeMsMax = required('--max-life-time-period', options.maxLifeTimePeriod)
-  const renewers = (options.renewerPrincipal ?? []).map(typedPrincipalOf)
-  const [owner] = (options.ownerPrincipal ?? []).map(typedPrincipalOf)
+  const renewers = (options.renewerPrincipal ?? []).map(parseTypedPrincipal)
+  const [owner] = (options.ownerPrincipal ?? []).map(parseTypedPrincipal)
   return async (tokens) => {
     print(
       `Calling create token operation with renewers :${listText(renewers)} , max-life-time-period :${lifetimeMsMax}\n`,
@@ -64,7 +64,7 @@ function changeExpiry(action: 'renew' | 'expire', options: KafkaTokenOptions, pe
 
 /** Without an owner Kafka's tool lists nothing, although it announces the caller's tokens. This one lists them. */
 function describe(options: KafkaTokenOptions): Work {
-  const owners = options.ownerPrincipal?.map(typedPrincipalOf)
+  const owners = options.ownerPrincipal?.map(parseTypedPrincipal)
   return async (tokens) => {
     print(`Calling describe token operation for ${owners ? `owners: ${listText(owners)}` : 'current user.'}\n`)
     const found = (await tokens.list(owners)).toSorted((left, right) => left.issuedMs - right.issuedMs)

@@ -1,5 +1,18 @@
 import { isIP } from 'node:net'
 import { type Acl, type AclFilter, type Operation, succeeded } from '@ottla/client'
+import {
+  type AclResourceNames,
+  aclResources,
+  type ClientRole,
+  deleteRules,
+  distinctAcls,
+  findRules,
+  parseOperations,
+  parsePrincipal,
+  type RuleResource,
+  roleOperations,
+  rulesOn,
+} from '@ottla/operations'
 import { aclHostOf, bindingOf, describeAcl, WILDCARD } from '@ottla/security/acl'
 import { type ConfirmOptions, isConfirmed, willAsk } from '../confirm.ts'
 import { counted } from '../output/amounts.ts'
@@ -7,23 +20,12 @@ import { type OutputFormat, printOutcome, printRows } from '../output/format.ts'
 import { printable } from '../output/printable.ts'
 import { type QuorumAccess, withAnyAdmin } from '../quorum/quorum-access.ts'
 import { InputError, UsageError } from '../report.ts'
-import {
-  deleteRules,
-  distinct,
-  findRules,
-  parseOperations,
-  type ResourceFlags,
-  type RuleResource,
-  requireResources,
-  resourcesOf,
-  rulesOn,
-} from '@ottla/operations'
 import { explainRights, type PolicyFlags, policyOptionsOf } from './explain-rights.ts'
-import { principalOf } from '@ottla/operations'
+import { requireResources } from './required-resources.ts'
 
 /** What each command of `ottla acls` does. */
 
-export interface AclsOptions extends QuorumAccess, ResourceFlags, PolicyFlags, ConfirmOptions {
+export interface AclsOptions extends QuorumAccess, AclResourceNames, PolicyFlags, ConfirmOptions {
   readonly operation?: readonly string[]
   readonly host?: readonly string[]
   readonly prefixed?: boolean
@@ -38,7 +40,7 @@ export interface AclsOptions extends QuorumAccess, ResourceFlags, PolicyFlags, C
 type Needs = readonly (readonly [resources: readonly RuleResource[], operations: readonly Operation[]])[]
 
 export function list(principal: string | undefined, options: AclsOptions): Promise<void> {
-  const filters = filtersOf(principal, resourcesOf(options, 'match'))
+  const filters = filtersOf(principal, aclResources(options, 'match'))
   const columns = [
     'principal',
     'permission',
@@ -61,18 +63,15 @@ export function deny(principal: string, options: AclsOptions): Promise<void> {
 
 /** Write on a topic is enough for idempotence. */
 export function producer(principal: string, options: AclsOptions): Promise<void> {
-  const needs: Needs = patternsOf(options).map((resource) => [
-    [resource],
-    options.create && resource.resourceType === 'topic' ? ['write', 'describe', 'create'] : ['write', 'describe'],
-  ])
-  return write({ permission: 'allow', principal, needs }, options)
+  return allowRoles(principal, options.create ? ['producer', 'topic-creator'] : ['producer'], options)
 }
 
 export function consumer(principal: string, options: AclsOptions): Promise<void> {
-  const needs: Needs = patternsOf(options).map((resource) => [
-    [resource],
-    resource.resourceType === 'topic' ? ['read', 'describe'] : ['read'],
-  ])
+  return allowRoles(principal, ['consumer'], options)
+}
+
+function allowRoles(principal: string, roles: readonly ClientRole[], options: AclsOptions): Promise<void> {
+  const needs: Needs = patternsOf(options).map((one) => [[one], roleOperations(roles, one.resourceType)])
   return write({ permission: 'allow', principal, needs }, options)
 }
 
@@ -81,11 +80,11 @@ export function streams(principal: string, options: AclsOptions): Promise<void> 
   const { applicationId, inputTopic, outputTopic = [] } = options
   const own = [`${applicationId}-`]
   const needs: Needs = [
-    [resourcesOf({ topic: inputTopic }, 'literal'), ['read', 'describe']],
-    [resourcesOf({ topic: outputTopic }, 'literal'), ['write', 'describe']],
-    [resourcesOf({ group: [applicationId] }, 'literal'), ['read', 'describe']],
-    [resourcesOf({ topic: own }, 'prefixed'), ['read', 'write', 'create', 'delete', 'describe', 'describe-configs']],
-    [resourcesOf({ transactionalId: own }, 'prefixed'), ['write', 'describe']],
+    [aclResources({ topic: inputTopic }, 'literal'), ['read', 'describe']],
+    [aclResources({ topic: outputTopic }, 'literal'), ['write', 'describe']],
+    [aclResources({ group: [applicationId] }, 'literal'), ['read', 'describe']],
+    [aclResources({ topic: own }, 'prefixed'), ['read', 'write', 'create', 'delete', 'describe', 'describe-configs']],
+    [aclResources({ transactionalId: own }, 'prefixed'), ['write', 'describe']],
   ]
   return write({ permission: 'allow', principal, needs }, options)
 }
@@ -97,8 +96,8 @@ export function remove(principal: string | undefined, options: AclsOptions): Pro
 }
 
 export function why(principal: string | undefined, options: AclsOptions): Promise<void> {
-  const resources = requireResources(resourcesOf(options, 'match'))
-  const asked = { principal: principal && principalOf(principal), hosts: options.host?.map(hostOf) }
+  const resources = requireResources(aclResources(options, 'match'))
+  const asked = { principal: principal && parsePrincipal(principal), hosts: options.host?.map(hostOf) }
   return withAnyAdmin(options, async (admin) => {
     const acls = await findRules(admin, resources)
     const policy = await policyOptionsOf(admin, options)
@@ -111,7 +110,7 @@ export function why(principal: string | undefined, options: AclsOptions): Promis
 }
 
 function patternsOf(options: AclsOptions): RuleResource[] {
-  const resources = resourcesOf(options, options.prefixed ? 'prefixed' : 'literal')
+  const resources = aclResources(options, options.prefixed ? 'prefixed' : 'literal')
   // Kafka stores such a rule, and it never applies.
   const starred = resources.find(
     ({ resourceType, resourceName: name, patternType }) =>
@@ -129,7 +128,7 @@ function namedNeeds(options: AclsOptions): Needs {
 }
 
 function filtersOf(principal: string | undefined, resources: readonly AclFilter[]): AclFilter[] {
-  const whose = principal === undefined ? {} : { principal: principalOf(principal) }
+  const whose = principal === undefined ? {} : { principal: parsePrincipal(principal) }
   return resources.length === 0 ? [whose] : resources.map((resource) => ({ ...resource, ...whose }))
 }
 
@@ -143,8 +142,8 @@ async function write(
   { permission, principal, needs }: { permission: 'allow' | 'deny'; principal: string; needs: Needs },
   options: AclsOptions,
 ): Promise<void> {
-  const grantees = { permission, principals: [principalOf(principal)], hosts: options.host?.map(hostOf) }
-  const rules = distinct(
+  const grantees = { permission, principals: [parsePrincipal(principal)], hosts: options.host?.map(hostOf) }
+  const rules = distinctAcls(
     needs.flatMap(([resources, operations]) => resources.flatMap((each) => rulesOn(each, operations, grantees))),
   )
   if (options.remove) return removeMatches(rules, options)

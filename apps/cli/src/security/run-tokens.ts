@@ -1,9 +1,9 @@
 import type { DelegationToken } from '@ottla/client'
+import { parsePrincipal } from '@ottla/operations'
 import { askingFirst, type ConfirmOptions } from '../confirm.ts'
 import { type ClusterAccess, withClient } from '../connect.ts'
 import { type OutputFormat, printOutcome, printRows, render } from '../output/format.ts'
 import { InputError } from '../report.ts'
-import { principalOf } from '@ottla/operations'
 
 /** What each command of `ottla tokens` does. */
 
@@ -24,8 +24,8 @@ interface PeriodOptions extends Printing, ConfirmOptions {
 export function createToken(options: CreateOptions): Promise<void> {
   const { owner, renewer = [], maxLifetimeMs = -1, output } = options
   const wanted = {
-    ...(owner !== undefined && { owner: principalOf(owner) }),
-    renewers: renewer.map(principalOf),
+    ...(owner !== undefined && { owner: parsePrincipal(owner) }),
+    renewers: renewer.map(parsePrincipal),
     lifetimeMsMax: maxLifetimeMs,
   }
   return withClient(options, async ({ admin }) => {
@@ -38,7 +38,7 @@ export function createToken(options: CreateOptions): Promise<void> {
 
 export function listTokens(options: Printing & { readonly owner?: readonly string[] }): Promise<void> {
   return withClient(options, async ({ admin }) => {
-    const tokens = await admin.delegationTokens.list(options.owner?.map(principalOf))
+    const tokens = await admin.delegationTokens.list(options.owner?.map(parsePrincipal))
     printRows(tokens.map(rowOf), ['id', 'owner', 'requester', 'renewers', 'issued', 'expires', 'ends'], options.output)
   })
 }

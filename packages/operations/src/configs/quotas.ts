@@ -1,6 +1,6 @@
 import { type Admin, type QuotaEntity, type QuotaValues, succeeded } from '@ottla/client'
-import { InputError, UsageError } from '../../../../apps/cli/src/report.ts'
-import type { Changes } from './resource-settings.ts'
+import { InputError, UsageError } from '@ottla/record-io'
+import type { SettingChanges } from './resource-settings.ts'
 
 export interface StoredQuota {
   readonly entity: QuotaEntity
@@ -10,14 +10,14 @@ export interface StoredQuota {
 const BYTE_UNITS = new Map(Object.entries({ kb: 1e3, mb: 1e6, gb: 1e9, kib: 2 ** 10, mib: 2 ** 20, gib: 2 ** 30 }))
 
 /** The quotas of exactly this entity. */
-export async function quotasOf(admin: Admin, entity: QuotaEntity): Promise<QuotaValues> {
+export async function findQuotas(admin: Admin, entity: QuotaEntity): Promise<QuotaValues> {
   return valuesAt(await admin.quotas.list({ entity, isStrict: true }), entity)
 }
 
 export async function alterQuotas(
   admin: Admin,
   entity: QuotaEntity,
-  changes: Changes,
+  changes: SettingChanges,
   validateOnly: boolean,
 ): Promise<void> {
   const values = Object.fromEntries(
@@ -25,9 +25,9 @@ export async function alterQuotas(
   )
   const removed = Object.keys(values).filter((name) => values[name] === undefined)
   // The broker accepts the removal of any name, which would hide a typing mistake.
-  const current = removed.length === 0 ? {} : await quotasOf(admin, entity)
+  const current = removed.length === 0 ? {} : await findQuotas(admin, entity)
   const absent = removed.filter((name) => !Object.hasOwn(current, name))
-  if (absent.length > 0) throw new InputError(`${entityText(entity)} has no quota ${absent.join(', ')}`)
+  if (absent.length > 0) throw new InputError(`${quotaEntityText(entity)} has no quota ${absent.join(', ')}`)
   succeeded(await admin.quotas.alter([{ entity, values }], { validateOnly }))
 }
 
@@ -47,7 +47,7 @@ export function quotasInForce(all: readonly StoredQuota[], user: string, clientI
 }
 
 /** In the words of kafka-configs: `user-principal 'ann', the default client-id`. */
-export function entityText({ user, 'client-id': clientId, ip }: QuotaEntity): string {
+export function quotaEntityText({ user, 'client-id': clientId, ip }: QuotaEntity): string {
   const parts = Object.entries({ 'user-principal': user, 'client-id': clientId, ip }).filter(
     ([, name]) => name !== undefined,
   )

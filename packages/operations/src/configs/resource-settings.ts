@@ -1,10 +1,10 @@
 import { type Admin, type ConfigResource, type ConfigSetting, type ConfigSource, succeeded } from '@ottla/client'
 import { ConnectionError } from '@ottla/client/connection'
-import { InputError } from '../../../../apps/cli/src/report.ts'
-import type { ConfigsOptions } from '../../../../apps/cli/src/configs/entity.ts'
+import { InputError } from '@ottla/record-io'
+import { compareText } from '../partition-order.ts'
 
 /** New values by name; `undefined` removes one. */
-export type Changes = ReadonlyMap<string, string | undefined>
+export type SettingChanges = ReadonlyMap<string, string | undefined>
 
 const OWN_SOURCES: Readonly<Record<ConfigResource['type'], ConfigSource>> = {
   topic: 'topic',
@@ -15,7 +15,7 @@ const OWN_SOURCES: Readonly<Record<ConfigResource['type'], ConfigSource>> = {
 }
 
 /** The entities of a type, sorted. Those of brokers end with '', the defaults of all. */
-export async function namesOf(admin: Admin, type: ConfigResource['type']): Promise<string[]> {
+export async function resourceNames(admin: Admin, type: ConfigResource['type']): Promise<string[]> {
   if (type === 'topic') return (await admin.listTopics()).map(({ name }) => name).sort()
   if (type === 'broker' || type === 'broker-logger') {
     const ids = (await admin.describeCluster()).brokers.map(({ id }) => id)
@@ -26,7 +26,7 @@ export async function namesOf(admin: Admin, type: ConfigResource['type']): Promi
 }
 
 /** The settings of each resource, sorted by name: all of them, or those that were set for it. */
-export async function settingsOf(
+export async function describeSettings(
   admin: Admin,
   resources: readonly ConfigResource[],
   all: boolean,
@@ -36,31 +36,26 @@ export async function settingsOf(
     const own = resource.name === '' ? 'dynamic-default-broker' : OWN_SOURCES[resource.type]
     return settings
       .filter(({ source }) => all || source === own)
-      .sort((left, right) => (left.name < right.name ? -1 : 1))
+      .sort((left, right) => compareText(left.name, right.name))
   })
 }
 
 export async function alterSettings(
   admin: Admin,
   resource: ConfigResource,
-  values: Changes,
-  options: ConfigsOptions,
+  values: SettingChanges,
+  validateOnly = false,
 ): Promise<void> {
-  await refuseAbsentBroker(admin, resource, options)
   const changes = Array.from(values, ([name, value]) =>
     value === undefined ? { name, operation: 'delete' as const } : { name, operation: 'set' as const, value },
   )
-  succeeded(await admin.configs.alter([{ resource, changes }], { validateOnly: options.dryRun === true }))
+  succeeded(await admin.configs.alter([{ resource, changes }], { validateOnly }))
 }
 
-/** The client would wait for such a broker until its timeout. */
-export async function refuseAbsentBroker(
-  admin: Admin,
-  { type, name }: ConfigResource,
-  options: ConfigsOptions,
-): Promise<void> {
-  if (!type.startsWith('broker') || options.bootstrapController !== undefined) return
-  const names = await namesOf(admin, type)
+/** Throws for a broker that is not running, for which the client would wait until its timeout. Needs an admin of brokers. */
+export async function requireRunningBroker(admin: Admin, { type, name }: ConfigResource): Promise<void> {
+  if (!type.startsWith('broker')) return
+  const names = await resourceNames(admin, type)
   if (!names.includes(name))
     throw new InputError(`broker ${name} is not running; these are: ${names.slice(0, -1).join(', ')}`)
 }

@@ -1,25 +1,28 @@
 import { type Client, succeeded, type TopicPartition } from '@ottla/client'
-import { InputError } from '../../../../apps/cli/src/report.ts'
-import { ANY_DIRECTORY, type PlannedPartition } from '../../../../apps/cli/src/partitions/move-plan.ts'
-import { inOrder, nameOf } from '../partition-order.ts'
+import { InputError } from '@ottla/record-io'
+import { partitionName, sortPartitions } from '../partition-order.ts'
+import { ANY_DIRECTORY, type PlannedPartition } from './plan.ts'
 import { StoredReplicas } from './stored-replicas.ts'
 
 /** Where these partitions are now, in order; refuses any that is not there. */
-export async function placesNow({ admin }: Client, partitions: readonly TopicPartition[]): Promise<PlannedPartition[]> {
+export async function currentAssignment(
+  { admin }: Client,
+  partitions: readonly TopicPartition[],
+): Promise<PlannedPartition[]> {
   const topics = [...new Set(partitions.map(({ topic }) => topic))]
   const found = new Map(succeeded(await admin.topics.describe(topics)).map((topic) => [topic.topic, topic.partitions]))
-  return inOrder(partitions).map((one) => {
+  return sortPartitions(partitions).map((one) => {
     const { topic, partition } = one
     const replicas = found.get(topic)?.find((other) => other.partition === partition)?.replicas
-    if (replicas === undefined) throw new InputError(`there is no partition ${nameOf(one)}`)
+    if (replicas === undefined) throw new InputError(`there is no partition ${partitionName(one)}`)
     return { topic, partition, replicas }
   })
 }
 
 /** Every partition of some topics. */
-export async function placesOfTopics({ admin }: Client, topics: readonly string[]): Promise<PlannedPartition[]> {
+export async function topicAssignment({ admin }: Client, topics: readonly string[]): Promise<PlannedPartition[]> {
   const found = succeeded(await admin.topics.describe(topics))
-  return inOrder(
+  return sortPartitions(
     found.flatMap(({ topic, partitions }) =>
       partitions.map(({ partition, replicas }) => ({ topic, partition, replicas })),
     ),
@@ -27,7 +30,7 @@ export async function placesOfTopics({ admin }: Client, topics: readonly string[
 }
 
 /** The same with the folder of each replica, so that it can be a plan for the way back. */
-export async function withFolders(client: Client, places: readonly PlannedPartition[]): Promise<PlannedPartition[]> {
+export async function withLogDirs(client: Client, places: readonly PlannedPartition[]): Promise<PlannedPartition[]> {
   const stored = await StoredReplicas.of(
     client,
     places.flatMap(({ replicas }) => replicas),

@@ -1,4 +1,5 @@
 import type { Client, TopicPartition } from '@ottla/client'
+import { liveBrokerIds } from '../brokers.ts'
 
 export interface StoredReplica {
   /** The folder of the broker that has it; `undefined` while it is only on its way to one. */
@@ -14,7 +15,7 @@ export class StoredReplicas {
 
   static async of({ admin }: Client, brokerIds: Iterable<number>, partitions: readonly TopicPartition[]) {
     const replicas = new Map<string, StoredReplica>()
-    const live = new Set((await admin.cluster.describe()).brokers.map(({ id }) => id))
+    const live = new Set(await liveBrokerIds(admin))
     const asked = [...new Set(brokerIds)].filter((id) => live.has(id))
     for (const described of asked.length === 0 ? [] : await admin.logDirs.describe(asked, partitions)) {
       if (described.error !== undefined) continue

@@ -1,5 +1,13 @@
-import { type Client, type ConfigChange, type ConfigChanges, type ConfigResource, succeeded } from '@ottla/client'
-import { byTopic } from '../partition-order.ts'
+import {
+  type Client,
+  type ConfigChange,
+  type ConfigChanges,
+  type ConfigResource,
+  type OngoingMove,
+  succeeded,
+} from '@ottla/client'
+import { groupByTopic, partitionName } from '../partition-order.ts'
+import type { PlannedPartition } from './plan.ts'
 
 /** A partition that is copied: who has it, and who gets it. */
 export interface CopiedPartition {
@@ -18,7 +26,7 @@ const BETWEEN_FOLDERS = 'replica.alter.log.dirs.io.max.bytes.per.second'
 export async function throttleCopies(client: Client, copied: readonly CopiedPartition[], bytesPerSecond: number) {
   const pairs = (ones: readonly CopiedPartition[], ids: 'sources' | 'targets') =>
     ones.flatMap((one) => one[ids].map((id) => `${one.partition}:${id}`)).join(',')
-  const topics = [...byTopic(copied)].map(([name, ones]) => ({
+  const topics = [...groupByTopic(copied)].map(([name, ones]) => ({
     resource: { type: 'topic' as const, name },
     changes: [change(LEADERS, pairs(ones, 'sources')), change(FOLLOWERS, pairs(ones, 'targets'))],
   }))
@@ -27,15 +35,15 @@ export async function throttleCopies(client: Client, copied: readonly CopiedPart
   await alter(client, [...topics, ...brokers])
 }
 
-export async function throttleFolders(client: Client, brokerIds: Iterable<number>, bytesPerSecond: number) {
+export async function throttleLogDirs(client: Client, brokerIds: Iterable<number>, bytesPerSecond: number) {
   await alter(client, brokerChanges(new Set(brokerIds), [BETWEEN_FOLDERS], String(bytesPerSecond)))
 }
 
-export async function clearBrokers(client: Client, brokerIds: Iterable<number>): Promise<void> {
+export async function clearBrokerThrottles(client: Client, brokerIds: Iterable<number>): Promise<void> {
   await alter(client, brokerChanges(new Set(brokerIds), [...BETWEEN_BROKERS, BETWEEN_FOLDERS], ''))
 }
 
-export async function clearTopics(client: Client, topics: Iterable<string>): Promise<void> {
+export async function clearTopicThrottles(client: Client, topics: Iterable<string>): Promise<void> {
   const changes = [change(LEADERS, ''), change(FOLLOWERS, '')]
   await alter(
     client,
@@ -65,4 +73,26 @@ function change(name: string, value: string): ConfigChange {
 
 async function alter({ admin }: Client, changes: readonly ConfigChanges[]): Promise<void> {
   if (changes.length > 0) succeeded(await admin.configs.alter(changes))
+}
+
+/** All that is copied from now on, with what is under way. */
+export function copiedPartitions(
+  plan: readonly PlannedPartition[],
+  before: readonly PlannedPartition[],
+  underWay: readonly OngoingMove[],
+): CopiedPartition[] {
+  const moving = new Map(underWay.map((move) => [partitionName(move), move]))
+  const planned = plan.map((one, index) => {
+    const adding = moving.get(partitionName(one))?.adding ?? []
+    moving.delete(partitionName(one))
+    const sources = before[index]!.replicas.filter((id) => !adding.includes(id))
+    return { ...one, sources, targets: one.replicas.filter((id) => !sources.includes(id)) }
+  })
+  const others = [...moving.values()].map(({ topic, partition, replicas, adding }) => ({
+    topic,
+    partition,
+    sources: replicas.filter((id) => !adding.includes(id)),
+    targets: adding,
+  }))
+  return [...planned, ...others]
 }

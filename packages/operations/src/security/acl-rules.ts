@@ -1,8 +1,8 @@
 import { type Acl, type AclFilter, type AclResourceType, type Admin, type Operation, succeeded } from '@ottla/client'
+import { UsageError } from '@ottla/record-io'
 import { CLUSTER_NAME, operationsByResourceType, type ResourceType } from '@ottla/security/acl'
-import { UsageError } from '../../../../apps/cli/src/report.ts'
 
-export interface ResourceFlags {
+export interface AclResourceNames {
   readonly topic?: readonly string[]
   readonly group?: readonly string[]
   readonly cluster?: boolean
@@ -13,51 +13,44 @@ export interface ResourceFlags {
 
 type PatternType = NonNullable<AclFilter['patternType']>
 
-export interface Resource<Pattern extends PatternType = PatternType> {
+export interface AclResource<Pattern extends PatternType = PatternType> {
   readonly resourceType: AclResourceType
   readonly resourceName: string
   readonly patternType: Pattern
 }
 
-export type RuleResource = Resource<'literal' | 'prefixed'>
+export type RuleResource = AclResource<'literal' | 'prefixed'>
 
 /** The cluster has one name, so its pattern is always literal. */
-export function resourcesOf<Pattern extends PatternType>(
-  flags: ResourceFlags,
+export function aclResources<Pattern extends PatternType>(
+  names: AclResourceNames,
   patternType: Pattern,
-): Resource<Pattern | 'literal'>[] {
-  const named = (resourceType: AclResourceType, names: readonly string[] = []) =>
-    names.map((resourceName) => {
+): AclResource<Pattern | 'literal'>[] {
+  const named = (resourceType: AclResourceType, list: readonly string[] = []) =>
+    list.map((resourceName) => {
       if (resourceName === '') throw new UsageError(`the name of the ${resourceType} is empty`)
       return { resourceType, resourceName, patternType }
     })
   return [
-    ...(flags.cluster
+    ...(names.cluster
       ? [{ resourceType: 'cluster', resourceName: CLUSTER_NAME, patternType: 'literal' } as const]
       : []),
-    ...named('topic', flags.topic),
-    ...named('group', flags.group),
-    ...named('transactional-id', flags.transactionalId),
-    ...named('delegation-token', flags.delegationToken),
-    ...named('user', flags.userPrincipal),
+    ...named('topic', names.topic),
+    ...named('group', names.group),
+    ...named('transactional-id', names.transactionalId),
+    ...named('delegation-token', names.delegationToken),
+    ...named('user', names.userPrincipal),
   ]
 }
 
-export function requireResources<Each>(resources: Each[]): Each[] {
-  if (resources.length > 0) return resources
-  throw new UsageError(
-    'name a resource: --topic, --group, --cluster, --transactional-id, --delegation-token or --user-principal',
-  )
-}
-
 /** `transactional-id` -> `TRANSACTIONAL_ID` */
-export function constantOf(word: string): string {
+export function aclConstant(word: string): string {
   return word.toUpperCase().replaceAll('-', '_')
 }
 
 /** The operations that requests need on this type of resource. */
 export function operationsOn(resourceType: AclResourceType): Operation[] {
-  const names = operationsByResourceType[constantOf(resourceType) as ResourceType]
+  const names = operationsByResourceType[aclConstant(resourceType) as ResourceType]
   return names.map((name) => name.toLowerCase().replaceAll('_', '-') as Operation)
 }
 
@@ -74,6 +67,21 @@ export function parseOperations(texts: readonly string[], resourceType: AclResou
     })
 }
 
+const ROLE_OPERATIONS = {
+  producer: { topic: ['write', 'describe'], 'transactional-id': ['write', 'describe'] },
+  'topic-creator': { topic: ['create'] },
+  'idempotent-producer': { cluster: ['idempotent-write'] },
+  consumer: { topic: ['read', 'describe'], group: ['read'] },
+} satisfies Record<string, RoleOperations>
+
+type RoleOperations = Partial<Record<AclResourceType, Operation[]>>
+export type ClientRole = keyof typeof ROLE_OPERATIONS
+
+/** The operations that a client in these roles needs on a type of resource. */
+export function roleOperations(roles: readonly ClientRole[], resourceType: AclResourceType): Operation[] {
+  return roles.flatMap((role) => (ROLE_OPERATIONS[role] as RoleOperations)[resourceType] ?? [])
+}
+
 export interface Grantees {
   readonly permission: 'allow' | 'deny'
   readonly principals: readonly string[]
@@ -81,7 +89,7 @@ export interface Grantees {
 }
 
 /** One rule for each principal, host and operation. */
-export function rulesOn<Each extends Resource>(
+export function rulesOn<Each extends AclResource>(
   resource: Each,
   operations: readonly Operation[],
   { permission, principals, hosts = ['*'] }: Grantees,
@@ -91,24 +99,24 @@ export function rulesOn<Each extends Resource>(
   )
 }
 
-export function keyOf(acl: AclFilter): string {
+export function aclKey(acl: AclFilter): string {
   const { resourceType, resourceName, patternType, principal, host, operation, permission } = acl
   return JSON.stringify([resourceType, resourceName, patternType, principal, host, operation, permission])
 }
 
 /** Each rule once, sorted by resource. */
-export function distinct<Each extends AclFilter>(acls: readonly Each[]): Each[] {
-  const byKey = new Map(acls.map((acl) => [keyOf(acl), acl]))
+export function distinctAcls<Each extends AclFilter>(acls: readonly Each[]): Each[] {
+  const byKey = new Map(acls.map((acl) => [aclKey(acl), acl]))
   return [...byKey.keys()].sort().map((key) => byKey.get(key)!)
 }
 
 export async function findRules(admin: Admin, filters: readonly AclFilter[]): Promise<Acl[]> {
   const found: Acl[][] = []
   for (const filter of filters) found.push(await admin.acls.list(filter))
-  return distinct(found.flat())
+  return distinctAcls(found.flat())
 }
 
 export async function deleteRules(admin: Admin, filters: readonly AclFilter[]): Promise<Acl[]> {
   const outcomes = succeeded(await admin.acls.delete(filters))
-  return distinct(outcomes.flatMap(({ deleted }) => succeeded(deleted).map(({ acl }) => acl)))
+  return distinctAcls(outcomes.flatMap(({ deleted }) => succeeded(deleted).map(({ acl }) => acl)))
 }

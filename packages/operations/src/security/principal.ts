@@ -1,8 +1,8 @@
 import type { Principal } from '@ottla/client'
-import { UsageError } from '../../../../apps/cli/src/report.ts'
+import { UsageError } from '@ottla/record-io'
 
 /** `ann` is `User:ann`. A colon after `=` belongs to the subject of a certificate, and does not end a type. */
-export function principalOf(text: string): Principal {
+export function parsePrincipal(text: string): Principal {
   if (text === '' || text.endsWith(':')) throw new UsageError(`'${text}' is not a valid principal, such as User:ann`)
   // Principals are compared exactly, so this rule would never apply.
   if (/^user:/i.test(text) && !text.startsWith('User:')) throw new UsageError(`'${text}': write the type as User`)
@@ -10,7 +10,7 @@ export function principalOf(text: string): Principal {
 }
 
 /** Kafka's tools add no type. */
-export function typedPrincipalOf(text: string): Principal {
+export function parseTypedPrincipal(text: string): Principal {
   if (!text.includes(':')) throw new UsageError(`'${text}' is not a valid principal, such as User:ann`)
   return text.trim() as Principal
 }

@@ -1,0 +1,30 @@
+import type { Admin, GroupListing } from '@ottla/client'
+import { compareText } from '../partition-order.ts'
+
+export interface GroupFilter {
+  /** Brokers filter by `states` and `types`, in Kafka's spelling. An empty list allows all. */
+  readonly states?: readonly string[]
+  readonly types?: readonly string[]
+  readonly protocol?: string | undefined
+  /** Only consumer groups of either protocol, and groups that have nothing but offsets. */
+  readonly consumersOnly?: boolean | undefined
+}
+
+/** The groups that pass the filter, sorted by id. */
+export async function findGroups(admin: Admin, filter: GroupFilter): Promise<GroupListing[]> {
+  const { states = [], types = [], protocol, consumersOnly } = filter
+  return (await admin.groups.list({ states, types }))
+    .filter(({ protocolType }) => protocol === undefined || protocolType === protocol)
+    .filter((group) => !consumersOnly || isConsumerGroup(group))
+    .sort((left, right) => compareText(left.groupId, right.groupId))
+}
+
+/** Filters here, so that brokers too old to filter by type return no groups instead of an error. */
+export async function groupsOfType(admin: Admin, type: 'Share' | 'Streams', states: readonly string[] = []) {
+  return (await findGroups(admin, { states })).filter((group) => group.type === type)
+}
+
+function isConsumerGroup({ type, protocolType }: GroupListing): boolean {
+  if (type === 'Consumer') return true
+  return type !== 'Share' && type !== 'Streams' && (protocolType === 'consumer' || protocolType === '')
+}

@@ -1,0 +1,74 @@
+export { liveBrokerIds } from './brokers.ts'
+export { alterQuotas, findQuotas, quotaEntityText, quotasInForce, type StoredQuota } from './configs/quotas.ts'
+export {
+  alterSettings,
+  describeSettings,
+  requireRunningBroker,
+  resourceNames,
+  type SettingChanges,
+} from './configs/resource-settings.ts'
+export { deleteGroupOffsets, type OffsetDeletion } from './groups/delete-offsets.ts'
+export { findGroups, type GroupFilter, groupsOfType } from './groups/find-groups.ts'
+export {
+  activeState,
+  applyOffsetReset,
+  existingPartitions,
+  type GroupKind,
+  type NewOffset,
+  type OffsetReset,
+  planOffsetReset,
+  type ResetTarget,
+} from './groups/reset-offsets.ts'
+export { findShareGroup, type ShareGroup, shareGroup, shareOffsets } from './groups/share-groups.ts'
+export { inputTopicsOf, internalTopicsOf, type StreamsGroup, streamsGroup } from './groups/streams-groups.ts'
+export type { TopicScope } from './groups/topic-scope.ts'
+export { comparePartitions, compareText, groupByTopic, partitionName, sortPartitions } from './partition-order.ts'
+export type { Place, PlacedPartition } from './reassignment/balance.ts'
+export { currentAssignment, topicAssignment, withLogDirs } from './reassignment/current-assignment.ts'
+export { ANY_DIRECTORY, type PlannedPartition, plannedLogDirs } from './reassignment/plan.ts'
+export {
+  type BalanceOptions,
+  balanceAssignment,
+  estimateMoves,
+  logDirRollbacks,
+  requireLiveBrokers,
+} from './reassignment/plan-moves.ts'
+export { type StoredReplica, StoredReplicas } from './reassignment/stored-replicas.ts'
+export {
+  type CopiedPartition,
+  clearBrokerThrottles,
+  clearTopicThrottles,
+  copiedPartitions,
+  throttleCopies,
+  throttledTopics,
+  throttleLogDirs,
+} from './reassignment/throttles.ts'
+export {
+  type AclResource,
+  type AclResourceNames,
+  aclConstant,
+  aclKey,
+  aclResources,
+  type ClientRole,
+  deleteRules,
+  distinctAcls,
+  findRules,
+  type Grantees,
+  operationsOn,
+  parseOperations,
+  type RuleResource,
+  roleOperations,
+  rulesOn,
+} from './security/acl-rules.ts'
+export { parsePrincipal, parseTypedPrincipal } from './security/principal.ts'
+export {
+  describeTopic,
+  estimateRecords,
+  findTopic,
+  findTopics,
+  isUnknownTopic,
+  type TopicFilter,
+  topicPartitions,
+  unhealthyPartitions,
+} from './topics.ts'
+export { findHangingTransactions, type TransactionSearch, transactionProducerAt } from './transactions.ts'
