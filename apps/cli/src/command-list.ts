@@ -201,6 +201,6 @@ export const commandList: readonly ListedCommand[] = [
   {
     name: 'install-kafka-names',
     summary: "Put links with the names of Kafka's tools into a folder.",
-    load: async () => (await import('./commands/install-kafka-names.ts')).installKafkaNamesCommand,
+    load: async () => (await import('./kafka-tools/install-names-command.ts')).installKafkaNamesCommand,
   },
 ]

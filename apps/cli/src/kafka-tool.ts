@@ -5,9 +5,9 @@ import { kafkaConfigs } from './commands/configs.ts'
 import { kafkaConnectTool, kafkaMirrorMaker } from './commands/connect.ts'
 import { kafkaLeaderElection, kafkaReassignPartitions } from './commands/partitions.ts'
 import { kafkaDelegationTokens } from './commands/tokens.ts'
-import { kafkaConsumerPerfTest } from './perf/kafka-consumer-perf.ts'
-import { kafkaEndToEndLatency } from './perf/kafka-e2e-latency.ts'
-import { kafkaProducerPerfTest } from './perf/kafka-producer-perf.ts'
+import { kafkaConsumerPerfTest } from './kafka-tools/consumer-perf.ts'
+import { kafkaEndToEndLatency } from './kafka-tools/e2e-latency.ts'
+import { kafkaProducerPerfTest } from './kafka-tools/producer-perf.ts'
 import { explain, isWrongUse } from './report.ts'
 
 interface KafkaTool {

@@ -96,7 +96,7 @@ export function kafkaAcls(): Command {
     .option('--consumer', 'read and describe on the topics, and read on the groups')
     .option('--idempotent', 'with --producer: idempotent write on the cluster')
     .option('--force', 'remove without asking')
-    .action(async (options) => (await import('../security/kafka-acls.ts')).runKafkaAcls(options))
+    .action(async (options) => (await import('../kafka-tools/acls.ts')).runKafkaAcls(options))
 }
 
 function resourceOptions(command: Command): Command {

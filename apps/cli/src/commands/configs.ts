@@ -126,7 +126,7 @@ export function kafkaConfigs(): Command {
     .option('--add-config <list>', 'NAME=VALUE,NAME=[VALUE,VALUE]')
     .option('--add-config-file <file>', 'the same from a properties file')
     .option('--delete-config <list>', 'NAME,NAME', several)
-    .action(async (options) => (await import('../configs/kafka-configs.ts')).runKafkaConfigs(options))
+    .action(async (options) => (await import('../kafka-tools/configs.ts')).runKafkaConfigs(options))
 }
 
 /** Types and names pair up by their order on the command line, which the parser does not keep by itself. */

@@ -59,6 +59,6 @@ export function kafkaDelegationTokens(): Command {
     command.option(`${flag} <ms>`, '-1 for the default', integer(flag))
   }
   return command.action(async (options) =>
-    (await import('../security/kafka-delegation-tokens.ts')).runKafkaDelegationTokens(options),
+    (await import('../kafka-tools/delegation-tokens.ts')).runKafkaDelegationTokens(options),
   )
 }

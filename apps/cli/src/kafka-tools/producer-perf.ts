@@ -6,10 +6,10 @@ import { Command, Option } from 'commander'
 import { wholeNumber } from '../options.ts'
 import { print } from '../output/print-text.ts'
 import { InputError, UsageError } from '../user-errors.ts'
-import { Latencies } from './latencies.ts'
-import { type Payloads, randomLetters } from './payloads.ts'
-import { produceLoad, type WrittenSlice } from './produce-load.ts'
-import { MEGABYTE, metricsText, withToolClient } from './tool-settings.ts'
+import { Latencies } from '../perf/latencies.ts'
+import { type Payloads, randomLetters } from '../perf/payloads.ts'
+import { produceLoad, type WrittenSlice } from '../perf/produce-load.ts'
+import { MEGABYTE, metricsText, withToolClient } from './perf-client.ts'
 
 interface Flags {
   readonly bootstrapServer?: string

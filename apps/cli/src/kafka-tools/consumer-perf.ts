@@ -7,9 +7,9 @@ import { several, wholeNumber } from '../options.ts'
 import { print } from '../output/print-text.ts'
 import { Progress } from '../output/progress.ts'
 import { UsageError } from '../user-errors.ts'
-import { consumeLoad } from './consume-load.ts'
+import { consumeLoad } from '../perf/consume-load.ts'
 import { dateText } from './date-text.ts'
-import { MEGABYTE, metricsText, withToolClient } from './tool-settings.ts'
+import { MEGABYTE, metricsText, withToolClient } from './perf-client.ts'
 
 interface Flags {
   readonly bootstrapServer: string

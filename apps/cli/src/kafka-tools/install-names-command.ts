@@ -11,6 +11,6 @@ export function installKafkaNamesCommand(): Command {
     .option('--force', 'replace other files of the same names')
     .addOption(outputOption())
     .action(async (folder: string, options: { force?: boolean; output: OutputFormat }) =>
-      (await import('../kafka-tools/install-names.ts')).installKafkaNames(folder, process.argv[1]!, options),
+      (await import('./install-names.ts')).installKafkaNames(folder, process.argv[1]!, options),
     )
 }

@@ -11,8 +11,8 @@ import {
   quotaEntityOf,
   resourceOf,
   withAdmin,
-} from './entity.ts'
-import { describeQuotaEntity, describeResources, singularOf } from './kafka-describe.ts'
+} from '../configs/entity.ts'
+import { describeQuotaEntity, describeResources, singularOf } from './describe-configs.ts'
 
 interface KafkaConfigsOptions extends ConfigsOptions {
   readonly describe?: boolean

@@ -3,9 +3,9 @@ import { Command, Option } from 'commander'
 import { wholeNumber } from '../options.ts'
 import { print } from '../output/print-text.ts'
 import { UsageError } from '../user-errors.ts'
-import { randomLetters } from './payloads.ts'
-import { measureRoundTrips } from './round-trips.ts'
-import { withToolClient } from './tool-settings.ts'
+import { randomLetters } from '../perf/payloads.ts'
+import { measureRoundTrips } from '../perf/round-trips.ts'
+import { withToolClient } from './perf-client.ts'
 
 interface Flags {
   readonly bootstrapServer?: string | undefined
