@@ -1,4 +1,3 @@
-import { hasKafkaTool } from '../src/kafka-tool.ts'
 import { toolList } from '../src/kafka-tools/tool-list.ts'
 import { KAFKA_VERSION } from '../src/kafka-tools/tool-main.ts'
 
@@ -7,7 +6,7 @@ export function toolsPage(): string {
   const tools = [...toolList].map(([name, { note, load }]) => ({
     name,
     note,
-    isThere: load !== undefined || hasKafkaTool(name),
+    isThere: load !== undefined,
   }))
   const rows = (isThere: boolean) =>
     tools.filter((tool) => tool.isThere === isThere).map(({ name, note }) => `| \`${name}\` | ${note} |`)

@@ -3,6 +3,8 @@ import { type Command, Option } from 'commander'
 
 export { type ClusterAccess, connectionSettings, LOCAL_BROKER, withClient } from '@ottla/app-kit/cluster-access'
 
+export const BY_CONTROLLER = ['--bootstrap-controller <host:port>', 'ask the controllers and not a broker'] as const
+
 /** Adds the options that say which cluster is meant, and how to get in. */
 export function accessOptions(command: Command): Command {
   const server = new Option('-b, --bootstrap-server <host:port>', 'brokers to connect to, separated by commas')

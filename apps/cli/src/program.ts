@@ -1,7 +1,7 @@
 import type { Command } from 'commander'
 import { rootCommand } from './bare-root.ts'
 import { commandList } from './command-list.ts'
-import { kafkaLeaderElection, kafkaReassignPartitions } from './commands/partitions.ts'
+import { kafkaLeaderElection, kafkaReassignPartitions } from './kafka-tools/partitions.ts'
 import { loadYaml } from './output/lazy-yaml.ts'
 
 await loadYaml()

@@ -1,16 +1,14 @@
-import { Command, Option } from 'commander'
+import { Command } from 'commander'
 import { confirmOptions } from '../confirm.ts'
-import { accessOptions } from '../connect.ts'
+import { accessOptions, BY_CONTROLLER } from '../connect.ts'
 import { several } from '../options.ts'
 import { outputOption } from '../output/format.ts'
 import type { AclsOptions } from '../security/run-acls.ts'
-import { KAFKA_RELEASE } from './partitions.ts'
 
 type Actions = typeof import('../security/run-acls.ts')
 
-const BY_CONTROLLER = ['--bootstrap-controller <host:port>', 'ask the controllers and not a broker'] as const
 const PRINCIPAL = ['<principal>', 'such as User:ann; a name without a type is a User, and * is every user'] as const
-const OPERATION = [
+export const OPERATION = [
   '--operation <name>',
   'read, write, describe, all, ...; may be given several times',
   several,
@@ -75,31 +73,7 @@ Examples:
   )
 }
 
-/** With the flags and the output of Kafka's tool. */
-export function kafkaAcls(): Command {
-  const patternType = new Option('--resource-pattern-type <type>', 'literal, prefixed, any or match')
-  return resourceOptions(accessOptions(new Command('kafka-acls')))
-    .version(KAFKA_RELEASE)
-    .description('List, add and remove ACLs.')
-    .option(...BY_CONTROLLER)
-    .option('--list', 'list rules')
-    .option('--add', 'add rules')
-    .option('--remove', 'remove rules')
-    .addOption(patternType.default('literal'))
-    .option('--principal <principal>', 'list only the rules of this principal', several)
-    .option('--allow-principal <principal>', 'the principal that the rules allow', several)
-    .option('--deny-principal <principal>', 'the principal that the rules deny', several)
-    .option('--allow-host <address>', 'from where it is allowed; everywhere by default', several)
-    .option('--deny-host <address>', 'from where it is denied; everywhere by default', several)
-    .option(...OPERATION)
-    .option('--producer', 'write, describe and create on the topics')
-    .option('--consumer', 'read and describe on the topics, and read on the groups')
-    .option('--idempotent', 'with --producer: idempotent write on the cluster')
-    .option('--force', 'remove without asking')
-    .action(async (options) => (await import('../kafka-tools/acls.ts')).runKafkaAcls(options))
-}
-
-function resourceOptions(command: Command): Command {
+export function resourceOptions(command: Command): Command {
   return command
     .option('--topic <name>', 'a topic, or * for all', several)
     .option('--group <id>', 'a group, or * for all', several)

@@ -1,17 +1,15 @@
 import { Command } from 'commander'
 import type { ConfigsOptions, EntityFlag } from '../configs/entity.ts'
 import { YES_OPTION } from '../confirm.ts'
-import { accessOptions } from '../connect.ts'
-import { several } from '../options.ts'
+import { accessOptions, BY_CONTROLLER } from '../connect.ts'
 import { outputOption } from '../output/format.ts'
-import { KAFKA_RELEASE } from './partitions.ts'
 
 type Actions = typeof import('../configs/run-configs.ts')
 
 /** Flag and help text. */
 type Flags = Readonly<Record<string, string>>
 
-const SETTING_ENTITIES: Flags = {
+export const SETTING_ENTITIES: Flags = {
   '--topic <name>': 'a topic',
   '--broker <id>': 'one broker',
   '--broker-defaults': 'all brokers that have no value of their own',
@@ -20,7 +18,7 @@ const SETTING_ENTITIES: Flags = {
   '--client-metrics <name>': 'a subscription to the metrics of clients',
 }
 
-const QUOTA_ENTITIES: Flags = {
+export const QUOTA_ENTITIES: Flags = {
   '--user <name>': 'a user',
   '--user-defaults': 'each user without a quota of its own',
   '--client <id>': 'a client id, alone or with a user',
@@ -29,15 +27,8 @@ const QUOTA_ENTITIES: Flags = {
   '--ip-defaults': 'each address without a quota of its own',
 }
 
-const ANY_ENTITY: Flags = {
-  '--entity-type <type>': 'topics, brokers, broker-loggers, groups, client-metrics, users, clients or ips',
-  '--entity-name <name>': 'the entity of that type',
-  '--entity-default': 'the default entity of that type',
-}
-
-const BY_CONTROLLER = ['--bootstrap-controller <host:port>', 'ask the controllers and not a broker'] as const
 const DRY_RUN = ['--dry-run', 'only check the change'] as const
-const ALL = ['--all', 'defaults and inherited values too'] as const
+export const ALL = ['--all', 'defaults and inherited values too'] as const
 
 /** `ottla configs describe|set|delete` */
 export function configsCommand(): Command {
@@ -114,23 +105,8 @@ Examples:
   )
 }
 
-/** Both with the flags and the output of Kafka's tool. */
-export function kafkaConfigs(): Command {
-  return entityOptions(new Command('kafka-configs'), { ...SETTING_ENTITIES, ...QUOTA_ENTITIES, ...ANY_ENTITY })
-    .version(KAFKA_RELEASE)
-    .description('Show and change settings, quotas and SCRAM credentials.')
-    .option(...BY_CONTROLLER)
-    .option('--describe', 'show the settings of an entity')
-    .option('--alter', 'change them')
-    .option(...ALL)
-    .option('--add-config <list>', 'NAME=VALUE,NAME=[VALUE,VALUE]')
-    .option('--add-config-file <file>', 'the same from a properties file')
-    .option('--delete-config <list>', 'NAME,NAME', several)
-    .action(async (options) => (await import('../kafka-tools/configs.ts')).runKafkaConfigs(options))
-}
-
 /** Types and names pair up by their order on the command line, which the parser does not keep by itself. */
-function entityOptions(command: Command, flags: Flags): Command {
+export function entityOptions(command: Command, flags: Flags): Command {
   const given: EntityFlag[] = []
   for (const [usage, text] of Object.entries(flags)) {
     const flag = usage.slice('--'.length).split(' ')[0]!

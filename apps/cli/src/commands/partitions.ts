@@ -4,7 +4,7 @@ import { accessOptions } from '../connect.ts'
 import { several, wholeNumber } from '../options.ts'
 import { outputOption } from '../output/format.ts'
 import type { ElectOptions } from '../partitions/run-elect.ts'
-import type { OwnReassignOptions, ReassignOptions } from '../partitions/run-reassign.ts'
+import type { OwnReassignOptions } from '../partitions/run-reassign.ts'
 import { UsageError } from '../report.ts'
 
 /** `ottla partitions reassign|elect`: with the flags of kafka-reassign-partitions and kafka-leader-election, and less to say. */
@@ -45,41 +45,9 @@ Examples:
   return partitions
 }
 
-/** The release of Apache Kafka whose tools these are like. */
-export const KAFKA_RELEASE = '4.3.1'
-
-/** The same under Kafka's names, which want everything said. */
-export function kafkaReassignPartitions(): Command {
-  return reassignOptions(accessOptions(new Command('kafka-reassign-partitions')))
-    .version(KAFKA_RELEASE)
-    .description(
-      "`ottla partitions reassign` as Kafka's own tool: one action, by JSON files. A link of this name to the program is the tool.",
-    )
-    .option('--generate', 'print a plan for the topics of a file, and where they are now')
-    .option('--topics-to-move-json-file <file>', 'for --generate: {"version":1,"topics":[{"topic":"a"}]}')
-    .action(async (options: ReassignOptions) =>
-      (await import('../partitions/run-reassign.ts')).reassignAsKafka(options),
-    )
-}
-
-export function kafkaLeaderElection(): Command {
-  return electOptions(accessOptions(new Command('kafka-leader-election')))
-    .version(KAFKA_RELEASE)
-    .description("`ottla partitions elect` as Kafka's own tool, also by a link of this name to the program.")
-    .option('--admin.config <file>', 'the old name of --command-config')
-    .action(async ({ 'admin.config': oldConfig, ...options }: ElectOptions & { 'admin.config'?: string }) => {
-      if (oldConfig !== undefined && options.commandConfig !== undefined) {
-        throw new UsageError('--admin.config is the old name of --command-config; give only one')
-      }
-      if (oldConfig !== undefined) process.stdout.write('--admin.config is an old name: use --command-config\n')
-      const access = oldConfig === undefined ? options : { ...options, commandConfig: oldConfig }
-      await (await import('../partitions/run-elect.ts')).electAsKafka(access)
-    })
-}
-
 const TIMEOUT_MS = 10_000
 
-function reassignOptions(command: Command): Command {
+export function reassignOptions(command: Command): Command {
   return command
     .option('--bootstrap-controller <host:port>', 'with --list: ask these controllers, and no broker')
     .option('--execute', 'begin the moves')
@@ -104,7 +72,7 @@ function reassignOptions(command: Command): Command {
     .option('--timeout <ms>', 'how long replicas may take to go to their folders', wholeNumber('--timeout'), TIMEOUT_MS)
 }
 
-function electOptions(command: Command): Command {
+export function electOptions(command: Command): Command {
   return command
     .option(
       '--election-type <type>',

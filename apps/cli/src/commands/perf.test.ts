@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, expect, it, vi } from 'vitest'
-import { runKafkaTool } from '../kafka-tool.ts'
+import { runTool } from '../kafka-tools/tool-list.ts'
 import { type CommandFixture, startCommandFixture } from '../testing/command-fixture.ts'
 
 let kafka: CommandFixture
@@ -17,7 +17,7 @@ async function tool(line: string): Promise<string> {
     out += text
     return true
   })
-  await runKafkaTool([...line.split(' '), '--bootstrap-server', kafka.bootstrap])?.finally(() => spy.mockRestore())
+  await runTool([...line.split(' '), '--bootstrap-server', kafka.bootstrap]).finally(() => spy.mockRestore())
   return out.replace(/[\d.]+(?= ms| \w+\/sec)|(?<== |\t)[\d.]+/g, 'n')
 }
 

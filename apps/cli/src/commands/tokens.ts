@@ -1,9 +1,8 @@
 import { Command } from 'commander'
 import { confirmOptions } from '../confirm.ts'
 import { accessOptions } from '../connect.ts'
-import { integer, several, wholeNumber } from '../options.ts'
+import { several, wholeNumber } from '../options.ts'
 import { outputOption } from '../output/format.ts'
-import { KAFKA_RELEASE } from './partitions.ts'
 
 const load = () => import('../security/run-tokens.ts')
 
@@ -40,25 +39,5 @@ export function tokensCommand(): Command {
 Examples:
   ottla tokens create --renewer scheduler --command-config ann.properties -o json
   ottla tokens expire --command-config ann.properties -- "$TOKEN_ID"`,
-  )
-}
-
-/** With the flags and the output of Kafka's tool. */
-export function kafkaDelegationTokens(): Command {
-  const command = accessOptions(new Command('kafka-delegation-tokens'))
-    .version(KAFKA_RELEASE)
-    .description('Create, renew, expire and describe delegation tokens.')
-    .option('--create', 'create a token')
-    .option('--renew', 'renew a token')
-    .option('--expire', 'expire a token')
-    .option('--describe', 'list tokens')
-    .option('--owner-principal <principal>', 'the owner', several)
-    .option('--renewer-principal <principal>', 'may renew the token', several)
-    .option('--hmac <base64>', 'the HMAC of the token')
-  for (const flag of ['--max-life-time-period', '--renew-time-period', '--expiry-time-period']) {
-    command.option(`${flag} <ms>`, '-1 for the default', integer(flag))
-  }
-  return command.action(async (options) =>
-    (await import('../kafka-tools/delegation-tokens.ts')).runKafkaDelegationTokens(options),
   )
 }

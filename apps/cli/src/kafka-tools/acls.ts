@@ -14,12 +14,18 @@ import {
   roleOperations,
   rulesOn,
 } from '@ottla/operations'
+import { Command, Option } from 'commander'
+import { OPERATION, resourceOptions } from '../commands/acls.ts'
+import { accessOptions, BY_CONTROLLER } from '../connect.ts'
+import { several } from '../options.ts'
 import { print } from '../output/print-text.ts'
 import { printable } from '../output/printable.ts'
 import { type QuorumAccess, withAnyAdmin } from '../quorum/quorum-access.ts'
 import { UsageError } from '../report.ts'
 import { requireResources } from '../security/required-resources.ts'
 import { askTerminal } from '../security/terminal-input.ts'
+import { commandTool } from './command-tool.ts'
+import { KAFKA_VERSION } from './tool-main.ts'
 
 type Switch = 'list' | 'add' | 'remove' | 'producer' | 'consumer' | 'idempotent' | 'force'
 type Repeated = 'principal' | 'allowPrincipal' | 'denyPrincipal' | 'allowHost' | 'denyHost' | 'operation'
@@ -39,8 +45,33 @@ interface ResourceRules {
 
 const PATTERN_TYPES = ['literal', 'prefixed', 'any', 'match'] as const
 
+export const main = commandTool(kafkaAcls, { suggestsHelp: true, failuresTo: 'stdout' })
+
+function kafkaAcls(): Command {
+  const patternType = new Option('--resource-pattern-type <type>', 'literal, prefixed, any or match')
+  return resourceOptions(accessOptions(new Command('kafka-acls')))
+    .version(KAFKA_VERSION)
+    .description('List, add and remove ACLs.')
+    .option(...BY_CONTROLLER)
+    .option('--list', 'list rules')
+    .option('--add', 'add rules')
+    .option('--remove', 'remove rules')
+    .addOption(patternType.default('literal'))
+    .option('--principal <principal>', 'list only the rules of this principal', several)
+    .option('--allow-principal <principal>', 'the principal that the rules allow', several)
+    .option('--deny-principal <principal>', 'the principal that the rules deny', several)
+    .option('--allow-host <address>', 'from where it is allowed; everywhere by default', several)
+    .option('--deny-host <address>', 'from where it is denied; everywhere by default', several)
+    .option(...OPERATION)
+    .option('--producer', 'write, describe and create on the topics')
+    .option('--consumer', 'read and describe on the topics, and read on the groups')
+    .option('--idempotent', 'with --producer: idempotent write on the cluster')
+    .option('--force', 'remove without asking')
+    .action(async (options) => runKafkaAcls(options))
+}
+
 /** kafka-acls: scripts read its standard output and its exit code, so both are Kafka's. */
-export function runKafkaAcls(options: KafkaAclsOptions): Promise<void> {
+function runKafkaAcls(options: KafkaAclsOptions): Promise<void> {
   const patternType = PATTERN_TYPES.find((type) => type === options.resourcePatternType.toLowerCase())
   if (patternType === undefined) throw new UsageError(`--resource-pattern-type takes ${PATTERN_TYPES.join(', ')}`)
   const mistake = mistakesIn(options).find(([isMade]) => isMade)

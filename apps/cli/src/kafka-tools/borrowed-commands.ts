@@ -17,12 +17,12 @@ function checkAddress(command: Command): void {
 }
 
 export async function storage(): Promise<ToolMain> {
-  return commandTool(named('kafka-storage', (await import('../commands/storage.ts')).storageCommand), 0)
+  return commandTool(named('kafka-storage', (await import('../commands/storage.ts')).storageCommand), { helpCode: 0 })
 }
 
 export async function metadataShell(): Promise<ToolMain> {
   const { metadataShellCommand } = await import('../commands/metadata-shell.ts')
-  return commandTool(metadataShellCommand, 1)
+  return commandTool(metadataShellCommand)
 }
 
 export async function dumpLog(): Promise<ToolMain> {
@@ -32,7 +32,7 @@ export async function dumpLog(): Promise<ToolMain> {
       .version(KAFKA_VERSION)
       .configureOutput({ writeOut: (text) => toStream(text) })
   const toStream = (text: string) => (text.startsWith(KAFKA_VERSION) ? process.stdout : process.stderr).write(text)
-  return commandTool(named('kafka-dump-log', build), 1)
+  return commandTool(named('kafka-dump-log', build))
 }
 
 export async function metadataQuorum(): Promise<ToolMain> {
@@ -46,7 +46,7 @@ export async function metadataQuorum(): Promise<ToolMain> {
       if (action.name() === 'describe' && !status && !replication)
         throw new UsageError('give --status or --replication')
     })
-  return commandTool(named('kafka-metadata-quorum', build), 0)
+  return commandTool(named('kafka-metadata-quorum', build), { helpCode: 0 })
 }
 
 export async function features(): Promise<ToolMain> {
@@ -61,10 +61,20 @@ export async function features(): Promise<ToolMain> {
     }
     return tool
   }
-  const main = commandTool(named('kafka-features', build), 0)
+  const main = commandTool(named('kafka-features', build), { helpCode: 0 })
   return (args) => {
     const [access, rest] = splitAccess(args)
     const isOffline = rest[0] === 'version-mapping' || rest[0] === 'feature-dependencies'
     return main([...rest, ...(isOffline ? [] : access)])
   }
+}
+
+export async function connectWorker(mode: 'standalone' | 'distributed'): Promise<ToolMain> {
+  const { kafkaConnectTool } = await import('../commands/connect.ts')
+  return commandTool(() => kafkaConnectTool(mode), { suggestsHelp: true, failureCode: 2 })
+}
+
+export async function mirrorMaker(): Promise<ToolMain> {
+  const { kafkaMirrorMaker } = await import('../commands/connect.ts')
+  return commandTool(kafkaMirrorMaker, { suggestsHelp: true, wrongUseCode: 255 })
 }

@@ -43,7 +43,7 @@ export const main = commandTool(() => {
     .addOption(new Option('--include-fenced-brokers', 'also brokers that are down').conflicts('bootstrapController'))
     .action(listEndpoints)
   return tool
-}, 1)
+})
 
 function accessIn({ bootstrapServer, bootstrapController, commandConfig, config }: Options) {
   if (bootstrapServer === undefined && bootstrapController === undefined) {

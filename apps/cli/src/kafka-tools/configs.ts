@@ -1,7 +1,8 @@
 import { readSettingsFile } from '@ottla/app-kit/settings-file'
 import { type Admin, type NewScramCredential, succeeded } from '@ottla/client'
 import { alterQuotas, type SettingChanges } from '@ottla/operations'
-import { UsageError } from '../report.ts'
+import { Command } from 'commander'
+import { ALL, entityOptions, QUOTA_ENTITIES, SETTING_ENTITIES } from '../commands/configs.ts'
 import {
   type ConfigsOptions,
   changeSettings,
@@ -12,7 +13,12 @@ import {
   resourceOf,
   withAdmin,
 } from '../configs/entity.ts'
+import { BY_CONTROLLER } from '../connect.ts'
+import { several } from '../options.ts'
+import { UsageError } from '../report.ts'
+import { commandTool } from './command-tool.ts'
 import { describeQuotaEntity, describeResources, singularOf } from './describe-configs.ts'
+import { KAFKA_VERSION } from './tool-main.ts'
 
 interface KafkaConfigsOptions extends ConfigsOptions {
   readonly describe?: boolean
@@ -26,8 +32,30 @@ type Mechanism = NewScramCredential['mechanism']
 
 const MECHANISMS: readonly string[] = ['SCRAM-SHA-256', 'SCRAM-SHA-512']
 
+const ANY_ENTITY = {
+  '--entity-type <type>': 'topics, brokers, broker-loggers, groups, client-metrics, users, clients or ips',
+  '--entity-name <name>': 'the entity of that type',
+  '--entity-default': 'the default entity of that type',
+}
+
+export const main = commandTool(kafkaConfigs, { suggestsHelp: true })
+
+function kafkaConfigs(): Command {
+  return entityOptions(new Command('kafka-configs'), { ...SETTING_ENTITIES, ...QUOTA_ENTITIES, ...ANY_ENTITY })
+    .version(KAFKA_VERSION)
+    .description('Show and change settings, quotas and SCRAM credentials.')
+    .option(...BY_CONTROLLER)
+    .option('--describe', 'show the settings of an entity')
+    .option('--alter', 'change them')
+    .option(...ALL)
+    .option('--add-config <list>', 'NAME=VALUE,NAME=[VALUE,VALUE]')
+    .option('--add-config-file <file>', 'the same from a properties file')
+    .option('--delete-config <list>', 'NAME,NAME', several)
+    .action(async (options) => runKafkaConfigs(options))
+}
+
 /** kafka-configs: scripts read its standard output and its exit code, so both are Kafka's. */
-export function runKafkaConfigs(options: KafkaConfigsOptions): Promise<void> {
+function runKafkaConfigs(options: KafkaConfigsOptions): Promise<void> {
   if (options.describe === options.alter) throw new UsageError('give exactly one of --describe and --alter')
   if (options.bootstrapServer === null && options.bootstrapController === undefined) {
     throw new UsageError('give --bootstrap-server or --bootstrap-controller')

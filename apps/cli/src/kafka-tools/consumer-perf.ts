@@ -1,15 +1,16 @@
 import { randomInt } from 'node:crypto'
 import { untilStopped } from '@ottla/app-kit/stop-signal'
 import { Command, Option } from 'commander'
-import { KAFKA_RELEASE } from '../commands/partitions.ts'
 import { topicPattern } from '../consume/read-plan.ts'
 import { several, wholeNumber } from '../options.ts'
 import { print } from '../output/print-text.ts'
 import { Progress } from '../output/progress.ts'
-import { UsageError } from '../user-errors.ts'
 import { consumeLoad } from '../perf/consume-load.ts'
+import { UsageError } from '../user-errors.ts'
+import { commandTool } from './command-tool.ts'
 import { dateText } from './date-text.ts'
-import { MEGABYTE, metricsText, withToolClient } from './perf-client.ts'
+import { MEGABYTE, metricsText, withPerfClient } from './perf-client.ts'
+import { KAFKA_VERSION } from './tool-main.ts'
 
 interface Flags {
   readonly bootstrapServer: string
@@ -34,12 +35,14 @@ interface Flags {
 const COLUMNS =
   'data.consumed.in.MB, MB.sec, data.consumed.in.nMsg, nMsg.sec, rebalance.time.ms, fetch.time.ms, fetch.MB.sec, fetch.nMsg.sec'
 
+export const main = commandTool(kafkaConsumerPerfTest, { suggestsHelp: true })
+
 /** Kafka's `kafka-consumer-perf-test`, with its flags and its columns. */
-export function kafkaConsumerPerfTest(): Command {
+function kafkaConsumerPerfTest(): Command {
   const count = (flag: string, text: string) => new Option(flag, text).argParser(wholeNumber(flag.split(' ')[0]!, 1))
   return new Command('kafka-consumer-perf-test')
-    .version(KAFKA_RELEASE, '--version')
-    .configureOutput({ writeOut: (text) => process[text.startsWith(KAFKA_RELEASE) ? 'stdout' : 'stderr'].write(text) })
+    .version(KAFKA_VERSION, '--version')
+    .configureOutput({ writeOut: (text) => process[text.startsWith(KAFKA_VERSION) ? 'stdout' : 'stderr'].write(text) })
     .description('Read records as a member of a group, and measure the throughput.')
     .requiredOption('--bootstrap-server <host:port>', 'brokers to connect to')
     .addOption(new Option('--topic <topic>', 'the topic').conflicts('include'))
@@ -79,7 +82,7 @@ async function run(flags: Flags): Promise<void> {
   if (flags.messages !== undefined) print('--messages is an old name: use --num-records')
   if (flags['consumer.config'] !== undefined) print('--consumer.config is an old name: use --command-config')
   if (!flags.hideHeader) print(`${showDetailedStats ? 'time, threadId' : 'start.time, end.time'}, ${COLUMNS}`)
-  await withToolClient(settingsOf(flags), async (client, settings) => {
+  await withPerfClient(settingsOf(flags), async (client, settings) => {
     if (flags.printMetrics) client.metrics()
     const progress = new Progress()
     let joiningMs = 0

@@ -1,8 +1,12 @@
 import type { Admin, DelegationToken } from '@ottla/client'
 import { parseTypedPrincipal } from '@ottla/operations'
-import { type ClusterAccess, withClient } from '../connect.ts'
+import { Command } from 'commander'
+import { accessOptions, type ClusterAccess, withClient } from '../connect.ts'
+import { integer, several } from '../options.ts'
 import { printable } from '../output/printable.ts'
 import { UsageError } from '../report.ts'
+import { commandTool } from './command-tool.ts'
+import { KAFKA_VERSION } from './tool-main.ts'
 
 const ACTIONS = { create, renew, expire, describe }
 
@@ -20,8 +24,27 @@ type Work = (tokens: Admin['delegationTokens']) => Promise<void>
 const TITLES = ['TOKENID', 'HMAC', 'OWNER', 'REQUESTER', 'RENEWERS', 'ISSUEDATE', 'EXPIRYDATE', 'MAXDATE']
 const WIDTHS = [15, 30, 15, 15, 25, 15, 15, 15]
 
+export const main = commandTool(kafkaDelegationTokens, { suggestsHelp: true })
+
+function kafkaDelegationTokens(): Command {
+  const command = accessOptions(new Command('kafka-delegation-tokens'))
+    .version(KAFKA_VERSION)
+    .description('Create, renew, expire and describe delegation tokens.')
+    .option('--create', 'create a token')
+    .option('--renew', 'renew a token')
+    .option('--expire', 'expire a token')
+    .option('--describe', 'list tokens')
+    .option('--owner-principal <principal>', 'the owner', several)
+    .option('--renewer-principal <principal>', 'may renew the token', several)
+    .option('--hmac <base64>', 'the HMAC of the token')
+  for (const flag of ['--max-life-time-period', '--renew-time-period', '--expiry-time-period']) {
+    command.option(`${flag} <ms>`, '-1 for the default', integer(flag))
+  }
+  return command.action(async (options) => runKafkaDelegationTokens(options))
+}
+
 /** kafka-delegation-tokens: scripts read its standard output and its exit code, so both are Kafka's. */
-export function runKafkaDelegationTokens(options: KafkaTokenOptions): Promise<void> {
+function runKafkaDelegationTokens(options: KafkaTokenOptions): Promise<void> {
   const [action, other] = (Object.keys(ACTIONS) as (keyof typeof ACTIONS)[]).filter((name) => options[name])
   if (action === undefined || other !== undefined) {
     throw new UsageError('give exactly one of --create, --renew, --expire and --describe')

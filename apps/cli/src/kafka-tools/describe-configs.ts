@@ -1,7 +1,7 @@
 import { type Admin, type ConfigSetting, type ConfigSource, succeeded } from '@ottla/client'
 import { describeSettings, quotaEntityText, resourceNames } from '@ottla/operations'
-import { print } from '../output/print-text.ts'
 import { type ConfigsOptions, checkResource, type EntityPart, quotaEntityOf, resourceOf } from '../configs/entity.ts'
+import { print } from '../output/print-text.ts'
 
 /** The lines of `kafka-configs --describe`. */
 

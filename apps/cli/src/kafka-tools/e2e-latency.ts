@@ -2,10 +2,11 @@ import { untilStopped } from '@ottla/app-kit/stop-signal'
 import { Command, Option } from 'commander'
 import { wholeNumber } from '../options.ts'
 import { print } from '../output/print-text.ts'
-import { UsageError } from '../user-errors.ts'
 import { randomLetters } from '../perf/payloads.ts'
 import { measureRoundTrips } from '../perf/round-trips.ts'
-import { withToolClient } from './perf-client.ts'
+import { UsageError } from '../user-errors.ts'
+import { commandTool } from './command-tool.ts'
+import { withPerfClient } from './perf-client.ts'
 
 interface Flags {
   readonly bootstrapServer?: string | undefined
@@ -22,8 +23,10 @@ interface Flags {
 
 const REPORTED_EVERY = 1_000
 
+export const main = commandTool(kafkaEndToEndLatency, { suggestsHelp: true })
+
 /** Kafka's `kafka-e2e-latency`, with its flags, its older positional form and its lines. */
-export function kafkaEndToEndLatency(): Command {
+function kafkaEndToEndLatency(): Command {
   const size = (flag: string, text: string) => new Option(flag, text).argParser(wholeNumber(flag.split(' ')[0]!))
   return new Command('kafka-e2e-latency')
     .configureOutput({ writeOut: (text) => process.stderr.write(text) })
@@ -62,7 +65,7 @@ async function run(flags: Flags): Promise<void> {
   const onTrip = (index: number, ms: number) => {
     if (index % REPORTED_EVERY === 0) print(`${index}\t${ms.toFixed(6)}`)
   }
-  await withToolClient(settings, async (client, { producer }) => {
+  await withPerfClient(settings, async (client, { producer }) => {
     const latencies = await untilStopped((stop) =>
       measureRoundTrips(client, { topic, records, nextRecord, producer, stop, onTrip }),
     )

@@ -20,7 +20,7 @@ export async function installKafkaNames(
   program: string,
   { force = false, output }: { force?: boolean; output?: OutputFormat },
 ): Promise<void> {
-  const tools = await availableTools()
+  const tools = availableTools()
   const isWindows = process.platform === 'win32'
   const names = tools.flatMap((name) => (isWindows ? [`${name}.bat`] : [name, `${name}.sh`]))
   try {

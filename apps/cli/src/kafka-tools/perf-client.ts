@@ -4,7 +4,7 @@ import { withClient } from '../connect.ts'
 import { tell } from '../output/status-line.ts'
 import { UsageError } from '../user-errors.ts'
 
-export interface ToolSettings {
+export interface PerfSettings {
   readonly bootstrapServer: string | undefined
   readonly file: string | undefined
   readonly properties?: readonly string[] | undefined
@@ -15,8 +15,8 @@ export interface ToolSettings {
 }
 
 /** Runs `work` with a client, and with the settings for its producers and consumers that a file and `name=value` flags give. */
-export function withToolClient<T>(
-  { bootstrapServer, file, properties = [], defaults, overrides = {} }: ToolSettings,
+export function withPerfClient<T>(
+  { bootstrapServer, file, properties = [], defaults, overrides = {} }: PerfSettings,
   work: (client: Client, settings: ReturnType<typeof settingsByOwner>) => Promise<T>,
 ): Promise<T> {
   const pairs = properties.map((text) => {

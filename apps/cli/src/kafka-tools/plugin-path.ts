@@ -36,7 +36,7 @@ export const main = commandTool(() => {
     .option('--keep-not-found', 'has no effect')
     .action(syncManifests)
   return tool
-}, 1)
+})
 
 async function list(places: Places): Promise<void> {
   const found = await search(places)

@@ -5,11 +5,13 @@ import { readTextFile } from '@ottla/app-kit/text-file'
 import { Command, Option } from 'commander'
 import { wholeNumber } from '../options.ts'
 import { print } from '../output/print-text.ts'
-import { InputError, UsageError } from '../user-errors.ts'
 import { Latencies } from '../perf/latencies.ts'
 import { type Payloads, randomLetters } from '../perf/payloads.ts'
 import { produceLoad, type WrittenSlice } from '../perf/produce-load.ts'
-import { MEGABYTE, metricsText, withToolClient } from './perf-client.ts'
+import { InputError, UsageError } from '../user-errors.ts'
+import { commandTool } from './command-tool.ts'
+import { MEGABYTE, metricsText, withPerfClient } from './perf-client.ts'
+import type { ToolMain } from './tool-main.ts'
 
 interface Flags {
   readonly bootstrapServer?: string
@@ -33,8 +35,14 @@ interface Flags {
 
 const TRANSACTION_MS = 3_000
 
+const runCommand = commandTool(kafkaProducerPerfTest, { suggestsHelp: true })
+
+/** Unlike Kafka's other tools, it prints its help and succeeds if it has no arguments. */
+export const main: ToolMain = async (args) =>
+  args.length === 0 ? kafkaProducerPerfTest().outputHelp() : runCommand(args)
+
 /** Kafka's `kafka-producer-perf-test`, with its flags and its lines. */
-export function kafkaProducerPerfTest(): Command {
+function kafkaProducerPerfTest(): Command {
   const count = (flag: string, text: string, minimum = 1) =>
     new Option(flag, text).argParser(wholeNumber(flag.split(' ')[0]!, minimum))
   return new Command('kafka-producer-perf-test')
@@ -83,7 +91,7 @@ async function run(flags: Flags): Promise<void> {
     },
     overrides: transactionalId === undefined ? {} : { 'transactional.id': transactionalId },
   }
-  await withToolClient(settings, async (client, { client: connection, producer: config }) => {
+  await withPerfClient(settings, async (client, { client: connection, producer: config }) => {
     // The first call begins the measuring.
     if (flags.printMetrics) client.metrics()
     if (warmupRecords > 0)

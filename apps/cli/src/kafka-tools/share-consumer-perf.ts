@@ -1,11 +1,11 @@
 import type { Client, SettingsByOwner } from '@ottla/client'
 import { print } from '../output/print-text.ts'
-import { dateText } from './date-text.ts'
-import { MEGABYTE, metricsText } from './perf-client.ts'
 import { UsageError } from '../report.ts'
 import { mergedSettings, untilSignal } from './console-settings.ts'
+import { dateText } from './date-text.ts'
 import { flagTool } from './flag-tool.ts'
 import type { Flags } from './flags.ts'
+import { MEGABYTE, metricsText } from './perf-client.ts'
 import { ACCESS_FLAGS, serversOf, withToolClient } from './tool-client.ts'
 
 const HEADER = 'start.time, end.time, data.consumed.in.MB, MB.sec, nMsg.sec, data.consumed.in.nMsg, fetch.time.ms'

@@ -4,7 +4,7 @@ import type { ToolMain } from './tool-main.ts'
 export interface ListedTool {
   /** For the reference page: what is covered, or why the tool is missing. */
   readonly note: string
-  /** Absent for the tools of `kafka-tool.ts`, and for those that the program does not have. */
+  /** Absent for a tool that the program does not have. */
   readonly load?: () => Promise<ToolMain>
 }
 
@@ -14,8 +14,17 @@ const borrowed = () => import('./borrowed-commands.ts')
 
 /** All 43 of Apache Kafka 4.3.1. A run loads only the one that it needs. */
 export const toolList: ReadonlyMap<string, ListedTool> = new Map<string, ListedTool>([
-  ['connect-distributed', { note: 'Runs a distributed Connect worker. Connectors are JavaScript modules, not jars.' }],
-  ['connect-mirror-maker', { note: 'Runs MirrorMaker 2 from its properties file.' }],
+  [
+    'connect-distributed',
+    {
+      note: 'Runs a distributed Connect worker. Connectors are JavaScript modules, not jars.',
+      load: async () => (await borrowed()).connectWorker('distributed'),
+    },
+  ],
+  [
+    'connect-mirror-maker',
+    { note: 'Runs MirrorMaker 2 from its properties file.', load: async () => (await borrowed()).mirrorMaker() },
+  ],
   [
     'connect-plugin-path',
     {
@@ -23,12 +32,24 @@ export const toolList: ReadonlyMap<string, ListedTool> = new Map<string, ListedT
       load: mainOf(() => import('./plugin-path.ts')),
     },
   ],
-  ['connect-standalone', { note: 'Runs a standalone Connect worker. Connectors are JavaScript modules, not jars.' }],
-  ['kafka-acls', { note: 'Adds, removes and lists ACLs.' }],
+  [
+    'connect-standalone',
+    {
+      note: 'Runs a standalone Connect worker. Connectors are JavaScript modules, not jars.',
+      load: async () => (await borrowed()).connectWorker('standalone'),
+    },
+  ],
+  ['kafka-acls', { note: 'Adds, removes and lists ACLs.', load: mainOf(() => import('./acls.ts')) }],
   ['kafka-broker-api-versions', { note: ALL, load: mainOf(() => import('./broker-api-versions.ts')) }],
   ['kafka-client-metrics', { note: ALL, load: mainOf(() => import('./client-metrics.ts')) }],
   ['kafka-cluster', { note: 'All commands and flags.', load: mainOf(() => import('./cluster.ts')) }],
-  ['kafka-configs', { note: 'Describes and alters settings, quotas and SCRAM credentials.' }],
+  [
+    'kafka-configs',
+    {
+      note: 'Describes and alters settings, quotas and SCRAM credentials.',
+      load: mainOf(() => import('./configs.ts')),
+    },
+  ],
   [
     'kafka-console-consumer',
     {
@@ -59,9 +80,15 @@ export const toolList: ReadonlyMap<string, ListedTool> = new Map<string, ListedT
   ],
   [
     'kafka-consumer-perf-test',
-    { note: 'All flags. `--socket-buffer-size` has no effect, and `--print-metrics` has fewer metrics than Java.' },
+    {
+      note: 'All flags. `--socket-buffer-size` has no effect, and `--print-metrics` has fewer metrics than Java.',
+      load: mainOf(() => import('./consumer-perf.ts')),
+    },
   ],
-  ['kafka-delegation-tokens', { note: 'Creates, renews, expires and describes tokens.' }],
+  [
+    'kafka-delegation-tokens',
+    { note: 'Creates, renews, expires and describes tokens.', load: mainOf(() => import('./delegation-tokens.ts')) },
+  ],
   ['kafka-delete-records', { note: ALL, load: mainOf(() => import('./delete-records.ts')) }],
   [
     'kafka-dump-log',
@@ -70,7 +97,10 @@ export const toolList: ReadonlyMap<string, ListedTool> = new Map<string, ListedT
       load: async () => (await borrowed()).dumpLog(),
     },
   ],
-  ['kafka-e2e-latency', { note: 'All flags, and the old positional form.' }],
+  [
+    'kafka-e2e-latency',
+    { note: 'All flags, and the old positional form.', load: mainOf(() => import('./e2e-latency.ts')) },
+  ],
   ['kafka-features', { note: 'All commands and flags.', load: async () => (await borrowed()).features() }],
   ['kafka-get-offsets', { note: ALL, load: mainOf(() => import('./get-offsets.ts')) }],
   ['kafka-groups', { note: ALL, load: mainOf(() => import('./groups.ts')) }],
@@ -81,7 +111,13 @@ export const toolList: ReadonlyMap<string, ListedTool> = new Map<string, ListedT
       load: mainOf(() => import('./jmx.ts')),
     },
   ],
-  ['kafka-leader-election', { note: 'Runs preferred and unclean elections.' }],
+  [
+    'kafka-leader-election',
+    {
+      note: 'Runs preferred and unclean elections.',
+      load: async () => (await import('./partitions.ts')).leaderElection,
+    },
+  ],
   ['kafka-log-dirs', { note: ALL, load: mainOf(() => import('./log-dirs.ts')) }],
   ['kafka-metadata-quorum', { note: 'All commands and flags.', load: async () => (await borrowed()).metadataQuorum() }],
   [
@@ -91,8 +127,20 @@ export const toolList: ReadonlyMap<string, ListedTool> = new Map<string, ListedT
       load: async () => (await borrowed()).metadataShell(),
     },
   ],
-  ['kafka-producer-perf-test', { note: 'All flags. `--print-metrics` has fewer metrics than Java.' }],
-  ['kafka-reassign-partitions', { note: 'Generates, executes, verifies, lists and cancels moves.' }],
+  [
+    'kafka-producer-perf-test',
+    {
+      note: 'All flags. `--print-metrics` has fewer metrics than Java.',
+      load: mainOf(() => import('./producer-perf.ts')),
+    },
+  ],
+  [
+    'kafka-reassign-partitions',
+    {
+      note: 'Generates, executes, verifies, lists and cancels moves.',
+      load: async () => (await import('./partitions.ts')).reassignPartitions,
+    },
+  ],
   [
     'kafka-replica-verification',
     {
@@ -150,19 +198,14 @@ export const toolList: ReadonlyMap<string, ListedTool> = new Map<string, ListedT
 export async function runTool([name = '', ...args]: readonly string[]): Promise<boolean> {
   const tool = toolList.get(name.replace(/\.sh$/, ''))
   if (tool === undefined) return false
-  const running =
-    tool.load?.().then((main) => main(args)) ??
-    (await import('../kafka-tool.ts')).runKafkaTool([name.replace(/\.sh$/, ''), ...args])
-  if (running === undefined) {
+  if (tool.load === undefined) {
     process.stderr.write(`ottla: ${name} is not available. ${tool.note}\n`)
     process.exitCode = 1
-  }
-  await running
+  } else await (await tool.load())(args)
   return true
 }
 
 /** The names of the tools that the program has. */
-export async function availableTools(): Promise<string[]> {
-  const { hasKafkaTool } = await import('../kafka-tool.ts')
-  return [...toolList].filter(([name, { load }]) => load !== undefined || hasKafkaTool(name)).map(([name]) => name)
+export function availableTools(): string[] {
+  return [...toolList].filter(([, { load }]) => load !== undefined).map(([name]) => name)
 }

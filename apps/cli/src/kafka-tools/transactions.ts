@@ -24,7 +24,7 @@ const run = commandTool(() => {
     }
     action.setOptionValue('print', printTable)
   })
-}, 1)
+})
 
 export const main: ToolMain = (args) => {
   const [access, rest] = splitAccess(args)

@@ -35,7 +35,7 @@ function verifiable(kind: 'producer' | 'consumer', addOptions: (tool: Command) =
           new Option(`--${kind}.config <file>`, 'the former name of --command-config').conflicts('commandConfig'),
         ),
     )
-  return (args) => (args.length === 0 ? commandTool(build, 0)(['--help']) : commandTool(build, 1)(args))
+  return (args) => (args.length === 0 ? commandTool(build, { helpCode: 0 })(['--help']) : commandTool(build)(args))
 }
 
 function accessIn(options: Options, kind: string, own: Readonly<Record<string, unknown>>): ToolAccess {

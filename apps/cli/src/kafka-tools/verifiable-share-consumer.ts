@@ -20,27 +20,25 @@ interface Options {
 }
 
 /** `kafka-verifiable-share-consumer` prints each event as a line of JSON, for system tests. */
-export const main = commandTool(
-  () =>
-    new Command('kafka-verifiable-share-consumer')
-      .description('Run a share consumer that prints each event as a line of JSON.')
-      .requiredOption('--bootstrap-server <host:port>', 'the brokers to connect to')
-      .requiredOption('--topic <topic>', 'the topic')
-      .requiredOption('--group-id <group>', 'the share group')
-      .option('--max-messages <count>', 'exit after this many records', integer('--max-messages'), -1)
-      .option('--verbose', 'print each record')
-      .addOption(
-        new Option('--acknowledgement-mode <mode>', 'sync waits for the acknowledgements of each poll')
-          .choices(['auto', 'async', 'sync'])
-          .default('auto'),
-      )
-      .option('--offset-reset-strategy <strategy>', "set the group's share.auto.offset.reset: earliest or latest")
-      .option('--command-config <file>', 'settings of the consumer')
-      .action((options: Options) => {
-        const access = { servers: options.bootstrapServer, settings: fileSettings(options.commandConfig) }
-        return untilSignal((stop) => withToolClient(access, (client, sorted) => consume(client, sorted, options, stop)))
-      }),
-  1,
+export const main = commandTool(() =>
+  new Command('kafka-verifiable-share-consumer')
+    .description('Run a share consumer that prints each event as a line of JSON.')
+    .requiredOption('--bootstrap-server <host:port>', 'the brokers to connect to')
+    .requiredOption('--topic <topic>', 'the topic')
+    .requiredOption('--group-id <group>', 'the share group')
+    .option('--max-messages <count>', 'exit after this many records', integer('--max-messages'), -1)
+    .option('--verbose', 'print each record')
+    .addOption(
+      new Option('--acknowledgement-mode <mode>', 'sync waits for the acknowledgements of each poll')
+        .choices(['auto', 'async', 'sync'])
+        .default('auto'),
+    )
+    .option('--offset-reset-strategy <strategy>', "set the group's share.auto.offset.reset: earliest or latest")
+    .option('--command-config <file>', 'settings of the consumer')
+    .action((options: Options) => {
+      const access = { servers: options.bootstrapServer, settings: fileSettings(options.commandConfig) }
+      return untilSignal((stop) => withToolClient(access, (client, sorted) => consume(client, sorted, options, stop)))
+    }),
 )
 
 async function consume(client: Client, sorted: SettingsByOwner, options: Options, stop: AbortSignal): Promise<void> {

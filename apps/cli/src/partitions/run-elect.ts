@@ -15,17 +15,6 @@ export interface ElectOptions extends ClusterAccess {
   readonly output?: OutputFormat
 }
 
-/** As kafka-leader-election does it: what is to be elected has to be said. */
-export async function electAsKafka(options: ElectOptions): Promise<void> {
-  const { electionType, bootstrapServer, topic, allTopicPartitions, pathToJsonFile } = options
-  if (electionType === undefined) throw new UsageError('--election-type is missing')
-  if (bootstrapServer === null) throw new UsageError('--bootstrap-server is missing')
-  if ([topic, allTopicPartitions, pathToJsonFile].every((scope) => scope === undefined)) {
-    throw new UsageError('give one of --topic, --all-topic-partitions and --path-to-json-file')
-  }
-  await elect(options)
-}
-
 /** `ottla partitions elect`: the preferred leaders of all partitions, where nothing else is said. */
 export async function elect(options: ElectOptions): Promise<void> {
   const { electionType = 'preferred', topic, partition, allTopicPartitions, pathToJsonFile } = options
