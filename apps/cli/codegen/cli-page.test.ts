@@ -1,6 +1,6 @@
 import { Command } from 'commander'
 import { expect, it } from 'vitest'
-import { program } from '../src/program.ts'
+import { program } from '../src/program/all-commands.ts'
 import { cliPage } from './cli-page.ts'
 
 it('has a section for every command that does something', () => {

@@ -1,6 +1,6 @@
 import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { program } from '../src/program.ts'
+import { program } from '../src/program/all-commands.ts'
 import { cliPage } from './cli-page.ts'
 import { connectPage, mirrorPage } from './connect-page.ts'
 import { toolsPage } from './tools-page.ts'

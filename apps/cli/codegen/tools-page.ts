@@ -1,5 +1,5 @@
+import { KAFKA_VERSION } from '../src/kafka-tools/runner/tool-main.ts'
 import { toolList } from '../src/kafka-tools/tool-list.ts'
-import { KAFKA_VERSION } from '../src/kafka-tools/tool-main.ts'
 
 /** docs/reference/kafka-tools.md */
 export function toolsPage(): string {

@@ -1,6 +1,6 @@
 import { loadBrokerConfig } from 'ottla-broker/broker-config'
 import { runBroker, type StartOptions } from 'ottla-broker/run-broker'
-import { parseBrokerArguments } from './broker-arguments.ts'
+import { parseBrokerArguments } from './companions/broker-arguments.ts'
 import { Companions } from './companions/companions.ts'
 
 export type { StartOptions }

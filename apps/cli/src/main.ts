@@ -1,5 +1,5 @@
-import { rootCommandFor } from './root-command.ts'
-import { runProgram } from './run-program.ts'
+import { rootCommandFor } from './program/load-command.ts'
+import { runProgram } from './program/run-program.ts'
 
 /** The commands of `ottla`. `broker start` and the commands of `quick-main.ts` are bundles of their own. */
 export function main(args: readonly string[]): Promise<void> {

@@ -1,10 +1,10 @@
-import { rootCommand } from './bare-root.ts'
 import { apiVersionsCommand } from './commands/api-versions.ts'
 import { clusterCommand } from './commands/cluster.ts'
 import { groupsCommand } from './commands/groups.ts'
 import { logDirsCommand } from './commands/log-dirs.ts'
 import { topicsCommand } from './commands/topics.ts'
-import { runProgram } from './run-program.ts'
+import { rootCommand } from './program/root-command.ts'
+import { runProgram } from './program/run-program.ts'
 
 /**
  * The commands that users run most and that end at once; `bin/ottla.js` has their names. In the large bundle they share

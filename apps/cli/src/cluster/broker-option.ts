@@ -1,7 +1,7 @@
 import type { Client } from '@ottla/client'
 import { Option } from 'commander'
-import { wholeNumber } from '../options.ts'
-import { UsageError } from '../user-errors.ts'
+import { UsageError } from '../errors/user-errors.ts'
+import { wholeNumber } from '../flags/value-parsers.ts'
 
 export function brokerOption(): Option {
   return new Option('--broker <id>', 'only this broker; may be given several times').argParser(

@@ -1,12 +1,12 @@
 import { exitCode } from '@ottla/app-kit/exit-code'
 import { unhealthyPartitions } from '@ottla/operations'
-import { type ConfirmOptions, isConfirmed } from '../confirm.ts'
-import { type ClusterAccess, withClient } from '../connect.ts'
+import { type ClusterAccess, withClient } from '../connection/cluster-access.ts'
+import { InputError } from '../errors/user-errors.ts'
 import { counted } from '../output/amounts.ts'
 import { type OutputFormat, printData, printRows, tableOf } from '../output/format.ts'
 import { printable } from '../output/printable.ts'
 import { tell } from '../output/status-line.ts'
-import { InputError } from '../user-errors.ts'
+import { type ConfirmOptions, isConfirmed } from '../prompts/confirm.ts'
 
 export interface ClusterOptions extends ClusterAccess {
   readonly output: OutputFormat

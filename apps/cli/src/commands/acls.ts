@@ -1,8 +1,8 @@
 import { Command } from 'commander'
-import { confirmOptions } from '../confirm.ts'
-import { accessOptions, BY_CONTROLLER } from '../connect.ts'
-import { several } from '../options.ts'
+import { accessOptions, BY_CONTROLLER } from '../connection/cluster-access.ts'
+import { several } from '../flags/value-parsers.ts'
 import { outputOption } from '../output/format.ts'
+import { confirmOptions } from '../prompts/confirm.ts'
 import type { AclsOptions } from '../security/run-acls.ts'
 
 type Actions = typeof import('../security/run-acls.ts')

@@ -5,10 +5,10 @@ import { apisByKey } from '@ottla/protocol'
 import { apiVersionsApi } from '@ottla/protocol/messages'
 import { Command } from 'commander'
 import { brokerOption, chosenBrokers } from '../cluster/broker-option.ts'
-import { accessOptions, type ClusterAccess, withClient } from '../connect.ts'
+import { accessOptions, type ClusterAccess, withClient } from '../connection/cluster-access.ts'
+import { explain } from '../errors/report.ts'
 import { type OutputFormat, outputOption, printRows } from '../output/format.ts'
 import { tell } from '../output/status-line.ts'
-import { explain } from '../report.ts'
 
 interface ApiVersionsOptions extends ClusterAccess {
   readonly broker?: readonly number[]

@@ -1,6 +1,6 @@
 import { runScript } from '@ottla/app-kit/cached-script'
 import { Command } from 'commander'
-import { several } from '../options.ts'
+import { several } from '../flags/value-parsers.ts'
 
 /** `ottla broker start`: here for its help; the launcher goes straight to the broker's own bundle. */
 export function brokerCommand(): Command {

@@ -1,9 +1,9 @@
 import { Command } from 'commander'
 import { checkHealth, describeCluster, unregisterBroker } from '../cluster/run-cluster.ts'
-import { confirmOptions } from '../confirm.ts'
-import { accessOptions } from '../connect.ts'
-import { wholeNumber } from '../options.ts'
+import { accessOptions } from '../connection/cluster-access.ts'
+import { wholeNumber } from '../flags/value-parsers.ts'
 import { outputOption } from '../output/format.ts'
+import { confirmOptions } from '../prompts/confirm.ts'
 
 /** `ottla cluster describe|health|unregister` */
 export function clusterCommand(): Command {

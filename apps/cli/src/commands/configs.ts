@@ -1,8 +1,8 @@
 import { Command } from 'commander'
 import type { ConfigsOptions, EntityFlag } from '../configs/entity.ts'
-import { YES_OPTION } from '../confirm.ts'
-import { accessOptions, BY_CONTROLLER } from '../connect.ts'
+import { accessOptions, BY_CONTROLLER } from '../connection/cluster-access.ts'
 import { outputOption } from '../output/format.ts'
+import { YES_OPTION } from '../prompts/confirm.ts'
 
 type Actions = typeof import('../configs/run-configs.ts')
 

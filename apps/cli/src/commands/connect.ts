@@ -1,12 +1,12 @@
 import { Command, Option } from 'commander'
 import type { WorkerArguments } from 'ottla-connect/run-connect-worker'
 import type { MirrorArguments } from 'ottla-connect/run-mirror-maker'
-import { askingFirst, confirmOptions } from '../confirm.ts'
-import { accessOptions } from '../connect.ts'
 import type { ConnectAccess } from '../connect-worker/connect-api.ts'
 import * as manage from '../connect-worker/manage-connectors.ts'
 import { newConnector } from '../connect-worker/scaffold/new-connector.ts'
+import { accessOptions } from '../connection/cluster-access.ts'
 import { outputOption } from '../output/format.ts'
+import { askingFirst, confirmOptions } from '../prompts/confirm.ts'
 
 /** `ottla connect`: runs a worker, or manages the connectors of any worker. */
 export function connectCommand(): Command {

@@ -4,8 +4,8 @@ import { readSettingsFile } from '@ottla/app-kit/settings-file'
 import { untilStopped } from '@ottla/app-kit/stop-signal'
 import { Command } from 'commander'
 import { addConsoleFlags, type ConsoleFlags } from 'ottla-console/console-flags'
-import { accessOptions, type ClusterAccess, LOCAL_BROKER } from '../connect.ts'
-import { UsageError } from '../user-errors.ts'
+import { accessOptions, type ClusterAccess, LOCAL_BROKER } from '../connection/cluster-access.ts'
+import { UsageError } from '../errors/user-errors.ts'
 
 type ConsoleCommandOptions = ClusterAccess & ConsoleFlags & { readonly listen: string }
 

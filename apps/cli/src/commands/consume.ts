@@ -1,11 +1,11 @@
 import { primitiveTypes } from '@ottla/record-io'
 import { Command, Option } from 'commander'
-import { accessOptions } from '../connect.ts'
+import { accessOptions } from '../connection/cluster-access.ts'
 import { readOptions } from '../consume/read-options.ts'
 import { recordFormats } from '../consume/record-text.ts'
 import { runConsume } from '../consume/run-consume.ts'
-import { ofTopics, TOPIC_OPTION } from '../named-topic.ts'
-import { wholeNumber } from '../options.ts'
+import { ofTopics, TOPIC_OPTION } from '../flags/topic-argument.ts'
+import { wholeNumber } from '../flags/value-parsers.ts'
 
 /** `ottla consume TOPIC...`: records of all partitions, or of some, alone or in a group. */
 export function consumeCommand(): Command {

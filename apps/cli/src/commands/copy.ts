@@ -1,5 +1,5 @@
 import { Command, Option } from 'commander'
-import { accessOptions } from '../connect.ts'
+import { accessOptions } from '../connection/cluster-access.ts'
 import { readOptions } from '../consume/read-options.ts'
 import { runCopy } from '../copy/run-copy.ts'
 import { outputOption } from '../output/format.ts'

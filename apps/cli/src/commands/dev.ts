@@ -1,10 +1,10 @@
 import { Command } from 'commander'
-import { askingFirst, type ConfirmOptions, confirmOptions } from '../confirm.ts'
 import { BROKERS_MAX } from '../dev/dev-cluster.ts'
 import type { DevOptions, DownOptions, UpOptions } from '../dev/run-dev.ts'
-import { wholeNumber } from '../options.ts'
+import { UsageError } from '../errors/report.ts'
+import { wholeNumber } from '../flags/value-parsers.ts'
 import { type OutputFormat, outputOption } from '../output/format.ts'
-import { UsageError } from '../report.ts'
+import { askingFirst, type ConfirmOptions, confirmOptions } from '../prompts/confirm.ts'
 
 /** `ottla dev up|down|status`: a cluster on a laptop. What runs it is loaded only then. */
 export function devCommand(): Command {

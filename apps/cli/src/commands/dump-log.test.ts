@@ -1,6 +1,6 @@
 import { fileURLToPath } from 'node:url'
 import { afterEach, describe, expect, it, vi } from 'vitest'
-import { explain } from '../report.ts'
+import { explain } from '../errors/report.ts'
 import { dumpLogCommand } from './dump-log.ts'
 
 const data = fileURLToPath(new URL('../../../../packages/log-tools/testdata/dump-log/', import.meta.url))

@@ -1,7 +1,7 @@
 import { Command, Option } from 'commander'
 import { type DumpFlags, MAX_BYTES_UNLIMITED, STRING_DECODER } from '../dump-log/dump-flags.ts'
-import { wholeNumber } from '../options.ts'
-import { UsageError } from '../report.ts'
+import { UsageError } from '../errors/report.ts'
+import { wholeNumber } from '../flags/value-parsers.ts'
 
 /** `ottla dump-log`: what stands in the files of a data folder. Flags and text are those of kafka-dump-log. */
 export function dumpLogCommand(): Command {

@@ -1,5 +1,5 @@
 import { Command } from 'commander'
-import { accessOptions } from '../connect.ts'
+import { accessOptions } from '../connection/cluster-access.ts'
 import { readOptions } from '../consume/read-options.ts'
 import { fileFormatOption } from '../export/file-format.ts'
 import { runExport } from '../export/run-export.ts'

@@ -1,7 +1,7 @@
 import { type DiskBroker, startDiskBroker } from '@ottla/broker/testing'
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
-import { program } from '../program.ts'
-import { UsageError } from '../report.ts'
+import { UsageError } from '../errors/report.ts'
+import { program } from '../program/all-commands.ts'
 
 let disk: DiskBroker
 beforeAll(async () => {

@@ -1,5 +1,5 @@
 import { Command } from 'commander'
-import { accessOptions } from '../connect.ts'
+import { accessOptions } from '../connection/cluster-access.ts'
 import type {
   ChangeOptions,
   DependencyOptions,
@@ -7,7 +7,7 @@ import type {
   FeatureActions,
   MappingOptions,
 } from '../features/run-features.ts'
-import { several, wholeNumber } from '../options.ts'
+import { several, wholeNumber } from '../flags/value-parsers.ts'
 import { outputOption } from '../output/format.ts'
 
 const RELEASE = '-r, --release-version <version>'

@@ -7,8 +7,8 @@ import { Writer } from '@ottla/protocol'
 import { joinGroupApi, leaveGroupApi, syncGroupApi } from '@ottla/protocol/messages'
 import { consumerProtocolAssignment } from '@ottla/protocol/records'
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
-import { program } from '../program.ts'
-import { InputError, UsageError } from '../report.ts'
+import { InputError, UsageError } from '../errors/report.ts'
+import { program } from '../program/all-commands.ts'
 
 let disk: DiskBroker
 let client: Client

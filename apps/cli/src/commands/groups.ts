@@ -1,17 +1,17 @@
 import { isoTime, utcTimeMs } from '@ottla/record-io'
 import { Command } from 'commander'
-import { askingFirst, confirmOptions } from '../confirm.ts'
-import { accessOptions, withClient } from '../connect.ts'
-import { type ChosenGroups, chosenGroups } from '../groups/chosen-groups.ts'
+import { accessOptions, withClient } from '../connection/cluster-access.ts'
+import { UsageError } from '../errors/user-errors.ts'
+import { timeMs } from '../flags/parse-time.ts'
+import { integer, several, wholeNumber } from '../flags/value-parsers.ts'
 import { type DeleteOffsetsOptions, deleteGroups, deleteOffsets } from '../groups/delete-groups.ts'
 import { describeGroups } from '../groups/describe-groups.ts'
 import { listGroups } from '../groups/list-groups.ts'
 import { resetOffsets } from '../groups/reset-offsets.ts'
+import { type ChosenGroups, chosenGroups } from '../groups/select-groups.ts'
 import { liveOptions } from '../live/live-options.ts'
-import { integer, several, wholeNumber } from '../options.ts'
 import { outputOption } from '../output/format.ts'
-import { timeMs } from '../time-text.ts'
-import { UsageError } from '../user-errors.ts'
+import { askingFirst, confirmOptions } from '../prompts/confirm.ts'
 
 const TOPIC = [
   '--topic <topic[:partitions]>',

@@ -1,8 +1,8 @@
 import { Command, Option } from 'commander'
-import { accessOptions } from '../connect.ts'
+import { accessOptions } from '../connection/cluster-access.ts'
 import { fileFormatOption } from '../export/file-format.ts'
+import { bytes } from '../flags/value-parsers.ts'
 import { runImport } from '../import/run-import.ts'
-import { bytes } from '../options.ts'
 import { writeOptions } from '../produce/write-options.ts'
 
 /** `ottla import TOPIC FILE` */

@@ -3,12 +3,12 @@ import type { Client, LogDirectory } from '@ottla/client'
 import { topicPartitions } from '@ottla/operations'
 import { Command, Option } from 'commander'
 import { brokerOption, chosenBrokers } from '../cluster/broker-option.ts'
-import { accessOptions, type ClusterAccess, withClient } from '../connect.ts'
-import { several } from '../options.ts'
+import { accessOptions, type ClusterAccess, withClient } from '../connection/cluster-access.ts'
+import { explain } from '../errors/report.ts'
+import { several } from '../flags/value-parsers.ts'
 import { bytesText } from '../output/amounts.ts'
 import { type OutputFormat, outputOption, printData, printRows } from '../output/format.ts'
 import { tell } from '../output/status-line.ts'
-import { explain } from '../report.ts'
 
 interface LogDirsOptions extends ClusterAccess {
   readonly broker?: readonly number[]

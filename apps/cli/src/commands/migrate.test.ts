@@ -1,6 +1,6 @@
 import { type DiskBroker, startDiskBroker } from '@ottla/broker/testing'
 import { afterAll, beforeAll, expect, it, vi } from 'vitest'
-import { program } from '../program.ts'
+import { program } from '../program/all-commands.ts'
 
 let disk: DiskBroker
 beforeAll(async () => {

@@ -1,5 +1,5 @@
 import { Command } from 'commander'
-import { accessOptions } from '../connect.ts'
+import { accessOptions } from '../connection/cluster-access.ts'
 import type { CheckOptions } from '../migrate/run-check.ts'
 import { outputOption } from '../output/format.ts'
 

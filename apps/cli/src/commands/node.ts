@@ -1,6 +1,6 @@
 import { Command } from 'commander'
+import { several, wholeNumber } from '../flags/value-parsers.ts'
 import type { NodeOptions } from '../node/run-node.ts'
-import { several, wholeNumber } from '../options.ts'
 
 /** `ottla node start`. What runs it is loaded only then. */
 export function nodeCommand(): Command {

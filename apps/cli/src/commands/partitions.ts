@@ -1,11 +1,11 @@
 import { Command } from 'commander'
-import { type ConfirmOptions, confirmOptions, isConfirmed } from '../confirm.ts'
-import { accessOptions } from '../connect.ts'
-import { several, wholeNumber } from '../options.ts'
+import { accessOptions } from '../connection/cluster-access.ts'
+import { UsageError } from '../errors/report.ts'
+import { several, wholeNumber } from '../flags/value-parsers.ts'
 import { outputOption } from '../output/format.ts'
 import type { ElectOptions } from '../partitions/run-elect.ts'
 import type { OwnReassignOptions } from '../partitions/run-reassign.ts'
-import { UsageError } from '../report.ts'
+import { type ConfirmOptions, confirmOptions, isConfirmed } from '../prompts/confirm.ts'
 
 /** `ottla partitions reassign|elect`: with the flags of kafka-reassign-partitions and kafka-leader-election, and less to say. */
 export function partitionsCommand(): Command {

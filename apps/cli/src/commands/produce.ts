@@ -1,10 +1,10 @@
 import { Command, Option } from 'commander'
-import { accessOptions } from '../connect.ts'
-import { ofTopic, TOPIC_OPTION } from '../named-topic.ts'
-import { bytes, several, wholeNumber } from '../options.ts'
+import { accessOptions } from '../connection/cluster-access.ts'
+import { UsageError } from '../errors/report.ts'
+import { ofTopic, TOPIC_OPTION } from '../flags/topic-argument.ts'
+import { bytes, several, wholeNumber } from '../flags/value-parsers.ts'
 import { runProduce } from '../produce/run-produce.ts'
 import { writeOptions } from '../produce/write-options.ts'
-import { UsageError } from '../report.ts'
 import { registryOption } from '../schema/registry-option.ts'
 
 /** `ottla produce TOPIC`: records from standard input or a file. */

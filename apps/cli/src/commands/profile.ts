@@ -1,8 +1,8 @@
 import { Command } from 'commander'
-import { confirmOptions } from '../confirm.ts'
-import { assignments } from '../options.ts'
+import { assignments } from '../flags/value-parsers.ts'
 import { outputOption } from '../output/format.ts'
 import { createProfile, deleteProfile, listProfiles, showProfile, useProfile } from '../profile/run-profile.ts'
+import { confirmOptions } from '../prompts/confirm.ts'
 
 /** `ottla profile create|list|show|use|delete` */
 export function profileCommand(): Command {

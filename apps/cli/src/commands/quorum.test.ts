@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { type DiskBroker, startDiskBroker } from '@ottla/broker/testing'
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
-import { program } from '../program.ts'
+import { program } from '../program/all-commands.ts'
 
 let disk: DiskBroker
 let folder: string

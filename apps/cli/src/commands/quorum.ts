@@ -1,8 +1,8 @@
 import { Command } from 'commander'
-import { askIfAttended, type ConfirmOptions, confirmOptions } from '../confirm.ts'
-import { accessOptions } from '../connect.ts'
-import { wholeNumber } from '../options.ts'
+import { accessOptions } from '../connection/cluster-access.ts'
+import { wholeNumber } from '../flags/value-parsers.ts'
 import { outputOption } from '../output/format.ts'
+import { askIfAttended, type ConfirmOptions, confirmOptions } from '../prompts/confirm.ts'
 import type { AddOptions, DescribeOptions, QuorumActions, RemoveOptions } from '../quorum/run-quorum.ts'
 
 /**

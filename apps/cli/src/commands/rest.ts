@@ -1,7 +1,7 @@
 import { Command } from 'commander'
 import type { RestOptions } from 'ottla-rest-proxy/rest-settings'
-import { accessOptions } from '../connect.ts'
-import { several } from '../options.ts'
+import { accessOptions } from '../connection/cluster-access.ts'
+import { several } from '../flags/value-parsers.ts'
 
 /** `ottla rest`. What runs it is loaded only then: the other commands start faster without. */
 export function restCommand(): Command {

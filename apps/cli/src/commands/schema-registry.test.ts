@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { program } from '../program.ts'
+import { program } from '../program/all-commands.ts'
 
 it('refuses an address that is not one before it connects', async () => {
   const run = program().parseAsync(['schema-registry', 'start', '--listen', '8081'], { from: 'user' })

@@ -1,6 +1,6 @@
 import { Command, Option } from 'commander'
 import type { SchemaRegistryPlace } from 'ottla-schema-registry/run-schema-registry'
-import { accessOptions, type ClusterAccess } from '../connect.ts'
+import { accessOptions, type ClusterAccess } from '../connection/cluster-access.ts'
 
 /** `ottla schema-registry start`. What runs it is loaded only then: the other commands start faster without. */
 export function schemaRegistryCommand(): Command {

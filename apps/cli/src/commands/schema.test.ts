@@ -8,8 +8,8 @@ import { type DiskBroker, startDiskBroker } from '@ottla/broker/testing'
 import { type Client, connect } from '@ottla/client'
 import { SchemaRegistryServer } from '@ottla/schema-registry'
 import { afterAll, beforeAll, expect, it, vi } from 'vitest'
-import { program } from '../program.ts'
-import { explain } from '../report.ts'
+import { explain } from '../errors/report.ts'
+import { program } from '../program/all-commands.ts'
 
 let kafka: DiskBroker
 let client: Client

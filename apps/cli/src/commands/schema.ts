@@ -1,7 +1,7 @@
 import { Command, Option } from 'commander'
-import { askingFirst, confirmOptions } from '../confirm.ts'
-import { assignments, wholeNumber } from '../options.ts'
+import { assignments, wholeNumber } from '../flags/value-parsers.ts'
 import { outputOption } from '../output/format.ts'
+import { askingFirst, confirmOptions } from '../prompts/confirm.ts'
 import { registryOptions } from '../schema/registry-option.ts'
 
 const levels = 'BACKWARD BACKWARD_TRANSITIVE FORWARD FORWARD_TRANSITIVE FULL FULL_TRANSITIVE NONE'.split(' ')

@@ -1,5 +1,5 @@
 import { Command } from 'commander'
-import { several } from '../options.ts'
+import { several } from '../flags/value-parsers.ts'
 import { type OutputFormat, outputOption } from '../output/format.ts'
 import type { FormatOptions, StorageActions } from '../storage/storage-actions.ts'
 

@@ -1,7 +1,7 @@
 import { startDiskBroker } from '@ottla/broker/testing'
 import { connect } from '@ottla/client'
 import { expect, it, onTestFinished, vi } from 'vitest'
-import { program } from '../program.ts'
+import { program } from '../program/all-commands.ts'
 
 it('resets an application only with --yes, and names what it deletes', async () => {
   const broker = await startDiskBroker()

@@ -1,11 +1,11 @@
 import type { ResetResult } from '@ottla/streams'
 import { Command } from 'commander'
-import { type ConfirmOptions, confirmOptions, isConfirmed } from '../confirm.ts'
-import { accessOptions, withClient } from '../connect.ts'
-import { several } from '../options.ts'
+import { accessOptions, withClient } from '../connection/cluster-access.ts'
+import { InputError, UsageError } from '../errors/user-errors.ts'
+import { timeMs } from '../flags/parse-time.ts'
+import { several } from '../flags/value-parsers.ts'
 import { type OutputFormat, outputOption, printOutcome } from '../output/format.ts'
-import { timeMs } from '../time-text.ts'
-import { InputError, UsageError } from '../user-errors.ts'
+import { type ConfirmOptions, confirmOptions, isConfirmed } from '../prompts/confirm.ts'
 
 type ResetFlags = Parameters<typeof withClient>[0] &
   ConfirmOptions & {

@@ -1,5 +1,5 @@
 import { Command, Option } from 'commander'
-import { assignments, several, wholeNumber } from '../options.ts'
+import { assignments, several, wholeNumber } from '../flags/value-parsers.ts'
 import type { TestBrokerOptions } from '../test-broker/run-test-broker.ts'
 
 /** `ottla test-broker`: what `@ottla/testing` starts, for tests in other languages. */

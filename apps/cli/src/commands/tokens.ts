@@ -1,8 +1,8 @@
 import { Command } from 'commander'
-import { confirmOptions } from '../confirm.ts'
-import { accessOptions } from '../connect.ts'
-import { several, wholeNumber } from '../options.ts'
+import { accessOptions } from '../connection/cluster-access.ts'
+import { several, wholeNumber } from '../flags/value-parsers.ts'
 import { outputOption } from '../output/format.ts'
+import { confirmOptions } from '../prompts/confirm.ts'
 
 const load = () => import('../security/run-tokens.ts')
 

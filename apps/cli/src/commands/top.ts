@@ -1,5 +1,5 @@
 import { Command } from 'commander'
-import { accessOptions } from '../connect.ts'
+import { accessOptions } from '../connection/cluster-access.ts'
 import { liveOptions } from '../live/live-options.ts'
 import { runTop } from '../live/run-live.ts'
 import { outputOption } from '../output/format.ts'

@@ -2,13 +2,13 @@ import type { ConfigChange } from '@ottla/client'
 import { describeTopic, estimateRecords, findTopic, findTopics, isUnknownTopic } from '@ottla/operations'
 import { KafkaError } from '@ottla/protocol'
 import { Command } from 'commander'
-import { askingFirst, confirmOptions } from '../confirm.ts'
-import { accessOptions, type ClusterAccess, withClient } from '../connect.ts'
-import { ofTopic, ofTopics, TOPIC_OPTION } from '../named-topic.ts'
-import { assignments, several, wholeNumber } from '../options.ts'
+import { accessOptions, type ClusterAccess, withClient } from '../connection/cluster-access.ts'
+import { UsageError } from '../errors/report.ts'
+import { ofTopic, ofTopics, TOPIC_OPTION } from '../flags/topic-argument.ts'
+import { assignments, several, wholeNumber } from '../flags/value-parsers.ts'
 import { counted } from '../output/amounts.ts'
 import { type OutputFormat, outputOption, printData, printRows, tableOf } from '../output/format.ts'
-import { UsageError } from '../report.ts'
+import { askingFirst, confirmOptions } from '../prompts/confirm.ts'
 
 interface Common extends ClusterAccess {
   output: OutputFormat

@@ -3,7 +3,7 @@ import { type Client, connect } from '@ottla/client'
 import { initProducerIdApi, produceApi } from '@ottla/protocol/messages'
 import { RecordBatchBuilder } from '@ottla/protocol/record'
 import { afterAll, beforeAll, expect, it, vi } from 'vitest'
-import { program } from '../program.ts'
+import { program } from '../program/all-commands.ts'
 
 const DAY_MS = 86_400_000
 

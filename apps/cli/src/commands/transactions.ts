@@ -1,11 +1,11 @@
 import type { PartitionName } from '@ottla/client'
 import { findHangingTransactions, transactionProducerAt } from '@ottla/operations'
 import { Command } from 'commander'
-import { type ConfirmOptions, confirmOptions, isConfirmed } from '../confirm.ts'
-import { accessOptions, type ClusterAccess, withClient } from '../connect.ts'
-import { wholeNumber } from '../options.ts'
+import { accessOptions, type ClusterAccess, withClient } from '../connection/cluster-access.ts'
+import { UsageError } from '../errors/report.ts'
+import { wholeNumber } from '../flags/value-parsers.ts'
 import { type OutputFormat, outputOption, printData, printRows } from '../output/format.ts'
-import { UsageError } from '../report.ts'
+import { type ConfirmOptions, confirmOptions, isConfirmed } from '../prompts/confirm.ts'
 
 interface Common extends ClusterAccess {
   output: OutputFormat

@@ -1,8 +1,8 @@
 import { Command, Option } from 'commander'
-import { confirmOptions } from '../confirm.ts'
-import { accessOptions } from '../connect.ts'
-import { wholeNumber } from '../options.ts'
+import { accessOptions } from '../connection/cluster-access.ts'
+import { wholeNumber } from '../flags/value-parsers.ts'
 import { outputOption } from '../output/format.ts'
+import { confirmOptions } from '../prompts/confirm.ts'
 
 const load = () => import('../security/run-users.ts')
 

@@ -1,6 +1,6 @@
 import { parentPort } from 'node:worker_threads'
 import { exitCode } from '@ottla/app-kit/exit-code'
-import { explain } from '../report.ts'
+import { explain } from '../errors/report.ts'
 import type { Companion } from './companion.ts'
 import type { StartOutcome } from './companion-thread.ts'
 

@@ -1,5 +1,5 @@
 import type { Client } from '@ottla/client'
-import { type ClusterAccess, withClient } from '../connect.ts'
+import { type ClusterAccess, withClient } from '../connection/cluster-access.ts'
 
 export type LiveKind = 'topics' | 'groups' | 'brokers'
 

@@ -1,9 +1,9 @@
 import { isIP } from 'node:net'
 import type { Admin, ConfigResource, QuotaEntity } from '@ottla/client'
 import { alterSettings, requireRunningBroker, type SettingChanges } from '@ottla/operations'
+import { type QuorumAccess, withAnyAdmin } from '../connection/controller-access.ts'
+import { UsageError } from '../errors/report.ts'
 import type { OutputFormat } from '../output/format.ts'
-import { type QuorumAccess, withAnyAdmin } from '../quorum/quorum-access.ts'
-import { UsageError } from '../report.ts'
 
 /** One of the flags that name an entity, without its dashes. */
 export interface EntityFlag {

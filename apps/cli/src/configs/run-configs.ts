@@ -10,10 +10,10 @@ import {
   type SettingChanges,
   type StoredQuota,
 } from '@ottla/operations'
-import { askIfAttended, type ConfirmOptions } from '../confirm.ts'
-import { assignments } from '../options.ts'
+import { InputError, UsageError } from '../errors/report.ts'
+import { assignments } from '../flags/value-parsers.ts'
 import { type OutputFormat, printOutcome, printRows } from '../output/format.ts'
-import { InputError, UsageError } from '../report.ts'
+import { askIfAttended, type ConfirmOptions } from '../prompts/confirm.ts'
 import {
   type ConfigsOptions,
   changeSettings,

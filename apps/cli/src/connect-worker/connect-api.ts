@@ -1,6 +1,6 @@
 import { unescape as percentDecode } from 'node:querystring'
 import { HttpForwarder } from '@ottla/platform/node'
-import { InputError, UsageError } from '../report.ts'
+import { InputError, UsageError } from '../errors/report.ts'
 
 export interface ConnectAccess {
   readonly url: string

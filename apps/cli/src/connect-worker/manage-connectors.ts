@@ -1,9 +1,9 @@
 import { readTextFile } from '@ottla/app-kit/text-file'
 import type { ConnectorInfo, ConnectorStatus, ValidationAnswer } from '@ottla/connect/worker'
 import { readConnector } from 'ottla-connect/connector-file'
+import { InputError } from '../errors/report.ts'
 import { type OutputFormat, printOutcome, printRows, render } from '../output/format.ts'
 import { yaml } from '../output/lazy-yaml.ts'
-import { InputError } from '../report.ts'
 import { askConnect, type ConnectAccess, readConnect } from './connect-api.ts'
 
 type Printing = ConnectAccess & { readonly output: OutputFormat }

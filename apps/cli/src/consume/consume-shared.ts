@@ -1,9 +1,9 @@
 import type { Client, ShareConsumer } from '@ottla/client'
 import { shareOffsets } from '@ottla/operations'
+import { UsageError } from '../errors/report.ts'
 import { outlivingReader, printFlushed } from '../output/print-text.ts'
 import { Progress } from '../output/progress.ts'
 import { withStatus } from '../output/status-line.ts'
-import { UsageError } from '../report.ts'
 import type { GroupReading } from './consume-in-group.ts'
 import { countRecords } from './planned-reader.ts'
 

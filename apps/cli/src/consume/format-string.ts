@@ -1,7 +1,7 @@
 import { compressionById } from '@ottla/protocol/compression'
 import { controlTypeOf, shownBytes } from '@ottla/record-io'
+import { UsageError } from '../errors/report.ts'
 import { bufferOf, forTerminal } from '../output/terminal-text.ts'
-import { UsageError } from '../report.ts'
 import { bytesModifier, numberModifier, timeModifier } from './format-modifiers.ts'
 import type { ShownRecord } from './record-text.ts'
 

@@ -1,5 +1,5 @@
 import { type Command, Option } from 'commander'
-import { bytes, wholeNumber } from '../options.ts'
+import { bytes, wholeNumber } from '../flags/value-parsers.ts'
 
 /** Adds the options that say which records of a topic are read. `consume`, `copy` and `export` share them. */
 export function readOptions(command: Command, isFromLatest = false): Command {

@@ -2,7 +2,7 @@ import type { Client, ConsumedRecord } from '@ottla/client'
 import { ConnectionError } from '@ottla/client/connection'
 import { KafkaError } from '@ottla/protocol'
 import { afterEach, beforeEach, expect, it, vi } from 'vitest'
-import { Outage } from '../outage.ts'
+import { Outage } from '../connection/outage.ts'
 import { readPartition } from './read-partition.ts'
 
 let told = ''

@@ -1,6 +1,6 @@
 import type { Client, ConsumedRecord, ReadOptions } from '@ottla/client'
 import { KafkaError } from '@ottla/protocol'
-import type { Outage } from '../outage.ts'
+import type { Outage } from '../connection/outage.ts'
 import { tell } from '../output/status-line.ts'
 
 export interface ReadPartitionOptions extends Omit<ReadOptions, 'from' | 'until'> {

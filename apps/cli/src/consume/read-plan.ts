@@ -1,7 +1,7 @@
 import type { Client, ReadOptions, TopicMetadata, TopicPartition } from '@ottla/client'
 import { findTopics, topicPartitions } from '@ottla/operations'
-import { Outage } from '../outage.ts'
-import { InputError, UsageError } from '../report.ts'
+import { Outage } from '../connection/outage.ts'
+import { InputError, UsageError } from '../errors/report.ts'
 import {
   offsetIn,
   type PartitionRange,

@@ -1,6 +1,6 @@
 import type { ConsumedRecord } from '@ottla/client'
 import { createBuiltInDecoder, matchPrimitive, type PrimitiveType, someJson } from '@ottla/record-io'
-import type { ClusterAccess } from '../connect.ts'
+import type { ClusterAccess } from '../connection/cluster-access.ts'
 import { counted } from '../output/amounts.ts'
 import { printable } from '../output/printable.ts'
 import { tell } from '../output/status-line.ts'

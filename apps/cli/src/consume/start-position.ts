@@ -1,6 +1,6 @@
 import { KafkaError } from '@ottla/protocol'
-import { UsageError } from '../report.ts'
-import { shortDurationMs, timeMs } from '../time-text.ts'
+import { UsageError } from '../errors/report.ts'
+import { shortDurationMs, timeMs } from '../flags/parse-time.ts'
 
 /** A place in a partition, as `--from` and `--until` name it. */
 export type Position =

@@ -1,8 +1,8 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { homedir } from 'node:os'
 import { join, resolve } from 'node:path'
+import { InputError } from '../errors/report.ts'
 import type { MemberState } from '../node/broker-processes.ts'
-import { InputError } from '../report.ts'
 import { brokerIds, type DevCluster, propertiesOf } from './dev-cluster.ts'
 
 const CLUSTER = 'cluster.json'

@@ -1,5 +1,5 @@
 import { Option } from 'commander'
-import { UsageError } from '../user-errors.ts'
+import { UsageError } from '../errors/user-errors.ts'
 
 export type FileFormat = 'ndjson' | 'csv' | 'parquet'
 

@@ -8,9 +8,9 @@ import {
   releaseByName,
 } from '@ottla/broker/format'
 import type { Admin, FeatureDescription, FeatureUpdate, FeatureUpdateResult } from '@ottla/client'
+import { type QuorumAccess, withAnyAdmin } from '../connection/controller-access.ts'
+import { UsageError } from '../errors/report.ts'
 import { type OutputFormat, printData } from '../output/format.ts'
-import { type QuorumAccess, withAnyAdmin } from '../quorum/quorum-access.ts'
-import { UsageError } from '../report.ts'
 import { printFeatureDependencies, printVersionMapping } from '../storage/features.ts'
 
 interface Common extends QuorumAccess {

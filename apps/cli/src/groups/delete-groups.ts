@@ -1,12 +1,12 @@
 import { exitCode } from '@ottla/app-kit/exit-code'
 import type { Client } from '@ottla/client'
 import { deleteGroupOffsets, findShareGroup, type OffsetDeletion } from '@ottla/operations'
-import { withClient } from '../connect.ts'
+import { withClient } from '../connection/cluster-access.ts'
+import { UsageError } from '../errors/report.ts'
 import { printData } from '../output/format.ts'
-import { UsageError } from '../report.ts'
-import { type ChosenGroups, type Common, chosenGroups } from './chosen-groups.ts'
 import { kafkaTable } from './group-table.ts'
-import { topicScope } from './reset-texts.ts'
+import { topicScope } from './reset-arguments.ts'
+import { type ChosenGroups, type Common, chosenGroups } from './select-groups.ts'
 
 /** `ottla groups delete`: each group by itself. */
 export async function deleteGroups(options: ChosenGroups): Promise<void> {

@@ -1,13 +1,13 @@
 import type { Client, CommittedOffset, GroupDescription, GroupMember, TopicPartition } from '@ottla/client'
 import { comparePartitions, findShareGroup, streamsGroup } from '@ottla/operations'
 import { KafkaError } from '@ottla/protocol'
-import { withClient } from '../connect.ts'
+import { withClient } from '../connection/cluster-access.ts'
+import { UsageError } from '../errors/report.ts'
 import { render } from '../output/format.ts'
-import { UsageError } from '../report.ts'
-import { type ChosenGroups, chosenGroups } from './chosen-groups.ts'
 import { assignmentText, type Column, coordinatorText, tableOf } from './group-table.ts'
+import { type ChosenGroups, chosenGroups } from './select-groups.ts'
 import { shareTable } from './share-tables.ts'
-import { streamsMemberTable } from './streams-groups.ts'
+import { streamsMemberTable } from './streams-tables.ts'
 
 export interface DescribeOptions extends ChosenGroups {
   readonly members?: boolean

@@ -1,10 +1,10 @@
 import type { GroupListing } from '@ottla/client'
 import { findGroups } from '@ottla/operations'
-import { withClient } from '../connect.ts'
+import { withClient } from '../connection/cluster-access.ts'
+import { UsageError } from '../errors/report.ts'
 import { printData } from '../output/format.ts'
-import { UsageError } from '../report.ts'
-import type { Common } from './chosen-groups.ts'
 import { type Column, kafkaTable } from './group-table.ts'
+import type { Common } from './select-groups.ts'
 
 export interface ListOptions extends Common {
   /** `true` without a value: show it, whichever it is. */

@@ -9,13 +9,13 @@ import {
   planOffsetReset,
   type ResetTarget,
 } from '@ottla/operations'
-import { withClient } from '../connect.ts'
+import { withClient } from '../connection/cluster-access.ts'
+import { InputError, UsageError } from '../errors/report.ts'
 import { printData } from '../output/format.ts'
 import { tell } from '../output/status-line.ts'
-import { InputError, UsageError } from '../report.ts'
-import { type ChosenGroups, chosenGroups } from './chosen-groups.ts'
 import { kafkaTable } from './group-table.ts'
-import { datetimeMs, durationMs, type OffsetLine, offsetLines, topicScope } from './reset-texts.ts'
+import { datetimeMs, durationMs, type OffsetLine, offsetLines, topicScope } from './reset-arguments.ts'
+import { type ChosenGroups, chosenGroups } from './select-groups.ts'
 
 export interface ResetOptions extends ChosenGroups {
   readonly topic?: readonly string[]

@@ -1,5 +1,5 @@
 import { type FileMetaData, parquetSchema } from 'hyparquet'
-import { InputError } from '../user-errors.ts'
+import { InputError } from '../errors/user-errors.ts'
 
 /** A floating-point number holds so many decimal digits. */
 const EXACT_DIGITS = 15

@@ -3,8 +3,8 @@ import type { RecordToProduce } from '@ottla/client'
 import { decompressSync, loadSyncCodecs } from '@ottla/protocol/compression'
 import { atLine, headersOfText, isExport, type RowOptions, rowRecords } from '@ottla/record-io'
 import { asyncBufferFromFile, parquetMetadataAsync, parquetReadObjects, parquetSchema } from 'hyparquet'
+import { InputError, UsageError } from '../errors/user-errors.ts'
 import type { Entries } from '../produce/entry-flow.ts'
-import { InputError, UsageError } from '../user-errors.ts'
 import { decimalOf, takeDecimals } from './parquet-decimals.ts'
 
 const ENTRIES_TOGETHER = 1_000

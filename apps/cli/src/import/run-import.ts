@@ -6,6 +6,7 @@ import type { Client } from '@ottla/client'
 import { findTopic } from '@ottla/operations'
 import { jsonLineReader } from '@ottla/record-io'
 import type { CsvOptions } from '@ottla/record-io/csv'
+import { InputError, UsageError } from '../errors/user-errors.ts'
 import { type FileFormat, fileFormatOf } from '../export/file-format.ts'
 import { counted } from '../output/amounts.ts'
 import { printData } from '../output/format.ts'
@@ -15,7 +16,6 @@ import type { Entries } from '../produce/entry-flow.ts'
 import { chunksOf, inputEntries } from '../produce/input-entries.ts'
 import { openFile } from '../produce/run-produce.ts'
 import { type Signals, type WriteOptions, writeEntries } from '../produce/write-entries.ts'
-import { InputError, UsageError } from '../user-errors.ts'
 
 export interface ImportOptions extends WriteOptions, CsvOptions {
   readonly format?: string

@@ -10,8 +10,8 @@ import {
   writeFileSync,
 } from 'node:fs'
 import { basename, join } from 'node:path'
+import { InputError } from '../errors/report.ts'
 import { type OutputFormat, printOutcome } from '../output/format.ts'
-import { InputError } from '../report.ts'
 import { availableTools } from './tool-list.ts'
 
 /** Links each tool's name, with and without `.sh`, to the program. It changes nothing if another program's file is in the way. */

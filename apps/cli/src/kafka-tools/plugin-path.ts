@@ -2,11 +2,11 @@ import { existsSync } from 'node:fs'
 import { readSettingsFile } from '@ottla/app-kit/settings-file'
 import { type AnyPlugin, BUILT_IN_VERSION, searchPlugins, shortNames } from '@ottla/connect/worker'
 import { Command } from 'commander'
-import { several } from '../options.ts'
+import { UsageError } from '../errors/report.ts'
+import { several } from '../flags/value-parsers.ts'
 import { print } from '../output/print-text.ts'
-import { UsageError } from '../report.ts'
-import { commandTool } from './command-tool.ts'
-import { warn } from './flag-tool.ts'
+import { commandTool } from './runner/command-tool.ts'
+import { warn } from './runner/flag-tool.ts'
 
 interface Places {
   readonly pluginLocation?: readonly string[]

@@ -17,10 +17,10 @@ import type { BrokerConfig } from '@ottla/broker'
 import { FolderLock } from '@ottla/platform/folder-lock'
 import { privateTemporaryFolder } from '@ottla/platform/node'
 import type { StartOptions } from '../broker-main.ts'
+import { InputError } from '../errors/report.ts'
 import { print } from '../output/print-text.ts'
-import { InputError } from '../report.ts'
-import { flagTool, warn } from './flag-tool.ts'
-import { KAFKA_VERSION, type ToolMain } from './tool-main.ts'
+import { flagTool, warn } from './runner/flag-tool.ts'
+import { KAFKA_VERSION, type ToolMain } from './runner/tool-main.ts'
 
 /** What `kafka-server-start` leaves for `kafka-server-stop`, in a file named after its process id. */
 type Started = Pick<BrokerConfig, 'nodeId' | 'processRoles' | 'metadataLogDir'>

@@ -14,8 +14,8 @@ import { Readable } from 'node:stream'
 import { startBroker, type TestKafka } from '@ottla/testing'
 import { afterAll, beforeAll, expect, test, vi } from 'vitest'
 import { captured } from '../testing/run-ottla.ts'
+import { LineReader, linesOf } from './console/line-reader.ts'
 import { installKafkaNames } from './install-names.ts'
-import { LineReader, linesOf } from './line-reader.ts'
 import { runTool, toolList } from './tool-list.ts'
 
 let kafka: TestKafka

@@ -1,4 +1,4 @@
-import type { ToolMain } from './tool-main.ts'
+import type { ToolMain } from './runner/tool-main.ts'
 
 /** A script in Apache Kafka's `bin` folder. */
 export interface ListedTool {
@@ -10,7 +10,7 @@ export interface ListedTool {
 
 const ALL = 'All flags.'
 const mainOf = (module: () => Promise<{ main: ToolMain }>) => async () => (await module()).main
-const borrowed = () => import('./borrowed-commands.ts')
+const aliases = () => import('./command-aliases.ts')
 
 /** All 43 of Apache Kafka 4.3.1. A run loads only the one that it needs. */
 export const toolList: ReadonlyMap<string, ListedTool> = new Map<string, ListedTool>([
@@ -18,12 +18,12 @@ export const toolList: ReadonlyMap<string, ListedTool> = new Map<string, ListedT
     'connect-distributed',
     {
       note: 'Runs a distributed Connect worker. Connectors are JavaScript modules, not jars.',
-      load: async () => (await borrowed()).connectWorker('distributed'),
+      load: async () => (await aliases()).connectWorker('distributed'),
     },
   ],
   [
     'connect-mirror-maker',
-    { note: 'Runs MirrorMaker 2 from its properties file.', load: async () => (await borrowed()).mirrorMaker() },
+    { note: 'Runs MirrorMaker 2 from its properties file.', load: async () => (await aliases()).mirrorMaker() },
   ],
   [
     'connect-plugin-path',
@@ -36,116 +36,119 @@ export const toolList: ReadonlyMap<string, ListedTool> = new Map<string, ListedT
     'connect-standalone',
     {
       note: 'Runs a standalone Connect worker. Connectors are JavaScript modules, not jars.',
-      load: async () => (await borrowed()).connectWorker('standalone'),
+      load: async () => (await aliases()).connectWorker('standalone'),
     },
   ],
-  ['kafka-acls', { note: 'Adds, removes and lists ACLs.', load: mainOf(() => import('./acls.ts')) }],
-  ['kafka-broker-api-versions', { note: ALL, load: mainOf(() => import('./broker-api-versions.ts')) }],
-  ['kafka-client-metrics', { note: ALL, load: mainOf(() => import('./client-metrics.ts')) }],
-  ['kafka-cluster', { note: 'All commands and flags.', load: mainOf(() => import('./cluster.ts')) }],
+  ['kafka-acls', { note: 'Adds, removes and lists ACLs.', load: mainOf(() => import('./security/acls.ts')) }],
+  ['kafka-broker-api-versions', { note: ALL, load: mainOf(() => import('./cluster/broker-api-versions.ts')) }],
+  ['kafka-client-metrics', { note: ALL, load: mainOf(() => import('./configs/client-metrics.ts')) }],
+  ['kafka-cluster', { note: 'All commands and flags.', load: mainOf(() => import('./cluster/cluster.ts')) }],
   [
     'kafka-configs',
     {
       note: 'Describes and alters settings, quotas and SCRAM credentials.',
-      load: mainOf(() => import('./configs.ts')),
+      load: mainOf(() => import('./configs/configs.ts')),
     },
   ],
   [
     'kafka-console-consumer',
     {
       note: "All flags. Kafka's own formatters and deserializers are built in; other Java classes cannot be loaded.",
-      load: mainOf(() => import('./console-consumer.ts')),
+      load: mainOf(() => import('./console/console-consumer.ts')),
     },
   ],
   [
     'kafka-console-producer',
     {
       note: "All flags. `--line-reader` takes only Kafka's own reader. A byte-order mark is dropped.",
-      load: mainOf(() => import('./console-producer.ts')),
+      load: mainOf(() => import('./console/console-producer.ts')),
     },
   ],
   [
     'kafka-console-share-consumer',
     {
       note: "All flags, with Kafka's own formatters and deserializers.",
-      load: mainOf(() => import('./console-share-consumer.ts')),
+      load: mainOf(() => import('./console/console-share-consumer.ts')),
     },
   ],
   [
     'kafka-consumer-groups',
     {
       note: 'All flags. `--from-file` refuses a line without an offset, which Kafka reads as 0.',
-      load: mainOf(() => import('./consumer-groups.ts')),
+      load: mainOf(() => import('./groups/consumer-groups.ts')),
     },
   ],
   [
     'kafka-consumer-perf-test',
     {
       note: 'All flags. `--socket-buffer-size` has no effect, and `--print-metrics` has fewer metrics than Java.',
-      load: mainOf(() => import('./consumer-perf.ts')),
+      load: mainOf(() => import('./load/consumer-perf.ts')),
     },
   ],
   [
     'kafka-delegation-tokens',
-    { note: 'Creates, renews, expires and describes tokens.', load: mainOf(() => import('./delegation-tokens.ts')) },
+    {
+      note: 'Creates, renews, expires and describes tokens.',
+      load: mainOf(() => import('./security/delegation-tokens.ts')),
+    },
   ],
-  ['kafka-delete-records', { note: ALL, load: mainOf(() => import('./delete-records.ts')) }],
+  ['kafka-delete-records', { note: ALL, load: mainOf(() => import('./topics/delete-records.ts')) }],
   [
     'kafka-dump-log',
     {
       note: "All flags, with Kafka's own decoders. It exits with 1 if a file is damaged.",
-      load: async () => (await borrowed()).dumpLog(),
+      load: async () => (await aliases()).dumpLog(),
     },
   ],
   [
     'kafka-e2e-latency',
-    { note: 'All flags, and the old positional form.', load: mainOf(() => import('./e2e-latency.ts')) },
+    { note: 'All flags, and the old positional form.', load: mainOf(() => import('./load/e2e-latency.ts')) },
   ],
-  ['kafka-features', { note: 'All commands and flags.', load: async () => (await borrowed()).features() }],
-  ['kafka-get-offsets', { note: ALL, load: mainOf(() => import('./get-offsets.ts')) }],
-  ['kafka-groups', { note: ALL, load: mainOf(() => import('./groups.ts')) }],
+  ['kafka-features', { note: 'All commands and flags.', load: async () => (await aliases()).features() }],
+  ['kafka-get-offsets', { note: ALL, load: mainOf(() => import('./topics/get-offsets.ts')) }],
+  ['kafka-groups', { note: ALL, load: mainOf(() => import('./groups/groups.ts')) }],
   [
     'kafka-jmx',
     {
       note: 'All flags. It reads over HTTP, from `metrics.listen` or from a Jolokia agent, and not by Java RMI.',
-      load: mainOf(() => import('./jmx.ts')),
+      load: mainOf(() => import('./cluster/jmx.ts')),
     },
   ],
   [
     'kafka-leader-election',
     {
       note: 'Runs preferred and unclean elections.',
-      load: async () => (await import('./partitions.ts')).leaderElection,
+      load: async () => (await import('./topics/partitions.ts')).leaderElection,
     },
   ],
-  ['kafka-log-dirs', { note: ALL, load: mainOf(() => import('./log-dirs.ts')) }],
-  ['kafka-metadata-quorum', { note: 'All commands and flags.', load: async () => (await borrowed()).metadataQuorum() }],
+  ['kafka-log-dirs', { note: ALL, load: mainOf(() => import('./cluster/log-dirs.ts')) }],
+  ['kafka-metadata-quorum', { note: 'All commands and flags.', load: async () => (await aliases()).metadataQuorum() }],
   [
     'kafka-metadata-shell',
     {
       note: 'Opens a snapshot, a segment or a whole metadata log.',
-      load: async () => (await borrowed()).metadataShell(),
+      load: async () => (await aliases()).metadataShell(),
     },
   ],
   [
     'kafka-producer-perf-test',
     {
       note: 'All flags. `--print-metrics` has fewer metrics than Java.',
-      load: mainOf(() => import('./producer-perf.ts')),
+      load: mainOf(() => import('./load/producer-perf.ts')),
     },
   ],
   [
     'kafka-reassign-partitions',
     {
       note: 'Generates, executes, verifies, lists and cancels moves.',
-      load: async () => (await import('./partitions.ts')).reassignPartitions,
+      load: async () => (await import('./topics/partitions.ts')).reassignPartitions,
     },
   ],
   [
     'kafka-replica-verification',
     {
       note: 'All flags, and `--command-config`. As in Kafka, compaction and retention can make healthy replicas differ.',
-      load: mainOf(() => import('./replica-verification.ts')),
+      load: mainOf(() => import('./cluster/replica-verification.ts')),
     },
   ],
   ['kafka-run-class', { note: 'It starts a Java class. Call the tool by its own name.' }],
@@ -167,30 +170,30 @@ export const toolList: ReadonlyMap<string, ListedTool> = new Map<string, ListedT
     'kafka-share-consumer-perf-test',
     {
       note: 'All flags. `--threads` are consumers in one thread, and `--print-metrics` has fewer metrics than Java.',
-      load: mainOf(() => import('./share-consumer-perf.ts')),
+      load: mainOf(() => import('./load/share-consumer-perf.ts')),
     },
   ],
-  ['kafka-share-groups', { note: ALL, load: mainOf(() => import('./share-groups.ts')) }],
-  ['kafka-storage', { note: 'All commands and flags.', load: async () => (await borrowed()).storage() }],
+  ['kafka-share-groups', { note: ALL, load: mainOf(() => import('./groups/share-groups.ts')) }],
+  ['kafka-storage', { note: 'All commands and flags.', load: async () => (await aliases()).storage() }],
   [
     'kafka-streams-application-reset',
     {
       note: 'All flags. `--force` removes members of classic groups only.',
-      load: mainOf(() => import('./streams-application-reset.ts')),
+      load: mainOf(() => import('./groups/streams-application-reset.ts')),
     },
   ],
-  ['kafka-streams-groups', { note: ALL, load: mainOf(() => import('./streams-groups.ts')) }],
-  ['kafka-topics', { note: ALL, load: mainOf(() => import('./topics.ts')) }],
-  ['kafka-transactions', { note: 'All commands and flags.', load: mainOf(() => import('./transactions.ts')) }],
+  ['kafka-streams-groups', { note: ALL, load: mainOf(() => import('./groups/streams-groups.ts')) }],
+  ['kafka-topics', { note: ALL, load: mainOf(() => import('./topics/topics.ts')) }],
+  ['kafka-transactions', { note: 'All commands and flags.', load: mainOf(() => import('./cluster/transactions.ts')) }],
   [
     'kafka-verifiable-consumer',
-    { note: ALL, load: async () => (await import('./verifiable-clients.ts')).verifiableConsumer },
+    { note: ALL, load: async () => (await import('./load/verifiable-clients.ts')).verifiableConsumer },
   ],
   [
     'kafka-verifiable-producer',
-    { note: ALL, load: async () => (await import('./verifiable-clients.ts')).verifiableProducer },
+    { note: ALL, load: async () => (await import('./load/verifiable-clients.ts')).verifiableProducer },
   ],
-  ['kafka-verifiable-share-consumer', { note: ALL, load: mainOf(() => import('./verifiable-share-consumer.ts')) }],
+  ['kafka-verifiable-share-consumer', { note: ALL, load: mainOf(() => import('./load/verifiable-share-consumer.ts')) }],
   ['trogdor', { note: "It is the fault framework of Kafka's own tests. `@ottla/testing` injects faults." }],
 ])
 

@@ -1,5 +1,5 @@
 import { type Command, Option } from 'commander'
-import { duration, wholeNumber } from '../options.ts'
+import { duration, wholeNumber } from '../flags/value-parsers.ts'
 
 /** Adds the options of the views that are drawn again and again. */
 export function liveOptions(command: Command): Command {

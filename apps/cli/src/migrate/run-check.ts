@@ -1,6 +1,6 @@
 import { exitCode } from '@ottla/app-kit/exit-code'
 import { openableFeatures } from '@ottla/broker/format'
-import { type ClusterAccess, withClient } from '../connect.ts'
+import { type ClusterAccess, withClient } from '../connection/cluster-access.ts'
 import { type OutputFormat, printRows } from '../output/format.ts'
 import { obstaclesOf } from './obstacles.ts'
 

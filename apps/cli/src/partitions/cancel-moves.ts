@@ -6,7 +6,7 @@ import {
   plannedLogDirs,
   sortPartitions,
 } from '@ottla/operations'
-import { explain, InputError } from '../report.ts'
+import { explain, InputError } from '../errors/report.ts'
 import { moveFolders } from './start-moves.ts'
 import { clearThrottles } from './verify-moves.ts'
 

@@ -1,6 +1,6 @@
 import { readTextFile, TextFileError } from '@ottla/app-kit/text-file'
 import type { DecodedText } from '@ottla/platform'
-import { InputError } from '../report.ts'
+import { InputError } from '../errors/report.ts'
 
 /** What a JSON file holds, with or without a byte-order mark; says which file it is that cannot be read, and why. */
 export function readJsonFile(path: string): unknown {

@@ -8,10 +8,10 @@ import {
   topicAssignment,
   withLogDirs,
 } from '@ottla/operations'
+import { InputError } from '../errors/report.ts'
 import { listed } from '../output/amounts.ts'
 import { type OutputFormat, printRows } from '../output/format.ts'
-import { InputError } from '../report.ts'
-import { planText } from './move-plan.ts'
+import { planText } from './plan-file.ts'
 
 export interface PlanOptions extends BalanceOptions {
   /** All topics by default. */

@@ -1,8 +1,8 @@
 import type { Client, TopicPartition } from '@ottla/client'
 import { partitionName } from '@ottla/operations'
-import { type ClusterAccess, withClient } from '../connect.ts'
+import { type ClusterAccess, withClient } from '../connection/cluster-access.ts'
+import { InputError, UsageError } from '../errors/report.ts'
 import { type OutputFormat, printData } from '../output/format.ts'
-import { InputError, UsageError } from '../report.ts'
 import { listIn, partitionIn, readJsonFile, refuseRepeated } from './json-file.ts'
 
 /** The flags of kafka-leader-election. */

@@ -12,8 +12,8 @@ import {
   throttleLogDirs,
   withLogDirs,
 } from '@ottla/operations'
-import { explain, InputError } from '../report.ts'
-import { planText } from './move-plan.ts'
+import { explain, InputError } from '../errors/report.ts'
+import { planText } from './plan-file.ts'
 
 export interface StartOptions {
   /** Beside moves that are under way. */

@@ -1,5 +1,5 @@
 import { randomFillSync } from 'node:crypto'
-import { UsageError } from '../user-errors.ts'
+import { UsageError } from '../errors/user-errors.ts'
 
 const POOL_BYTES = 4 * 1024 * 1024
 const SIZE_MAX = 100 * 1024 * 1024

@@ -1,7 +1,7 @@
 import type { Client, ProducerOptions, RecordToProduce } from '@ottla/client'
 import { chosenPartitions } from '../consume/read-plan.ts'
+import { InputError } from '../errors/user-errors.ts'
 import { WrittenTopic } from '../produce/written-topic.ts'
-import { InputError } from '../user-errors.ts'
 import { Latencies } from './latencies.ts'
 
 const ARRIVAL_MS_MAX = 60_000

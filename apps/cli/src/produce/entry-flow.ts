@@ -1,4 +1,4 @@
-import { InputError } from '../report.ts'
+import { InputError } from '../errors/report.ts'
 import { Pacer } from './pacer.ts'
 import { type Entry, sizeOf } from './record-writer.ts'
 

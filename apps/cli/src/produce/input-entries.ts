@@ -1,8 +1,8 @@
 import type { Readable } from 'node:stream'
 import type { RecordToProduce } from '@ottla/client'
 import { ByteOrderMark, InputLines } from '@ottla/record-io'
+import { UsageError } from '../errors/report.ts'
 import { tell } from '../output/status-line.ts'
-import { UsageError } from '../report.ts'
 import type { Entry } from './record-writer.ts'
 
 /** How long reading goes on after it was told to stop: what is in a pipe by then has left its writer, and counts. */

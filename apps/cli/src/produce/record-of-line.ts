@@ -1,7 +1,7 @@
 import type { RecordToProduce } from '@ottla/client'
 import type { Encode, Encoders } from '@ottla/record-io'
 import { isBlank, recordOfJson } from '@ottla/record-io'
-import { UsageError } from '../report.ts'
+import { UsageError } from '../errors/report.ts'
 
 export interface LineOptions {
   readonly format: 'lines' | 'json' | 'ndjson'

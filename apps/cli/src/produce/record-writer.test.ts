@@ -1,8 +1,8 @@
 import { type Client, PartialSendError, type RecordToProduce } from '@ottla/client'
 import { KafkaError } from '@ottla/protocol'
 import { expect, it } from 'vitest'
-import { LastWarning } from '../last-warning.ts'
-import { Outage } from '../outage.ts'
+import { LastWarning } from '../connection/last-warning.ts'
+import { Outage } from '../connection/outage.ts'
 import { RecordWriter } from './record-writer.ts'
 
 /** A writer to a topic of two partitions whose broker refuses some values, and what the broker took. */

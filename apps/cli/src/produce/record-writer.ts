@@ -2,9 +2,9 @@ import { type Client, PartialSendError, type Producer, type ProducerOptions, typ
 import { ConnectionError } from '@ottla/client/connection'
 import { KafkaError } from '@ottla/protocol'
 import type { Entry } from '@ottla/record-io'
-import type { LastWarning } from '../last-warning.ts'
-import type { Outage } from '../outage.ts'
-import { UsageError } from '../report.ts'
+import type { LastWarning } from '../connection/last-warning.ts'
+import type { Outage } from '../connection/outage.ts'
+import { UsageError } from '../errors/report.ts'
 import { WrittenTopic } from './written-topic.ts'
 
 export type { Entry }

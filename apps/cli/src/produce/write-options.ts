@@ -1,6 +1,6 @@
 import { type Command, Option } from 'commander'
 import { progressOption } from '../consume/read-options.ts'
-import { positiveNumber, wholeNumber } from '../options.ts'
+import { positiveNumber, wholeNumber } from '../flags/value-parsers.ts'
 import { outputOption } from '../output/format.ts'
 
 /** Adds the options that say how records are written. `produce` and `import` share them. */

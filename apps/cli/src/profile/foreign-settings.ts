@@ -2,7 +2,7 @@ import { dirname, resolve } from 'node:path'
 import { readSettingsFile } from '@ottla/app-kit/settings-file'
 import { readTextFile } from '@ottla/app-kit/text-file'
 import { parse } from 'yaml'
-import { UsageError } from '../user-errors.ts'
+import { UsageError } from '../errors/user-errors.ts'
 
 export type Settings = Map<string, string>
 

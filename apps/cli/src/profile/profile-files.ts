@@ -1,7 +1,7 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { homedir } from 'node:os'
 import { dirname, join } from 'node:path'
-import { InputError, UsageError } from '../user-errors.ts'
+import { InputError, UsageError } from '../errors/user-errors.ts'
 
 const EXTENSION = '.properties'
 

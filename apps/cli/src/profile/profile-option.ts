@@ -1,5 +1,5 @@
 import { type Command, Option } from 'commander'
-import { UsageError } from '../user-errors.ts'
+import { UsageError } from '../errors/user-errors.ts'
 import { currentProfile, existingProfile } from './profile-files.ts'
 
 /** Gives `--profile` to every command that takes `--command-config`. A profile is such a file. */

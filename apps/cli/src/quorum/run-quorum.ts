@@ -1,10 +1,10 @@
 import { readSettingsFile } from '@ottla/app-kit/settings-file'
 import { readDirectoryId, StorageToolError } from '@ottla/log-tools/storage'
 import { NodeDisk } from '@ottla/platform/node'
+import { type QuorumAccess, withQuorum } from '../connection/controller-access.ts'
+import { InputError, UsageError } from '../errors/report.ts'
 import { type OutputFormat, printData, printOutcome } from '../output/format.ts'
-import { InputError, UsageError } from '../report.ts'
 import { readStorageSettings } from '../storage/read-settings.ts'
-import { type QuorumAccess, withQuorum } from './quorum-access.ts'
 import { endpointText, replicationRows, replicationText, statusText } from './quorum-text.ts'
 
 export interface DescribeOptions extends QuorumAccess {

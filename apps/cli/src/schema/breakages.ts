@@ -1,5 +1,5 @@
 import { type CompatibilityPolicy, type Schema, type SchemaFinding, TooManyTypesError } from '@ottla/serdes/schemas'
-import { InputError } from '../report.ts'
+import { InputError } from '../errors/report.ts'
 
 /** Something in a new schema that does harm, with its place and the way out. */
 export interface Breakage {

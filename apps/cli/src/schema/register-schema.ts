@@ -1,7 +1,7 @@
 import type { RegistryClient, SchemaReference, SchemaText } from '@ottla/serdes'
 import { recordNames } from '@ottla/serdes/schemas'
+import { InputError } from '../errors/report.ts'
 import { type OutputFormat, printRows } from '../output/format.ts'
-import { InputError } from '../report.ts'
 import { pathOf, type SchemaVersion } from './registered-schema.ts'
 import { isRefusedWith, withRegistry } from './registry-access.ts'
 import type { RegistryAccess } from './registry-option.ts'

@@ -1,6 +1,6 @@
 import type { RegistryClient, SchemaReference, SchemaText } from '@ottla/serdes'
 import { isSchemaType, type ReferencedSchema, type Schema, schemaTypes } from '@ottla/serdes/schemas'
-import { InputError } from '../report.ts'
+import { InputError } from '../errors/report.ts'
 import { inFile } from './schema-file.ts'
 
 /** A version of a subject, as every registry gives it. */

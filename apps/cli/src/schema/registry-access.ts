@@ -2,7 +2,7 @@ import { withLoginSources } from '@ottla/app-kit/registry-settings'
 import { readSettingsFile } from '@ottla/app-kit/settings-file'
 import { ConnectionError } from '@ottla/client/connection'
 import { type RegistryClient, RegistryClientError, serdeOptions } from '@ottla/serdes'
-import { InputError, UsageError } from '../report.ts'
+import { InputError, UsageError } from '../errors/report.ts'
 import type { RegistryAccess } from './registry-option.ts'
 
 const LOCAL_REGISTRY = 'http://127.0.0.1:8081'

@@ -8,7 +8,7 @@ import {
   outsideNames,
   type SchemaTypeName,
 } from '@ottla/serdes/schemas'
-import { InputError } from '../report.ts'
+import { InputError } from '../errors/report.ts'
 
 /** A schema as a user has saved it, with the files beside it that it refers to. */
 export interface SchemaFile {

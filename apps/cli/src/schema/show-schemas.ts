@@ -1,6 +1,6 @@
 import type { RegistryClient } from '@ottla/serdes'
+import { UsageError } from '../errors/report.ts'
 import { type OutputFormat, printData, printRows } from '../output/format.ts'
-import { UsageError } from '../report.ts'
 import { findVersion, pathOf, placeOf, type SchemaVersion, typeOf } from './registered-schema.ts'
 import { withRegistry } from './registry-access.ts'
 import type { RegistryAccess } from './registry-option.ts'

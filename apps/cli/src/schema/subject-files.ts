@@ -1,7 +1,7 @@
 import { parse } from 'node:path'
 import type { RegistryClient, SchemaReference } from '@ottla/serdes'
 import type { SchemaTypeName } from '@ottla/serdes/schemas'
-import { InputError, UsageError } from '../report.ts'
+import { InputError, UsageError } from '../errors/report.ts'
 import { findVersion, placeOf } from './registered-schema.ts'
 import { isRefusedWith } from './registry-access.ts'
 import { type SchemaFile, SchemaFiles, schemaFilesIn } from './schema-file.ts'

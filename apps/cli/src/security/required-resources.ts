@@ -1,4 +1,4 @@
-import { UsageError } from '../user-errors.ts'
+import { UsageError } from '../errors/user-errors.ts'
 
 export function requireResources<Each>(resources: Each[]): Each[] {
   if (resources.length > 0) return resources

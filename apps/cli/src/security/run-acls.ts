@@ -14,12 +14,12 @@ import {
   rulesOn,
 } from '@ottla/operations'
 import { aclHostOf, bindingOf, describeAcl, WILDCARD } from '@ottla/security/acl'
-import { type ConfirmOptions, isConfirmed, willAsk } from '../confirm.ts'
+import { type QuorumAccess, withAnyAdmin } from '../connection/controller-access.ts'
+import { InputError, UsageError } from '../errors/report.ts'
 import { counted } from '../output/amounts.ts'
 import { type OutputFormat, printOutcome, printRows } from '../output/format.ts'
 import { printable } from '../output/printable.ts'
-import { type QuorumAccess, withAnyAdmin } from '../quorum/quorum-access.ts'
-import { InputError, UsageError } from '../report.ts'
+import { type ConfirmOptions, isConfirmed, willAsk } from '../prompts/confirm.ts'
 import { explainRights, type PolicyFlags, policyOptionsOf } from './explain-rights.ts'
 import { requireResources } from './required-resources.ts'
 

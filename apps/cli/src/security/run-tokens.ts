@@ -1,9 +1,9 @@
 import type { DelegationToken } from '@ottla/client'
 import { parsePrincipal } from '@ottla/operations'
-import { askingFirst, type ConfirmOptions } from '../confirm.ts'
-import { type ClusterAccess, withClient } from '../connect.ts'
+import { type ClusterAccess, withClient } from '../connection/cluster-access.ts'
+import { InputError } from '../errors/report.ts'
 import { type OutputFormat, printOutcome, printRows, render } from '../output/format.ts'
-import { InputError } from '../report.ts'
+import { askingFirst, type ConfirmOptions } from '../prompts/confirm.ts'
 
 /** What each command of `ottla tokens` does. */
 

@@ -3,12 +3,12 @@ import { buffer } from 'node:stream/consumers'
 import { readTextFile } from '@ottla/app-kit/text-file'
 import { type NewScramCredential, succeeded } from '@ottla/client'
 import { decodeText } from '@ottla/platform'
-import { askingFirst, type ConfirmOptions } from '../confirm.ts'
+import { type QuorumAccess, withAnyAdmin } from '../connection/controller-access.ts'
+import { InputError, UsageError } from '../errors/report.ts'
 import { type OutputFormat, printData, printRows } from '../output/format.ts'
 import { printable } from '../output/printable.ts'
-import { type QuorumAccess, withAnyAdmin } from '../quorum/quorum-access.ts'
-import { InputError, UsageError } from '../report.ts'
-import { askTerminal } from './terminal-input.ts'
+import { askTerminal } from '../prompts/ask-terminal.ts'
+import { askingFirst, type ConfirmOptions } from '../prompts/confirm.ts'
 
 /** What each command of `ottla users` does. */
 

@@ -4,8 +4,8 @@ import { untilStopped } from '@ottla/app-kit/stop-signal'
 import { NetworkError } from '@ottla/platform'
 import { FolderInUseError, FolderUnusableError } from '@ottla/platform/folder-lock'
 import { type PlatformOptions, startPlatform, type TestKafka, type TopicOptions } from '@ottla/testing'
-import { wholeNumber } from '../options.ts'
-import { InputError, UsageError } from '../report.ts'
+import { InputError, UsageError } from '../errors/report.ts'
+import { wholeNumber } from '../flags/value-parsers.ts'
 import { answerCall } from './control-calls.ts'
 
 export interface TestBrokerOptions extends Omit<PlatformOptions, 'topics' | 'settings'> {

@@ -1,6 +1,6 @@
 import { vi } from 'vitest'
-import { reportAndExit } from '../report.ts'
-import { rootCommandFor } from '../root-command.ts'
+import { reportAndExit } from '../errors/report.ts'
+import { rootCommandFor } from '../program/load-command.ts'
 
 export interface CommandRun {
   readonly bytes: Buffer

@@ -1,7 +1,7 @@
 import { existsSync, mkdirSync, readdirSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
+import { InputError } from '../../errors/report.ts'
 import { type OutputFormat, printOutcome } from '../../output/format.ts'
-import { InputError } from '../../report.ts'
 import { type ConnectorKind, connectorProject } from './connector-project.ts'
 
 export interface NewConnectorOptions {

@@ -1,0 +1,33 @@
+import { parseListenAddress } from '@ottla/app-kit/listen-address'
+import { parseServerArguments, type ServerArguments } from '@ottla/app-kit/server-arguments'
+import { UsageError } from '@ottla/app-kit/user-errors'
+import type { Endpoint } from '@ottla/platform'
+import { companionKinds } from './companion-list.ts'
+
+/** `broker start [server.properties] [--override name=value]... [--with program[=host:port]]... [--with-config file] [--with-auth]` */
+export interface BrokerArguments extends Pick<ServerArguments, 'file' | 'overrides'> {
+  /** The programs that run in the process of the broker, and where each is to listen. */
+  readonly companions: ReadonlyMap<string, Endpoint>
+  /** A file of client settings with their login and certificates. */
+  readonly companionConfig: string | undefined
+  /** Whether the registry and Connect require their callers to log in as users of the broker. */
+  readonly hasCompanionAuth: boolean
+}
+
+export function parseBrokerArguments(args: readonly string[]): BrokerArguments {
+  const rest = args[0] === 'broker' && args[1] === 'start' ? args.slice(2) : args
+  const companionOptions = { '--with': 'program', '--with-config': 'file', '--with-auth': '' }
+  const { file, overrides, options } = parseServerArguments('broker start', rest, companionOptions)
+  const companionConfig = options.get('--with-config')?.at(-1)
+  if (companionConfig === '') throw new UsageError('--with-config takes a file')
+  const companions = new Map(options.get('--with')?.map(parseCompanion))
+  return { file, overrides, companions, companionConfig, hasCompanionAuth: options.has('--with-auth') }
+}
+
+export function parseCompanion(text: string): [name: string, listener: Endpoint] {
+  const [, name = '', address = companionKinds.get(name)?.defaultAddress] = /^([^=]*)(?:=(.*))?$/.exec(text) ?? []
+  const listener = parseListenAddress(address ?? '')
+  if (companionKinds.has(name) && listener !== undefined) return [name, listener]
+  const names = [...companionKinds.keys()].join(', ')
+  throw new UsageError(`--with takes one of ${names}, with =host:port if wanted, not ${JSON.stringify(text)}`)
+}

@@ -1,0 +1,123 @@
+import { Admin, ClusterMetadata, connectionProtection, QuorumAdmin } from '@ottla/client'
+import { Connection, ConnectionError } from '@ottla/client/connection'
+import { NodeClock, NodeNetwork, NodeRandom } from '@ottla/platform/node'
+import { KafkaError } from '@ottla/protocol'
+import { describeClusterApi } from '@ottla/protocol/messages'
+import { InputError, UsageError } from '../errors/report.ts'
+import { type ClusterAccess, connectionSettings, withClient } from './cluster-access.ts'
+
+export interface QuorumAccess extends ClusterAccess {
+  readonly bootstrapController?: string
+}
+
+export interface Quorum {
+  readonly clusterId: string
+  readonly admin: QuorumAdmin
+}
+
+/** Runs `work` with the quorum of a cluster, by way of its brokers or, where the user wants it, of a controller. */
+export async function withQuorum(access: QuorumAccess, work: (quorum: Quorum) => Promise<void>): Promise<void> {
+  const { bootstrapController, bootstrapServer } = access
+  if (bootstrapController === undefined) {
+    await withClient(access, async (client) => {
+      const { clusterId } = await client.admin.describeCluster()
+      await work({ clusterId: clusterId ?? '', admin: client.admin.quorum })
+    })
+    return
+  }
+  if (bootstrapServer !== null) {
+    throw new UsageError(
+      'quorum: --bootstrap-server and --bootstrap-controller name two ways to one cluster; choose one',
+    )
+  }
+  const { connection, clusterId } = await connectToLeader(bootstrapController, access)
+  const admin = new QuorumAdmin({
+    metadata: { clusterId },
+    send: (api, request, options) => connection.send(api, request, options),
+    retrying: (attempt) => attempt(),
+  })
+  try {
+    await work({ clusterId, admin })
+  } finally {
+    connection.close()
+  }
+}
+
+/** Runs `work` with an admin that asks the brokers or, with `--bootstrap-controller`, the controller that leads. */
+export async function withAnyAdmin(access: QuorumAccess, work: (admin: Admin) => Promise<void>): Promise<void> {
+  if (access.bootstrapController === undefined) return withClient(access, ({ admin }) => work(admin))
+  if (access.bootstrapServer !== null)
+    throw new UsageError('give --bootstrap-server or --bootstrap-controller, not both')
+  const { connection } = await connectToLeader(access.bootstrapController, access)
+  const admin = new Admin({
+    clock: new NodeClock(),
+    random: new NodeRandom(),
+    metadata: new ClusterMetadata(),
+    anyConnection: async () => connection,
+    connectionTo: async () => connection,
+    leaderOf: async () => connection,
+    send: (api, request, options) => connection.send(api, request, options),
+    topic: () => Promise.reject(new InputError('a controller knows no leaders of topics; ask a broker')),
+    retrying: (attempt) => attempt(),
+  })
+  try {
+    await work(admin)
+  } finally {
+    connection.close()
+  }
+}
+
+const CONTROLLERS = 2
+
+/** The id of the cluster and its controllers, as a controller knows them. */
+export async function controllersOf(addresses: string, access: ClusterAccess) {
+  const { connection, clusterId } = await connectToLeader(addresses, access)
+  try {
+    const { brokers } = await connection.send(describeClusterApi, { endpointType: CONTROLLERS })
+    return { clusterId, controllers: brokers.map(({ brokerId, ...node }) => ({ id: brokerId, ...node })) }
+  } finally {
+    connection.close()
+  }
+}
+
+/** Only the leader knows how far the others are; any controller knows the leader. */
+async function connectToLeader(
+  addresses: string,
+  { commandConfig }: ClusterAccess,
+): Promise<{ connection: Connection; clusterId: string }> {
+  const protection = await connectionProtection(commandConfig === undefined ? {} : connectionSettings(commandConfig))
+  const open = (host: string, port: number) =>
+    Connection.open({
+      network: new NodeNetwork(),
+      clock: new NodeClock(),
+      host,
+      port,
+      clientId: 'ottla-cli',
+      ...protection,
+    })
+  let failure: ConnectionError | undefined
+  for (const address of addresses.split(',')) {
+    const { host, port } = parsed(address.trim())
+    try {
+      const connection = await open(host, port)
+      const described = await connection.send(describeClusterApi, { endpointType: CONTROLLERS })
+      const { clusterId, controllerId, brokers, errorCode, errorMessage } = described
+      const leader = brokers.find(({ brokerId }) => brokerId === controllerId)
+      if (leader?.host === host && leader.port === port) return { connection, clusterId }
+      connection.close()
+      const refusal = KafkaError.fromCode(errorCode, errorMessage ?? address)
+      if (leader === undefined) throw refusal ?? new InputError(`${address} knows no controller that leads; try again`)
+      return { connection: await open(leader.host, leader.port), clusterId }
+    } catch (error) {
+      if (!(error instanceof ConnectionError)) throw error
+      failure = error
+    }
+  }
+  throw failure!
+}
+
+function parsed(address: string): { host: string; port: number } {
+  const match = /^(?:\[(.+)\]|([^:]+)):(\d{1,5})$/.exec(address)
+  if (match === null) throw new UsageError(`--bootstrap-controller: '${address}' is not HOST:PORT`)
+  return { host: (match[1] ?? match[2])!, port: Number(match[3]) }
+}

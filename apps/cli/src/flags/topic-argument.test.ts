@@ -1,0 +1,17 @@
+import { expect, it } from 'vitest'
+import { ofTopic, ofTopics } from './topic-argument.ts'
+
+it('takes topics by themselves, by --topic, or by both', async () => {
+  const taken: unknown[] = []
+  const one = ofTopic('topics create', async (topic) => void taken.push(topic))
+  await one('orders', {})
+  await one(undefined, { topic: ['orders'] })
+  await ofTopics('topics delete', async (topics) => void taken.push(topics))(['a', 'b'], { topic: ['b', 'c'] })
+  expect(taken).toEqual(['orders', 'orders', ['a', 'b', 'c']])
+})
+
+it('says what is missing, or too much', async () => {
+  const one = ofTopic('topics create', async () => expect.unreachable())
+  await expect(one(undefined, {})).rejects.toThrow('the name of a topic is missing: ottla topics create orders')
+  await expect(one('a', { topic: ['b'] })).rejects.toThrow('topics create takes one topic, not 2')
+})

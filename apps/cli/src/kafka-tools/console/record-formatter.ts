@@ -1,0 +1,108 @@
+import type { ConsumedRecord } from '@ottla/client'
+import { InputError, UsageError } from '../../errors/report.ts'
+import { isTrue } from '../runner/tool-settings.ts'
+
+/** Appends what is printed for a record. */
+export type RecordFormatter = (record: ConsumedRecord, output: Uint8Array[]) => void
+type Properties = ReadonlyMap<string, string>
+type Deserializer = (bytes: Uint8Array) => Uint8Array
+
+const FORMATTERS = 'org.apache.kafka.tools.consumer.'
+const SERIALIZATION = 'org.apache.kafka.common.serialization.'
+
+export async function formatterOf(className: string | undefined, properties: Properties): Promise<RecordFormatter> {
+  const name = className?.startsWith(FORMATTERS) ? className.slice(FORMATTERS.length) : className && ''
+  if (name === undefined || name === 'DefaultMessageFormatter' || name === 'LoggingMessageFormatter') {
+    return defaultFormatter(properties)
+  }
+  if (name === 'NoOpMessageFormatter') return () => {}
+  const { internalFormatters } = await import('./internal-formatters.ts')
+  const formatter = internalFormatters.get(name)
+  if (formatter !== undefined) return formatter
+  const known = ['DefaultMessageFormatter', 'NoOpMessageFormatter', ...internalFormatters.keys()]
+  throw new UsageError(`--formatter: ${className} is not built in; these of ${FORMATTERS}* are: ${known.join(', ')}`)
+}
+
+function defaultFormatter(properties: Properties): RecordFormatter {
+  const bytesOf = (name: string, byDefault: string) => Buffer.from(properties.get(name) ?? byDefault)
+  const [separator, lineEnd] = [bytesOf('key.separator', '\t'), bytesOf('line.separator', '\n')]
+  const [betweenHeaders, nullLiteral] = [bytesOf('headers.separator', ','), bytesOf('null.literal', 'null')]
+  const partOf = (part: string) => {
+    const deserialize = deserializerOf(properties.get(`${part}.deserializer`))
+    return (bytes: Uint8Array | null) => (bytes === null ? nullLiteral : deserialize(bytes))
+  }
+  const [key, value, header] = [partOf('key'), partOf('value'), partOf('headers')]
+  const headers = (record: ConsumedRecord) =>
+    record.headers.length === 0
+      ? Buffer.from('NO_HEADERS')
+      : Buffer.concat(
+          record.headers.flatMap((one) => [betweenHeaders, Buffer.from(`${one.key}:`), header(one.value)]).slice(1),
+        )
+  const all: Record<string, (record: ConsumedRecord) => Uint8Array> = {
+    timestamp: (record) => Buffer.from(timestampText(record)),
+    partition: ({ partition }) => Buffer.from(`Partition:${partition}`),
+    offset: ({ offset }) => Buffer.from(`Offset:${offset}`),
+    delivery: (record) => Buffer.from(`Delivery:${'deliveryCount' in record ? record.deliveryCount : 'NOT_PRESENT'}`),
+    epoch: () => Buffer.from('Epoch:NOT_PRESENT'),
+    headers,
+    key: (record) => key(record.key),
+    value: (record) => value(record.value),
+  }
+  const isPrinted = (name: string) =>
+    properties.has(`print.${name}`) ? isTrue(properties, `print.${name}`) : name === 'value'
+  const fields = Object.entries(all).flatMap(([name, field]) => (isPrinted(name) ? [field] : []))
+  return (record, output) => {
+    // All fields first, so that a record that cannot be deserialized prints nothing.
+    const parts = fields.map((field) => field(record))
+    for (const [index, part] of parts.entries()) output.push(part, index === parts.length - 1 ? lineEnd : separator)
+  }
+}
+
+function timestampText({ timestampMs, timestampType }: ConsumedRecord): string {
+  return `${timestampType === 'append' ? 'LogAppendTime' : 'CreateTime'}:${timestampMs}`
+}
+
+const sized = (name: string, size: number, read: (bytes: Buffer) => unknown): [string, Deserializer] => [
+  name,
+  (bytes) => {
+    if (bytes.length !== size) throw new InputError(`${name}Deserializer needs ${size} bytes and got ${bytes.length}`)
+    return Buffer.from(String(read(Buffer.from(bytes))))
+  },
+]
+
+const deserializers: ReadonlyMap<string, Deserializer> = new Map<string, Deserializer>([
+  ['String', (bytes) => Buffer.from(Buffer.from(bytes).toString())],
+  ['UUID', (bytes) => bytes],
+  ['ByteArray', (bytes) => bytes],
+  sized('Boolean', 1, (bytes) => bytes[0] !== 0),
+  sized('Short', 2, (bytes) => bytes.readInt16BE()),
+  sized('Integer', 4, (bytes) => bytes.readInt32BE()),
+  sized('Long', 8, (bytes) => bytes.readBigInt64BE()),
+  sized('Float', 4, (bytes) => javaDecimal(shortestFloat(bytes.readFloatBE()))),
+  sized('Double', 8, (bytes) => javaDecimal(bytes.readDoubleBE())),
+])
+
+function deserializerOf(className: string | undefined): Deserializer {
+  if (className === undefined) return (bytes) => bytes
+  for (const [name, deserialize] of deserializers)
+    if (className === `${SERIALIZATION}${name}Deserializer`) return deserialize
+  const known = [...deserializers.keys()].join(', ')
+  throw new UsageError(`${className} is not built in; the deserializers of ${SERIALIZATION}* are: ${known}`)
+}
+
+function shortestFloat(value: number): number {
+  for (let digits = 1; digits < 9; digits++) {
+    if (Object.is(Math.fround(Number(value.toPrecision(digits))), value)) return Number(value.toPrecision(digits))
+  }
+  return Number(value.toPrecision(9))
+}
+
+/** As Java's `Double.toString`: always a fraction, and an exponent outside 0.001 to 10,000,000. */
+function javaDecimal(value: number): string {
+  if (!Number.isFinite(value)) return String(value)
+  const isPlain = value === 0 || (Math.abs(value) >= 1e-3 && Math.abs(value) < 1e7)
+  const [digits = '', exponent] = isPlain
+    ? [Object.is(value, -0) ? '-0' : String(value)]
+    : value.toExponential().split('e')
+  return `${digits.includes('.') ? digits : `${digits}.0`}${exponent === undefined ? '' : `E${Number(exponent)}`}`
+}

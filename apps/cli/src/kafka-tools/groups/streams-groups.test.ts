@@ -1,0 +1,96 @@
+import { type DiskBroker, startDiskBroker } from '@ottla/broker/testing'
+import { type Client, connect } from '@ottla/client'
+import { streamsGroupHeartbeatApi } from '@ottla/protocol/messages'
+import { afterAll, beforeAll, expect, test } from 'vitest'
+import { program } from '../../program/all-commands.ts'
+import { captured } from '../../testing/run-ottla.ts'
+import { runTool } from '../tool-list.ts'
+
+let disk: DiskBroker
+let client: Client
+
+beforeAll(async () => {
+  const settings = { 'group.streams.initial.rebalance.delay.ms': '0', 'group.streams.session.timeout.ms': '60000' }
+  disk = await startDiskBroker({ settings })
+  client = await connect({ bootstrapServers: disk.bootstrap })
+})
+
+afterAll(async () => {
+  await client.close()
+  await disk.stop()
+})
+
+function tool(line: string) {
+  const [name = '', ...args] = line.split(' ')
+  return captured(() => runTool([name, '--bootstrap-server', disk.bootstrap, ...args]))
+}
+
+const ottla = (line: string) =>
+  captured(async () => void (await program().parseAsync([...line.split(' '), '-b', disk.bootstrap], { from: 'user' })))
+const topicsOf = async (groupId: string) =>
+  (await client.admin.topics.list())
+    .map(({ name }) => name)
+    .filter((name) => name.startsWith(groupId))
+    .sort()
+
+/** An application with inputs of two sizes, the smaller of which is also a changelog. Returns what stops it. */
+async function start(groupId: string): Promise<() => Promise<unknown>> {
+  const [wide, narrow, changelog] = [`${groupId}-wide`, `${groupId}-narrow`, `${groupId}-store-changelog`]
+  for (const name of [wide, narrow, changelog])
+    await client.admin.createTopic({ name, partitions: name === narrow ? 1 : 2 })
+  await client.produce(wide, [{ value: 'v', partition: 1 }])
+  await client.admin.groups.commit(groupId, [{ topic: wide, partition: 1, offset: 1 }])
+  const subtopologies = [
+    { subtopologyId: '0', sourceTopics: [wide, narrow], stateChangelogTopics: [{ name: narrow }, { name: changelog }] },
+  ]
+  const joined = await client.send(streamsGroupHeartbeatApi, {
+    groupId,
+    memberId: 'm',
+    processId: 'p',
+    rebalanceTimeoutMs: 60_000,
+    topology: { subtopologies },
+    activeTasks: [],
+    standbyTasks: [],
+    warmupTasks: [],
+  })
+  expect(joined.activeTasks).toMatchObject([{ partitions: [0, 1] }])
+  return () => client.send(streamsGroupHeartbeatApi, { groupId, memberId: 'm', memberEpoch: -1 })
+}
+
+test('ottla groups shows the partitions and the tasks of a streams group', async () => {
+  await start('shown')
+  expect(JSON.parse((await ottla('groups describe shown -o json')).out)).toMatchObject([
+    { topic: 'shown-narrow', partition: 0, consumerId: 'm', lag: null },
+    { topic: 'shown-wide', partition: 0, consumerId: 'm', lag: null },
+    { topic: 'shown-wide', partition: 1, consumerId: 'm', lag: 0 },
+  ])
+  expect((await ottla('groups describe shown --members')).out).toMatch(/shown +m +p +\S+ +ACTIVE: 0:\[0,1\];/)
+})
+
+test('no tool deletes or resets anything of an application that runs', async () => {
+  await start('live')
+  const lines = [
+    'kafka-streams-groups --delete --group live --delete-all-internal-topics',
+    'kafka-streams-groups --reset-offsets --group live --all-input-topics --to-earliest --execute --delete-all-internal-topics',
+    'kafka-streams-application-reset --application-id live',
+    'kafka-streams-application-reset --application-id live --force',
+  ]
+  for (const line of lines) {
+    const { out, err } = await tool(line)
+    expect(out + err, line).toMatch(/error/i)
+  }
+  expect(await topicsOf('live')).toHaveLength(3)
+  expect(await client.admin.groups.committed('live')).toMatchObject([{ offset: 1 }])
+})
+
+test('a reset deletes internal topics, and never an input topic', async () => {
+  await (await start('done'))()
+  const reset = 'kafka-streams-groups --reset-offsets --group done --input-topic done-wide:1 --to-earliest --execute'
+  expect((await tool(`${reset} --delete-internal-topic done-narrow`)).out).toContain('Check done-narrow.')
+  expect(await client.admin.groups.committed('done')).toMatchObject([{ offset: 1 }])
+  await tool(`${reset} --delete-all-internal-topics`)
+  expect(await client.admin.groups.committed('done')).toMatchObject([{ offset: 0 }])
+  expect(await topicsOf('done')).toEqual(['done-narrow', 'done-wide'])
+  const deleted = await tool('kafka-streams-groups --delete --group done --delete-all-internal-topics')
+  expect(deleted).toMatchObject({ code: 0, out: expect.stringContaining("groups ('done') was successful") })
+})

@@ -1,0 +1,50 @@
+import { readSettingsFile } from '@ottla/app-kit/settings-file'
+import { type Client, type ClientMetric, settingsByOwner } from '@ottla/client'
+import { withClient } from '../../connection/cluster-access.ts'
+import { UsageError } from '../../errors/user-errors.ts'
+import { tell } from '../../output/status-line.ts'
+
+export interface PerfSettings {
+  readonly bootstrapServer: string | undefined
+  readonly file: string | undefined
+  readonly properties?: readonly string[] | undefined
+  /** What the tool sets where the user does not. */
+  readonly defaults: Readonly<Record<string, string>>
+  /** What the tool's own flags say. */
+  readonly overrides?: Readonly<Record<string, string>>
+}
+
+/** Runs `work` with a client, and with the settings for its producers and consumers that a file and `name=value` flags give. */
+export function withPerfClient<T>(
+  { bootstrapServer, file, properties = [], defaults, overrides = {} }: PerfSettings,
+  work: (client: Client, settings: ReturnType<typeof settingsByOwner>) => Promise<T>,
+): Promise<T> {
+  const pairs = properties.map((text) => {
+    const separator = text.indexOf('=')
+    if (separator < 1) throw new UsageError(`'${text}' is not name=value`)
+    return [text.slice(0, separator), text.slice(separator + 1)] as const
+  })
+  const inFile = file === undefined ? [] : readSettingsFile(file).entries
+  const settings = settingsByOwner(
+    new Map([...Object.entries(defaults), ...inFile, ...pairs, ...Object.entries(overrides)]),
+  )
+  for (const { name } of settings.unknown) tell(`${name} is not a setting, and is ignored`)
+  const { 'bootstrap.servers': servers, ...connection } = settings.client
+  const address = bootstrapServer ?? servers
+  if (address === undefined) throw new UsageError('--bootstrap-server is missing')
+  return withClient({ bootstrapServer: address }, (client) => work(client, settings), connection)
+}
+
+/** The table of `--print-metrics`. */
+export function metricsText(metrics: readonly ClientMetric[], clientId: unknown): string {
+  const rows = metrics.map(({ group, name, tags, value }) => {
+    const labels = Object.entries({ 'client-id': clientId, ...tags }).map((tag) => tag.join('='))
+    return { name: `${group}:${name}:{${labels.join(', ')}}`, value: value.toFixed(3) }
+  })
+  rows.sort((one, other) => (one.name < other.name ? -1 : 1))
+  const width = Math.max(0, ...rows.map(({ name }) => name.length))
+  const lines = rows.map(({ name, value }) => `${name.padEnd(width)} : ${value}\n`)
+  return `\n${'Metric Name'.padEnd(width)}   Value\n${lines.join('')}`
+}
+
+export const MEGABYTE = 1024 * 1024

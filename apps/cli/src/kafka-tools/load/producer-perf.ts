@@ -1,0 +1,181 @@
+import { randomUUID } from 'node:crypto'
+import { resolve } from 'node:path'
+import { untilStopped } from '@ottla/app-kit/stop-signal'
+import { readTextFile } from '@ottla/app-kit/text-file'
+import { Command, Option } from 'commander'
+import { InputError, UsageError } from '../../errors/user-errors.ts'
+import { wholeNumber } from '../../flags/value-parsers.ts'
+import { print } from '../../output/print-text.ts'
+import { Latencies } from '../../perf/latencies.ts'
+import { type Payloads, randomLetters } from '../../perf/payloads.ts'
+import { produceLoad, type WrittenSlice } from '../../perf/produce-load.ts'
+import { commandTool } from '../runner/command-tool.ts'
+import type { ToolMain } from '../runner/tool-main.ts'
+import { MEGABYTE, metricsText, withPerfClient } from './perf-client.ts'
+
+interface Flags {
+  readonly bootstrapServer?: string
+  readonly topic: string
+  readonly numRecords: number
+  readonly throughput: number
+  readonly recordSize?: number
+  readonly payloadFile?: string
+  readonly payloadDelimiter: string
+  readonly payloadMonotonic?: boolean
+  readonly producerProps?: string[]
+  readonly commandProperty?: string[]
+  readonly 'producer.config'?: string
+  readonly commandConfig?: string
+  readonly printMetrics?: boolean
+  readonly transactionalId?: string
+  readonly transactionDurationMs?: number
+  readonly warmupRecords: number
+  readonly reportingInterval: number
+}
+
+const TRANSACTION_MS = 3_000
+
+const runCommand = commandTool(kafkaProducerPerfTest, { suggestsHelp: true })
+
+/** Unlike Kafka's other tools, it prints its help and succeeds if it has no arguments. */
+export const main: ToolMain = async (args) =>
+  args.length === 0 ? kafkaProducerPerfTest().outputHelp() : runCommand(args)
+
+/** Kafka's `kafka-producer-perf-test`, with its flags and its lines. */
+function kafkaProducerPerfTest(): Command {
+  const count = (flag: string, text: string, minimum = 1) =>
+    new Option(flag, text).argParser(wholeNumber(flag.split(' ')[0]!, minimum))
+  return new Command('kafka-producer-perf-test')
+    .description('Write records, and measure throughput and latency.')
+    .option('--bootstrap-server <host:port>', 'brokers to connect to')
+    .requiredOption('--topic <topic>', 'the topic')
+    .addOption(count('--num-records <count>', 'how many records').makeOptionMandatory())
+    .requiredOption('--throughput <count>', 'records in a second; -1 for no limit', throughputOf)
+    .addOption(count('--record-size <bytes>', 'send random letters').conflicts(['payloadFile', 'payloadMonotonic']))
+    .addOption(new Option('--payload-file <file>', 'send random lines of this file').conflicts('payloadMonotonic'))
+    .option('--payload-delimiter <pattern>', 'what separates them', '\\n')
+    .option('--payload-monotonic', 'send the numbers from 0 on')
+    .addOption(
+      new Option('--producer-props <name=value...>', 'the old name of --command-property').conflicts('commandProperty'),
+    )
+    .option('--command-property <name=value...>', 'settings of the producer')
+    .addOption(new Option('--producer.config <file>', 'the old name of --command-config').conflicts('commandConfig'))
+    .option('--command-config <file>', 'a file of settings')
+    .option('--print-metrics', "print the client's metrics at the end")
+    .option('--transactional-id <id>', 'write in transactions')
+    .addOption(count('--transaction-duration-ms <ms>', 'the length of each transaction'))
+    .addOption(count('--warmup-records <count>', 'leave these out of a second summary', 0).default(0))
+    .addOption(count('--reporting-interval <ms>', 'between the lines of progress').default(5_000))
+    .action(run)
+}
+
+function throughputOf(text: string): number {
+  const rate = Number(text)
+  if (!Number.isFinite(rate) || rate === 0) throw new UsageError(`--throughput: '${text}' is neither above 0 nor -1`)
+  return rate
+}
+
+async function run(flags: Flags): Promise<void> {
+  const { topic, numRecords: records, throughput, warmupRecords, transactionalId, transactionDurationMs } = flags
+  if (warmupRecords >= records) throw new UsageError('--warmup-records has to be less than --num-records')
+  if (flags.producerProps) print('--producer-props is an old name: use --command-property')
+  if (flags['producer.config']) print('--producer.config is an old name: use --command-config')
+  const payloads = payloadsOf(flags)
+  const settings = {
+    bootstrapServer: flags.bootstrapServer,
+    file: flags.commandConfig ?? flags['producer.config'],
+    properties: flags.commandProperty ?? flags.producerProps,
+    defaults: {
+      'client.id': 'perf-producer-client',
+      ...(transactionDurationMs !== undefined && { 'transactional.id': `performance-producer-${randomUUID()}` }),
+    },
+    overrides: transactionalId === undefined ? {} : { 'transactional.id': transactionalId },
+  }
+  await withPerfClient(settings, async (client, { client: connection, producer: config }) => {
+    // The first call begins the measuring.
+    if (flags.printMetrics) client.metrics()
+    if (warmupRecords > 0)
+      print(`The first ${warmupRecords} records warm up; a summary without them follows the whole one.`)
+    const transactionMs = 'transactional.id' in config ? (transactionDurationMs ?? TRANSACTION_MS) : undefined
+    const report = new Report(flags)
+    const load = { topic, records, payloads, transactionMs, rate: throughput > 0 ? throughput : undefined }
+    await untilStopped((stop) =>
+      produceLoad(client.producer(config), { ...load, stop, onWritten: (slice) => report.add(slice) }),
+    )
+    report.end()
+    if (flags.printMetrics) process.stdout.write(metricsText(client.metrics(), connection['client.id']))
+  })
+}
+
+function payloadsOf({ recordSize, payloadFile, payloadDelimiter, payloadMonotonic }: Flags): Payloads {
+  if (recordSize !== undefined) return randomLetters(recordSize)
+  let next = 0
+  if (payloadMonotonic) return () => Buffer.from(String(next++))
+  if (payloadFile === undefined)
+    throw new UsageError('give one of --record-size, --payload-file and --payload-monotonic')
+  print(`Reading payloads from: ${resolve(payloadFile)}`)
+  const lines = readTextFile(payloadFile).text.split(
+    payloadDelimiter === '\\n' ? /\r?\n/ : new RegExp(payloadDelimiter),
+  )
+  const values = (lines.at(-1) === '' ? lines.slice(0, -1) : lines).map((line) => Buffer.from(line))
+  if (values.length === 0) throw new InputError(`${payloadFile} is empty`)
+  print(`Number of records read: ${values.length}`)
+  return () => values[Math.floor(Math.random() * values.length)]!
+}
+
+/** Records since a point in time. */
+class Period {
+  readonly latencies = new Latencies()
+  readonly startMs: number
+  #bytes = 0
+
+  constructor(startMs = performance.now()) {
+    this.startMs = startMs
+  }
+
+  add({ count, bytes, latencyMs }: WrittenSlice): void {
+    this.latencies.add(latencyMs, count)
+    this.#bytes += bytes
+  }
+
+  text(kind: '' | 'steady state ', isSummary: boolean): string {
+    const { count } = this.latencies
+    const { averageMs, maxMs, p50Ms, p95Ms, p99Ms, p999Ms } = this.latencies.summary()
+    const seconds = (performance.now() - this.startMs) / 1_000
+    const digits = isSummary ? 2 : 1
+    const rates = `${(count / seconds).toFixed(isSummary ? 6 : 1)} records/sec (${(this.#bytes / MEGABYTE / seconds).toFixed(2)} MB/sec)`
+    const head = `${count} ${kind}records sent, ${rates}, ${averageMs.toFixed(digits)} ms avg latency, ${maxMs.toFixed(digits)} ms max latency`
+    const [p50, p95, p99, p999] = [p50Ms, p95Ms, p99Ms, p999Ms].map(Math.floor)
+    return isSummary ? `${head}, ${p50} ms 50th, ${p95} ms 95th, ${p99} ms 99th, ${p999} ms 99.9th.` : `${head}.`
+  }
+}
+
+class Report {
+  readonly #flags: Flags
+  readonly #whole = new Period()
+  #window = new Period()
+  #steady: Period | undefined
+
+  constructor(flags: Flags) {
+    this.#flags = flags
+  }
+
+  add(slice: WrittenSlice): void {
+    const { warmupRecords, reportingInterval } = this.#flags
+    this.#whole.add(slice)
+    this.#window.add(slice)
+    const count = Math.min(slice.first + slice.count - warmupRecords, slice.count)
+    if (warmupRecords > 0 && count > 0) {
+      this.#steady ??= new Period(performance.now() - slice.latencyMs)
+      this.#steady.add({ ...slice, count, bytes: (slice.bytes * count) / slice.count })
+    }
+    if (performance.now() - this.#window.startMs < reportingInterval) return
+    print(this.#window.text('', false))
+    this.#window = new Period()
+  }
+
+  end(): void {
+    print(this.#whole.text('', true))
+    if (this.#steady !== undefined) print(this.#steady.text('steady state ', true))
+  }
+}

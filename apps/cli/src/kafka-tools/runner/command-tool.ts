@@ -1,0 +1,51 @@
+import { type Command, CommanderError } from 'commander'
+import { isWrongUse } from '../../errors/report.ts'
+import { print } from '../../output/print-text.ts'
+import { failureText, warn } from './flag-tool.ts'
+import type { ToolMain } from './tool-main.ts'
+
+/** How a tool reports failures. Kafka's tools differ in this, and scripts rely on it. */
+export interface FailureStyle {
+  /** The exit code for a wrong command line; 1 by default. */
+  readonly wrongUseCode?: number
+  /** The exit code after help; that of a wrong command line by default. */
+  readonly helpCode?: number
+  /** The exit code for every error that does not come from the parser. */
+  readonly failureCode?: number
+  /** Adds a line about `--help` to the message for a wrong command line. */
+  readonly suggestsHelp?: boolean
+  readonly failuresTo?: 'stdout' | 'stderr'
+}
+
+/** A tool whose command line Commander parses. */
+export function commandTool(build: () => Command, style: FailureStyle = {}): ToolMain {
+  const { wrongUseCode = 1, helpCode = wrongUseCode, failureCode, suggestsHelp, failuresTo } = style
+  const throwing = (command: Command): Command => {
+    for (const child of command.commands) throwing(child)
+    return command.exitOverride()
+  }
+  return async (args) => {
+    try {
+      await throwing(build()).parseAsync([...args], { from: 'user' })
+    } catch (error) {
+      if (error instanceof CommanderError) {
+        const { code } = error
+        process.exitCode =
+          code === 'commander.version' ? 0 : code === 'commander.helpDisplayed' ? helpCode : wrongUseCode
+        return
+      }
+      process.exitCode = failureCode ?? (isWrongUse(error) ? wrongUseCode : 1)
+      const text = failureText(error)
+      if (suggestsHelp && isWrongUse(error)) warn(`${text}\n(add --help for what this command takes)`)
+      else if (failuresTo === 'stdout') print(`Error: ${text}`)
+      else warn(text)
+    }
+  }
+}
+
+/** Kafka wants the flags for the connection before the command, and `ottla` after it. */
+export function splitAccess(args: readonly string[]): [access: string[], rest: string[]] {
+  let count = 0
+  while (/^--(bootstrap-|command-config)/.test(args[count] ?? '')) count += args[count]!.includes('=') ? 1 : 2
+  return [args.slice(0, count), args.slice(count)]
+}

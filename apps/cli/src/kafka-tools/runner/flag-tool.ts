@@ -1,0 +1,69 @@
+import { explain, UsageError } from '../../errors/report.ts'
+import { print } from '../../output/print-text.ts'
+import { Flags, type FlagTable, FlagValueError } from './flags.ts'
+import { KAFKA_VERSION, type ToolMain } from './tool-main.ts'
+
+export interface FlagTool {
+  readonly about: string
+  readonly flags: FlagTable
+  /** Whether a call without arguments prints the help; true by default. */
+  readonly needsFlags?: boolean
+  readonly run: (flags: Flags) => Promise<void>
+  /** Reports a failure and gives the exit code. By default: standard error, and 1. */
+  readonly onFailure?: (text: string) => number
+}
+
+const COMMON = { help: 'print this help', version: 'print the version of Kafka whose tool this is' }
+
+/** A tool with flags and no commands. As in Kafka, help goes to standard error and exits with 1. */
+export function flagTool({
+  about,
+  flags: own,
+  run,
+  needsFlags = true,
+  onFailure = toStandardError,
+}: FlagTool): ToolMain {
+  const table = { ...own, ...COMMON }
+  return async (args) => {
+    try {
+      const flags = new Flags(table, args)
+      if ((args.length === 0 && needsFlags) || flags.has('help')) {
+        process.stderr.write(helpText(about, table))
+        process.exitCode = 1
+      } else if (flags.has('version')) print(KAFKA_VERSION)
+      else await run(flags)
+    } catch (error) {
+      if (error instanceof UsageError)
+        process.exitCode = toStandardError(`${error.message}\n(add --help for the flags)`)
+      else process.exitCode = onFailure(failureText(error))
+    }
+  }
+}
+
+export function failureText(error: unknown): string {
+  return error instanceof FlagValueError ? error.message : (explain(error).text ?? String(error))
+}
+
+/** For tools that report a failure on both streams, because scripts look for it on either. */
+export function toBothStreams(prefix: string, code: number): (text: string) => number {
+  return (text) => {
+    print(`${prefix}${text}`)
+    toStandardError(text)
+    return code
+  }
+}
+
+export function warn(text: string): void {
+  process.stderr.write(`${text}\n`)
+}
+
+function toStandardError(text: string): number {
+  warn(text)
+  return 1
+}
+
+function helpText(about: string, table: FlagTable): string {
+  const width = Math.max(...Object.keys(table).map(({ length }) => length))
+  const lines = Object.entries(table).map(([usage, text]) => `  --${usage.padEnd(width)}  ${text}\n`)
+  return `${about}\n\n${lines.join('')}`
+}

@@ -1,0 +1,65 @@
+import type { Command } from 'commander'
+import { InputError, UsageError } from '../errors/user-errors.ts'
+import { type OutputFormat, printData } from '../output/format.ts'
+import { printable } from '../output/printable.ts'
+
+export interface ConfirmOptions {
+  readonly yes?: boolean
+  readonly dryRun?: boolean
+}
+
+export const YES_OPTION = ['-y, --yes', 'do not ask'] as const
+
+/** Adds `--yes` and `--dry-run` to a command that destroys something. */
+export function confirmOptions(command: Command): Command {
+  return command.option(...YES_OPTION).option('--dry-run', 'only say what would be done')
+}
+
+/**
+ * Whether to do `action`, such as `delete orders`. A dry run says it and gives false. On a terminal the user is asked, and
+ * a refusal throws. Without a terminal, `unattended` decides: commands that scripts have always run without `--yes` go on.
+ */
+export async function isConfirmed(
+  { yes, dryRun }: ConfirmOptions,
+  action: string,
+  unattended: 'proceed' | 'refuse' = 'proceed',
+): Promise<boolean> {
+  if (dryRun) process.stderr.write(`would ${printable(action)}\n`)
+  if (dryRun || yes) return !dryRun
+  if (!isAttended()) {
+    if (unattended === 'proceed') return true
+    throw new UsageError(`this would ${printable(action)}; add --yes to do it`)
+  }
+  const { askTerminal } = await import('./ask-terminal.ts')
+  const answer = await askTerminal(`This will ${printable(action)}.\nGo on? [y/N] `, 'shown')
+  if (!/^\s*y(es)?\s*$/i.test(answer)) throw new InputError('cancelled; nothing was changed')
+  return true
+}
+
+/** Makes `run` an action that asks first. `describe` is called only for a dry run or for the question. */
+export function askingFirst<Target, Options>(
+  describe: (target: Target, options: Options) => string | Promise<string>,
+  run: (target: Target, options: Options) => Promise<void>,
+): (target: Target, options: Options & ConfirmOptions & { readonly output?: OutputFormat }) => Promise<void> {
+  return async (target, options) => {
+    if (options.dryRun || willAsk(options)) {
+      const action = await describe(target, options)
+      if (!(await isConfirmed(options, action))) return printData({ dryRun: true, action }, options.output ?? 'table')
+    }
+    await run(target, options)
+  }
+}
+
+/** The question alone, for a command that does its dry run itself. Throws if the user declines. */
+export async function askIfAttended(options: ConfirmOptions, action: string): Promise<void> {
+  if (willAsk(options)) await isConfirmed(options, action)
+}
+
+/** Whether `isConfirmed` would put the question to the user. */
+export function willAsk({ yes, dryRun }: ConfirmOptions): boolean {
+  return !yes && !dryRun && isAttended()
+}
+
+function isAttended(): boolean {
+  return process.stdin.isTTY === true && process.stderr.isTTY === true
+}
