@@ -12,4 +12,4 @@ export {
   type ScramCredentialImage,
   type TopicImage,
 } from '@ottla/metadata'
-export { StoredMetadata, StoredMetadataError } from './stored-metadata.ts'
+export { StoredMetadata, StoredMetadataError } from '@ottla/metadata/inspect'

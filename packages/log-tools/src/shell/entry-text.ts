@@ -7,7 +7,7 @@ import type {
   MetadataImage,
   PartitionImage,
   ScramCredentialImage,
-} from '@ottla/broker/inspect'
+} from '@ottla/metadata'
 
 /** Entries of the metadata as Kafka's programs print them, so that scripts that read these go on working. */
 

@@ -1,4 +1,4 @@
-import { StoredMetadata, StoredMetadataError } from '@ottla/broker/inspect'
+import { StoredMetadata, StoredMetadataError } from '@ottla/metadata/inspect'
 import type { Disk } from '@ottla/platform'
 import { InputError } from '@ottla/record-io'
 import { metadataTree } from './metadata-tree.ts'

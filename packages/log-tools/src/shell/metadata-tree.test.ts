@@ -1,4 +1,4 @@
-import type { MetadataImage } from '@ottla/broker/inspect'
+import type { MetadataImage } from '@ottla/metadata'
 import { expect, it } from 'vitest'
 import { nodeAt } from './find-nodes.ts'
 import { metadataTree } from './metadata-tree.ts'

@@ -1,11 +1,11 @@
-import { releaseByLevel } from '@ottla/broker/format'
 import {
   type ClientQuotaImage,
   ConfigResourceType,
   type MetadataImage,
   parseConfigKey,
+  releaseByLevel,
   type TopicImage,
-} from '@ottla/broker/inspect'
+} from '@ottla/metadata'
 import { javaDouble } from '../dump/kafka-text.ts'
 import {
   aclText,

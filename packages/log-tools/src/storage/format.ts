@@ -1,11 +1,5 @@
-import {
-  chooseFeatures,
-  formatCluster,
-  type InitialVoter,
-  KRAFT_VERSION,
-  type Release,
-  releaseByName,
-} from '@ottla/broker/format'
+import { chooseFeatures, KRAFT_VERSION, type Release, releaseByName } from '@ottla/metadata'
+import { formatCluster, type InitialVoter } from '@ottla/metadata/log'
 import type { Disk, Random } from '@ottla/platform'
 import { newUuid } from '@ottla/storage/format'
 import { initialControllers } from './initial-controllers.ts'

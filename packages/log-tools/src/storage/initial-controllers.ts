@@ -1,4 +1,4 @@
-import type { InitialVoter } from '@ottla/broker/format'
+import type { InitialVoter } from '@ottla/metadata/log'
 import { StorageToolError } from './storage-tool-error.ts'
 
 /** `--initial-controllers 1@host:port:directoryId,...`: the members of a quorum, the same for all of its nodes. */

@@ -5,7 +5,7 @@ import {
   SCRAM_ITERATIONS_MIN,
   scramCredentialRecord,
   scramMechanisms,
-} from '@ottla/broker/format'
+} from '@ottla/metadata'
 import type { Random } from '@ottla/platform'
 import { StorageToolError } from './storage-tool-error.ts'
 

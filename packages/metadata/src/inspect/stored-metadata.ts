@@ -1,8 +1,8 @@
-import { MetadataError, type MetadataImage } from '@ottla/metadata'
-import { decodeSnapshot, replayLog } from '@ottla/metadata/log'
 import { type Disk, DiskError } from '@ottla/platform'
 import { CorruptBatchError } from '@ottla/protocol/record'
 import { joinPath, METADATA_TOPIC, parseSegmentFileName, parseSnapshotFileName } from '@ottla/storage/inspect'
+import { MetadataError, type MetadataImage } from '../index.ts'
+import { decodeSnapshot, replayLog } from '../log/index.ts'
 import { type SegmentFile, storedLog } from './stored-log.ts'
 
 /** The path does not lead to metadata, or what is there is damaged. */

@@ -1,7 +1,7 @@
-import type { ReadableMetadataLog } from '@ottla/metadata/log'
 import type { Disk } from '@ottla/platform'
 import { batches } from '@ottla/protocol/record'
 import { listSnapshots, readSnapshot } from '@ottla/storage'
+import type { ReadableMetadataLog } from '../log/index.ts'
 
 export interface SegmentFile {
   readonly path: string

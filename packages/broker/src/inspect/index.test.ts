@@ -2,7 +2,7 @@ import { World } from '@ottla/platform/simulated'
 import { createTopicsApi } from '@ottla/protocol/messages'
 import { expect, it } from 'vitest'
 import { SimulatedBroker } from '../testing/simulated-broker.ts'
-import { StoredMetadata, StoredMetadataError } from './stored-metadata.ts'
+import { StoredMetadata, StoredMetadataError } from './index.ts'
 
 const LOG = '/data/__cluster_metadata-0'
 const SEGMENT = `${LOG}/00000000000000000000.log`
