@@ -445,6 +445,9 @@ importers:
       '@ottla/log-tools':
         specifier: workspace:*
         version: link:../../packages/log-tools
+      '@ottla/operations':
+        specifier: workspace:*
+        version: link:../../packages/operations
       '@ottla/platform':
         specifier: workspace:*
         version: link:../../packages/platform
@@ -1282,9 +1285,9 @@ importers:
 
   packages/log-tools:
     dependencies:
-      '@ottla/broker':
+      '@ottla/metadata':
         specifier: workspace:*
-        version: link:../broker
+        version: link:../metadata
       '@ottla/platform':
         specifier: workspace:*
         version: link:../platform
@@ -1323,6 +1326,28 @@ importers:
       fast-check:
         specifier: 'catalog:'
         version: 4.10.2
+      vitest:
+        specifier: 'catalog:'
+        version: 4.1.12(@opentelemetry/api@1.10.0)(@types/node@20.19.43)(vite@8.3.8(@types/node@20.19.43)(esbuild@0.28.2)(yaml@2.9.1))
+
+  packages/operations:
+    dependencies:
+      '@ottla/client':
+        specifier: workspace:*
+        version: link:../client
+      '@ottla/protocol':
+        specifier: workspace:*
+        version: link:../protocol
+      '@ottla/record-io':
+        specifier: workspace:*
+        version: link:../record-io
+      '@ottla/security':
+        specifier: workspace:*
+        version: link:../security
+    devDependencies:
+      '@ottla/broker':
+        specifier: workspace:*
+        version: link:../broker
       vitest:
         specifier: 'catalog:'
         version: 4.1.12(@opentelemetry/api@1.10.0)(@types/node@20.19.43)(vite@8.3.8(@types/node@20.19.43)(esbuild@0.28.2)(yaml@2.9.1))
