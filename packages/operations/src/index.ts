@@ -9,6 +9,7 @@ export {
 } from './configs/resource-settings.ts'
 export { deleteGroupOffsets, type OffsetDeletion } from './groups/delete-offsets.ts'
 export { findGroups, type GroupFilter, groupsOfType } from './groups/find-groups.ts'
+export { type OffsetRow, offsetRows } from './groups/offset-rows.ts'
 export {
   activeState,
   applyOffsetReset,

@@ -1,6 +1,5 @@
-import type { Client, CommittedOffset, GroupDescription, GroupMember, TopicPartition } from '@ottla/client'
-import { comparePartitions, findShareGroup, streamsGroup } from '@ottla/operations'
-import { KafkaError } from '@ottla/protocol'
+import type { Client, GroupDescription } from '@ottla/client'
+import { findShareGroup, type OffsetRow, offsetRows, streamsGroup } from '@ottla/operations'
 import { withClient } from '../connection/cluster-access.ts'
 import { UsageError } from '../errors/report.ts'
 import { render } from '../output/format.ts'
@@ -72,51 +71,6 @@ export function noticeOf({ groupId, state, type }: GroupDescription): string | u
   if (state === 'Empty') return `${name} has no active members.`
   const isMoving = ['PreparingRebalance', 'CompletingRebalance', 'Assigning', 'Reconciling'].includes(state)
   return isMoving ? `${name} is rebalancing.` : undefined
-}
-
-export interface OffsetRow extends TopicPartition {
-  readonly group: string
-  readonly leaderEpoch: number | null
-  readonly currentOffset: number | null
-  readonly logEndOffset: number | null
-  readonly lag: number | null
-  readonly consumerId: string | null
-  readonly host: string | null
-  readonly clientId: string | null
-}
-
-/** First the partitions that a member reads, then those that have an offset and no reader. */
-export async function offsetRows(client: Client, group: GroupDescription): Promise<OffsetRow[]> {
-  const read = group.members.flatMap((member) => member.assignment.map((partition) => ({ partition, member })))
-  const found = await client.admin.groups.lag(group.groupId, { include: read.map(({ partition }) => partition) })
-  const lags = new Map(found.map((one) => [keyOf(one), one]))
-  const unread = new Map(lags)
-  for (const { partition } of read) unread.delete(keyOf(partition))
-  const parts: { partition: TopicPartition; member: GroupMember | undefined }[] = [
-    ...read.sort((left, right) => comparePartitions(left.partition, right.partition)),
-    ...[...unread.values()].sort(comparePartitions).map((partition) => ({ partition, member: undefined })),
-  ]
-  return parts.map(({ partition, member }) => offsetRow(group, lags.get(keyOf(partition))!, member))
-}
-
-function offsetRow(
-  { groupId }: GroupDescription,
-  { topic, partition, committed, endOffset }: PartitionLag,
-  member: GroupMember | undefined,
-): OffsetRow {
-  return {
-    group: groupId,
-    topic,
-    partition,
-    leaderEpoch: committed?.leaderEpoch ?? null,
-    currentOffset: committed?.offset ?? null,
-    logEndOffset: endOffset ?? null,
-    // Like Kafka's tool, it shows a negative lag for an offset beyond the end.
-    lag: committed && endOffset !== undefined ? endOffset - committed.offset : null,
-    consumerId: member?.memberId ?? null,
-    host: member?.host ?? null,
-    clientId: member?.clientId ?? null,
-  }
 }
 
 function offsetColumns(isVerbose: boolean): Column<OffsetRow>[] {
@@ -236,8 +190,4 @@ function stateColumns(isVerbose: boolean): Column<StateRow>[] {
     ...(isVerbose ? epochs : []),
     { title: '#MEMBERS', width: 0, cell: ({ members }) => members },
   ]
-}
-
-function keyOf({ topic, partition }: TopicPartition): string {
-  return `${topic}:${partition}`
 }

@@ -7,12 +7,12 @@ import {
   inputTopicsOf,
   internalTopicsOf,
   type NewOffset,
+  offsetRows,
   type StreamsGroup,
   sortPartitions,
   streamsGroup,
 } from '@ottla/operations'
 import { InputError, UsageError } from '../../errors/report.ts'
-import { offsetRows } from '../../groups/describe-groups.ts'
 import { coordinatorText, kafkaTable } from '../../groups/group-table.ts'
 import { topicScope } from '../../groups/reset-arguments.ts'
 import { goalOf, planFor, printPlans } from '../../groups/reset-offsets.ts'

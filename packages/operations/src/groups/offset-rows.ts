@@ -1,0 +1,47 @@
+import type { Client, GroupDescription, GroupMember, PartitionLag, TopicPartition } from '@ottla/client'
+import { comparePartitions, partitionName } from '../partition-order.ts'
+
+export interface OffsetRow extends TopicPartition {
+  readonly group: string
+  readonly leaderEpoch: number | null
+  readonly currentOffset: number | null
+  readonly logEndOffset: number | null
+  readonly lag: number | null
+  readonly consumerId: string | null
+  readonly host: string | null
+  readonly clientId: string | null
+}
+
+/** First the partitions that a member reads, then those that have an offset and no reader. */
+export async function offsetRows(client: Client, group: GroupDescription): Promise<OffsetRow[]> {
+  const read = group.members.flatMap((member) => member.assignment.map((partition) => ({ partition, member })))
+  const found = await client.admin.groups.lag(group.groupId, { include: read.map(({ partition }) => partition) })
+  const lags = new Map(found.map((one) => [partitionName(one), one]))
+  const unread = new Map(lags)
+  for (const { partition } of read) unread.delete(partitionName(partition))
+  const parts: { partition: TopicPartition; member: GroupMember | undefined }[] = [
+    ...read.sort((left, right) => comparePartitions(left.partition, right.partition)),
+    ...[...unread.values()].sort(comparePartitions).map((partition) => ({ partition, member: undefined })),
+  ]
+  return parts.map(({ partition, member }) => offsetRow(group, lags.get(partitionName(partition))!, member))
+}
+
+function offsetRow(
+  { groupId }: GroupDescription,
+  { topic, partition, committed, endOffset }: PartitionLag,
+  member: GroupMember | undefined,
+): OffsetRow {
+  return {
+    group: groupId,
+    topic,
+    partition,
+    leaderEpoch: committed?.leaderEpoch ?? null,
+    currentOffset: committed?.offset ?? null,
+    logEndOffset: endOffset ?? null,
+    // Like Kafka's tool, it shows a negative lag for an offset beyond the end.
+    lag: committed && endOffset !== undefined ? endOffset - committed.offset : null,
+    consumerId: member?.memberId ?? null,
+    host: member?.host ?? null,
+    clientId: member?.clientId ?? null,
+  }
+}
