@@ -961,6 +961,9 @@ importers:
       '@ottla/http-server':
         specifier: workspace:*
         version: link:../http-server
+      '@ottla/java-compat':
+        specifier: workspace:*
+        version: link:../java-compat
       '@ottla/platform':
         specifier: workspace:*
         version: link:../platform
@@ -1001,6 +1004,9 @@ importers:
       '@ottla/connect':
         specifier: workspace:*
         version: link:../connect
+      '@ottla/java-compat':
+        specifier: workspace:*
+        version: link:../java-compat
       mysql2:
         specifier: 'catalog:'
         version: 3.27.0(@types/node@20.19.43)
@@ -1058,6 +1064,9 @@ importers:
       '@ottla/connect':
         specifier: workspace:*
         version: link:../connect
+      '@ottla/java-compat':
+        specifier: workspace:*
+        version: link:../java-compat
       '@ottla/platform':
         specifier: workspace:*
         version: link:../platform
@@ -1354,6 +1363,9 @@ importers:
 
   packages/platform:
     devDependencies:
+      '@ottla/java-compat':
+        specifier: workspace:*
+        version: link:../java-compat
       fast-check:
         specifier: 'catalog:'
         version: 4.10.2
@@ -1425,6 +1437,9 @@ importers:
       '@ottla/client':
         specifier: workspace:*
         version: link:../client
+      '@ottla/java-compat':
+        specifier: workspace:*
+        version: link:../java-compat
       '@ottla/platform':
         specifier: workspace:*
         version: link:../platform

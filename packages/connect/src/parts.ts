@@ -1,10 +1,10 @@
 /** Parts of the worker that Ottla's own connector packages build on. They are not a stable API. */
 export { atLeast, notEmpty, oneOf, positiveOrDefault } from './config/checks.ts'
 export { definedEntries, listOf, sameProperties, withPrefix } from './config/properties.ts'
+export { JavaPattern } from './java-formats.ts'
 export { BUILT_IN_VERSION } from './runtime/plugins.ts'
 export { messageOf } from './runtime/redaction.ts'
 export { pause } from './runtime/waiting.ts'
 export { settingsOf } from './settings/connector-settings.ts'
 export { optional, required } from './settings/setting.ts'
 export { ensureTopic } from './storage/ensure-topic.ts'
-export { JavaPattern } from './transforms/java-pattern.ts'

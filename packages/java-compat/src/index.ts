@@ -1,8 +1,2 @@
-export {
-  compileLinearRegex,
-  InvalidRegexError,
-  type LinearRegex,
-  MAX_PATTERN_LENGTH,
-  MAX_PROGRAM_SIZE,
-  STEPS_PER_TURN,
-} from './linear-regex.ts'
+/** The main entry predates the entries per format. New code imports `@ottla/java-compat/linear-regex`. */
+export * from './regex/linear-regex.ts'

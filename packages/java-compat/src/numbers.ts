@@ -1,37 +1,54 @@
-/** Floats as Java prints them: `1.0`, `1.0E7`, `NaN`. The bytes of converters, and texts that transforms make, have them so. */
+/** `Double.toString` and `Float.toString` as Java 19 and later define them. */
 
-export function float64Text(value: number): string {
+const FLOAT_MIN_NORMAL = 2 ** -126
+
+/**
+ * Formats a number like `Double.toString`: always with a fraction, and with an exponent outside 0.001 to 10,000,000.
+ *
+ * @example
+ * formatDouble(50) // '50.0'
+ * formatDouble(10_485_760) // '1.048576E7'
+ */
+export function formatDouble(value: number): string {
   if (!Number.isFinite(value)) return String(value)
   if (value === 0) return Object.is(value, -0) ? '-0.0' : '0.0'
   const size = Math.abs(value)
-  // JavaScript and Java differ here in whole numbers alone.
   if (size >= 1e-3 && size < 1e7) return Number.isInteger(value) ? `${value}.0` : String(value)
-  const [digits, exponent] = partsOf(value.toExponential())
-  if (digits.length > 1) return javaText(value, digits, exponent)
-  // Java takes the nearest number of two digits where one digit would do: 4.9E-324, and not 5E-324.
-  const two = value.toExponential(1)
-  return Number(two) === value ? javaText(value, ...partsOf(two)) : javaText(value, digits, exponent)
+  const shortest = value.toExponential()
+  // Java prints at least two digits and picks the closest pair: 4.9E-324 where JavaScript prints 5e-324.
+  return (shortest.includes('.') ? shortest : value.toExponential(1)).replace(/e\+?/, 'E')
 }
 
-export function float32Text(value: number): string {
-  if (!Number.isFinite(value)) return String(value)
-  if (value === 0) return Object.is(value, -0) ? '-0.0' : '0.0'
-  for (let digitCount = 2; ; digitCount++) {
-    const text = value.toExponential(digitCount - 1)
-    if (digitCount === 9 || Math.fround(Number(text)) === value) return javaText(value, ...partsOf(text))
+/**
+ * Rounds a number to 32 bits and formats it like `Float.toString`.
+ *
+ * @example
+ * formatFloat(0.10000000149011612) // '0.1'
+ */
+export function formatFloat(value: number): string {
+  return formatDouble(shortestFloat(value))
+}
+
+/** Rounds a number to 32 bits, and returns the number with the digits that `Float.toString` prints for the result. */
+export function shortestFloat(value: number): number {
+  const float = Math.fround(value)
+  if (float === 0 || !Number.isFinite(float)) return float
+  if (float < 0) return -shortestFloat(-float)
+  // A normal float preserves six digits, so rounding to six also finds every shorter form.
+  for (let digits = float < FLOAT_MIN_NORMAL ? 2 : 6; ; digits++) {
+    const closest = Number(float.toPrecision(digits))
+    if (Math.fround(closest) === float) return closest > float ? breakTie(float, digits, closest) : closest
+    // The rounding interval of a power of two is wider above it than below, so the farther neighbour may still fit.
+    if (closest > float || !Number.isInteger(Math.log2(float))) continue
+    const above = Number((closest + 10 ** (Math.floor(Math.log10(closest)) - digits + 1)).toPrecision(digits))
+    if (Math.fround(above) === float) return above
   }
 }
 
-function partsOf(text: string): [digits: string, exponent: number] {
-  const [mantissa = '', exponent] = text.replace(/^-/, '').split('e')
-  return [mantissa.replace('.', '').replace(/0+$/, '') || '0', Number(exponent)]
-}
-
-function javaText(value: number, digits: string, exponent: number): string {
-  const sign = value < 0 ? '-' : ''
-  const size = Math.abs(value)
-  if (size < 1e-3 || size >= 1e7) return `${sign}${digits[0]}.${digits.slice(1) || '0'}E${exponent}`
-  if (exponent < 0) return `${sign}0.${'0'.repeat(-exponent - 1)}${digits}`
-  const whole = digits.slice(0, exponent + 1).padEnd(exponent + 1, '0')
-  return `${sign}${whole}.${digits.slice(exponent + 1) || '0'}`
+/** JavaScript rounds a tie up. Java rounds it to the even digit. */
+function breakTie(float: number, digits: number, roundedUp: number): number {
+  const longer = float.toExponential(digits)
+  if (!/[02468]5e/.test(longer) || Number(longer) !== float) return roundedUp
+  const even = Number(longer.replace('5e', 'e'))
+  return Math.fround(even) === float ? even : roundedUp
 }

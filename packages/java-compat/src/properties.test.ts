@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import { formatProperties, parseProperties } from './properties.ts'
+import { recorded } from './testing/java-recording.ts'
 
 const entriesOf = (text: string) => Object.fromEntries(parseProperties(text).entries)
 
@@ -66,4 +67,12 @@ it.each([
   ['a=C:\\users', ['a']],
 ])('names the keys of %s whose escapes are cut short', (text, malformed) => {
   expect(parseProperties(text).malformed).toEqual(malformed)
+})
+
+it.each(recorded<[string, object | null]>('load'))('loads %j like Java', (text, entries) => {
+  expect(parseProperties(text).malformed.length > 0 ? null : entriesOf(text)).toEqual(entries)
+})
+
+it.each(recorded<[string, string]>('store'))('stores %j like Java', (text, line) => {
+  expect(formatProperties([[text, text]])).toBe(line)
 })

@@ -17,6 +17,12 @@ export interface Properties {
   readonly malformed: readonly string[]
 }
 
+/**
+ * Parses the contents of a file like `Properties.load`.
+ *
+ * @example
+ * parseProperties('node.id = 1').entries // Map { 'node.id' => '1' }
+ */
 export function parseProperties(text: string): Properties {
   const entries = new Map<string, string>()
   const repeated = new Set<string>()
@@ -97,7 +103,7 @@ function escaped(text: string, isKey: boolean): string {
       case '!':
         return `\\${letter}`
       default:
-        return `\\u${letter.charCodeAt(0).toString(16).padStart(4, '0')}`
+        return `\\u${letter.charCodeAt(0).toString(16).toUpperCase().padStart(4, '0')}`
     }
   })
 }

@@ -1,4 +1,4 @@
-import { parseProperties } from './properties.ts'
+import { parseProperties } from '@ottla/java-compat/properties'
 
 /** What providers read. The functions for files throw where a path cannot be read. */
 export interface ProviderSources {

@@ -1,8 +1,8 @@
 import { isUtf8 } from 'node:buffer'
 import type { RecordToProduce } from '@ottla/client'
+import { membersOf } from '@ottla/java-compat/raw-json'
 import { isBlank } from './input-lines.ts'
 import { recordOfJson, requireObject } from './json-record.ts'
-import { membersOf } from './json-text.ts'
 import { isExport, keyIndexOf, keyOfJson, type RowOptions } from './row-records.ts'
 import { UsageError } from './user-errors.ts'
 

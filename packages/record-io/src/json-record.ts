@@ -1,5 +1,5 @@
 import type { RecordToProduce } from '@ottla/client'
-import { bytesOfString, elementsOf, HalfCharacterError, type JsonMember, membersOf } from './json-text.ts'
+import { bytesOfString, elementsOf, HalfCharacterError, type JsonMember, membersOf } from '@ottla/java-compat/raw-json'
 import { UsageError } from './user-errors.ts'
 
 /** Makes the bytes of a key or value from its JSON; throws a `UsageError` where the schema does not take it. */

@@ -1,3 +1,4 @@
+import { shortestFloat } from '@ottla/java-compat/numbers'
 import { bufferOf, type PrimitiveType } from './shown-record.ts'
 import { UsageError } from './user-errors.ts'
 
@@ -15,15 +16,6 @@ export function decodePrimitive(bytes: Uint8Array, type: PrimitiveType): string 
   const number = type === 'float' ? shortestFloat(buffer.readFloatBE()) : buffer.readDoubleBE()
   if (!Number.isFinite(number)) return `"${number}"`
   return Object.is(number, -0) ? '-0.0' : String(number)
-}
-
-/** 0.1 rather than 0.10000000149011612. */
-function shortestFloat(float: number): number {
-  for (let digits = 1; digits < 9 && float !== 0; digits += 1) {
-    const rounded = Number(float.toPrecision(digits))
-    if (Math.fround(rounded) === float) return rounded
-  }
-  return float
 }
 
 /** Throws a `UsageError` if the text is not a value of the type. */

@@ -1,5 +1,6 @@
+import { InvalidJsonError, stringifyJson } from '@ottla/java-compat/json'
 import { expect, it } from 'vitest'
-import { InvalidJsonError, jsonText, parseJson } from './json.ts'
+import { parseJson } from './json.ts'
 
 it.each([
   ['numbers that JavaScript would change', '[9223372036854775807,-0]', '[9223372036854775807,0]'],
@@ -8,7 +9,7 @@ it.each([
   ['escapes in one form', String.raw`"\u0041\/\u001f\\u001f\t\u00e9"`, String.raw`"A/\u001F\\u001f\té"`],
   ['no spaces and no comments', '// a comment\n{ "a" : [ true , null ] /* and { another */ }', '{"a":[true,null]}'],
 ])('keeps %s', (_name, text, printed = text) => {
-  expect(jsonText(parseJson(text))).toBe(printed)
+  expect(stringifyJson(parseJson(text))).toBe(printed)
 })
 
 it.each([

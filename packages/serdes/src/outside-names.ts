@@ -1,4 +1,5 @@
-import { isObject, type Json, parseJson } from './json.ts'
+import { isJsonObject, type Json } from '@ottla/java-compat/json'
+import { parseJson } from './json.ts'
 import { Documents, type Place } from './json-schema/documents.ts'
 import type { Message } from './protobuf/file.ts'
 import { parseProto } from './protobuf/parser.ts'
@@ -30,7 +31,7 @@ export function recordNames(schemaType: SchemaTypeName, text: string): readonly 
     return messageNames(messages, packageName)
   }
   const json = parseJson(text)
-  const title = isObject(json) ? json.get('title') : undefined
+  const title = isJsonObject(json) ? json.get('title') : undefined
   return typeof title === 'string' ? [title] : []
 }
 
@@ -71,7 +72,7 @@ function avroNames(json: Json, namespace = '', names: AvroNames = { defined: new
     if (!ownTypes.includes(json)) names.used.push(isFull ? [json] : [`${namespace}.${json}`, json])
   }
   if (Array.isArray(json)) for (const branch of json as readonly Json[]) avroNames(branch, namespace, names)
-  if (!isObject(json)) return names
+  if (!isJsonObject(json)) return names
   const [type, name, space] = [json.get('type'), json.get('name'), json.get('namespace')]
   let inner = namespace
   if (typeof name === 'string' && ['record', 'error', 'enum', 'fixed'].includes(String(type))) {
@@ -82,7 +83,7 @@ function avroNames(json: Json, namespace = '', names: AvroNames = { defined: new
   if (type !== undefined) avroNames(type, inner, names)
   const fields = json.get('fields')
   for (const field of Array.isArray(fields) ? (fields as readonly Json[]) : []) {
-    const fieldType = isObject(field) ? field.get('type') : undefined
+    const fieldType = isJsonObject(field) ? field.get('type') : undefined
     if (fieldType !== undefined) avroNames(fieldType, inner, names)
   }
   for (const key of ['items', 'values']) {
@@ -97,7 +98,7 @@ const dataKeywords = new Set(['enum', 'const', 'default', 'examples', 'example']
 
 function* addressesIn(json: Json, { documents, place }: { documents: Documents; place: Place }): Generator<string> {
   if (Array.isArray(json)) for (const one of json as readonly Json[]) yield* addressesIn(one, { documents, place })
-  if (!isObject(json)) return
+  if (!isJsonObject(json)) return
   const here = documents.enter(json, place)
   const reference = json.get('$ref')
   if (typeof reference === 'string' && isOutside(reference, documents, here)) yield reference.split('#')[0]!

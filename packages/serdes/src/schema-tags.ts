@@ -1,4 +1,4 @@
-import type { Json, JsonObject } from './json.ts'
+import type { Json, JsonObject } from '@ottla/java-compat/json'
 
 /** What may have tags inside of a schema. */
 export interface SchemaEntity {

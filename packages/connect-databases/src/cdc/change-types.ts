@@ -1,5 +1,6 @@
 /** The schemas and values that Debezium gives for PostgreSQL's types. */
 import { type ConnectSchema, type ConnectValue, Decimal, dateOf, int64, type SchemaType, schemas } from '@ottla/connect'
+import { TimeZone } from '@ottla/java-compat/time-zone'
 import { numericLimits, type PostgresType } from '../postgres/postgres-catalog.ts'
 import { parseBytes } from '../postgres/postgres-text.ts'
 import { arrayReader, type FieldReader, readDecimal, readInt64 } from '../sql/row-struct.ts'
@@ -13,7 +14,6 @@ import {
   parseTimestamp,
   unitsOfInstant,
 } from '../sql/sql-time.ts'
-import { TimeZone } from '../sql/time-zone.ts'
 import type { CdcSettings } from './cdc-settings.ts'
 
 const PLAIN_TEXTS = /^(text|varchar|bpchar|char|name|citext|inet|cidr|macaddr8?|(int[48]|num|ts|tstz|date)range)$/

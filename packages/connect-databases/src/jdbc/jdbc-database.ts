@@ -1,10 +1,10 @@
 import { ConfigError, type ConnectorContext, type SettingProblems, type SettingsOf } from '@ottla/connect'
+import { TimeZone } from '@ottla/java-compat/time-zone'
 import { z } from 'zod'
 import type { Connection, ConnectionOptions, Dialect } from '../sql/database.ts'
 import { pause } from '../sql/pause.ts'
 import { choice, timeZone } from '../sql/settings.ts'
 import { isTransient, SqlError } from '../sql/sql-error.ts'
-import { TimeZone } from '../sql/time-zone.ts'
 import { parseJdbcUrl } from './jdbc-url.ts'
 
 /** The release of Confluent's connectors whose settings these follow. */
@@ -66,7 +66,7 @@ export class JdbcDatabase {
     const user = settings['connection.user'] || parameters.get('user')
     const password = settings['connection.password'] || parameters.get('password')
     this.dialect = dialect
-    this.zone = TimeZone.named(settings['db.timezone'])!
+    this.zone = TimeZone.of(settings['db.timezone'])
     this.options = { ...place, ...more, user, password, parameters }
     this.#settings = settings
     this.#context = context

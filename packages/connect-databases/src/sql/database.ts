@@ -1,7 +1,7 @@
 /** What the connectors ask of a database. Each dialect's folder implements it. */
 import type { ConnectSchema } from '@ottla/connect'
+import type { TimeZone } from '@ottla/java-compat/time-zone'
 import type { Instant } from './sql-time.ts'
-import type { TimeZone } from './time-zone.ts'
 
 /** A value as a driver takes or gives it. Exact numbers and times travel as text. */
 export type SqlValue = null | string | number | bigint | Uint8Array

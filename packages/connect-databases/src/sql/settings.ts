@@ -1,7 +1,9 @@
 /** Kinds of settings that several connectors have. */
+
 import { ConfigError, type SettingProblems } from '@ottla/connect'
+import { JavaFormatError, JavaPattern } from '@ottla/java-compat/regex'
+import { TimeZone } from '@ottla/java-compat/time-zone'
 import { z } from 'zod'
-import { TimeZone } from './time-zone.ts'
 
 /** One of some words, in any letter case. */
 export function choice<const Word extends string>(words: readonly Word[], fallback: NoInfer<Word>) {
@@ -24,16 +26,16 @@ export function patterns() {
 }
 
 export function timeZone() {
-  const isKnown = (name: string) => TimeZone.named(name) !== undefined
+  const isKnown = (name: string) => TimeZone.find(name) !== undefined
   return z.string().default('UTC').refine(isKnown, 'it has to be a time zone, such as UTC or Europe/Berlin')
 }
 
 /** A pattern for a whole name, in any letter case; `undefined` if it is not valid. */
 export function compiled(pattern: string): RegExp | undefined {
   try {
-    return new RegExp(`^(?:${pattern.replace(/^\(\?i\)/, '')})$`, 'i')
+    return new JavaPattern(pattern, { ignoresCase: true }).whole
   } catch (error) {
-    if (error instanceof SyntaxError) return undefined
+    if (error instanceof JavaFormatError) return undefined
     throw error
   }
 }

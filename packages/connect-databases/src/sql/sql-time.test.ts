@@ -1,14 +1,15 @@
+import { TimeZone } from '@ottla/java-compat/time-zone'
 import { expect, it } from 'vitest'
 import { formatTimestamp, parseTime, parseTimestamp } from './sql-time.ts'
-import { TimeZone } from './time-zone.ts'
 
-const berlin = TimeZone.named('Europe/Berlin')!
+const berlin = TimeZone.of('Europe/Berlin')
 
 it.each([
   ['2024-03-31 01:59:59', '2024-03-31T00:59:59.000Z'],
   ['2024-03-31 02:30:00', '2024-03-31T01:30:00.000Z'],
   ['2024-03-31 03:00:00', '2024-03-31T01:00:00.000Z'],
-  ['2024-10-27 02:30:00', '2024-10-27T00:30:00.000Z'],
+  // This time occurs twice. The PostgreSQL JDBC driver returns the later instant.
+  ['2024-10-27 02:30:00', '2024-10-27T01:30:00.000Z'],
   ['2024-10-27 03:00:00', '2024-10-27T02:00:00.000Z'],
   ['1800-01-01 05:53:28+05:53:28', '1800-01-01T00:00:00.000Z'],
   ['0099-01-01T00:00Z', '0099-01-01T00:00:00.000Z'],

@@ -1,6 +1,6 @@
 /** Dates and times as SQL writes them, in the Gregorian calendar for all years. */
 import { DataError } from '@ottla/connect'
-import type { TimeZone } from './time-zone.ts'
+import type { TimeZone } from '@ottla/java-compat/time-zone'
 
 export const DAY_MS = 86_400_000
 
@@ -26,7 +26,7 @@ const CLOCK = String.raw`(\d\d):(\d\d)(?::(\d\d)(?:\.(\d{1,9}))?)? ?(Z|[+-]\d\d(
 const TIMESTAMP = new RegExp(String.raw`^\+?(-?\d{4,7})-(\d\d)-(\d\d)(?:[ T]${CLOCK})?( BC)?$`)
 const TIME = new RegExp(`^${CLOCK}$`)
 
-/** Reads a date with or without a time. `zone` applies if the text has no offset. */
+/** Reads a date with or without a time. `zone` applies if the string has no offset; overlaps resolve as in JDBC drivers. */
 export function parseTimestamp(text: string, zone: TimeZone): Instant {
   const match = TIMESTAMP.exec(text)
   if (match === null) throw new DataError(`${shown(text)} is not a valid date or timestamp`)
@@ -38,7 +38,7 @@ export function parseTimestamp(text: string, zone: TimeZone): Instant {
     throw new DataError(`${shown(text)} is not a valid date or timestamp`)
   }
   const wallMs = date.getTime() + ms
-  return { ms: offset === undefined ? zone.instantOf(wallMs) : wallMs - offsetMs(offset), nanos }
+  return { ms: offset === undefined ? zone.toInstant(wallMs, 'later') : wallMs - offsetMs(offset), nanos }
 }
 
 /** Reads a time of day, as the time since midnight. One with an offset is moved to UTC. */

@@ -1,9 +1,9 @@
 import { open } from 'node:fs/promises'
+import { stringifyExactJson } from '@ottla/java-compat/json'
 import { z } from 'zod'
 import type { SinkTask } from '../define/connector.ts'
 import { defineSink, defineSource } from '../define/define.ts'
 import { ConnectError } from '../errors.ts'
-import { exactJson } from '../json/exact-json.ts'
 import type { SinkRecord } from '../record.ts'
 import { schemas } from '../values/schema.ts'
 import { isPlainObject } from '../values/struct.ts'
@@ -90,6 +90,6 @@ function print(records: readonly SinkRecord[]): Promise<void> {
 
 function linesOf(records: readonly SinkRecord[]): string {
   let text = ''
-  for (const { value } of records) text += `${isPlainObject(value) ? exactJson(value) : String(value)}\n`
+  for (const { value } of records) text += `${isPlainObject(value) ? stringifyExactJson(value) : String(value)}\n`
   return text
 }

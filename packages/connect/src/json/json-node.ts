@@ -1,29 +1,13 @@
+import { JsonNumber, type PlainJson } from '@ottla/java-compat/json'
 import { Decimal } from '../values/decimal.ts'
 
 /**
  * JSON as converters read it: what JSON.parse gives, but that a number may be a Numeral. It is one wherever a number of JavaScript
  * would lose something: digits, or that the producer wrote `1.0` and not `1`.
  */
-export type JsonNode =
-  | null
-  | boolean
-  | number
-  | string
-  | Numeral
-  | readonly JsonNode[]
-  | { readonly [name: string]: JsonNode }
+export type JsonNode = PlainJson<Numeral>
 
-export class Numeral {
-  readonly text: string
-
-  constructor(text: string) {
-    this.text = text
-  }
-
-  get isWhole(): boolean {
-    return !/[.eE]/.test(this.text)
-  }
-
+export class Numeral extends JsonNumber {
   /** Zero has no sign here: Java reads -0.0 as an exact number first. */
   toNumber(): number {
     return Number(this.text) + 0

@@ -4,7 +4,7 @@ import { type FastifyInstance, type FastifyReply, type FastifyRequest, HttpError
 import { type Call, HttpResponse, mountApi, statusOf } from '@ottla/http-server/api'
 import { KafkaError } from '@ottla/protocol'
 import { ConfigError, ConnectError } from '../errors.ts'
-import { exactJson } from '../json/exact-json.ts'
+import { stringifyExactJson } from '@ottla/java-compat/json'
 import { within } from '../runtime/waiting.ts'
 import { NotLeaderError } from '../worker/leader.ts'
 import { originOf, PEER_HEADERS, type Peers } from './peers.ts'
@@ -68,7 +68,7 @@ async function serve(call: Call, route: Route, options: MountOptions): Promise<H
 }
 
 function jsonResponse(status: number, body: unknown): HttpResponse {
-  return body === undefined ? new HttpResponse(status) : new HttpResponse(status, exactJson(body), JSON_TYPE)
+  return body === undefined ? new HttpResponse(status) : new HttpResponse(status, stringifyExactJson(body), JSON_TYPE)
 }
 
 async function handle(route: Route, request: RestRequest) {

@@ -1,6 +1,6 @@
+import { parseExactJson, stringifyExactJson } from '@ottla/java-compat/json'
 import { Lane } from '@ottla/platform'
 import type { PlaceOffset } from '../define/connector.ts'
-import { exactJson, parseExactJson } from '../json/exact-json.ts'
 import type { SourcePosition } from '../record.ts'
 import { OffsetTable } from './offset-table.ts'
 import type { OpenLog, RecordLog, TextRecord } from './record-log.ts'
@@ -22,7 +22,7 @@ export class TextOffsetStore implements OffsetStore {
   /** `text` is what `save` was given last; empty at first. */
   constructor(text: string, save: (text: string) => Promise<void>) {
     const stored = parseExactJson(text.trim() || '{}') as object
-    for (const [key, offset] of Object.entries(stored)) this.#table.apply({ key, value: exactJson(offset) })
+    for (const [key, offset] of Object.entries(stored)) this.#table.apply({ key, value: stringifyExactJson(offset) })
     this.#save = save
   }
 

@@ -1,11 +1,11 @@
+import { parseExactJson, stringifyExactJson } from '@ottla/java-compat/json'
 import type { PlaceOffset } from '../define/connector.ts'
-import { exactJson, parseExactJson } from '../json/exact-json.ts'
 import type { SourcePosition } from '../record.ts'
 import type { TextRecord } from './record-log.ts'
 
 /** The same text for equal source partitions, whatever the order of their fields. */
 export function partitionId(partition: SourcePosition): string {
-  return exactJson(partition, { isSorted: true })
+  return stringifyExactJson(partition, { isSorted: true })
 }
 
 /**
@@ -44,8 +44,8 @@ export class OffsetTable {
 
   encode(connector: string, offsets: readonly PlaceOffset[]): TextRecord[] {
     return offsets.map(({ partition, offset }) => ({
-      key: this.#find(connector, partition)?.key ?? exactJson([connector, partition]),
-      value: offset && exactJson(offset),
+      key: this.#find(connector, partition)?.key ?? stringifyExactJson([connector, partition]),
+      value: offset && stringifyExactJson(offset),
     }))
   }
 

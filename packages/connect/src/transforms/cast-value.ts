@@ -1,6 +1,6 @@
-import { isoText } from '../dates/iso-date.ts'
 import { DataError } from '../errors.ts'
 import { Decimal } from '../values/decimal.ts'
+import { isoText } from '../values/iso-date.ts'
 import { javaText } from '../values/java-text.ts'
 import { numberOfDate } from '../values/logical-value.ts'
 import { type ConnectSchema, logicalTypeOf, type SchemaType } from '../values/schema.ts'

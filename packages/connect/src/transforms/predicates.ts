@@ -1,6 +1,6 @@
 import { type ConfigDef, parseConfig } from '../config/config-def.ts'
+import { JavaPattern } from '../java-formats.ts'
 import type { Plugin, Predicate } from '../plugin.ts'
-import { JavaPattern } from './java-pattern.ts'
 
 const nameOf = (name: string) => `org.apache.kafka.connect.transforms.predicates.${name}`
 

@@ -1,9 +1,8 @@
-import { NodeClock } from '@ottla/platform/node'
+import { SimpleDateFormat } from '@ottla/java-compat/dates'
 import { type ConfigDef, parseConfig } from '../config/config-def.ts'
-import { SimpleDateFormat } from '../dates/simple-date-format.ts'
 import { DataError } from '../errors.ts'
+import { JavaPattern, withConnectErrors } from '../java-formats.ts'
 import type { Plugin, Transformation } from '../plugin.ts'
-import { JavaPattern } from './java-pattern.ts'
 
 const regexSettings = {
   regex: { type: 'STRING', importance: 'HIGH', doc: 'The pattern that the whole name of the topic has to match.' },
@@ -51,13 +50,12 @@ export const timestampRouter: Plugin<Transformation> = {
   config: timestampSettings,
   create: (properties) => {
     const config = parseConfig(timestampSettings, properties)
-    const nowMs = new NodeClock().now()
     // As in Java, a pattern that is not valid fails the records, and not the connector.
     let format: SimpleDateFormat | undefined
     return {
       apply: (record) => {
         if (record.timestamp === null) throw new DataError(`a record of the topic ${record.topic} has no timestamp`)
-        format ??= new SimpleDateFormat(config['timestamp.format'], nowMs)
+        format ??= withConnectErrors(() => new SimpleDateFormat(config['timestamp.format']))
         const timestamp = format.format(record.timestamp)
         const topic = config['topic.format'].replace(/\$\{topic\}/g, () => record.topic)
         return { ...record, topic: topic.replace(/\$\{timestamp\}/g, () => timestamp) }

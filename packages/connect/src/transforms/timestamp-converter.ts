@@ -1,7 +1,6 @@
+import { DAY_MS, SimpleDateFormat } from '@ottla/java-compat/dates'
 import { NodeClock } from '@ottla/platform/node'
 import type { ConfigDef } from '../config/config-def.ts'
-import { DAY_MS } from '../dates/java-calendar.ts'
-import { SimpleDateFormat } from '../dates/simple-date-format.ts'
 import { ConfigError, ConnectError, DataError } from '../errors.ts'
 import { dateOf, millisecondsOf } from '../values/far-date.ts'
 import { type ConnectSchema, logicalTypeOf, schemas } from '../values/schema.ts'
@@ -107,7 +106,7 @@ const targetSchemas = {
 
 function formatOf(pattern: string): SimpleDateFormat {
   try {
-    return new SimpleDateFormat(pattern, new NodeClock().now())
+    return new SimpleDateFormat(pattern, { nowMs: new NodeClock().now() })
   } catch (cause) {
     throw new ConfigError(`format is not valid: ${(cause as Error).message}`, { cause })
   }

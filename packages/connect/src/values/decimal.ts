@@ -1,3 +1,4 @@
+import { formatDecimal, formatPlainDecimal, parseDecimal } from '@ottla/java-compat/decimal'
 import { shareClass } from '../shared-class.ts'
 
 /** An exact number: `unscaled` with its point `scale` digits from the right. 12.34 is 1234 with scale 2. */
@@ -16,14 +17,8 @@ export class Decimal {
 
   /** Reads `12.34` and `1.2E+3`; `undefined` for what is not a number. The digits behind the point give the scale. */
   static parse(text: string): Decimal | undefined {
-    const [, sign = '', whole = '', fraction = '', exponent = '0'] =
-      /^([+-]?)(\d*)(?:\.(\d*))?(?:[eE]([+-]?\d{1,10}))?$/.exec(text) ?? []
-    if (whole === '' && fraction === '') return undefined
-    const digits = BigInt(whole + fraction)
-    const scale = fraction.length - Number(exponent)
-    // As in Java, whose scale has 32 bits.
-    if (scale !== (scale | 0)) return undefined
-    return new Decimal(sign === '-' ? -digits : digits, scale)
+    const parts = parseDecimal(text)
+    return parts && new Decimal(parts.unscaled, parts.scale)
   }
 
   /** The number with another scale; `undefined` where digits would be lost. */
@@ -54,25 +49,12 @@ export class Decimal {
 
   /** As Java prints it: with an exponent where the scale is negative or the number very small. */
   toString(): string {
-    const digits = String(this.unscaled < 0n ? -this.unscaled : this.unscaled)
-    const sign = this.unscaled < 0n ? '-' : ''
-    if (this.scale === 0) return sign + digits
-    const exponent = digits.length - 1 - this.scale
-    if (this.scale > 0 && exponent >= -6) {
-      const padded = digits.padStart(this.scale + 1, '0')
-      return `${sign}${padded.slice(0, -this.scale)}.${padded.slice(-this.scale)}`
-    }
-    const mantissa = digits.length > 1 ? `${digits[0]}.${digits.slice(1)}` : digits
-    return exponent === 0 ? sign + mantissa : `${sign}${mantissa}E${exponent > 0 ? '+' : ''}${exponent}`
+    return formatDecimal(this.unscaled, this.scale)
   }
 
   /** The digits in full, without an exponent. */
   toPlainString(): string {
-    const sign = this.unscaled < 0n ? '-' : ''
-    const digits = String(this.unscaled < 0n ? -this.unscaled : this.unscaled)
-    if (this.scale <= 0) return this.unscaled === 0n ? '0' : sign + digits + '0'.repeat(-this.scale)
-    const padded = digits.padStart(this.scale + 1, '0')
-    return `${sign}${padded.slice(0, -this.scale)}.${padded.slice(-this.scale)}`
+    return formatPlainDecimal(this.unscaled, this.scale)
   }
 
   toJSON(): string {

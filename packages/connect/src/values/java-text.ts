@@ -1,12 +1,15 @@
-import { DAY_MS, dayOf, monthNames, weekdayNames, weekdayOf } from '../dates/java-calendar.ts'
+import { SimpleDateFormat } from '@ottla/java-compat/dates'
+import { formatDouble, formatFloat } from '@ottla/java-compat/numbers'
 import { Decimal } from './decimal.ts'
 import { millisecondsOf } from './far-date.ts'
-import { float32Text, float64Text } from './java-number.ts'
 import { type ConnectSchema, logicalTypeOf } from './schema.ts'
 import { schemaOfStruct } from './struct.ts'
 import { TypedNumber } from './typed-number.ts'
 import type { ConnectValue } from './value.ts'
 import { kindOfValue } from './value-kind.ts'
+
+/** `Date.toString` uses the zone of the JVM. Here the zone is always UTC. */
+const dateFormat = new SimpleDateFormat('EEE MMM dd HH:mm:ss z y')
 
 /** A value as Java's `toString` has it, which is what StringConverter writes. */
 export function javaText(value: ConnectValue, schema: ConnectSchema | null): string {
@@ -21,7 +24,7 @@ export function javaText(value: ConnectValue, schema: ConnectSchema | null): str
     case 'bytes':
       return value instanceof DataView ? bufferText(value) : `[B@${hashOf(value as Uint8Array).toString(16)}`
     case 'date':
-      return dateText(value as Date)
+      return dateFormat.format(millisecondsOf(value as Date))
     case 'struct':
       return structText(value as Fields, schemaOfStruct(value as object)!)
     case 'map':
@@ -36,8 +39,8 @@ export function javaText(value: ConnectValue, schema: ConnectSchema | null): str
 type Fields = Readonly<Record<string, ConnectValue>>
 
 function numberText(value: number | bigint, kind: string): string {
-  if (kind === 'float32') return float32Text(Number(value))
-  return kind === 'float64' ? float64Text(Number(value)) : String(value)
+  if (kind === 'float32') return formatFloat(Number(value))
+  return kind === 'float64' ? formatDouble(Number(value)) : String(value)
 }
 
 function structText(value: Fields, schema: ConnectSchema): string {
@@ -64,14 +67,4 @@ function hashOf(bytes: Uint8Array): number {
   let hash = 1
   for (const byte of bytes) hash = (31 * hash + byte) | 0
   return hash >>> 0
-}
-
-/** Java prints the time of its own zone. Here that is always UTC. */
-function dateText(date: Date): string {
-  const milliseconds = Number(millisecondsOf(date))
-  const days = Math.floor(milliseconds / DAY_MS)
-  const { year, month, day } = dayOf(days)
-  const [time] = new Date(milliseconds - days * DAY_MS).toISOString().slice(11).split('.')
-  const weekday = weekdayNames[weekdayOf(days)]!.slice(0, 3)
-  return `${weekday} ${monthNames[month - 1]!.slice(0, 3)} ${String(day).padStart(2, '0')} ${time} UTC ${year > 0 ? year : 1 - year}`
 }

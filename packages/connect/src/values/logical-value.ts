@@ -1,5 +1,5 @@
+import { bigintFromBytes, bigintToBytes } from '@ottla/java-compat/decimal'
 import { DataError } from '../errors.ts'
-import { bigintOfBytes, bigintToBytes } from './bigint-bytes.ts'
 import { Decimal } from './decimal.ts'
 import { dateOf, millisecondsOf } from './far-date.ts'
 import type { ConnectSchema } from './schema.ts'
@@ -53,5 +53,5 @@ export function bytesOfDecimal(value: Decimal, schema: ConnectSchema): Buffer {
 
 export function decimalOfBytes(bytes: Uint8Array, schema: ConnectSchema): Decimal {
   if (bytes.length === 0) throw new DataError('a decimal has to have one byte at least')
-  return new Decimal(bigintOfBytes(bytes), scaleOf(schema))
+  return new Decimal(bigintFromBytes(bytes), scaleOf(schema))
 }

@@ -1,5 +1,5 @@
 import { type ConnectSchema, DataError, type SinkRecord } from '@ottla/connect'
-import { DAY_MS } from '@ottla/connect/formats'
+import { DAY_MS } from '@ottla/java-compat/dates'
 import type { Clock } from '@ottla/platform'
 import type { S3Bucket } from './bucket.ts'
 import type { ObjectWriter } from './object-format.ts'
@@ -149,7 +149,7 @@ export class PartitionWriter {
     const intervalMs = settings['rotate.schedule.interval.ms']
     if (intervalMs <= 0) return Infinity
     const nowMs = clock.now()
-    const sinceMidnightMs = partitioner.zone.wallTimeOf(nowMs) % DAY_MS
+    const sinceMidnightMs = partitioner.zone.toLocal(nowMs) % DAY_MS
     return nowMs + Math.min(intervalMs - (sinceMidnightMs % intervalMs), DAY_MS - sinceMidnightMs)
   }
 

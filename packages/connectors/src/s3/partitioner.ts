@@ -1,10 +1,10 @@
 import { DataError, type SinkRecord } from '@ottla/connect'
-import { DAY_MS, described } from '@ottla/connect/formats'
+import { described } from '@ottla/connect/formats'
+import { DAY_MS, JodaDateFormat } from '@ottla/java-compat/dates'
+import { TimeZone } from '@ottla/java-compat/time-zone'
 import type { Clock } from '@ottla/platform'
 import { fieldAt } from '../records/field-at.ts'
 import { DateReader } from '../text/date-reader.ts'
-import { TimeZone } from '../text/time-zone.ts'
-import { pathFormat } from './path-format.ts'
 import { partitionerName, type S3Settings } from './settings.ts'
 
 export interface Partitioner {
@@ -19,7 +19,7 @@ export interface Partitioner {
 const TIME_MS_MAX = 8.64e15 - 2 * DAY_MS
 
 export function partitionerOf(settings: S3Settings, clock: Clock): Partitioner {
-  const zone = new TimeZone(settings.timezone || 'UTC')
+  const zone = TimeZone.of(settings.timezone || 'UTC')
   const name = partitionerName(settings)
   const isByTime = name !== 'DefaultPartitioner' && name !== 'FieldPartitioner'
   const timeOf = isByTime || settings['rotate.interval.ms'] > 0 ? extractorOf(settings, zone, clock) : () => 0
@@ -56,11 +56,11 @@ function timeFolders(settings: S3Settings, zone: TimeZone): Partitioner['folderO
     settings['partition.duration.ms'],
     settings['path.format'],
   ]
-  const format = pathFormat(pattern, settings.locale.replace('_', '-') || 'en')
+  const format = new JodaDateFormat(pattern, settings.locale.replace('_', '-') || 'en')
   let last = { startMs: Number.NaN, folder: '' }
   return (_record, timeMs) => {
-    const startMs = Math.floor(zone.wallTimeOf(timeMs) / spanMs) * spanMs
-    if (startMs !== last.startMs) last = { startMs, folder: format(startMs).replace(/\/+$/, '') }
+    const startMs = Math.floor(zone.toLocal(timeMs) / spanMs) * spanMs
+    if (startMs !== last.startMs) last = { startMs, folder: format.format(startMs).replace(/\/+$/, '') }
     return last.folder
   }
 }

@@ -1,9 +1,9 @@
 import type { SettingProblems, SettingsOf } from '@ottla/connect'
+import { JodaDateFormat } from '@ottla/java-compat/dates'
+import { TimeZone } from '@ottla/java-compat/time-zone'
 import { z } from 'zod'
 import { choice, duration, flag, integer, list, only, parsable, required, secret, text } from '../settings/setting.ts'
 import { httpUrl } from '../settings/url.ts'
-import { TimeZone } from '../text/time-zone.ts'
-import { pathFormat } from './path-format.ts'
 
 export const AVRO = 'io.confluent.connect.s3.format.avro.AvroFormat'
 export const JSON_LINES = 'io.confluent.connect.s3.format.json.JsonFormat'
@@ -94,9 +94,13 @@ export const s3Settings = {
   ),
   'partition.field.name': list([], 'The fields for the FieldPartitioner.'),
   'partition.duration.ms': integer(-1, -1, 'The span of one folder for the TimeBasedPartitioner.'),
-  'path.format': parsable('', pathFormat, 'The Joda-Time pattern of the folders for the TimeBasedPartitioner.'),
+  'path.format': parsable(
+    '',
+    (pattern) => new JodaDateFormat(pattern),
+    'The Joda-Time pattern of the folders for the TimeBasedPartitioner.',
+  ),
   locale: parsable('', (name) => new Intl.Locale(name.replace('_', '-')), 'The language of month and day names.'),
-  timezone: parsable('', (name) => new TimeZone(name), 'The zone of time folders and of the schedule.'),
+  timezone: parsable('', (name) => TimeZone.of(name), 'The zone of time folders and of the schedule.'),
   'timestamp.extractor': choice(['Wallclock', 'Record', 'RecordField'], 'Where the time of a record comes from.'),
   'timestamp.field': text('timestamp', 'The field for RecordField.'),
   'topics.dir': text('topics', 'The prefix of all keys.'),

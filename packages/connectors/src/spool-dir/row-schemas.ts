@@ -1,7 +1,7 @@
 import { type ConnectSchema, type ConnectValue, DataError, type SourceContext, schemas } from '@ottla/connect'
 import { setOwn, structOf } from '@ottla/connect/formats'
+import { TimeZone } from '@ottla/java-compat/time-zone'
 import { DateReader } from '../text/date-reader.ts'
-import { TimeZone } from '../text/time-zone.ts'
 import type { Spelling } from '../text/value-reader.ts'
 import type { RowData } from './file-format.ts'
 import { parseSchemaSetting } from './schema-setting.ts'
@@ -22,7 +22,7 @@ export class RowSchemas {
 
   constructor(settings: SchemaSettings, { platform }: SourceContext) {
     const parse = (text: string) => (text === '' ? undefined : parseSchemaSetting(text))
-    const zone = new TimeZone(settings['parser.timestamp.timezone'] || 'UTC')
+    const zone = TimeZone.of(settings['parser.timestamp.timezone'] || 'UTC')
     this.value = parse(settings['value.schema'])
     this.#key = parse(settings['key.schema'])
     this.#settings = settings

@@ -9,8 +9,8 @@ import {
   schemaTypes,
   structOf,
 } from '@ottla/connect/formats'
+import { TimeZone } from '@ottla/java-compat/time-zone'
 import { DateReader } from '../text/date-reader.ts'
-import { TimeZone } from '../text/time-zone.ts'
 import { textReader } from '../text/value-reader.ts'
 
 /** Reads `key.schema` or `value.schema`: `{"type": "STRUCT", "fieldSchemas": {"id": {"type": "INT64"}}}`. */
@@ -48,7 +48,7 @@ function schemaOf(json: JsonNode | undefined, place: string): ConnectSchema {
 }
 
 function defaultOf(schema: ConnectSchema, text: string) {
-  const dates = new DateReader([], new TimeZone('UTC'), 0)
+  const dates = new DateReader([], TimeZone.utc, 0)
   return textReader(schema, { dates, decimalSeparator: '.' })(text)
 }
 

@@ -1,5 +1,6 @@
 import type { SettingsOf } from '@ottla/connect'
 import { JavaPattern } from '@ottla/connect/formats'
+import { TimeZone } from '@ottla/java-compat/time-zone'
 import { z } from 'zod'
 import {
   choice,
@@ -15,7 +16,6 @@ import {
 } from '../settings/setting.ts'
 import { formOf } from '../text/date-reader.ts'
 import { encodingOf } from '../text/text-file.ts'
-import { TimeZone } from '../text/time-zone.ts'
 import { parseSchemaSetting } from './schema-setting.ts'
 
 const sortOrders = ['NameAsc', 'NameDesc', 'LengthAsc', 'LengthDesc', 'LastModifiedAsc', 'LastModifiedDesc'] as const
@@ -73,7 +73,7 @@ export const schemaSettings = {
     .array(parsable('', formOf, 'A pattern.'))
     .default(["yyyy-MM-dd'T'HH:mm:ss", "yyyy-MM-dd' 'HH:mm:ss"])
     .describe("Patterns of Java's SimpleDateFormat, which are tried in order before the unambiguous spellings."),
-  'parser.timestamp.timezone': parsable('UTC', (name) => new TimeZone(name), 'The zone of times that name none.'),
+  'parser.timestamp.timezone': parsable('UTC', (name) => TimeZone.of(name), 'The zone of times that name none.'),
   'parser.decimal.separator': choice(
     ['', '.', ','],
     'The decimal separator in text. Empty is a point, and refuses 1,234.',

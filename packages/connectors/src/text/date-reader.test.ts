@@ -1,9 +1,8 @@
+import { TimeZone } from '@ottla/java-compat/time-zone'
 import { expect, test } from 'vitest'
 import { DateReader } from './date-reader.ts'
-import { TimeZone } from './time-zone.ts'
 
-const reader = (patterns: string[] = []) =>
-  new DateReader(patterns, new TimeZone('America/New_York'), Date.UTC(2025, 0))
+const reader = (patterns: string[] = []) => new DateReader(patterns, TimeZone.of('America/New_York'), Date.UTC(2025, 0))
 
 test.each([
   ['2024-07-01T10:00:00.123456+02:00', '2024-07-01T08:00:00.123Z'],

@@ -1,6 +1,6 @@
 import { ConfigError } from '@ottla/connect'
-import { DAY_MS, monthNames, type PatternField, parsePattern } from '@ottla/connect/formats'
-import { offsetOfZone, type TimeZone } from './time-zone.ts'
+import { DAY_MS, monthNames, type PatternField, parseDatePattern, parseZoneAt } from '@ottla/java-compat/dates'
+import { parseOffsetMs, type TimeZone } from '@ottla/java-compat/time-zone'
 
 /** What a text says: the time on a clock, as milliseconds since 1970, and the clock's offset if the text names it. */
 interface Reading {
@@ -40,7 +40,9 @@ export class DateReader {
   timestamp(text: string): number | undefined {
     const reading = this.#read(text, this.#forms)
     if (reading === undefined) return undefined
-    return reading.offsetMs === undefined ? this.#zone.instantOf(reading.wallMs) : reading.wallMs - reading.offsetMs
+    return reading.offsetMs === undefined
+      ? this.#zone.toInstant(reading.wallMs, 'later')
+      : reading.wallMs - reading.offsetMs
   }
 
   /** The day as it is written, at midnight UTC. */
@@ -83,6 +85,11 @@ export class DateReader {
   }
 }
 
+/** The offset of `+02`, `-0800`, `GMT+5:30` or `CEST` in milliseconds. */
+function offsetOfZone(text: string): number | undefined {
+  return /^z$/i.test(text) ? 0 : (parseOffsetMs(text) ?? parseZoneAt(text, 0, 0)?.value)
+}
+
 function timeOf(fields: Record<string, string | undefined>): number {
   const { hour = 0, minute = 0, second = 0, fraction = '', half } = fields
   if (Number(hour) > (half === undefined ? 23 : 12) || Number(minute) > 59 || Number(second) > 59) return Number.NaN
@@ -93,7 +100,7 @@ function timeOf(fields: Record<string, string | undefined>): number {
 
 /** Throws where the pattern is not valid, or not supported. */
 export function formOf(pattern: string): RegExp {
-  const parts = parsePattern(pattern).map((part) =>
+  const parts = parseDatePattern(pattern).map((part) =>
     'text' in part ? part.text.replace(/[^\w\s]/g, String.raw`\$&`) : fieldForm(part, pattern),
   )
   return new RegExp(`^${parts.join('')}$`, 'i')

@@ -1,7 +1,7 @@
-import { compileLinearRegex as compile, InvalidRegexError, type LinearRegex } from '@ottla/java-compat'
+import { compileLinearRegex as compile, InvalidRegexError, type LinearRegex } from '@ottla/java-compat/linear-regex'
 import { KafkaError } from '@ottla/protocol'
 
-export { type LinearRegex, MAX_PATTERN_LENGTH, MAX_PROGRAM_SIZE, STEPS_PER_TURN } from '@ottla/java-compat'
+export { type LinearRegex, MAX_PATTERN_LENGTH, MAX_PROGRAM_SIZE, STEPS_PER_TURN } from '@ottla/java-compat/linear-regex'
 
 /**
  * Compiles a pattern that a client sent. `subject` names it in the error, as in "Transaction ID pattern".

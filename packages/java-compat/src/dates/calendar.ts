@@ -1,7 +1,10 @@
 /**
- * Days as Java's GregorianCalendar counts them: Julian before 15 October 1582, whatever JavaScript says. Dates are days since
- * 1970-01-01 in UTC; months go from 1 to 12, and the year before 1 is 0.
+ * `GregorianCalendar`, and so `SimpleDateFormat` and `java.sql`, is `julian-gregorian`: Julian before 15 October 1582.
+ * `java.time`, Joda-Time and JavaScript are `iso`: Gregorian in all years.
  */
+export type Calendar = 'julian-gregorian' | 'iso'
+
+/** Months run from 1 to 12, and the year before 1 is 0. */
 export interface CalendarDay {
   readonly year: number
   readonly month: number
@@ -14,11 +17,12 @@ const EPOCH = 2_440_588
 /** 1582-10-15. */
 const GREGORIAN_START = -141_427
 
-export function dayOf(date: number): CalendarDay {
-  const julianDay = date + EPOCH
+/** Converts days since 1970-01-01 to a year, month and day. */
+export function fromEpochDay(epochDay: number, calendar: Calendar = 'julian-gregorian'): CalendarDay {
+  const julianDay = epochDay + EPOCH
   let rest = julianDay + 32_082
   let century = 0
-  if (date >= GREGORIAN_START) {
+  if (calendar === 'iso' || epochDay >= GREGORIAN_START) {
     const days = julianDay + 32_044
     century = Math.floor((4 * days + 3) / 146_097)
     rest = days - Math.floor((146_097 * century) / 4)
@@ -33,10 +37,10 @@ export function dayOf(date: number): CalendarDay {
   }
 }
 
-/** Takes any numbers: the 31st of February is the 3rd of March. */
-export function dateOfDay({ year, month, day }: CalendarDay): number {
+/** Returns the days since 1970-01-01. Fields may overflow: 31 February is 3 March. */
+export function toEpochDay({ year, month, day }: CalendarDay, calendar: Calendar = 'julian-gregorian'): number {
   const gregorian = daysUntil(year, month, true) + day
-  return gregorian >= GREGORIAN_START ? gregorian : daysUntil(year, month, false) + day
+  return calendar === 'iso' || gregorian >= GREGORIAN_START ? gregorian : daysUntil(year, month, false) + day
 }
 
 /** The days before the first of a month. */
@@ -53,8 +57,8 @@ function daysUntil(year: number, month: number, isGregorian: boolean): number {
 }
 
 /** From 0 for Sunday to 6. */
-export function weekdayOf(date: number): number {
-  return (((date + 4) % 7) + 7) % 7
+export function weekdayOf(epochDay: number): number {
+  return (((epochDay + 4) % 7) + 7) % 7
 }
 
 export const monthNames = [

@@ -1,6 +1,7 @@
+import type { TimeZone } from '../time-zone.ts'
+import { DAY_MS, fromEpochDay, monthNames, toEpochDay, weekdayNames, weekdayOf } from './calendar.ts'
 import type { PatternField, PatternPart } from './date-pattern.ts'
-import { DAY_MS, dateOfDay, dayOf, monthNames, weekdayNames, weekdayOf } from './java-calendar.ts'
-import { zoneOffsetAt } from './time-zone.ts'
+import { parseZoneAt } from './zone-names.ts'
 
 /** What a text says, by the letters of the pattern. */
 type Fields = Map<string, number>
@@ -11,7 +12,12 @@ interface Parsed {
 }
 
 /** Reads a date as Java's SimpleDateFormat does: leniently, so that the 31st of February is the 3rd of March. */
-export function parseDate(parts: readonly PatternPart[], text: string, nowMs: number): number | undefined {
+export function parseDate(
+  parts: readonly PatternPart[],
+  text: string,
+  zone: TimeZone,
+  nowMs: number,
+): number | undefined {
   const fields: Fields = new Map()
   let position = 0
   for (const part of parts) {
@@ -26,7 +32,9 @@ export function parseDate(parts: readonly PatternPart[], text: string, nowMs: nu
     fields.set('yY'.includes(part.letter) && hasTwoDigits ? `${part.letter}y` : part.letter, parsed.value)
     position = parsed.end
   }
-  return millisecondsOf(fields, nowMs)
+  const localMs = localTimeOf(fields, nowMs)
+  const offsetMs = fields.get('z') ?? fields.get('Z') ?? fields.get('X')
+  return offsetMs === undefined ? zone.toInstant(localMs, 'later') : localMs - offsetMs
 }
 
 function parseField(part: PatternField, text: string, position: number): Parsed | undefined {
@@ -38,7 +46,7 @@ function parseField(part: PatternField, text: string, position: number): Parsed 
   if (letter === 'E') return parseName(weekdayNames, text, start, 0)
   if (letter === 'G') return parseName(['BC', 'AD'], text, start, 0)
   if (letter === 'a') return parseName(['AM', 'PM'], text, start, 0)
-  if ('zZX'.includes(letter)) return zoneOffsetAt(text, start, letter === 'X' ? count : 0)
+  if ('zZX'.includes(letter)) return parseZoneAt(text, start, letter === 'X' ? count : 0)
   if (isAbutting && position + count > text.length) return undefined
   const number = /-?\d+/y
   number.lastIndex = start
@@ -55,16 +63,16 @@ function parseName(names: readonly string[], text: string, start: number, first:
   return found && { value: found.value, end: start + found.form.length }
 }
 
-function millisecondsOf(fields: Fields, nowMs: number): number | undefined {
+function localTimeOf(fields: Fields, nowMs: number): number {
   const shortYear = fields.get('yy')
   const timeMs = timeOf(fields)
   if (shortYear === undefined) {
     const year = fields.get('y') ?? 1970
     return dateOf(fields, fields.get('G') === 0 ? 1 - year : year) * DAY_MS + timeMs
   }
-  const today = dayOf(Math.floor(nowMs / DAY_MS))
+  const today = fromEpochDay(Math.floor(nowMs / DAY_MS))
   const firstYear = today.year - 80
-  const firstMs = dateOfDay({ ...today, year: firstYear }) * DAY_MS + (nowMs - Math.floor(nowMs / DAY_MS) * DAY_MS)
+  const firstMs = toEpochDay({ ...today, year: firstYear }) * DAY_MS + (nowMs - Math.floor(nowMs / DAY_MS) * DAY_MS)
   const year = Math.floor(firstYear / 100) * 100 + shortYear + (shortYear < firstYear % 100 ? 100 : 0)
   const milliseconds = dateOf(fields, year) * DAY_MS + timeMs
   return milliseconds < firstMs ? dateOf(fields, year + 100) * DAY_MS + timeMs : milliseconds
@@ -72,14 +80,14 @@ function millisecondsOf(fields: Fields, nowMs: number): number | undefined {
 
 function dateOf(fields: Fields, year: number): number {
   const dayOfYear = fields.get('D')
-  if (dayOfYear !== undefined && !fields.has('d')) return dateOfDay({ year, month: 1, day: dayOfYear })
+  if (dayOfYear !== undefined && !fields.has('d')) return toEpochDay({ year, month: 1, day: dayOfYear })
   const week = fields.get('w')
   if (week !== undefined && !fields.has('d') && !fields.has('M')) {
-    const firstDay = dateOfDay({ year: fields.get('Y') ?? year, month: 1, day: 1 })
+    const firstDay = toEpochDay({ year: fields.get('Y') ?? year, month: 1, day: 1 })
     const weekday = (fields.get('u') ?? fields.get('E') ?? 0) % 7
     return firstDay - weekdayOf(firstDay) + 7 * (week - 1) + weekday
   }
-  return dateOfDay({ year, month: fields.get('M') ?? fields.get('L') ?? 1, day: fields.get('d') ?? 1 })
+  return toEpochDay({ year, month: fields.get('M') ?? fields.get('L') ?? 1, day: fields.get('d') ?? 1 })
 }
 
 function timeOf(fields: Fields): number {
@@ -92,6 +100,5 @@ function timeOf(fields: Fields): number {
         : hour
       : (half === 12 ? 0 : half) + 12 * (fields.get('a') ?? 0)
   const minutes = 60 * hours + (fields.get('m') ?? 0)
-  const offsetMs = fields.get('z') ?? fields.get('Z') ?? fields.get('X') ?? 0
-  return 60_000 * minutes + 1000 * (fields.get('s') ?? 0) + (fields.get('S') ?? 0) - offsetMs
+  return 60_000 * minutes + 1000 * (fields.get('s') ?? 0) + (fields.get('S') ?? 0)
 }

@@ -1,4 +1,4 @@
-import { ConnectError } from '../errors.ts'
+import { JavaFormatError } from '../format-error.ts'
 
 /** A part of a pattern: text that stands for itself, or a field such as `yyyy`. */
 export type PatternPart = { readonly text: string } | PatternField
@@ -10,19 +10,25 @@ export interface PatternField {
   readonly isAbutting: boolean
 }
 
-const letters = 'GyMdkHmsSEDFwWahKzZYuXL'
+const SIMPLE_DATE_LETTERS = 'GyMdkHmsSEDFwWahKzZYuXL'
 const numericLetters = 'yYdkHmsSDFwWhKu'
 
-/** Takes a pattern of Java's SimpleDateFormat apart, such as `yyyy-MM-dd'T'HH:mm`. */
-export function parsePattern(pattern: string): readonly PatternPart[] {
+/**
+ * Splits a pattern such as `yyyy-MM-dd'T'HH:mm` into literals and fields. All Java date libraries share this syntax.
+ * @param letters The valid field letters, by default those of `SimpleDateFormat`.
+ * @throws JavaFormatError for any other letter and for an unclosed quote.
+ */
+export function parseDatePattern(pattern: string, letters = SIMPLE_DATE_LETTERS): readonly PatternPart[] {
   const tokens = pattern.match(/'(?:[^']|'')*'|([a-zA-Z])\1*|[^a-zA-Z']+|'/g) ?? []
   const parts = tokens.map((token): PatternPart => {
-    if (token === "'") throw illegal(`the quote in ${JSON.stringify(pattern)} has no end`)
+    if (token === "'") throw new JavaFormatError(`a quote in ${JSON.stringify(pattern)} is never closed`)
     if (token.startsWith("'")) return { text: token === "''" ? "'" : token.slice(1, -1).replaceAll("''", "'") }
     const letter = token[0]!
     if (!/[a-zA-Z]/.test(letter)) return { text: token }
     if (letters.includes(letter)) return { letter, count: token.length, isAbutting: false }
-    throw illegal(`${JSON.stringify(letter)} in ${JSON.stringify(pattern)} is not a letter of a date`)
+    throw new JavaFormatError(
+      `the letter ${letter} in ${JSON.stringify(pattern)} is not supported; put literal text in quotes`,
+    )
   })
   return parts.map((part, index) => ('letter' in part ? { ...part, isAbutting: isNumeric(parts[index + 1]) } : part))
 }
@@ -30,8 +36,4 @@ export function parsePattern(pattern: string): readonly PatternPart[] {
 function isNumeric(part: PatternPart | undefined): boolean {
   if (part === undefined || 'text' in part) return false
   return numericLetters.includes(part.letter) || ('ML'.includes(part.letter) && part.count <= 2)
-}
-
-function illegal(message: string): ConnectError {
-  return new ConnectError(message, { javaClass: 'java.lang.IllegalArgumentException' })
 }

@@ -1,54 +1,59 @@
-import { ConfigError } from '@ottla/connect'
-import { DAY_MS } from '@ottla/connect/formats'
+import { DAY_MS, fromEpochDay, toEpochDay, weekdayOf } from './calendar.ts'
+import {
+  compilePrinter,
+  type Dialect,
+  type Moment,
+  numberField,
+  type PrintField,
+  sharedLetters,
+  yearField,
+  yearOfEra,
+} from './date-printer.ts'
 
-type Part = (wall: Date) => string
+/**
+ * Formats local times by a pattern of Joda-Time's `DateTimeFormat`. Unlike in `SimpleDateFormat`, the calendar and the weeks
+ * are ISO's, `Y` is the year of the era, `x` the week year and `e` the day of the week. The letters for eras, centuries,
+ * half days, fractions of a second and zones are not supported.
+ *
+ * @example
+ * new JodaDateFormat("'year'=YYYY/'month'=MM").format(zone.toLocal(instantMs)) // 'year=2024/month=12'
+ */
+export class JodaDateFormat {
+  readonly #print: ReturnType<typeof compilePrinter>
 
-/** What writes a wall time by a Joda-Time pattern, such as `'year'=YYYY/'month'=MM`. Unlike in Java's own, `YYYY` is the year. */
-export function pathFormat(pattern: string, locale = 'en'): (wallMs: number) => string {
-  const tokens = pattern.match(/'(?:[^']|'')*'|([a-zA-Z])\1*|[^a-zA-Z']+|'/g) ?? []
-  const parts = tokens.map((token) => partOf(token, locale))
-  return (wallMs) => {
-    const wall = new Date(wallMs)
-    return parts.map((part) => part(wall)).join('')
+  /**
+   * @param locale A BCP 47 tag, for the names of months and weekdays.
+   * @throws JavaFormatError if the pattern is not valid.
+   */
+  constructor(pattern: string, locale = 'en') {
+    const names = (field: 'month' | 'weekday', count: number): PrintField => {
+      const format = new Intl.DateTimeFormat(locale, { timeZone: 'UTC', [field]: count > 3 ? 'long' : 'short' })
+      return ({ epochDay }) => format.format(epochDay * DAY_MS)
+    }
+    // A two-digit year has no sign.
+    const years = (read: (moment: Moment) => number, readShort = read): Dialect[string] => (count) =>
+      yearField(count === 2 ? (moment) => Math.abs(readShort(moment)) : read)(count)
+    const letters: Dialect = {
+      ...sharedLetters,
+      y: years(({ year }) => year),
+      Y: years(yearOfEra, ({ year }) => year),
+      x: years((moment) => isoWeek(moment).year),
+      w: numberField((moment) => isoWeek(moment).week),
+      e: numberField(({ epochDay }) => weekdayOf(epochDay) || 7),
+      E: (count) => names('weekday', count),
+      M: (count) => (count > 2 ? names('month', count) : numberField(({ month }) => month)(count)),
+    }
+    this.#print = compilePrinter(pattern, letters, 'iso')
   }
-}
 
-const numbers: Readonly<Record<string, (wall: Date) => number>> = {
-  Y: (wall) => wall.getUTCFullYear(),
-  y: (wall) => wall.getUTCFullYear(),
-  M: (wall) => wall.getUTCMonth() + 1,
-  d: (wall) => wall.getUTCDate(),
-  D: dayOfYear,
-  e: (wall) => wall.getUTCDay() || 7,
-  x: (wall) => thursdayOf(wall).getUTCFullYear(),
-  w: (wall) => Math.ceil(dayOfYear(thursdayOf(wall)) / 7),
-  H: (wall) => wall.getUTCHours(),
-  h: (wall) => wall.getUTCHours() % 12 || 12,
-  m: (wall) => wall.getUTCMinutes(),
-  s: (wall) => wall.getUTCSeconds(),
-}
-
-function partOf(token: string, locale: string): Part {
-  const letter = token[0]!
-  if (token === "'") throw new ConfigError('a quote is never closed')
-  if (letter === "'") return () => (token === "''" ? "'" : token.slice(1, -1).replaceAll("''", "'"))
-  if (!/[a-z]/i.test(letter)) return () => token
-  if (letter === 'E' || (letter === 'M' && token.length > 2)) {
-    const width = token.length > 3 ? 'long' : 'short'
-    const names = new Intl.DateTimeFormat(locale, { timeZone: 'UTC', [letter === 'E' ? 'weekday' : 'month']: width })
-    return (wall) => names.format(wall)
+  format(localMs: number): string {
+    return this.#print(localMs, 0)
   }
-  const numberOf = numbers[letter]
-  if (numberOf === undefined) throw new ConfigError(`the letter ${letter} is not supported; put literal text in quotes`)
-  const modulus = /^(YY|yy|xx)$/.test(token) ? 100 : Infinity
-  return (wall) => String(numberOf(wall) % modulus).padStart(token.length, '0')
-}
-
-function dayOfYear(wall: Date): number {
-  return Math.floor((wall.getTime() - Date.UTC(wall.getUTCFullYear(), 0)) / DAY_MS) + 1
 }
 
 /** An ISO week belongs to the year of its Thursday. */
-function thursdayOf(wall: Date): Date {
-  return new Date(wall.getTime() + (4 - (wall.getUTCDay() || 7)) * DAY_MS)
+function isoWeek({ epochDay }: Moment): { readonly year: number; readonly week: number } {
+  const thursday = epochDay + 4 - (weekdayOf(epochDay) || 7)
+  const { year } = fromEpochDay(thursday, 'iso')
+  return { year, week: Math.floor((thursday - toEpochDay({ year, month: 1, day: 1 }, 'iso')) / 7) + 1 }
 }

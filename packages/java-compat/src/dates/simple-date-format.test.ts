@@ -1,9 +1,12 @@
 import fc from 'fast-check'
 import { expect, it } from 'vitest'
+import { JavaFormatError } from '../format-error.ts'
+import { recorded } from '../testing/java-recording.ts'
+import { TimeZone } from '../time-zone.ts'
 import { SimpleDateFormat } from './simple-date-format.ts'
 
 it('reads what it has written, before and after the calendar changed', () => {
-  const format = new SimpleDateFormat("G yyyy-MM-dd'T'HH:mm:ss.SSSZ", 0)
+  const format = new SimpleDateFormat("G yyyy-MM-dd'T'HH:mm:ss.SSSZ")
   const yearMs = 366 * 86_400_000
   fc.assert(
     fc.property(fc.integer({ min: -4000 * yearMs, max: 8000 * yearMs }), (milliseconds) => {
@@ -19,7 +22,7 @@ it.each([
   ['D HH', 1_709_164_800_000, '60 00'],
   ['EEEE, MMM d h a', 1_700_000_000_123, 'Tuesday, Nov 14 10 PM'],
 ])('writes %s as Java does', (pattern, milliseconds, text) => {
-  expect(new SimpleDateFormat(pattern, 0).format(milliseconds)).toBe(text)
+  expect(new SimpleDateFormat(pattern).format(milliseconds)).toBe(text)
 })
 
 it.each([
@@ -31,5 +34,18 @@ it.each([
   ['yyyy-MM-dd', '2023/11/14', undefined],
   ['MMM', 'Foo', undefined],
 ])('reads %s as Java does', (pattern, text, milliseconds) => {
-  expect(new SimpleDateFormat(pattern, 0).parse(text)).toBe(milliseconds)
+  expect(new SimpleDateFormat(pattern).parse(text)).toBe(milliseconds)
+})
+
+it.each(recorded<[string, string, string, string | null]>('format'))(
+  'formats like Java: %s in %s at %s',
+  (pattern, id, ms, text) => {
+    const create = () => new SimpleDateFormat(pattern, { zone: TimeZone.of(id) })
+    if (text === null) return expect(create).toThrow(JavaFormatError)
+    expect(create().format(Number.isSafeInteger(Number(ms)) ? Number(ms) : BigInt(ms))).toBe(text)
+  },
+)
+
+it.each(recorded<[string, string, number | null]>('parse'))('parses like Java: %s of %s', (pattern, text, ms) => {
+  expect(new SimpleDateFormat(pattern, { nowMs: Date.UTC(2025, 0) }).parse(text)).toBe(ms ?? undefined)
 })

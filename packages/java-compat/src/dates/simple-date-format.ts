@@ -1,108 +1,106 @@
+import { JavaFormatError } from '../format-error.ts'
+import { TimeZone } from '../time-zone.ts'
+import { monthNames, toEpochDay, weekdayNames, weekdayOf } from './calendar.ts'
 import { parseDate } from './date-parser.ts'
-import { type PatternPart, parsePattern } from './date-pattern.ts'
-import { type CalendarDay, DAY_MS, dateOfDay, dayOf, monthNames, weekdayNames, weekdayOf } from './java-calendar.ts'
+import { type PatternPart, parseDatePattern } from './date-pattern.ts'
+import {
+  compilePrinter,
+  type Dialect,
+  type Moment,
+  numberField,
+  sharedLetters,
+  yearField,
+  yearOfEra,
+} from './date-printer.ts'
 
-/** Dates as texts, by the patterns of Java's SimpleDateFormat, in UTC and English. */
+export interface SimpleDateFormatOptions {
+  /** The default is UTC. */
+  readonly zone?: TimeZone
+  /** A two-digit year is parsed as one from 80 years before this instant to 20 years after it. The default is 1970. */
+  readonly nowMs?: number
+}
+
+/**
+ * `java.text.SimpleDateFormat` in US English. Days before 15 October 1582 are Julian, `Y` is the week year, `u` the day of the
+ * week and `S` the number of milliseconds. Outside UTC, `z` prints an offset such as `GMT+01:00` where Java prints a name.
+ *
+ * @example
+ * new SimpleDateFormat("yyyy-MM-dd'T'HH:mmXXX", { zone: TimeZone.of('Asia/Tokyo') }).format(0) // '1970-01-01T09:00+09:00'
+ */
 export class SimpleDateFormat {
   readonly #parts: readonly PatternPart[]
+  readonly #print: ReturnType<typeof compilePrinter>
+  readonly #zone: TimeZone
   readonly #nowMs: number
 
-  /** Throws where the pattern is not valid. A year of two digits is one near `nowMs`: from 80 years before to 20 after. */
-  constructor(pattern: string, nowMs: number) {
-    this.#parts = parsePattern(pattern)
+  /** @throws JavaFormatError if the pattern is not valid. */
+  constructor(pattern: string, { zone = TimeZone.utc, nowMs = 0 }: SimpleDateFormatOptions = {}) {
+    this.#parts = parseDatePattern(pattern)
+    this.#print = compilePrinter(pattern, letters, 'julian-gregorian')
+    this.#zone = zone
     this.#nowMs = nowMs
   }
 
-  format(milliseconds: number | bigint): string {
-    const moment = momentOf(milliseconds)
-    return this.#parts.map((part) => ('text' in part ? part.text : fieldText(part.letter, part.count, moment))).join('')
+  format(instantMs: number | bigint): string {
+    return this.#print(instantMs, this.#zone.offsetAt(Number(instantMs)))
   }
 
-  /** Milliseconds since 1970, or `undefined` for a text that does not fit. What follows the date does not count, as in Java. */
+  /**
+   * Returns the instant, or `undefined` if the string does not fit the pattern. Parsing is lenient, as in Java: 31 February is
+   * 3 March, and anything after the date is ignored.
+   */
   parse(text: string): number | undefined {
-    return parseDate(this.#parts, text, this.#nowMs)
+    return parseDate(this.#parts, text, this.#zone, this.#nowMs)
   }
 }
 
-interface Moment extends CalendarDay {
-  readonly date: number
-  readonly timeMs: number
+const shorten = (name: string, count: number) => (count > 3 ? name : name.slice(0, 3))
+
+const monthField: Dialect[string] = (count) =>
+  count > 2 ? ({ month }) => shorten(monthNames[month - 1]!, count) : numberField(({ month }) => month)(count)
+
+const letters: Dialect = {
+  ...sharedLetters,
+  G: () => (moment) => (moment.year > 0 ? 'AD' : 'BC'),
+  y: yearField(yearOfEra),
+  Y: yearField((moment) => moment.year + (isInNextYearsWeek(moment) ? 1 : 0)),
+  M: monthField,
+  L: monthField,
+  E: (count) => (moment) => shorten(weekdayNames[weekdayOf(moment.epochDay)]!, count),
+  u: numberField(({ epochDay }) => weekdayOf(epochDay) || 7),
+  F: numberField((moment) => Math.ceil(dayInMonth(moment) / 7)),
+  w: numberField((moment) => (isInNextYearsWeek(moment) ? 1 : weekNumber(moment, moment.dayOfYear))),
+  W: numberField((moment) => weekNumber(moment, dayInMonth(moment))),
+  a: () => (moment) => (moment.timeMs < 12 * 3_600_000 ? 'AM' : 'PM'),
+  S: numberField(({ timeMs }) => timeMs % 1000),
+  z: (count) => (moment) => {
+    if (moment.offsetMs !== 0) return `GMT${formatOffset(moment, ':')}`
+    return count > 3 ? 'Coordinated Universal Time' : 'UTC'
+  },
+  Z: () => (moment) => formatOffset(moment, ''),
+  X: (count) => {
+    if (count > 3) throw new JavaFormatError(`an ISO 8601 zone has at most three letters X, not ${count}`)
+    return (moment) =>
+      moment.offsetMs === 0 ? 'Z' : formatOffset(moment, count === 3 ? ':' : '').slice(0, count === 1 ? 3 : 6)
+  },
 }
 
-function momentOf(milliseconds: number | bigint): Moment {
-  // A bigint comes from an int64 that a number would round.
-  const whole = BigInt(milliseconds)
-  const timeMs = Number(((whole % BigInt(DAY_MS)) + BigInt(DAY_MS)) % BigInt(DAY_MS))
-  const date = Number((whole - BigInt(timeMs)) / BigInt(DAY_MS))
-  return { date, timeMs, ...dayOf(date) }
+/** Weeks start on Sunday, and the first week of a year contains 1 January. */
+function isInNextYearsWeek({ epochDay, year }: Moment): boolean {
+  return epochDay - weekdayOf(epochDay) + 6 >= toEpochDay({ year: year + 1, month: 1, day: 1 })
 }
 
-function fieldText(letter: string, count: number, moment: Moment): string {
-  const { year, month, day, date, timeMs } = moment
-  const hour = Math.floor(timeMs / 3_600_000)
-  const padded = (value: number) => String(value).padStart(count, '0')
-  switch (letter) {
-    case 'G':
-      return year > 0 ? 'AD' : 'BC'
-    case 'y':
-      return yearText(year > 0 ? year : 1 - year, count)
-    case 'Y':
-      return yearText(weekOf(date, year).year, count)
-    case 'M':
-    case 'L':
-      return count > 2 ? nameText(monthNames[month - 1]!, count) : padded(month)
-    case 'd':
-      return padded(day)
-    case 'E':
-      return nameText(weekdayNames[weekdayOf(date)]!, count)
-    case 'u':
-      return padded(weekdayOf(date) || 7)
-    case 'D':
-      return padded(date - dateOfDay({ year, month: 1, day: 1 }) + 1)
-    case 'F':
-      return padded(Math.floor((day - 1) / 7) + 1)
-    case 'w':
-      return padded(weekOf(date, year).week)
-    case 'W':
-      return padded(Math.floor((day - 1 + weekdayOf(date - day + 1)) / 7) + 1)
-    case 'H':
-      return padded(hour)
-    case 'k':
-      return padded(hour || 24)
-    case 'K':
-      return padded(hour % 12)
-    case 'h':
-      return padded(hour % 12 || 12)
-    case 'a':
-      return hour < 12 ? 'AM' : 'PM'
-    case 'm':
-      return padded(Math.floor(timeMs / 60_000) % 60)
-    case 's':
-      return padded(Math.floor(timeMs / 1000) % 60)
-    case 'S':
-      return padded(timeMs % 1000)
-    case 'z':
-      return count > 3 ? 'Coordinated Universal Time' : 'UTC'
-    case 'Z':
-      return '+0000'
-    default:
-      return 'Z'
-  }
+function weekNumber({ epochDay }: Moment, dayInPeriod: number): number {
+  return Math.ceil((dayInPeriod + weekdayOf(epochDay - dayInPeriod + 1)) / 7)
 }
 
-function yearText(year: number, count: number): string {
-  return count === 2 ? String(year % 100).padStart(2, '0') : String(year).padStart(count, '0')
+/** This differs from the day of the month in October 1582, which lacks ten days. */
+function dayInMonth({ epochDay, year, month }: Moment): number {
+  return epochDay - toEpochDay({ year, month, day: 1 }) + 1
 }
 
-function nameText(name: string, count: number): string {
-  return count > 3 ? name : name.slice(0, 3)
-}
-
-/** Weeks begin with Sunday, and the first of a year is the one with the first of January. */
-function weekOf(date: number, year: number): { year: number; week: number } {
-  const weekEnd = date - weekdayOf(date) + 6
-  const nextYear = dateOfDay({ year: year + 1, month: 1, day: 1 })
-  if (weekEnd >= nextYear) return { year: year + 1, week: 1 }
-  const firstDay = dateOfDay({ year, month: 1, day: 1 })
-  return { year, week: Math.floor((date - firstDay + weekdayOf(firstDay)) / 7) + 1 }
+function formatOffset({ offsetMs }: Moment, separator: string): string {
+  const minutes = Math.floor(Math.abs(offsetMs) / 60_000)
+  const parts = [Math.floor(minutes / 60), minutes % 60].map((part) => String(part).padStart(2, '0'))
+  return (offsetMs < 0 ? '-' : '+') + parts.join(separator)
 }

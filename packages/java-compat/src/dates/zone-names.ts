@@ -40,11 +40,7 @@ const zones: Readonly<Record<string, number>> = {
  * Reads a zone: `+0530`, `GMT+5:30`, `CEST`. With `isoCount` it is one of ISO 8601 instead, such as `Z` or `+05:30`, as long as that
  * count of letters says. The value is in milliseconds.
  */
-export function zoneOffsetAt(
-  text: string,
-  start: number,
-  isoCount: number,
-): { value: number; end: number } | undefined {
+export function parseZoneAt(text: string, start: number, isoCount: number): { value: number; end: number } | undefined {
   const form = isoCount > 0 ? isoForms[isoCount] : /(?:GMT)?([+-])(\d{1,2}):?(\d\d)|[A-Z]+/iy
   if (form === undefined) return undefined
   form.lastIndex = start

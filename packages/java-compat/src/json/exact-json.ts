@@ -1,33 +1,32 @@
-/** Plain JSON in which 64-bit integers stay exact. Offsets hold them: log sequence numbers, ids, nanoseconds. */
-import { isPlainObject } from '../values/struct.ts'
-import { int64 } from '../values/typed-number.ts'
-import { isObject, type JsonNode, Numeral } from './json-node.ts'
-import { parseWholeJson } from './json-reader.ts'
+/** Ordinary JavaScript values as JSON, with bigints for 64-bit integers such as ids and log sequence numbers. */
+import { JsonReader } from './json-reader.ts'
 
 /** The sign and the digits of the longest int64. */
-const INT64_CHARACTERS_MAX = 20
+const INT64 = /^(?=.{1,20}$)-?\d+$/
 
-/** Like JSON.parse, with a bigint for an integer beyond 2^53. */
+/**
+ * Like `JSON.parse`, but an integer beyond 2^53 that has at most 20 characters becomes a bigint.
+ *
+ * @example
+ * parseExactJson('{"id":9223372036854775807}') // { id: 9223372036854775807n }
+ */
 export function parseExactJson(text: string): unknown {
   const parsed: unknown = JSON.parse(text)
-  return /\d{16}/.test(text) ? exactValue(parseWholeJson(text, 'every digit') ?? null) : parsed
+  if (!/\d{16}/.test(text)) return parsed
+  return new JsonReader(text).readPlain((number) => (INT64.test(number) ? BigInt(number) : Number(number) + 0))
 }
 
-function exactValue(node: JsonNode): unknown {
-  if (node instanceof Numeral) {
-    return node.isWhole && node.text.length <= INT64_CHARACTERS_MAX ? int64(BigInt(node.text)) : node.toNumber()
-  }
-  if (Array.isArray(node)) return node.map(exactValue)
-  if (!isObject(node)) return node
-  return Object.fromEntries(Object.entries(node).map(([name, value]) => [name, exactValue(value)]))
-}
-
-/** Like JSON.stringify, and it takes bigints. With `isSorted`, equal values give equal texts. */
-export function exactJson(value: unknown, options: { readonly isSorted?: boolean } = {}): string {
+/** Like `JSON.stringify`, but writes a bigint as a number. With `isSorted`, equal values result in equal strings. */
+export function stringifyExactJson(value: unknown, options: { readonly isSorted?: boolean } = {}): string {
   if (typeof value === 'bigint') return String(value)
-  if (Array.isArray(value)) return `[${value.map((item) => exactJson(item, options)).join(',')}]`
-  if (!isPlainObject(value)) return JSON.stringify(value ?? null)
+  if (Array.isArray(value)) return `[${value.map((item) => stringifyExactJson(item, options)).join(',')}]`
+  if (!hasOnlyFields(value)) return JSON.stringify(value ?? null)
   const names = Object.keys(value).filter((name) => value[name] !== undefined)
   if (options.isSorted) names.sort()
-  return `{${names.map((name) => `${JSON.stringify(name)}:${exactJson(value[name], options)}`).join(',')}}`
+  return `{${names.map((name) => `${JSON.stringify(name)}:${stringifyExactJson(value[name], options)}`).join(',')}}`
+}
+
+function hasOnlyFields(value: unknown): value is Readonly<Record<string, unknown>> {
+  const isObject = Object.prototype.toString.call(value) === '[object Object]'
+  return isObject && typeof (value as { toJSON?: unknown }).toJSON !== 'function'
 }

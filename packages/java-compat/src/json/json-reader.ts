@@ -1,54 +1,98 @@
-import { DataError } from '../errors.ts'
-import { setOwn } from '../values/value.ts'
-import { type JsonNode, Numeral } from './json-node.ts'
+import { type Json, JsonNumber } from './json-tree.ts'
 
-/** Deeper values are refused: the code that handles them would need a stack as deep. */
-const DEPTH_MAX = 1000
+/** The message starts with the line and the column of the problem. */
+export class InvalidJsonError extends Error {}
+
+export interface JsonReaderOptions {
+  /** The limit on nested arrays and objects, which protects the stack of code that walks the result. The default is 1,000. */
+  readonly maxDepth?: number
+  /** Skips line and block comments, as Avro's schema parser does. */
+  readonly allowsComments?: boolean
+  /** Accepts numbers such as `007`, as Connect's `JsonConverter` does. */
+  readonly allowsLeadingZeros?: boolean
+  /** Rejects a key that occurs twice in an object. By default the last value wins. */
+  readonly rejectsDuplicates?: boolean
+}
+
+/** The result of `JSON.parse`, except that every number other than a safe integer is an `N`. */
+export type PlainJson<N> =
+  | null
+  | boolean
+  | number
+  | string
+  | N
+  | readonly PlainJson<N>[]
+  | { readonly [name: string]: PlainJson<N> }
+
+/**
+ * Parses exactly one value, and keeps the digits of its numbers and the order of its keys.
+ *
+ * @throws InvalidJsonError
+ * @example
+ * parseJson('{"price":1.50}') // Map { 'price' => JsonNumber { text: '1.50' } }
+ */
+export function parseJson(text: string, options?: JsonReaderOptions): Json {
+  const reader = new JsonReader(text, options)
+  const value = reader.readTree()
+  reader.expectEnd()
+  return value
+}
 
 const QUOTE = 0x22
 const COMMA = 0x2c
+const MINUS = 0x2d
+const SLASH = 0x2f
+const ZERO = 0x30
 const COLON = 0x3a
 const OPENING_BRACKET = 0x5b
 const BACKSLASH = 0x5c
 const CLOSING_BRACKET = 0x5d
 const OPENING_BRACE = 0x7b
 const CLOSING_BRACE = 0x7d
+const END = -1
 
-const numeral = /-?\d+(\.\d+)?([eE][+-]?\d+)?/y
-/** What a text is written without: it is the same between the quotes and in memory. */
-const needsParsing = /[^ !#-[\]-\uffff]/
+const WORD = /[-+.\w$]*/y
+const COMMENT = /\/\/[^\n]*|\/\*[\s\S]*?\*\//y
+/** The contents of a string up to its closing quote, a backslash or a control character. */
+const UNESCAPED = /[ !#-[\]-\uffff]*/y
 
-/**
- * Reads JSON with nothing lost, and as Java's converters read it: what comes behind the first value does not count, and numbers may
- * begin with zeros. It is slower than JSON.parse, and meant for what that one cannot do.
- */
-export class JsonParser {
+/** Reads JSON values one by one. Like Jackson, it does not look at what follows a value. Errors are `InvalidJsonError`s. */
+export class JsonReader {
   readonly #text: string
+  readonly #options: JsonReaderOptions
   #position = 0
   #depth = 0
+  /** Set while plain values are read. */
+  #createNumber: ((text: string) => unknown) | undefined
 
-  constructor(text: string) {
+  constructor(text: string, options: JsonReaderOptions = {}) {
     this.#text = text
+    this.#options = options
   }
 
-  /** `undefined` where there is nothing but white space. */
-  parse(): JsonNode | undefined {
-    this.#skipSpace()
-    if (this.#position === this.#text.length) return undefined
-    const value = this.#value()
-    if (typeof value !== 'object' || value === null || value instanceof Numeral) this.#endOfToken()
-    return value
+  /** Reads the next value with Maps and `JsonNumber`s. */
+  readTree(): Json {
+    this.#createNumber = undefined
+    return this.#value() as Json
   }
 
-  /** `undefined` where something follows the value. */
-  parseWhole(): JsonNode | undefined {
-    const value = this.parse()
-    this.#skipSpace()
-    return this.#position === this.#text.length ? value : undefined
+  /** Reads the next value with plain objects. `createNumber` converts every number other than a safe integer. */
+  readPlain<N>(createNumber: (text: string) => N): PlainJson<N> {
+    this.#createNumber = createNumber
+    return this.#value() as PlainJson<N>
   }
 
-  #value(): JsonNode {
-    switch (this.#text.charCodeAt(this.#position)) {
+  /** Whether only white space is left. */
+  isAtEnd(): boolean {
+    return this.#peek() === END
+  }
+
+  expectEnd(): void {
+    if (!this.isAtEnd()) this.#fail('more text behind its end')
+  }
+
+  #value(): unknown {
+    switch (this.#peek()) {
       case OPENING_BRACE:
         return this.#object()
       case OPENING_BRACKET:
@@ -56,115 +100,163 @@ export class JsonParser {
       case QUOTE:
         return this.#string()
       case 0x74:
-        return this.#word('true', true)
+        return this.#literal('true', true)
       case 0x66:
-        return this.#word('false', false)
+        return this.#literal('false', false)
       case 0x6e:
-        return this.#word('null', null)
+        return this.#literal('null', null)
       default:
         return this.#number()
     }
   }
 
-  #object(): JsonNode {
-    this.#open()
-    const object = {}
-    if (!this.#take(CLOSING_BRACE)) {
-      do {
-        this.#skipSpace()
-        if (this.#text.charCodeAt(this.#position) !== QUOTE) this.#fail('the name of a field in double quotes')
-        const name = this.#string()
-        if (!this.#take(COLON)) this.#fail('a colon')
-        this.#skipSpace()
-        setOwn(object, name, this.#value() as never)
-      } while (this.#take(COMMA))
-      if (!this.#take(CLOSING_BRACE)) this.#fail('a comma or }')
+  #object(): unknown {
+    const map = this.#createNumber === undefined ? new Map<string, unknown>() : undefined
+    const object: Record<string, unknown> = {}
+    for (let hasMore = this.#open(CLOSING_BRACE); hasMore; hasMore = this.#continues(CLOSING_BRACE)) {
+      if (this.#peek() !== QUOTE) this.#fail('a key in double quotes has to stand here')
+      const key = this.#string()
+      if (this.#options.rejectsDuplicates && (map?.has(key) ?? Object.hasOwn(object, key))) {
+        this.#fail(`the key ${JSON.stringify(key)} occurs twice`)
+      }
+      if (this.#peek() !== COLON) this.#fail(`a colon has to follow the key ${JSON.stringify(key)}`)
+      this.#position++
+      const value = this.#value()
+      if (map !== undefined) map.set(key, value)
+      else if (key !== '__proto__') object[key] = value
+      else Object.defineProperty(object, key, { value, enumerable: true, writable: true, configurable: true })
     }
     this.#depth--
-    return object
+    return map ?? object
   }
 
-  #array(): JsonNode {
-    this.#open()
-    const items: JsonNode[] = []
-    if (!this.#take(CLOSING_BRACKET)) {
-      do {
-        this.#skipSpace()
-        items.push(this.#value())
-      } while (this.#take(COMMA))
-      if (!this.#take(CLOSING_BRACKET)) this.#fail('a comma or ]')
+  #array(): unknown[] {
+    const items: unknown[] = []
+    for (let hasMore = this.#open(CLOSING_BRACKET); hasMore; hasMore = this.#continues(CLOSING_BRACKET)) {
+      items.push(this.#value())
     }
     this.#depth--
     return items
   }
 
-  #open(): void {
-    if (++this.#depth > DEPTH_MAX) throw new DataError(`the JSON is nested more than ${DEPTH_MAX} levels deep`)
+  /** Enters an array or an object, and returns whether it has a member. */
+  #open(closing: number): boolean {
+    const { maxDepth = 1000 } = this.#options
     this.#position++
+    if (++this.#depth > maxDepth) this.#fail(`more than ${maxDepth} levels of nesting`)
+    if (this.#peek() !== closing) return true
+    this.#position++
+    return false
+  }
+
+  #continues(closing: number): boolean {
+    const code = this.#peek()
+    if (code !== COMMA && code !== closing) this.#fail(`a comma or ${String.fromCharCode(closing)} has to stand here`)
+    this.#position++
+    return code === COMMA
   }
 
   #string(): string {
+    const text = this.#text
     const start = this.#position
-    let end = this.#text.indexOf('"', start + 1)
-    while (end > 0 && this.#isEscaped(end)) end = this.#text.indexOf('"', end + 1)
-    if (end < 0) throw new DataError(`the data are not valid JSON: the text at position ${start} has no end`)
-    this.#position = end + 1
-    const text = this.#text.slice(start + 1, end)
-    if (!needsParsing.test(text)) return text
+    UNESCAPED.lastIndex = start + 1
+    UNESCAPED.test(text)
+    let end = UNESCAPED.lastIndex
+    if (codeAt(text, end) === QUOTE) {
+      this.#position = end + 1
+      return text.slice(start + 1, end)
+    }
+    end = text.indexOf('"', end)
+    while (end > 0 && isEscaped(text, end)) end = text.indexOf('"', end + 1)
+    if (end < 0) this.#fail('this text in quotes has no end')
     try {
-      return JSON.parse(this.#text.slice(start, this.#position)) as string
-    } catch (cause) {
-      throw new DataError(`the text at position ${start} is not valid JSON: ${(cause as Error).message}`, { cause })
+      const value = JSON.parse(text.slice(start, end + 1)) as string
+      this.#position = end + 1
+      return value
+    } catch {
+      return this.#fail('this text in quotes has a line break or an escape that JSON does not know')
     }
   }
 
-  #isEscaped(position: number): boolean {
-    let start = position
-    while (this.#text.charCodeAt(start - 1) === BACKSLASH) start--
-    return (position - start) % 2 === 1
+  #number(): unknown {
+    const text = this.#text
+    const start = this.#position
+    const first = codeAt(text, start) === MINUS ? start + 1 : start
+    const integerEnd = this.#skipDigits(first)
+    if (integerEnd > first + 1 && text.charCodeAt(first) === ZERO && !this.#options.allowsLeadingZeros) this.#failWord()
+    let end = codeAt(text, integerEnd) === 0x2e ? this.#skipDigits(integerEnd + 1) : integerEnd
+    if ((codeAt(text, end) | 0x20) === 0x65) {
+      const sign = codeAt(text, end + 1)
+      end = this.#skipDigits(sign === MINUS || sign === 0x2b ? end + 2 : end + 1)
+    }
+    this.#endWord(end)
+    const number = text.slice(start, end)
+    if (this.#createNumber === undefined) return new JsonNumber(number)
+    const integer = end === integerEnd ? Number(number) : Number.NaN
+    return Number.isSafeInteger(integer) ? integer + 0 : this.#createNumber(number)
   }
 
-  #number(): JsonNode {
-    numeral.lastIndex = this.#position
-    const match = numeral.exec(this.#text)
-    if (match === null) this.#fail('a value')
-    const [text, fraction, exponent] = match
-    this.#position = numeral.lastIndex
-    const value = Number(text)
-    const isPlain = fraction === undefined && exponent === undefined && Number.isSafeInteger(value)
-    return isPlain ? value + 0 : new Numeral(text)
+  /** Returns the position after one or more digits. */
+  #skipDigits(start: number): number {
+    let end = start
+    for (let code = codeAt(this.#text, end); code >= ZERO && code <= 0x39; code = codeAt(this.#text, end)) end++
+    if (end === start) this.#failWord()
+    return end
   }
 
-  #word<T>(word: string, value: T): T {
-    if (!this.#text.startsWith(word, this.#position)) this.#fail('a value')
-    this.#position += word.length
-    this.#endOfToken()
+  #literal<T>(word: string, value: T): T {
+    if (!this.#text.startsWith(word, this.#position)) this.#failWord()
+    this.#endWord(this.#position + word.length)
     return value
   }
 
-  #endOfToken(): void {
-    if (/[\w$.+-]/.test(this.#text[this.#position] ?? ' ')) this.#fail('the end of a value')
+  /** Moves to the end of a number or a literal. It must not be the start of a longer word, as in `1x`. */
+  #endWord(end: number): void {
+    const code = codeAt(this.#text, end)
+    const isDelimiter = code === COMMA || code === CLOSING_BRACE || code === CLOSING_BRACKET || code <= 0x20
+    if (!isDelimiter && this.#wordAt(end) !== '') this.#failWord()
+    this.#position = end
   }
 
-  /** Skips white space, and then the character if it stands there. */
-  #take(code: number): boolean {
-    this.#skipSpace()
-    if (this.#text.charCodeAt(this.#position) !== code) return false
-    this.#position++
-    return true
+  #wordAt(position: number): string {
+    WORD.lastIndex = position
+    return WORD.exec(this.#text)?.[0] ?? ''
   }
 
-  #skipSpace(): void {
+  /** Skips white space and comments, and returns the code of the next character. */
+  #peek(): number {
     for (;;) {
-      const code = this.#text.charCodeAt(this.#position)
-      if (code !== 0x20 && code !== 0x0a && code !== 0x0d && code !== 0x09) return
-      this.#position++
+      const code = codeAt(this.#text, this.#position)
+      if (code === 0x20 || code === 0x0a || code === 0x0d || code === 0x09) this.#position++
+      else if (code !== SLASH || !this.#skipComment()) return code
     }
   }
 
-  #fail(wanted: string): never {
-    const rest = this.#text.slice(this.#position, this.#position + 20)
-    const found = rest === '' ? 'the end' : JSON.stringify(rest)
-    throw new DataError(`the data are not valid JSON: at position ${this.#position} stands ${found}, not ${wanted}`)
+  #skipComment(): boolean {
+    COMMENT.lastIndex = this.#position
+    if (!this.#options.allowsComments || !COMMENT.test(this.#text)) return false
+    this.#position = COMMENT.lastIndex
+    return true
   }
+
+  #failWord(): never {
+    const word = this.#wordAt(this.#position).slice(0, 100)
+    this.#fail(word === '' ? 'a value has to stand here' : `${word} is not JSON`)
+  }
+
+  #fail(problem: string): never {
+    const lines = this.#text.slice(0, this.#position).split('\n')
+    throw new InvalidJsonError(`line ${lines.length}, column ${lines.at(-1)!.length + 1}: ${problem}`)
+  }
+}
+
+/** Reading past the end of a string would make V8 discard the optimized code. */
+function codeAt(text: string, position: number): number {
+  return position < text.length ? text.charCodeAt(position) : END
+}
+
+function isEscaped(text: string, position: number): boolean {
+  let start = position
+  while (text.charCodeAt(start - 1) === BACKSLASH) start--
+  return (position - start) % 2 === 1
 }

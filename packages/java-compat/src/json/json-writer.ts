@@ -1,10 +1,49 @@
-import type { ConnectValue } from '../values/value.ts'
+import { formatDouble } from '../numbers.ts'
+import { isJsonObject, type Json, JsonNumber } from './json-tree.ts'
 
-// What is neither plain nor above: control characters, the quote, the backslash, and halves of pairs.
-const special = /[^ !#-[\]-\ud7ff\ue000-\uffff]/
-const specials = /[^ !#-[\]-\ud7ff\ue000-\uffff]/g
+/**
+ * Writes a value without spaces, as Jackson does. Integers keep their digits. Other numbers are written as doubles unless
+ * `formatFraction` writes them differently.
+ *
+ * @example
+ * stringifyJson(parseJson('{ "a": 1e3 }')) // '{"a":1000.0}'
+ * stringifyJson(parseJson('1.50'), ({ text }) => text) // '1.50'
+ */
+export function stringifyJson(value: Json, formatFraction: (number: JsonNumber) => string = asDouble): string {
+  if (value === null || typeof value === 'boolean') return String(value)
+  if (typeof value === 'string') return quoteJson(value)
+  if (value instanceof JsonNumber) return value.text === '-0' ? '0' : value.isWhole ? value.text : formatFraction(value)
+  if (!isJsonObject(value)) return `[${value.map((item) => stringifyJson(item, formatFraction)).join(',')}]`
+  return `{${[...value].map(([key, item]) => `${quoteJson(key)}:${stringifyJson(item, formatFraction)}`).join(',')}}`
+}
 
-const shortForms: Readonly<Record<string, string>> = {
+function asDouble({ text }: JsonNumber): string {
+  return formatJsonDouble(Number(text))
+}
+
+/** Writes a double as Jackson does: NaN and the infinities become strings. */
+export function formatJsonDouble(value: number): string {
+  return Number.isFinite(value) ? formatDouble(value) : `"${value}"`
+}
+
+/** Control characters, the quote, the backslash and surrogates. */
+const SPECIAL = /[^ !#-[\]-\ud7ff\ue000-\uffff]/
+const ALL_SPECIAL = /[^ !#-[\]-\ud7ff\ue000-\uffff]/g
+const CONTROL_OR_QUOTING = /[^ !#-[\]-\uffff]/g
+
+/** Quotes a string as Jackson does when it writes a string. An unpaired surrogate is escaped, because UTF-8 cannot encode it. */
+export function quoteJson(text: string): string {
+  if (!SPECIAL.test(text)) return `"${text}"`
+  const escaped = text.replace(CONTROL_OR_QUOTING, escapeCharacter)
+  return `"${escaped.replace(/\p{Surrogate}/gu, (half) => `\\u${half.charCodeAt(0).toString(16)}`)}"`
+}
+
+/** Quotes a string as Jackson does when it writes bytes: it also escapes characters beyond U+FFFF, such as emoji. */
+export function quoteJsonUtf8(text: string): string {
+  return SPECIAL.test(text) ? `"${text.replace(ALL_SPECIAL, escapeCharacter)}"` : `"${text}"`
+}
+
+const shortEscapes: Readonly<Record<string, string>> = {
   '"': '\\"',
   '\\': '\\\\',
   '\b': '\\b',
@@ -14,13 +53,6 @@ const shortForms: Readonly<Record<string, string>> = {
   '\r': '\\r',
 }
 
-/** A text as Java's converters write it: with what needs two units of UTF-16 escaped. */
-export function jsonString(text: string): string {
-  return special.test(text) ? `"${text.replace(specials, escaped)}"` : `"${text}"`
+function escapeCharacter(character: string): string {
+  return shortEscapes[character] ?? `\\u${character.charCodeAt(0).toString(16).toUpperCase().padStart(4, '0')}`
 }
-
-function escaped(character: string): string {
-  return shortForms[character] ?? `\\u${character.charCodeAt(0).toString(16).toUpperCase().padStart(4, '0')}`
-}
-
-export type WriteJson = (value: ConnectValue) => string

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { bytesOfString, compactOf, elementsOf, HalfCharacterError, membersOf } from './json-text.ts'
+import { bytesOfString, compactOf, elementsOf, HalfCharacterError, membersOf } from './raw-json.ts'
 
 const latin1 = (text: string | Buffer) => Buffer.from(text as string).toString('latin1')
 

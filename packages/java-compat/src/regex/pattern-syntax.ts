@@ -1,6 +1,14 @@
+/**
+ * `java` matches exactly like `java.util.regex`, and rejects syntax for which that is not possible. `approximate-java` accepts
+ * that syntax with the closest meaning, and keeps ECMA-262's `\s`, `.` and `$`, so that RE2 can run most results.
+ */
+export type PatternDialect = 'ecma' | 'java' | 'approximate-java'
+
 /** A pattern in the syntax that JavaScript and RE2 share, except that code points are written as `\u{…}`. */
 export interface Translation {
   readonly source: string
+  /** The flags that JavaScript needs for the source. */
+  readonly flags: string
   /** Whether it has nested classes, which need JavaScript's `v` flag. */
   readonly hasClassSets: boolean
   readonly hasBackReference: boolean
@@ -11,6 +19,12 @@ export interface Translation {
 const SPACE = String.raw`\t-\r \u{a0}\u{1680}\u{2000}-\u{200a}\u{2028}\u{2029}\u{202f}\u{205f}\u{3000}\u{feff}`
 const HORIZONTAL = String.raw` \t\u{a0}\u{1680}\u{180e}\u{2000}-\u{200a}\u{202f}\u{205f}\u{3000}`
 const VERTICAL = String.raw`\n-\r\u{85}\u{2028}\u{2029}`
+const LINE_END = String.raw`\n\r\u{85}\u{2028}\u{2029}`
+const NOT_IN_CRLF = String.raw`(?!(?<=\r)\n)`
+/** Java's `$` also matches before a line terminator at the end of the input. */
+const INPUT_END = String.raw`(?=(?:\r\n|[${LINE_END}])?$)${NOT_IN_CRLF}`
+/** No character above this one has an upper or lower case. */
+const LAST_CASED = 0x1e943
 const EVERYTHING = String.raw`\u{0}-\u{10ffff}`
 
 /** The character classes of Java that JavaScript lacks or defines differently. */
@@ -52,27 +66,31 @@ const anchors: Readonly<Record<string, string>> = {
   R: String.raw`(?:\r\n|[${VERTICAL}])`,
 }
 
-/** Rewrites a pattern of ECMA-262, or else of `java.util.regex`. Throws a `SyntaxError` for what it cannot express. */
-export function translatePattern(pattern: string, dialect: 'ecma' | 'java'): Translation {
-  return new Translator(pattern, dialect === 'java').translate()
+/** Translates a pattern of ECMA-262 or `java.util.regex`. Throws a `SyntaxError` for syntax that it cannot express. */
+export function translatePattern(pattern: string, dialect: PatternDialect): Translation {
+  return new Translator(pattern, dialect).translate()
 }
 
 class Translator {
   readonly #text: string
   readonly #isJava: boolean
+  readonly #isExact: boolean
   #at = 0
   /** Java's inline flags, such as `(?i)`. They last until the end of the enclosing group. */
   #flags = ''
   readonly #outerFlags: string[] = []
   #hasClassSets = false
   #hasBackReference = false
+  #needsIgnoreCase = false
   #choices = 0
 
-  constructor(pattern: string, isJava: boolean) {
+  constructor(pattern: string, dialect: PatternDialect) {
+    const isJava = dialect !== 'ecma'
     const unquote = (all: string, quoted?: string) =>
       quoted === undefined ? all : [...quoted].map(escapeChar).join('')
     this.#text = isJava ? pattern.replace(/\\Q([\s\S]*?)(?:\\E|$)|\\[\s\S]/g, unquote) : pattern
     this.#isJava = isJava
+    this.#isExact = dialect === 'java'
   }
 
   translate(): Translation {
@@ -81,7 +99,8 @@ class Translator {
     while (this.#at < this.#text.length) {
       if (this.#flags.includes('x') && this.#take(/\s+|#.*/y)) continue
       // A possessive quantifier becomes a greedy one.
-      const [, quantifier] = this.#take(/((?:[*+?]|\{\d+(?:,\d*)?\})\??)\+?/y) ?? []
+      const [written, quantifier] = this.#take(/((?:[*+?]|\{\d+(?:,\d*)?\})\??)\+?/y) ?? []
+      if (written !== quantifier) this.#approximate(`the possessive quantifier ${written}`)
       if (quantifier !== undefined) this.#countChoice(quantifier, last)
       // Java allows a quantifier after an anchor, as in `^?`.
       if (quantifier !== undefined && /^(?:[$^]|\\[bB])$/.test(last)) {
@@ -92,10 +111,15 @@ class Translator {
     }
     return {
       source,
+      flags: (this.#hasClassSets ? 'v' : 'u') + (this.#needsIgnoreCase ? 'i' : ''),
       hasClassSets: this.#hasClassSets,
       hasBackReference: this.#hasBackReference,
       choices: this.#choices,
     }
+  }
+
+  #approximate(syntax: string): void {
+    if (this.#isExact) throw new SyntaxError(`${syntax} is not supported`)
   }
 
   #countChoice(quantifier: string, repeated: string): void {
@@ -108,6 +132,7 @@ class Translator {
   #term(): string {
     const [, on, off = '', end] = this.#take(/\(\?([idmsuxU]*)(?:-([idmsuxU]*))?([:)])/y) ?? []
     if (on !== undefined) {
+      if (/[dU]/.test(on)) this.#approximate(`the flag in (?${on})`)
       if (end === ':') this.#outerFlags.push(this.#flags)
       this.#flags = [...new Set(this.#flags + on)].filter((flag) => !off.includes(flag)).join('')
       return end === ':' ? '(?:' : ''
@@ -115,15 +140,32 @@ class Translator {
     const [opening] = this.#take(/\((?:\?(?:[=!>]|<[=!]|<[^>]+>))?/y) ?? []
     if (opening !== undefined) {
       this.#outerFlags.push(this.#flags)
+      if (opening === '(?>') this.#approximate('an atomic group')
       return opening === '(?>' ? '(?:' : opening
     }
     const [reference] = this.#take(/\\(?:[1-9]\d*|k<[^>]+>)/y) ?? []
     if (reference !== undefined) {
       this.#hasBackReference = true
+      if (this.#isExact && this.#flags.includes('i')) {
+        // JavaScript can ignore the case of a back reference only together with that of the whole pattern.
+        this.#needsIgnoreCase = /^\^?\(\?\w*i\w*\)(?!.*\(\?\w*-)/s.test(this.#text)
+        if (!this.#needsIgnoreCase) this.#approximate('a back reference in a case-insensitive part')
+      }
       return reference
     }
     const [, anchor] = this.#take(/\\([bBAGzZR])/y) ?? []
-    return anchor === undefined ? this.#simpleTerm() : anchors[anchor]!
+    if (anchor === undefined) return this.#simpleTerm()
+    if (anchor === 'G') this.#approximate('\\G')
+    return anchor === 'Z' && this.#isExact ? `(?:${INPUT_END})` : anchors[anchor]!
+  }
+
+  /** The exact meaning of `.`, `^` and `$` in Java, where it differs from the approximation. */
+  #lineTerm(symbol: string | undefined): string | undefined {
+    const isMultiline = this.#flags.includes('m')
+    if (symbol === '.' && !this.#flags.includes('s')) return `[^${LINE_END}]`
+    if (symbol === '^' && isMultiline) return `(?:(?<![^${LINE_END}])${NOT_IN_CRLF}(?!$))`
+    if (symbol === '$') return isMultiline ? `(?:(?![^${LINE_END}])${NOT_IN_CRLF})` : `(?:${INPUT_END})`
+    return undefined
   }
 
   #simpleTerm(): string {
@@ -131,12 +173,15 @@ class Translator {
     if (symbol === '[') return this.#characterClass(0)
     if (symbol === ')') this.#flags = this.#outerFlags.pop() ?? ''
     if (symbol === '|') this.#choices += 0.25
+    const lineTerm = this.#isExact ? this.#lineTerm(symbol) : undefined
+    if (lineTerm !== undefined) return lineTerm
     if (symbol === '.') return this.#flags.includes('s') ? `[${EVERYTHING}]` : String.raw`[^\n\r\u{2028}\u{2029}]`
     if (symbol === '^' && this.#flags.includes('m')) return `(?<![^${VERTICAL}])`
     if (symbol === '$' && this.#flags.includes('m')) return `(?![^${VERTICAL}])`
     if (symbol !== undefined) return symbol
     const set = this.#namedSet()
     if (set !== undefined) return `[${set.isNegated ? '^' : ''}${set.members}]`
+    if (this.#isExact && this.#take(/\{/y)) throw new SyntaxError('a repetition is malformed')
     const code = this.#character()
     return `[${this.#range(code, code)}]`
   }
@@ -174,13 +219,17 @@ class Translator {
   #namedSet(): { readonly members: string; readonly isNegated: boolean } | undefined {
     const [, letter] = this.#take(this.#isJava ? /\\([dwshv])/iy : /\\([dws])/iy) ?? []
     if (letter !== undefined) {
-      const members = { d: '0-9', w: 'a-zA-Z0-9_', s: SPACE, h: HORIZONTAL, v: VERTICAL }[letter.toLowerCase()]!
+      const s = this.#isExact ? javaClasses.get('Space') : SPACE
+      const members = { d: '0-9', w: 'a-zA-Z0-9_', s, h: HORIZONTAL, v: VERTICAL }[letter.toLowerCase()]!
       return { members, isNegated: letter < 'a' }
     }
     const [, sign, long, short] = this.#take(/\\([pP])(?:\{([^}]+)\}|(\w))/y) ?? []
     const name = long ?? short
     if (name === undefined) return undefined
-    return { members: this.#isJava ? javaProperty(name) : `\\p{${name}}`, isNegated: sign === 'P' }
+    if (/^In(?!BasicLatin$)[A-Z]/.test(name)) this.#approximate(`the Unicode block ${name}`)
+    const members = this.#isJava ? javaProperty(name) : `\\p{${name}}`
+    const ignoresCase = this.#isExact && this.#flags.includes('i')
+    return { members: ignoresCase ? inBothCases(members) : members, isNegated: sign === 'P' }
   }
 
   #character(): number {
@@ -199,7 +248,7 @@ class Translator {
     return code
   }
 
-  /** With `(?i)`, Java ignores the case of ASCII letters only. */
+  /** With `(?i)`, Java ignores the case of ASCII letters only, and with `(?iu)` that of all letters. */
   #range(from: number, to: number): string {
     const text = (low: number, high: number) =>
       low === high ? escapeCode(low) : `${escapeCode(low)}-${escapeCode(high)}`
@@ -208,7 +257,8 @@ class Translator {
       const [low, high] = [Math.max(from, first), Math.min(to, first + 25)]
       return low > high ? '' : text(low + shift, high + shift)
     }
-    return text(from, to) + otherCase(65, 32) + otherCase(97, -32)
+    const beyondAscii = this.#isExact && this.#flags.includes('u') ? unicodeCases(from, to) : ''
+    return text(from, to) + otherCase(65, 32) + otherCase(97, -32) + beyondAscii
   }
 
   #take(pattern: RegExp): RegExpExecArray | null {
@@ -217,6 +267,23 @@ class Translator {
     if (found !== null) this.#at = pattern.lastIndex
     return found
   }
+}
+
+function inBothCases(members: string): string {
+  if (members === 'a-z' || members === 'A-Z') return 'a-zA-Z'
+  return members.replace(/^\\p\{L[lut]\}$/, '\\p{LC}').replace(/^\\p\{(?:Low|Upp)ercase\}$/, '\\p{Cased}')
+}
+
+/** The other cases of the characters in a range that are not ASCII. */
+function unicodeCases(from: number, to: number): string {
+  let members = ''
+  for (let code = Math.max(from, 0x80); code <= Math.min(to, LAST_CASED); code++) {
+    const character = String.fromCodePoint(code)
+    for (const other of [character.toLowerCase(), character.toUpperCase()]) {
+      if (other !== character && other.length === character.length) members += escapeChar(other)
+    }
+  }
+  return members
 }
 
 /** Java writes categories, binary properties and scripts alike as `IsName`. A block `InName` is taken for the script. */
@@ -229,6 +296,7 @@ function javaProperty(name: string): string {
   return found
 }
 
+/** Whether JavaScript accepts a pattern with the `u` flag. */
 export function isEcmaPattern(source: string): boolean {
   try {
     return new RegExp(source, 'u').unicode

@@ -1,4 +1,5 @@
-import { jsonText, parseJson } from '../json.ts'
+import { stringifyJson } from '@ottla/java-compat/json'
+import { parseJson } from '../json.ts'
 import type { Comparison, ReferencedSchema, Schema, SchemaFinding } from '../schema.ts'
 import type { Retag } from '../schema-tags.ts'
 import { canonicalText } from './canonical-text.ts'
@@ -47,7 +48,7 @@ export class AvroSchema implements Schema {
   }
 
   retagged(retag: Retag): string {
-    return jsonText(retaggedAvro(parseJson(this.text), retag))
+    return stringifyJson(retaggedAvro(parseJson(this.text), retag))
   }
 
   findingsFor(writer: AvroSchema, { newer }: Comparison): readonly SchemaFinding[] {

@@ -1,4 +1,4 @@
-import { jsonText, quoted } from '../json.ts'
+import { quoteJson, stringifyJson } from '@ottla/java-compat/json'
 import { type AvroType, type Field, fullName, type NamedType, type Properties, primitives } from './type.ts'
 
 /**
@@ -34,37 +34,37 @@ class Printer {
   }
 
   #named(type: NamedType, outer: string): string {
-    if (this.#printed.has(type)) return quoted(shortName(type, outer))
+    if (this.#printed.has(type)) return quoteJson(shortName(type, outer))
     this.#printed.add(type)
     const { name, namespace, doc, aliases, properties } = type
     const kind = type.kind === 'record' && type.isError ? 'error' : type.kind
-    let text = `{"type":"${kind}","name":${quoted(name)}`
-    if (namespace !== outer) text += `,"namespace":${quoted(namespace)}`
-    if (doc !== undefined) text += `,"doc":${quoted(doc)}`
+    let text = `{"type":"${kind}","name":${quoteJson(name)}`
+    if (namespace !== outer) text += `,"namespace":${quoteJson(namespace)}`
+    if (doc !== undefined) text += `,"doc":${quoteJson(doc)}`
     if (type.kind === 'record') text += `,"fields":[${type.fields.map((one) => this.#field(one, namespace)).join(',')}]`
     if (type.kind === 'enum') {
-      text += `,"symbols":${jsonText(type.symbols)}`
-      if (type.defaultSymbol !== undefined) text += `,"default":${quoted(type.defaultSymbol)}`
+      text += `,"symbols":${stringifyJson(type.symbols)}`
+      if (type.defaultSymbol !== undefined) text += `,"default":${quoteJson(type.defaultSymbol)}`
     }
     if (type.kind === 'fixed') text += `,"size":${type.size}`
     text += entries(properties)
-    if (aliases.length > 0) text += `,"aliases":${jsonText(aliases.map((alias) => shortAlias(alias, namespace)))}`
+    if (aliases.length > 0) text += `,"aliases":${stringifyJson(aliases.map((alias) => shortAlias(alias, namespace)))}`
     return `${text}}`
   }
 
   #field({ name, type, doc, defaultValue, order, aliases, properties }: Field, namespace: string): string {
-    let text = `{"name":${quoted(name)},"type":${this.print(type, namespace)}`
-    if (doc !== undefined) text += `,"doc":${quoted(doc)}`
-    if (defaultValue !== undefined) text += `,"default":${jsonText(defaultValue)}`
+    let text = `{"name":${quoteJson(name)},"type":${this.print(type, namespace)}`
+    if (doc !== undefined) text += `,"doc":${quoteJson(doc)}`
+    if (defaultValue !== undefined) text += `,"default":${stringifyJson(defaultValue)}`
     if (order !== 'ascending') text += `,"order":"${order}"`
-    if (aliases.length > 0) text += `,"aliases":${jsonText(aliases)}`
+    if (aliases.length > 0) text += `,"aliases":${stringifyJson(aliases)}`
     return `${text}${entries(properties)}}`
   }
 }
 
 function entries(properties: Properties): string {
   let text = ''
-  for (const [key, value] of properties) text += `,${quoted(key)}:${jsonText(value)}`
+  for (const [key, value] of properties) text += `,${quoteJson(key)}:${stringifyJson(value)}`
   return text
 }
 

@@ -1,4 +1,4 @@
-import { isObject, type Json, JsonNumber, jsonText } from '../json.ts'
+import { isJsonObject, type Json, JsonNumber, stringifyJson } from '@ottla/java-compat/json'
 import { InvalidSchemaError } from '../schema.ts'
 import { type AvroType, describeType, fullName } from './type.ts'
 
@@ -15,7 +15,7 @@ export function checkDefaults(type: AvroType, seen: Set<AvroType> = new Set()): 
   if (type.kind !== 'record') return
   for (const field of type.fields) {
     if (field.defaultValue !== undefined && !isValue(field.type, field.defaultValue)) {
-      const what = `the default ${jsonText(field.defaultValue)} of field ${field.name} of record ${fullName(type)}`
+      const what = `the default ${stringifyJson(field.defaultValue)} of field ${field.name} of record ${fullName(type)}`
       throw new InvalidSchemaError(`${what} is not a value of its type, ${describeType(field.type)}`)
     }
     checkDefaults(field.type, seen)
@@ -44,12 +44,12 @@ function isValue(type: AvroType, value: Json): boolean {
     case 'array':
       return Array.isArray(value) && (value as readonly Json[]).every((one) => isValue(type.items, one))
     case 'map':
-      return isObject(value) && [...value.values()].every((one) => isValue(type.values, one))
+      return isJsonObject(value) && [...value.values()].every((one) => isValue(type.values, one))
     case 'union':
       return type.branches.some((branch) => isValue(branch, value))
     case 'record':
       return (
-        isObject(value) &&
+        isJsonObject(value) &&
         type.fields.every(({ name, type: inner, defaultValue }) => {
           const given = value.get(name)
           return given === undefined ? defaultValue !== undefined : isValue(inner, given)

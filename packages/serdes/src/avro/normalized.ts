@@ -1,4 +1,5 @@
-import { doubleText, isObject, type Json, JsonNumber } from '../json.ts'
+import { formatJsonDouble, isJsonObject, type Json, JsonNumber } from '@ottla/java-compat/json'
+import { shortestFloat } from '@ottla/java-compat/numbers'
 import type { AvroType, Field, FixedType, NamedType, Properties } from './type.ts'
 
 /**
@@ -69,10 +70,10 @@ function typedValue(value: Json, type: AvroType | undefined): Json {
   // The default of a union is one of its first branch.
   if (type?.kind === 'union') return typedValue(value, type.branches[0])
   if (value instanceof JsonNumber) {
-    if (type?.kind === 'double') return new JsonNumber(doubleText(Number(value.text)))
-    return type?.kind === 'float' ? new JsonNumber(doubleText(shortestFloat(Number(value.text)))) : value
+    if (type?.kind === 'double') return new JsonNumber(formatJsonDouble(Number(value.text)))
+    return type?.kind === 'float' ? new JsonNumber(formatJsonDouble(shortestFloat(Number(value.text)))) : value
   }
-  if (isObject(value)) {
+  if (isJsonObject(value)) {
     const typeOf = (key: string) => {
       if (type?.kind === 'map') return type.values
       return type?.kind === 'record' ? type.fields.find(({ name }) => name === key)?.type : undefined
@@ -82,16 +83,6 @@ function typedValue(value: Json, type: AvroType | undefined): Json {
   if (!Array.isArray(value)) return value
   const items = type?.kind === 'array' ? type.items : undefined
   return (value as readonly Json[]).map((one) => typedValue(one, items))
-}
-
-/** With the fewest digits that tell this float from all others. */
-function shortestFloat(value: number): number {
-  const float = Math.fround(value)
-  for (let digits = 1; digits < 9; digits += 1) {
-    const short = Number(float.toPrecision(digits))
-    if (Math.fround(short) === float) return short
-  }
-  return Number(float.toPrecision(9))
 }
 
 /** By name, but for those of a logical type, which come first. */
@@ -146,6 +137,6 @@ function sortedEntries(object: ReadonlyMap<string, Json>): [string, Json][] {
 }
 
 function sorted(value: Json): Json {
-  if (isObject(value)) return new Map(sortedEntries(value))
+  if (isJsonObject(value)) return new Map(sortedEntries(value))
   return Array.isArray(value) ? (value as readonly Json[]).map(sorted) : value
 }

@@ -1,4 +1,12 @@
-import { InvalidJsonError, isObject, type Json, JsonNumber, type JsonObject, jsonText, parseJson } from '../json.ts'
+import {
+  InvalidJsonError,
+  isJsonObject,
+  type Json,
+  JsonNumber,
+  type JsonObject,
+  stringifyJson,
+} from '@ottla/java-compat/json'
+import { parseJson } from '../json.ts'
 import { InvalidSchemaError } from '../schema.ts'
 import {
   type AvroType,
@@ -47,7 +55,8 @@ export class AvroParser {
   #type(json: Json, place: Place): AvroType {
     if (typeof json === 'string') return this.#byName(json, place)
     if (Array.isArray(json)) return this.#union(json, place)
-    if (!isObject(json)) throw refusal(place, `${jsonText(json)} is not a type; use a name, an object or an array`)
+    if (!isJsonObject(json))
+      throw refusal(place, `${stringifyJson(json)} is not a type; use a name, an object or an array`)
     const kind = json.get('type')
     if (typeof kind !== 'string') throw refusal(place, '"type" has to be here, with a name in quotes')
     if (isPrimitive(kind)) return { kind, properties: propertiesOf(json, KNOWN_OF_TYPES) }
@@ -80,7 +89,7 @@ export class AvroParser {
     const found = (namespace !== '' && this.#names.get(`${namespace}.${name}`)) || this.#names.get(name)
     if (found) return found
     const hint = 'define it before it is used, or name the schema that has it in the references'
-    throw refusal(place, `there is no type ${jsonText(name)}; ${hint}`)
+    throw refusal(place, `there is no type ${stringifyJson(name)}; ${hint}`)
   }
 
   #union(json: readonly Json[], place: Place): AvroType {
@@ -116,7 +125,8 @@ export class AvroParser {
   }
 
   #field(json: Json, place: Place): Field {
-    if (!isObject(json)) throw refusal(place, `${jsonText(json)} is not a field; use an object with "name" and "type"`)
+    if (!isJsonObject(json))
+      throw refusal(place, `${stringifyJson(json)} is not a field; use an object with "name" and "type"`)
     const name = json.get('name')
     if (typeof name !== 'string') throw refusal(place, 'the field has no "name"')
     checkName(name, place)
@@ -128,7 +138,7 @@ export class AvroParser {
       (one) => typeof order === 'string' && one === order.toLowerCase(),
     )
     if (known === undefined) {
-      throw refusal(place, `"order" of field ${name} is ${jsonText(order)}, not ascending, descending or ignore`)
+      throw refusal(place, `"order" of field ${name} is ${stringifyJson(order)}, not ascending, descending or ignore`)
     }
     return {
       name,
@@ -147,7 +157,8 @@ export class AvroParser {
     if (!Array.isArray(list)) throw refusal(place, `enum ${fullName(named)} needs "symbols", an array`)
     const symbols = new Set<string>()
     for (const symbol of list as readonly Json[]) {
-      if (typeof symbol !== 'string') throw refusal(place, `${jsonText(symbol)} is not a symbol; use a name in quotes`)
+      if (typeof symbol !== 'string')
+        throw refusal(place, `${stringifyJson(symbol)} is not a symbol; use a name in quotes`)
       checkName(symbol, place)
       if (symbols.has(symbol)) throw refusal(place, `enum ${fullName(named)} has the symbol ${symbol} twice`)
       symbols.add(symbol)
@@ -206,7 +217,7 @@ function isPrimitive(name: string): name is PrimitiveKind {
 
 function checkName(name: string, place: Place): void {
   if (/^[\p{L}_][\p{L}\p{Nd}_]*$/u.test(name)) return
-  throw refusal(place, `${jsonText(name)} is not a valid name; use letters, digits and _, and no digit first`)
+  throw refusal(place, `${stringifyJson(name)} is not a valid name; use letters, digits and _, and no digit first`)
 }
 
 function textOf(json: JsonObject, key: string): string | undefined {

@@ -1,10 +1,10 @@
-import { isObject, type Json, type JsonObject } from '../json.ts'
+import { isJsonObject, type Json, type JsonObject } from '@ottla/java-compat/json'
 import { type Retag, retaggedObject } from '../schema-tags.ts'
 
 /** The schema with other tags at its records and fields, such as `shop.Order` and `shop.Order.id`. */
 export function retaggedAvro(json: Json, retag: Retag, namespace = ''): Json {
   if (Array.isArray(json)) return (json as readonly Json[]).map((branch) => retaggedAvro(branch, retag, namespace))
-  if (!isObject(json)) return json
+  if (!isJsonObject(json)) return json
   const inner = (key: string) => new Map(json).set(key, retaggedAvro(json.get(key)!, retag, namespace))
   switch (json.get('type')) {
     case 'record':

@@ -1,4 +1,4 @@
-import type { Json } from '../json.ts'
+import type { Json } from '@ottla/java-compat/json'
 
 export const primitives = ['null', 'boolean', 'int', 'long', 'float', 'double', 'bytes', 'string'] as const
 export type PrimitiveKind = (typeof primitives)[number]

@@ -1,9 +1,9 @@
+import type { Json } from '@ottla/java-compat/json'
 import { writeJson } from '../avro/codec/from-json.ts'
 import { AvroInput } from '../avro/codec/input.ts'
 import { AvroOutput } from '../avro/codec/output.ts'
 import { compileJsonPrinter, type JsonStyle } from '../avro/codec/to-json.ts'
 import type { AvroType } from '../avro/type.ts'
-import type { Json } from '../json.ts'
 import { addLength, removeLength } from '../serde/avro-type.ts'
 
 /** JSON that is not a value of the schema; the message has the JSON path. */

@@ -1,7 +1,8 @@
 import type { SerdeContext } from '@ottla/client'
+import { stringifyJson } from '@ottla/java-compat/json'
 import type { RecordHeader } from '@ottla/protocol/record'
 import type { JsonStyle } from '../avro/codec/to-json.ts'
-import { jsonText, parseJson } from '../json.ts'
+import { parseJson } from '../json.ts'
 import { loadAvroType } from '../serde/avro-type.ts'
 import { compileJsonSchema } from '../serde/json-check.ts'
 import { Lookups } from '../serde/lookups.ts'
@@ -178,7 +179,7 @@ async function jsonCodec(schema: SchemaText, registry: RegistryClient): Promise<
   return {
     hasPath: false,
     // On one line, with all numbers as they are.
-    text: (data) => jsonText(parseJson(Buffer.from(data).toString()), ({ text }) => text),
+    text: (data) => stringifyJson(parseJson(Buffer.from(data).toString()), ({ text }) => text),
     data: (text) => {
       parseValue(text)
       let problem: string | undefined

@@ -1,5 +1,6 @@
 import type { DescFile } from '@bufbuild/protobuf'
-import { InvalidJsonError, parseJson } from '../json.ts'
+import { InvalidJsonError } from '@ottla/java-compat/json'
+import { parseJson } from '../json.ts'
 import { ProtobufJsonError, protobufFromJson } from '../protobuf-values/json-encoder.ts'
 import { protobufToJson } from '../protobuf-values/json-printer.ts'
 import { messageAt, messageNamed, pathOf } from '../protobuf-values/message-index.ts'

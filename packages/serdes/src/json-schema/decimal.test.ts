@@ -1,5 +1,5 @@
+import { JsonNumber } from '@ottla/java-compat/json'
 import { expect, it } from 'vitest'
-import { JsonNumber } from '../json.ts'
 import { compareNumbers, decimalText, isMultiple } from './decimal.ts'
 
 it.each([

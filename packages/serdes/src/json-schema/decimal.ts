@@ -1,10 +1,6 @@
-import type { JsonNumber } from '../json.ts'
-
 /** Numbers of a schema, exactly: 0.3 is a multiple of 0.1, and 9007199254740993 is more than 9007199254740992. */
-interface Decimal {
-  readonly digits: bigint
-  readonly exponent: number
-}
+import { formatDecimal, parseDecimal } from '@ottla/java-compat/decimal'
+import type { JsonNumber } from '@ottla/java-compat/json'
 
 /** Numbers beyond this would take a digit for every step of their exponent. */
 const EXPONENT_MAX = 400
@@ -28,41 +24,25 @@ export function isMultiple(number: JsonNumber, of: JsonNumber): boolean {
 }
 
 /** The same text for 1, 1.0 and 10e-1. */
-export function plainNumber(number: JsonNumber): string {
-  let { digits, exponent } = decimalOf(number)
-  if (digits === 0n) return '0'
-  while (digits % 10n === 0n) {
-    digits /= 10n
-    exponent++
+export function plainNumber({ text }: JsonNumber): string {
+  let { unscaled, scale } = parseDecimal(text)!
+  if (unscaled === 0n) return '0'
+  while (unscaled % 10n === 0n) {
+    unscaled /= 10n
+    scale--
   }
-  return `${digits}e${exponent}`
+  return `${unscaled}e${-scale}`
 }
 
 /** As Java's `BigDecimal` writes a number with a fraction or an exponent: with all its digits, 1.50 and 1E+3. */
 export function decimalText({ text }: JsonNumber): string {
-  const [, sign = '', whole = '', fraction = '', power = '0'] = /^(-?)(\d+)(?:\.(\d+))?(?:[eE](.+))?$/.exec(text) ?? []
-  const digits = (whole + fraction).replace(/^0+(?=\d)/, '')
-  const scale = fraction.length - Number(power)
-  const exponent = digits.length - 1 - scale
-  const minus = /[1-9]/.test(digits) ? sign : ''
-  if (scale >= 0 && exponent >= -6) {
-    const padded = digits.padStart(scale + 1, '0')
-    const point = padded.length - scale
-    return minus + padded.slice(0, point) + (scale === 0 ? '' : `.${padded.slice(point)}`)
-  }
-  const mantissa = digits.length === 1 ? digits : `${digits[0]}.${digits.slice(1)}`
-  return `${minus}${mantissa}${exponent === 0 ? '' : `E${exponent > 0 ? '+' : ''}${exponent}`}`
+  // A number beyond the range of BigDecimal stays as it is written.
+  const decimal = parseDecimal(text)
+  return decimal === undefined ? text : formatDecimal(decimal.unscaled, decimal.scale)
 }
 
 function aligned(one: JsonNumber, other: JsonNumber): readonly [bigint, bigint] {
-  const [a, b] = [decimalOf(one), decimalOf(other)]
-  const exponent = Math.min(a.exponent, b.exponent)
-  const digitsAt = (decimal: Decimal) => decimal.digits * 10n ** BigInt(decimal.exponent - exponent)
-  return [digitsAt(a), digitsAt(b)]
-}
-
-function decimalOf({ text }: JsonNumber): Decimal {
-  const [mantissa = '', exponent = '0'] = text.toLowerCase().split('e')
-  const [whole = '', fraction = ''] = mantissa.split('.')
-  return { digits: BigInt(whole + fraction), exponent: Number(exponent) - fraction.length }
+  const [a, b] = [parseDecimal(one.text)!, parseDecimal(other.text)!]
+  const scale = Math.max(a.scale, b.scale)
+  return [a.unscaled * 10n ** BigInt(scale - a.scale), b.unscaled * 10n ** BigInt(scale - b.scale)]
 }

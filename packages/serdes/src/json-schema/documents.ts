@@ -1,4 +1,4 @@
-import { isObject, type Json, type JsonObject } from '../json.ts'
+import { isJsonObject, type Json, type JsonObject } from '@ottla/java-compat/json'
 import { InvalidSchemaError, UnknownSchemaError } from '../schema.ts'
 
 /** Where a schema stands: errors name it, and references start from it. */
@@ -104,7 +104,7 @@ export class Documents {
       throw new UnknownSchemaError(refusal(place, problem).message, uri)
     }
     if (fragment === '') return document
-    const { base } = isObject(document.json) ? this.enter(document.json, document.place) : document.place
+    const { base } = isJsonObject(document.json) ? this.enter(document.json, document.place) : document.place
     const found = fragment.startsWith('/') ? this.#follow(document, fragment) : this.#byUri.get(`${base}#${fragment}`)
     if (found !== undefined) return found
     throw refusal(place, `"$ref" names ${JSON.stringify(reference)}, which is not there`)
@@ -119,8 +119,8 @@ export class Documents {
     let { json, place } = document
     for (const token of decoded(pointer).slice(1).split('/')) {
       const key = token.replaceAll('~1', '/').replaceAll('~0', '~')
-      if (isObject(json)) place = this.enter(json, place)
-      const next: Json | undefined = isObject(json)
+      if (isJsonObject(json)) place = this.enter(json, place)
+      const next: Json | undefined = isJsonObject(json)
         ? json.get(key)
         : Array.isArray(json)
           ? json[Number(key)]
@@ -138,7 +138,7 @@ export class Documents {
         this.#index(one, { ...place, path: `${place.path}/${index}` })
       }
     }
-    if (!isObject(json)) return
+    if (!isJsonObject(json)) return
     let here = place
     const id = json.get(place.draft === 4 ? 'id' : '$id')
     if (typeof id === 'string' && id !== '') {
@@ -171,7 +171,7 @@ export function escaped(key: string): string {
 }
 
 function draftOf(json: Json): Draft | undefined {
-  const uri = isObject(json) ? json.get('$schema') : undefined
+  const uri = isJsonObject(json) ? json.get('$schema') : undefined
   return typeof uri === 'string' ? draftOfUri(uri) : undefined
 }
 

@@ -1,4 +1,5 @@
-import { InvalidJsonError, isObject, type Json, jsonText, parseJson } from '../json.ts'
+import { InvalidJsonError, isJsonObject, type Json, stringifyJson } from '@ottla/java-compat/json'
+import { parseJson } from '../json.ts'
 import {
   type Comparison,
   type CompatibilityPolicy,
@@ -39,11 +40,11 @@ export class JsonSchema implements Schema {
   private constructor(json: Json, node: ResolvedNode) {
     this.#json = json
     this.#node = node
-    this.text = jsonText(json, decimalText)
+    this.text = stringifyJson(json, decimalText)
   }
 
   normalizedText(): string {
-    return jsonText(sorted(this.#json), decimalText)
+    return stringifyJson(sorted(this.#json), decimalText)
   }
 
   hasField(name: string): boolean {
@@ -51,7 +52,7 @@ export class JsonSchema implements Schema {
   }
 
   retagged(retag: Retag): string {
-    return jsonText(retaggedJsonSchema(this.#json, retag), decimalText)
+    return stringifyJson(retaggedJsonSchema(this.#json, retag), decimalText)
   }
 
   /** All that has changed since an older schema, whether or not its data still do. */
@@ -91,7 +92,7 @@ function read(text: string): Json {
 
 function sorted(json: Json): Json {
   if (Array.isArray(json)) return (json as readonly Json[]).map(sorted)
-  if (!isObject(json)) return json
+  if (!isJsonObject(json)) return json
   const entries = [...json].map(([key, value]) => [key, sorted(value)] as const)
   return new Map(entries.sort(([one], [other]) => (one < other ? -1 : 1)))
 }

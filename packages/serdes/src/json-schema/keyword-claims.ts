@@ -1,4 +1,4 @@
-import type { JsonNumber } from '../json.ts'
+import type { JsonNumber } from '@ottla/java-compat/json'
 import { branchClaims } from './branch-claims.ts'
 import { type Claim, difference, type Oracle } from './claim.ts'
 import { compareNumbers, isMultiple } from './decimal.ts'

@@ -1,4 +1,4 @@
-import type { Json, JsonNumber } from '../json.ts'
+import type { Json, JsonNumber } from '@ottla/java-compat/json'
 
 /** What a schema says of itself. It decides about no value. */
 export interface Notes {

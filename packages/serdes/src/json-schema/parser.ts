@@ -1,4 +1,4 @@
-import { isObject, type Json, JsonNumber, type JsonObject, jsonText } from '../json.ts'
+import { isJsonObject, type Json, JsonNumber, type JsonObject, stringifyJson } from '@ottla/java-compat/json'
 import { isReasonable } from './decimal.ts'
 import { type Documents, escaped, type Place, refusal } from './documents.ts'
 import {
@@ -79,7 +79,8 @@ export class JsonSchemaParser {
   #node(json: Json, outer: Place): SchemaNode {
     if (json === true) return ANY
     if (json === false) return NEVER
-    if (!isObject(json)) throw refusal(outer, `${jsonText(json)} is not a schema; use an object, true or false`)
+    if (!isJsonObject(json))
+      throw refusal(outer, `${stringifyJson(json)} is not a schema; use an object, true or false`)
     const known = this.#parsed.get(json)
     if (known !== undefined) return known
     // Until it is there, it can only be found through a reference, which waits.
@@ -283,7 +284,7 @@ function branchesOf(nodes: readonly SchemaNode[]): readonly Branch[] {
 /** From 2019 on, `properties` without a property is as good as nothing. */
 function saysNothing(json: JsonObject, keyword: string): boolean {
   const value = json.get(keyword)
-  return keyword === 'properties' && isObject(value) && value.size === 0
+  return keyword === 'properties' && isJsonObject(value) && value.size === 0
 }
 
 function notesOf(json: JsonObject, place: Place): Notes {
@@ -299,7 +300,7 @@ function notesOf(json: JsonObject, place: Place): Notes {
 
 function typeName(given: Json, place: Place): TypeName {
   const name = typeNames.find((one) => one === given)
-  if (name === undefined) throw refusal(place, `${jsonText(given)} is not a type; use ${typeNames.join(', ')}`)
+  if (name === undefined) throw refusal(place, `${stringifyJson(given)} is not a type; use ${typeNames.join(', ')}`)
   return name
 }
 
@@ -325,7 +326,7 @@ function limitsOf(json: JsonObject, place: Place) {
 
 function entriesOf(json: JsonObject, keyword: string, place: Place): Iterable<readonly [string, Json]> {
   const value = json.get(keyword) ?? new Map<string, Json>()
-  if (isObject(value)) return value
+  if (isJsonObject(value)) return value
   throw refusal(place, `"${keyword}" has to be an object`)
 }
 

@@ -1,4 +1,4 @@
-import { isObject, type Json, type JsonObject } from '../json.ts'
+import { isJsonObject, type Json, type JsonObject } from '@ottla/java-compat/json'
 import { type Retag, retaggedObject } from '../schema-tags.ts'
 
 const combinations = ['allOf', 'anyOf', 'oneOf'] as const
@@ -8,10 +8,10 @@ const combinations = ['allOf', 'anyOf', 'oneOf'] as const
  * `price` of the objects in the array `lines`, and `oneof.0.object` the first alternative.
  */
 export function retaggedJsonSchema(json: Json, retag: Retag, path = ''): Json {
-  if (!isObject(json)) return json
+  if (!isJsonObject(json)) return json
   let schema = new Map(json)
   const inner = (key: string, step: string) => {
-    if (isObject(schema.get(key))) schema.set(key, retaggedJsonSchema(schema.get(key)!, retag, `${path}${step}.`))
+    if (isJsonObject(schema.get(key))) schema.set(key, retaggedJsonSchema(schema.get(key)!, retag, `${path}${step}.`))
   }
   inner('items', 'array')
   inner('not', 'not')
@@ -24,9 +24,9 @@ export function retaggedJsonSchema(json: Json, retag: Retag, path = ''): Json {
     schema.set(key, branches)
   }
   const properties = schema.get('properties')
-  if (schema.get('type') !== 'object' && !isObject(properties)) return schema
+  if (schema.get('type') !== 'object' && !isJsonObject(properties)) return schema
   const object = `${path}object`
-  if (isObject(properties)) schema.set('properties', retaggedProperties(properties, retag, object))
+  if (isJsonObject(properties)) schema.set('properties', retaggedProperties(properties, retag, object))
   schema = new Map(retaggedObject(schema, { entityPath: object, entityType: 'sr_record' }, retag))
   return schema
 }
@@ -35,7 +35,7 @@ function retaggedProperties(properties: JsonObject, retag: Retag, object: string
   const entries = [...properties].map(([name, json]): [string, Json] => {
     const path = `${object}.${name}`
     const schema = retaggedJsonSchema(json, retag, `${path}.`)
-    if (!isObject(schema)) return [name, schema]
+    if (!isJsonObject(schema)) return [name, schema]
     return [name, retaggedObject(schema, { entityPath: path, entityType: 'sr_field' }, retag)]
   })
   return new Map(entries)

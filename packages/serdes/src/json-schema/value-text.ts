@@ -1,15 +1,15 @@
 import { createHash } from 'node:crypto'
-import { isObject, type Json, JsonNumber, type JsonObject, jsonText, quoted } from '../json.ts'
+import { isJsonObject, type Json, JsonNumber, type JsonObject, quoteJson, stringifyJson } from '@ottla/java-compat/json'
 import { isReasonable, plainNumber } from './decimal.ts'
 
 /** A text that two values share exactly when JSON Schema takes them for equal: 1 is 1.0, and the order of keys is nothing. */
 export function valueText(value: Json, inner: (value: Json) => string = valueText): string {
   if (value instanceof JsonNumber) return isReasonable(value) ? plainNumber(value) : value.text
-  if (isObject(value)) {
+  if (isJsonObject(value)) {
     const entries = [...value].sort(([one], [other]) => (one < other ? -1 : 1))
-    return `{${entries.map(([key, one]) => `${quoted(key)}:${inner(one)}`).join(',')}}`
+    return `{${entries.map(([key, one]) => `${quoteJson(key)}:${inner(one)}`).join(',')}}`
   }
-  return Array.isArray(value) ? `[${value.map((one) => inner(one)).join(',')}]` : jsonText(value)
+  return Array.isArray(value) ? `[${value.map((one) => inner(one)).join(',')}]` : stringifyJson(value)
 }
 
 /** The same for values inside each other: what is within an object counts by its hash, or each level would repeat all below it. */
@@ -17,7 +17,7 @@ export class ValueTexts {
   readonly #known = new Map<JsonObject, string>()
 
   readonly of = (value: Json): string => {
-    if (!isObject(value)) return valueText(value, this.of)
+    if (!isJsonObject(value)) return valueText(value, this.of)
     let text = this.#known.get(value)
     if (text === undefined) {
       text = createHash('md5').update(valueText(value, this.of)).digest('base64')

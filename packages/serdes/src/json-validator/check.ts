@@ -1,4 +1,4 @@
-import type { Json, JsonObject } from '../json.ts'
+import type { Json, JsonObject } from '@ottla/java-compat/json'
 import type { Draft } from '../json-schema/documents.ts'
 
 /** One validation may take `STEPS_FREE + STEPS_PER_UNIT * sizeOf(value)` steps. */

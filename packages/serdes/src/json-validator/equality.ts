@@ -1,4 +1,4 @@
-import { isObject, type Json, JsonNumber } from '../json.ts'
+import { isJsonObject, type Json, JsonNumber } from '@ottla/java-compat/json'
 import { isRecord } from './check.ts'
 
 const DEPTH_MAX = 1000
@@ -25,7 +25,7 @@ export class ValueSet {
 /** The value as `JSON.parse` returns it. */
 export function plainValue(json: Json): unknown {
   if (json instanceof JsonNumber) return Number(json.text)
-  if (isObject(json)) return Object.fromEntries([...json].map(([key, one]) => [key, plainValue(one)]))
+  if (isJsonObject(json)) return Object.fromEntries([...json].map(([key, one]) => [key, plainValue(one)]))
   return Array.isArray(json) ? json.map(plainValue) : json
 }
 

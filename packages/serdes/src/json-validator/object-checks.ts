@@ -1,4 +1,4 @@
-import { isObject, type Json } from '../json.ts'
+import { isJsonObject, type Json } from '@ottla/java-compat/json'
 import { type Check, isRecord, type JsonRecord, listOf, type Run, type Site } from './check.ts'
 import { Pattern } from './pattern.ts'
 
@@ -107,5 +107,5 @@ function keysOf(value: JsonRecord, run: Run): string[] {
 }
 
 function entriesOf(json: Json | undefined): [string, Json][] {
-  return isObject(json) ? [...json] : []
+  return isJsonObject(json) ? [...json] : []
 }

@@ -1,6 +1,6 @@
-import { compileLinearRegex, InvalidRegexError, type LinearRegex } from '@ottla/java-compat'
+import { compileLinearRegex, InvalidRegexError, type LinearRegex } from '@ottla/java-compat/linear-regex'
+import { isEcmaPattern, type Translation, translatePattern } from '@ottla/java-compat/regex'
 import { RULE_MS_MAX, withinLimit } from '../serde/rules/time-limit.ts'
-import { isEcmaPattern, type Translation, translatePattern } from './pattern-syntax.ts'
 
 export class InvalidPatternError extends TypeError {}
 
@@ -29,13 +29,11 @@ export class Pattern {
     this.#source = source
     try {
       const isEcma = isEcmaPattern(source)
-      const translation = translatePattern(source, isEcma ? 'ecma' : 'java')
+      const translation = translatePattern(source, isEcma ? 'ecma' : 'approximate-java')
       const isAnchored = source.startsWith('^') && !source.includes('|')
       this.#translation = translation
       this.#degree = translation.choices + (isAnchored ? 0 : 1)
-      this.#native = isEcma
-        ? new RegExp(source, 'u')
-        : new RegExp(translation.source, translation.hasClassSets ? 'v' : 'u')
+      this.#native = isEcma ? new RegExp(source, 'u') : new RegExp(translation.source, translation.flags)
     } catch (error) {
       if (!(error instanceof SyntaxError)) throw error
       const reason = error.message.split(': ').at(-1)

@@ -1,4 +1,4 @@
-import { JsonNumber } from '../json.ts'
+import { JsonNumber } from '@ottla/java-compat/json'
 import { isMultiple, isReasonable } from '../json-schema/decimal.ts'
 import { type Check, isRecord, listOf, type Site } from './check.ts'
 import { plainValue, ValueSet } from './equality.ts'

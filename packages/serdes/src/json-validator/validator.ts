@@ -1,4 +1,5 @@
-import { isObject, type Json, JsonNumber, type JsonObject, parseJson } from '../json.ts'
+import { isJsonObject, type Json, JsonNumber, type JsonObject } from '@ottla/java-compat/json'
+import { parseJson } from '../json.ts'
 import { type Documents, draftOfUri, type Place, type Target } from '../json-schema/documents.ts'
 import { arrayChecks } from './array-checks.ts'
 import { acceptAll, allOf, type Check, type Evaluated, Run, type Site } from './check.ts'
@@ -63,7 +64,7 @@ export class Validator {
     const { json, place } = target
     let link = this.#links.get(json)
     if (link === undefined) {
-      const { base } = isObject(json) ? this.#documents.enter(json, place) : place
+      const { base } = isJsonObject(json) ? this.#documents.enter(json, place) : place
       link = { check: (_value, run) => run.fail('cannot be checked, because its schema is not valid'), target, base }
       this.#links.set(json, link)
       this.#pending.push(link)
@@ -72,7 +73,7 @@ export class Validator {
   }
 
   #schema(json: Json, outer: Place): Check {
-    if (!isObject(json)) return json === false ? rejectAll : acceptAll
+    if (!isJsonObject(json)) return json === false ? rejectAll : acceptAll
     let check = this.#compiled.get(json)
     if (check === undefined) {
       check = this.#keywords(json, outer)
@@ -141,7 +142,7 @@ export class Validator {
     const name = reference.split('#')[1] ?? ''
     const isRecursive = keyword === '$recursiveRef'
     const hasAnchor = (json: Json) =>
-      isObject(json) && (isRecursive ? json.get('$recursiveAnchor') === true : json.get('$dynamicAnchor') === name)
+      isJsonObject(json) && (isRecursive ? json.get('$recursiveAnchor') === true : json.get('$dynamicAnchor') === name)
     if (!hasAnchor(initial)) return undefined
     return ({ scope }) => {
       for (const base of scope) {

@@ -8,7 +8,7 @@ import {
 } from '@bufbuild/protobuf'
 import { BinaryWriter, WireType } from '@bufbuild/protobuf/wire'
 import { FeatureSet_FieldPresence } from '@bufbuild/protobuf/wkt'
-import { isObject, type Json, JsonNumber, type JsonObject } from '../json.ts'
+import { isJsonObject, type Json, JsonNumber, type JsonObject } from '@ottla/java-compat/json'
 import {
   type AnyField,
   cached,
@@ -238,7 +238,7 @@ class Encoder {
   }
 
   #object(json: Json): JsonObject {
-    return isObject(json) ? json : this.#expected('an object', json)
+    return isJsonObject(json) ? json : this.#expected('an object', json)
   }
 
   #expected(expected: string, json: Json): never {
@@ -260,13 +260,13 @@ function acceptsNull(field: AnyField): boolean {
 function valueKindOf(json: Json): string {
   if (json === null) return 'nullValue'
   if (json instanceof JsonNumber) return 'numberValue'
-  if (typeof json === 'object') return isObject(json) ? 'structValue' : 'listValue'
+  if (typeof json === 'object') return isJsonObject(json) ? 'structValue' : 'listValue'
   return typeof json === 'string' ? 'stringValue' : 'boolValue'
 }
 
 function describe(json: Json): string {
   if (typeof json === 'object' && json !== null && !(json instanceof JsonNumber)) {
-    return isObject(json) ? 'an object' : 'an array'
+    return isJsonObject(json) ? 'an object' : 'an array'
   }
   const text = json instanceof JsonNumber ? json.text : JSON.stringify(json)
   return text.length > 100 ? `${text.slice(0, 100)}…` : text

@@ -1,6 +1,6 @@
 import { ScalarType } from '@bufbuild/protobuf'
 import type { BinaryWriter } from '@bufbuild/protobuf/wire'
-import { type Json, JsonNumber } from '../json.ts'
+import { type Json, JsonNumber } from '@ottla/java-compat/json'
 
 export type Scalar = number | bigint | boolean | string | Uint8Array
 

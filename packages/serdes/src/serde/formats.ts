@@ -1,3 +1,4 @@
+export { type Json, JsonNumber } from '@ottla/java-compat/json'
 export { defaultBytes } from '../avro/codec/from-json.ts'
 export { compileAvroDecoder, compileAvroEncoder, type DecoderOptions } from '../avro/codec/index.ts'
 export { AvroInput } from '../avro/codec/input.ts'
@@ -16,7 +17,6 @@ export type {
   UnionType,
 } from '../avro/type.ts'
 export { fullName } from '../avro/type.ts'
-export { type Json, JsonNumber } from '../json.ts'
 export { loadAvroType } from './avro-type.ts'
 export type { Decoder, Encoder, Format, GivenSchema } from './format.ts'
 export type { MessagePath } from './message-path.ts'

@@ -1,6 +1,6 @@
 import { type DescFile, type DescMessage, type Message, toBinary } from '@bufbuild/protobuf'
 import { FileDescriptorProtoSchema } from '@bufbuild/protobuf/wkt'
-import { type Json, JsonNumber } from '../json.ts'
+import { type Json, JsonNumber } from '@ottla/java-compat/json'
 import { ProtobufSchema } from '../protobuf/protobuf-schema.ts'
 import { wellKnownFile } from '../protobuf/well-known.ts'
 import { protobufFromJson } from '../protobuf-values/json-encoder.ts'

@@ -1,4 +1,4 @@
-import { isObject, type Json, JsonNumber, type JsonObject, jsonText } from '../json.ts'
+import { isJsonObject, type Json, JsonNumber, type JsonObject, stringifyJson } from '@ottla/java-compat/json'
 import type { Documents, Place, Target } from '../json-schema/documents.ts'
 import {
   bracketed,
@@ -23,13 +23,13 @@ export class JsonTypes {
 
   /** The name of a schema's type: its title, or that of its source. */
   add({ json, place }: Target, sourceName: string): string {
-    const title = isObject(json) ? json.get('title') : undefined
+    const title = isJsonObject(json) ? json.get('title') : undefined
     return this.#named({ json, place }, [typeof title === 'string' ? title : '', sourceName])
   }
 
   #named({ json, place }: Target, names: readonly string[]): string {
     return this.#module.name(json, names.map(capitalized), (name) => {
-      const doc = isObject(json) ? json.get('description') : undefined
+      const doc = isJsonObject(json) ? json.get('description') : undefined
       const type = this.#type(json, place)
       const isInterface = type.startsWith('{') && bracketed(type) === type && !type.endsWith(']')
       return `${comment(textOf(doc))}export ${isInterface ? `interface ${name}` : `type ${name} =`} ${type}`
@@ -38,7 +38,7 @@ export class JsonTypes {
 
   #type(json: Json, outer: Place): string {
     if (json === false) return 'never'
-    if (!isObject(json)) return 'unknown'
+    if (!isJsonObject(json)) return 'unknown'
     const place = this.#documents.enter(json, outer)
     const parts: string[] = []
     const reference = json.get('$ref')
@@ -62,7 +62,7 @@ export class JsonTypes {
   #reference(reference: string, place: Place): string {
     const target = this.#documents.find(reference, place)
     if (target === undefined) return 'unknown'
-    const title = isObject(target.json) ? textOf(target.json.get('title')) : undefined
+    const title = isJsonObject(target.json) ? textOf(target.json.get('title')) : undefined
     const [file = '', fragment = ''] = reference.split('#')
     const last = (fragment === '' ? file.replace(/\.json$/, '') : fragment).split('/').at(-1) ?? ''
     return this.#named(target, [fragment === '' ? (title ?? last) : last, title ?? ''])
@@ -91,13 +91,13 @@ export class JsonTypes {
 
   #object(json: JsonObject, place: Place): string {
     const properties = json.get('properties')
-    const named = isObject(properties) ? properties : new Map<string, Json>()
+    const named = isJsonObject(properties) ? properties : new Map<string, Json>()
     const required = new Set(listOf(json.get('required')).filter((name) => typeof name === 'string'))
     const members: Member[] = [...named].map(([name, one]) => ({
       name,
       type: this.#type(one, place),
       isOptional: !required.has(name),
-      doc: isObject(one) && !one.has('$ref') ? textOf(one.get('description')) : undefined,
+      doc: isJsonObject(one) && !one.has('$ref') ? textOf(one.get('description')) : undefined,
     }))
     for (const name of required) if (!named.has(name)) members.push({ name, type: 'unknown' })
     const others = this.#others(json, place)
@@ -111,10 +111,10 @@ export class JsonTypes {
   #others(json: JsonObject, place: Place): string | undefined {
     const patterns = json.get('patternProperties')
     const rest = json.get('additionalProperties')
-    const schemas = [...(isObject(patterns) ? patterns.values() : []), ...(rest === undefined ? [] : [rest])]
+    const schemas = [...(isJsonObject(patterns) ? patterns.values() : []), ...(rest === undefined ? [] : [rest])]
     if (schemas.length === 0) return json.has('properties') || json.has('required') ? undefined : 'unknown'
     const types = schemas.filter((one) => one !== false).map((one) => this.#type(one, place))
-    if (isObject(patterns) && rest === undefined) types.push('unknown')
+    if (isJsonObject(patterns) && rest === undefined) types.push('unknown')
     return types.length === 0 ? (json.has('properties') ? undefined : 'never') : union(types)
   }
 
@@ -147,6 +147,6 @@ function literalType(value: Json): string {
   if (typeof value === 'string') return literal(value)
   if (value instanceof JsonNumber) return String(Number(value.text))
   if (Array.isArray(value)) return `[${(value as readonly Json[]).map(literalType).join(', ')}]`
-  if (!isObject(value)) return jsonText(value)
+  if (!isJsonObject(value)) return stringifyJson(value)
   return objectType([...value].map(([name, one]) => ({ name, type: literalType(one) })))
 }

@@ -1,6 +1,7 @@
+import { InvalidJsonError, type Json } from '@ottla/java-compat/json'
 import type { ValueForm } from '../avro/codec/value-form.ts'
 import { AvroParser } from '../avro/parser.ts'
-import { InvalidJsonError, type Json, parseJson } from '../json.ts'
+import { parseJson } from '../json.ts'
 import { Documents } from '../json-schema/documents.ts'
 import { ProtobufSchema } from '../protobuf/protobuf-schema.ts'
 import { InvalidSchemaError, type ReferencedSchema } from '../schema.ts'

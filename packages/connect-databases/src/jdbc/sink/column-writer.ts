@@ -1,5 +1,8 @@
 /** Makes the value for a column from the value of a field. */
+
 import { type ConnectSchema, type ConnectValue, DataError, Decimal, FarDate } from '@ottla/connect'
+import { bigintFromBytes } from '@ottla/java-compat/decimal'
+import { TimeZone } from '@ottla/java-compat/time-zone'
 import { formatArray } from '../../postgres/postgres-text.ts'
 import type { ColumnType, Dialect, SqlValue } from '../../sql/database.ts'
 import { kindOfField } from '../../sql/field-kind.ts'
@@ -12,7 +15,6 @@ import {
   parseTimestamp,
   shown,
 } from '../../sql/sql-time.ts'
-import { TimeZone } from '../../sql/time-zone.ts'
 
 /** It is never called with null. It throws a DataError for a value that the column would not keep as it is. */
 export type ColumnWriter = (value: ConnectValue) => SqlValue
@@ -154,7 +156,7 @@ function decimalOf(value: ConnectValue): Decimal {
   if (typeof scale !== 'number' || !(bytes instanceof Uint8Array) || bytes.length === 0) {
     throw new DataError(`${shown(value)} is not a valid decimal`)
   }
-  return new Decimal(BigInt.asIntN(bytes.length * 8, BigInt(`0x${Buffer.from(bytes).toString('hex')}`)), scale)
+  return new Decimal(bigintFromBytes(bytes), scale)
 }
 
 function decimalValue(decimal: Decimal, { dialect, column }: WriterTarget): SqlValue {

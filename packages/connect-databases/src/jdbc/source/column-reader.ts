@@ -1,5 +1,6 @@
 /** The schemas and values that Confluent's source gives for the types of columns. */
 import { DataError, dateOf, schemas } from '@ottla/connect'
+import { TimeZone } from '@ottla/java-compat/time-zone'
 import { parseBytes } from '../../postgres/postgres-text.ts'
 import type { ColumnType, Dialect, SqlValue } from '../../sql/database.ts'
 import { arrayReader, type FieldReader, readDecimal, readInt64 } from '../../sql/row-struct.ts'
@@ -14,7 +15,6 @@ import {
   shown,
   unitsOfInstant,
 } from '../../sql/sql-time.ts'
-import { TimeZone } from '../../sql/time-zone.ts'
 import type { SourceSettings } from './source-settings.ts'
 
 type Cell = NonNullable<SqlValue>

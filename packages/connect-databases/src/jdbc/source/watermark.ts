@@ -1,9 +1,9 @@
 import { ConfigError, ConnectError, type SourcePosition } from '@ottla/connect'
+import { TimeZone } from '@ottla/java-compat/time-zone'
 import { type Column, findColumn, qualifiedName, type SqlRow, type TableName } from '../../sql/database.ts'
 import { readInt64 } from '../../sql/row-struct.ts'
 import { compiled } from '../../sql/settings.ts'
 import type { Instant } from '../../sql/sql-time.ts'
-import { TimeZone } from '../../sql/time-zone.ts'
 import { sqliteMilliseconds } from '../../sqlite/sqlite-dialect.ts'
 import { type ReaderOptions, readInstant } from './column-reader.ts'
 

@@ -1,5 +1,5 @@
-import { isoForms } from '../../dates/iso-date.ts'
 import { dateOf } from '../../values/far-date.ts'
+import { isoForms } from '../../values/iso-date.ts'
 import { javaTrim } from '../../values/java-trim.ts'
 import { type ConnectSchema, type SchemaAndValue, schemas } from '../../values/schema.ts'
 import { type ConnectValue, setOwn } from '../../values/value.ts'

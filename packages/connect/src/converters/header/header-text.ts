@@ -1,5 +1,5 @@
-import { isoText } from '../../dates/iso-date.ts'
 import { DataError } from '../../errors.ts'
+import { isoText } from '../../values/iso-date.ts'
 import { javaText } from '../../values/java-text.ts'
 import type { ConnectSchema } from '../../values/schema.ts'
 import { schemaOfStruct } from '../../values/struct.ts'

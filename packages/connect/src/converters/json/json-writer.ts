@@ -1,6 +1,6 @@
+import { quoteJsonUtf8 } from '@ottla/java-compat/json'
+import { formatDouble, formatFloat } from '@ottla/java-compat/numbers'
 import { DataError } from '../../errors.ts'
-import { jsonString, type WriteJson } from '../../json/json-text.ts'
-import { float32Text, float64Text } from '../../values/java-number.ts'
 import { bytesOfDecimal, decimalOf, numberOfDate } from '../../values/logical-value.ts'
 import { numberCheck } from '../../values/number-check.ts'
 import { StructCompiler } from '../../values/recursion.ts'
@@ -11,6 +11,8 @@ import { TypedNumber } from '../../values/typed-number.ts'
 import { type ConnectValue, getOwn } from '../../values/value.ts'
 import { bytesOf } from '../../values/value-bytes.ts'
 import { described, kindOfValue } from '../../values/value-kind.ts'
+
+type WriteJson = (value: ConnectValue) => string
 
 export interface JsonWriterOptions {
   readonly writesNumericDecimals: boolean
@@ -60,11 +62,11 @@ export class JsonWriter {
     if (logical !== undefined) return (value) => String(numberOfDate(logical, value))
     switch (schema.type) {
       case 'string':
-        return (value) => (typeof value === 'string' ? jsonString(value) : refuse(value, schema))
+        return (value) => (typeof value === 'string' ? quoteJsonUtf8(value) : refuse(value, schema))
       case 'boolean':
         return (value) => (typeof value === 'boolean' ? String(value) : refuse(value, schema))
       case 'bytes':
-        return (value) => jsonString((bytesOf(value) ?? refuse(value, schema)).toString('base64'))
+        return (value) => quoteJsonUtf8((bytesOf(value) ?? refuse(value, schema)).toString('base64'))
       case 'array':
         return this.#arrayWriter(schema)
       case 'map':
@@ -123,7 +125,7 @@ export class JsonWriter {
       name,
       // A plain object inherits something under these names.
       isInherited: name in Object.prototype,
-      prefix: `${index === 0 ? '' : ','}${jsonString(name)}:`,
+      prefix: `${index === 0 ? '' : ','}${quoteJsonUtf8(name)}:`,
       write: this.writerOf(field),
     }))
     return (value) => {
@@ -138,8 +140,9 @@ export class JsonWriter {
 
 function numberWriter(schema: ConnectSchema): WriteJson {
   const check = numberCheck(schema.type)!
-  if (schema.type === 'float32') return (value) => floatText(float32Text, Number(check(value) ?? refuse(value, schema)))
-  if (schema.type === 'float64') return (value) => floatText(float64Text, Number(check(value) ?? refuse(value, schema)))
+  if (schema.type === 'float32') return (value) => floatText(formatFloat, Number(check(value) ?? refuse(value, schema)))
+  if (schema.type === 'float64')
+    return (value) => floatText(formatDouble, Number(check(value) ?? refuse(value, schema)))
   return (value) => String(check(value) ?? refuse(value, schema))
 }
 
@@ -157,11 +160,11 @@ function writeUntyped(value: ConnectValue): string {
     case 'null':
       return 'null'
     case 'string':
-      return jsonString(value as string)
+      return quoteJsonUtf8(value as string)
     case 'float64':
-      return floatText(float64Text, Number(value))
+      return floatText(formatDouble, Number(value))
     case 'float32':
-      return floatText(float32Text, Number(value))
+      return floatText(formatFloat, Number(value))
     case 'int8':
     case 'int16':
     case 'int32':
@@ -195,7 +198,7 @@ function entriesOf(value: ConnectValue): Entries | undefined {
 }
 
 function objectText(entries: Entries, writeValue: WriteJson): string {
-  return `{${entries.map(([key, value]) => `${jsonString(String(key))}:${writeValue(value)}`).join(',')}}`
+  return `{${entries.map(([key, value]) => `${quoteJsonUtf8(String(key))}:${writeValue(value)}`).join(',')}}`
 }
 
 function namedEntriesText(entries: Entries, writeKey: WriteJson, writeValue: WriteJson): string {

@@ -1,6 +1,6 @@
+import { quoteJsonUtf8 } from '@ottla/java-compat/json'
 import { DataError } from '../../errors.ts'
 import { isObject, type JsonNode } from '../../json/json-node.ts'
-import { jsonString } from '../../json/json-text.ts'
 import { recursiveStructs } from '../../values/recursion.ts'
 import { type ConnectSchema, type Field, type SchemaType, structOf } from '../../values/schema.ts'
 import type { ConnectValue } from '../../values/value.ts'
@@ -25,17 +25,17 @@ function textOf(schema: ConnectSchema, writeDefault: (schema: ConnectSchema) => 
     parts.push(`"fields":[${fields.join(',')}]`)
   }
   parts.push(`"optional":${schema.optional === true}`)
-  if (schema.name !== undefined) parts.push(`"name":${jsonString(schema.name)}`)
+  if (schema.name !== undefined) parts.push(`"name":${quoteJsonUtf8(schema.name)}`)
   if (schema.version !== undefined) parts.push(`"version":${schema.version}`)
-  if (schema.doc !== undefined) parts.push(`"doc":${jsonString(schema.doc)}`)
+  if (schema.doc !== undefined) parts.push(`"doc":${quoteJsonUtf8(schema.doc)}`)
   const parameters = Object.entries(schema.parameters ?? {})
   if (parameters.length > 0) {
     parts.push(
-      `"parameters":{${parameters.map(([key, value]) => `${jsonString(key)}:${jsonString(value)}`).join(',')}}`,
+      `"parameters":{${parameters.map(([key, value]) => `${quoteJsonUtf8(key)}:${quoteJsonUtf8(value)}`).join(',')}}`,
     )
   }
   if (schema.default !== undefined && schema.default !== null) parts.push(`"default":${writeDefault(schema)}`)
-  if (fieldName !== undefined) parts.push(`"field":${jsonString(fieldName)}`)
+  if (fieldName !== undefined) parts.push(`"field":${quoteJsonUtf8(fieldName)}`)
   return `{${parts.join(',')}}`
 }
 

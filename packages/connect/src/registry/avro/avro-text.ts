@@ -1,5 +1,5 @@
+import { quoteJsonUtf8 } from '@ottla/java-compat/json'
 import { DataError } from '../../errors.ts'
-import { jsonString } from '../../json/json-text.ts'
 import { scaleOf } from '../../values/logical-value.ts'
 import { isSameSchema } from '../../values/same-schema.ts'
 import { type ConnectSchema, type Field, logicalTypeOf, type SchemaType } from '../../values/schema.ts'
@@ -101,7 +101,7 @@ class AvroWriter {
     const { namespace, short } = splitName(name)
     const fields = [this.#field('key', keySchema), this.#field('value', valueSchema)]
     const mark = schema.name === undefined ? '' : `,"connect.internal.type":"${MAP_ENTRY}"`
-    const entry = `{"type":"record","name":${jsonString(short)},"namespace":${jsonString(namespace)},"fields":[${fields.join(',')}]${mark}}`
+    const entry = `{"type":"record","name":${quoteJsonUtf8(short)},"namespace":${quoteJsonUtf8(namespace)},"fields":[${fields.join(',')}]${mark}}`
     return this.#object(schema, '"type":"array"', `"items":${this.#once(name, entry)}`)
   }
 
@@ -110,21 +110,21 @@ class AvroWriter {
     const name = renamedFullName(schema.name ?? DEFAULT_NAME, this.#rename)
     const known = this.#records.get(name)
     if (known !== undefined && isSameSchema({ type: 'struct', fields: known }, { type: 'struct', fields }))
-      return jsonString(name)
+      return quoteJsonUtf8(name)
     if (known !== undefined) throw nameClash(name)
     this.#records.set(name, fields)
     const { namespace, short } = splitName(name)
     const doc = parameters[RECORD_DOC]
-    const parts = ['"type":"record"', `"name":${jsonString(short)}`, `"namespace":${jsonString(namespace)}`]
-    if (doc !== undefined) parts.push(`"doc":${jsonString(doc)}`)
+    const parts = ['"type":"record"', `"name":${quoteJsonUtf8(short)}`, `"namespace":${quoteJsonUtf8(namespace)}`]
+    if (doc !== undefined) parts.push(`"doc":${quoteJsonUtf8(doc)}`)
     const texts = fields.map((field) => this.#field(field.name, field.schema, parameters[FIELD_DOC + field.name]))
     parts.push(`"fields":[${texts.join(',')}]`)
     return this.#once(name, this.#object(schema, ...parts))
   }
 
   #field(name: string, schema: ConnectSchema | null, doc?: string): string {
-    const parts = [`"name":${jsonString(this.#rename(name))}`, `"type":${this.type(schema)}`]
-    if (doc !== undefined) parts.push(`"doc":${jsonString(doc)}`)
+    const parts = [`"name":${quoteJsonUtf8(this.#rename(name))}`, `"type":${this.type(schema)}`]
+    if (doc !== undefined) parts.push(`"doc":${quoteJsonUtf8(doc)}`)
     if (schema !== null && (schema.default ?? null) !== null) {
       parts.push(`"default":${avroDefault(schema.default, schema)}`)
     } else if (schema?.optional) parts.push('"default":null')
@@ -140,8 +140,8 @@ class AvroWriter {
     const parameters = schema.parameters!
     const { namespace, short } = splitName(parameters[ENUM]!)
     const symbols = Object.entries(parameters).filter(([name]) => name.startsWith(`${ENUM}.`))
-    const parts = ['"type":"enum"', `"name":${jsonString(short)}`, `"namespace":${jsonString(namespace)}`]
-    parts.push(`"symbols":[${symbols.map(([, symbol]) => jsonString(symbol)).join(',')}]`)
+    const parts = ['"type":"enum"', `"name":${quoteJsonUtf8(short)}`, `"namespace":${quoteJsonUtf8(namespace)}`]
+    parts.push(`"symbols":[${symbols.map(([, symbol]) => quoteJsonUtf8(symbol)).join(',')}]`)
     return this.#once(parameters[ENUM]!, this.#object(schema, ...parts))
   }
 
@@ -152,7 +152,7 @@ class AvroWriter {
       this.#named.set(name, text)
       return text
     }
-    if (known === text) return jsonString(name)
+    if (known === text) return quoteJsonUtf8(name)
     throw nameClash(name)
   }
 
@@ -161,7 +161,7 @@ class AvroWriter {
     const logical = logicalTypeOf(schema)
     if (logical !== undefined) all.push(`"logicalType":"${logicalNames[logical]}"`)
     for (const [name, value] of Object.entries(schema.parameters ?? {})) {
-      if (name.startsWith('avro')) all.push(`${jsonString(name)}:${jsonString(value)}`)
+      if (name.startsWith('avro')) all.push(`${quoteJsonUtf8(name)}:${quoteJsonUtf8(value)}`)
     }
     return `{${all.join(',')}}`
   }
@@ -176,16 +176,16 @@ function metadataOf(schema: ConnectSchema): readonly string[] {
   const { doc, version, parameters = {}, default: defaultValue = null, name, type } = schema
   const kept = Object.entries(parameters).filter(([key]) => key !== FIELD_DEFAULT)
   const parts: string[] = []
-  if (doc !== undefined) parts.push(`"connect.doc":${jsonString(doc)}`)
+  if (doc !== undefined) parts.push(`"connect.doc":${quoteJsonUtf8(doc)}`)
   if (version !== undefined) parts.push(`"connect.version":${version}`)
   if (kept.length > 0) {
-    const texts = kept.map(([key, value]) => `${jsonString(key)}:${jsonString(value)}`)
+    const texts = kept.map(([key, value]) => `${quoteJsonUtf8(key)}:${quoteJsonUtf8(value)}`)
     parts.push(`"connect.parameters":{${texts.join(',')}}`)
   }
   if (defaultValue !== null && parameters[FIELD_DEFAULT] === undefined) {
     parts.push(`"connect.default":${avroDefault(defaultValue, schema)}`)
   }
-  if (name !== undefined) parts.push(`"connect.name":${jsonString(name)}`)
+  if (name !== undefined) parts.push(`"connect.name":${quoteJsonUtf8(name)}`)
   if (type === 'int8' || type === 'int16') parts.push(`"connect.type":"${type}"`)
   return parts
 }

@@ -1,4 +1,4 @@
-import { jsonString } from '../../json/json-text.ts'
+import { quoteJsonUtf8 } from '@ottla/java-compat/json'
 import { recursiveStructs } from '../../values/recursion.ts'
 import { type ConnectSchema, DECIMAL, type Field } from '../../values/schema.ts'
 import { ENUM, NAMESPACE, ONE_OF } from './json-schema-names.ts'
@@ -45,12 +45,12 @@ function partsOf(schema: ConnectSchema, writing: Writing): readonly string[] {
   const { name, version, doc, default: defaultValue = null } = schema
   const parameters = Object.entries(schema.parameters ?? {}).filter(([key]) => !key.startsWith(NAMESPACE))
   const parts = [...typeParts(schema, writing)]
-  if (name !== undefined) parts.push(`"title":${jsonString(name)}`)
-  if (doc !== undefined) parts.push(`"description":${jsonString(doc)}`)
+  if (name !== undefined) parts.push(`"title":${quoteJsonUtf8(name)}`)
+  if (doc !== undefined) parts.push(`"description":${quoteJsonUtf8(doc)}`)
   if (defaultValue !== null) parts.push(`"default":${writing.writeDefault(schema)}`)
   if (version !== undefined) parts.push(`"connect.version":${version}`)
   if (parameters.length > 0) {
-    const texts = parameters.map(([key, value]) => `${jsonString(key)}:${jsonString(value)}`)
+    const texts = parameters.map(([key, value]) => `${quoteJsonUtf8(key)}:${quoteJsonUtf8(value)}`)
     parts.push(`"connect.parameters":{${texts.join(',')}}`)
   }
   return parts
@@ -65,7 +65,7 @@ function typeParts(schema: ConnectSchema, writing: Writing): readonly string[] {
     case 'string': {
       const symbols = Object.entries(parameters).filter(([key]) => key.startsWith(`${ENUM}.`))
       if (parameters[ENUM] === undefined) return ['"type":"string"']
-      return [`"enum":[${symbols.map(([, symbol]) => jsonString(symbol)).join(',')}]`]
+      return [`"enum":[${symbols.map(([, symbol]) => quoteJsonUtf8(symbol)).join(',')}]`]
     }
     case 'bytes':
       return [`"type":"${schema.name === DECIMAL ? 'number' : 'string'}"`, '"connect.type":"bytes"']
@@ -88,6 +88,6 @@ function typeParts(schema: ConnectSchema, writing: Writing): readonly string[] {
 }
 
 function structParts(fields: readonly Field[], writing: Writing): readonly string[] {
-  const properties = fields.map(({ name, schema }, index) => `${jsonString(name)}:${textOf(schema, writing, index)}`)
+  const properties = fields.map(({ name, schema }, index) => `${quoteJsonUtf8(name)}:${textOf(schema, writing, index)}`)
   return ['"type":"object"', `"properties":${objectText(properties)}`]
 }

@@ -8,10 +8,10 @@ import {
   toBinary,
 } from '@bufbuild/protobuf'
 import { StructSchema } from '@bufbuild/protobuf/wkt'
+import { DAY_MS, fromEpochDay, toEpochDay } from '@ottla/java-compat/dates'
+import { bigintFromBytes, bigintToBytes } from '@ottla/java-compat/decimal'
 import { createMessage, isPlainStruct, isUnwrapped, literalReader, structToObject } from '@ottla/serdes/protobuf-values'
-import { DAY_MS, dateOfDay, dayOf } from '../../dates/java-calendar.ts'
 import { DataError } from '../../errors.ts'
-import { bigintOfBytes, bigintToBytes } from '../../values/bigint-bytes.ts'
 import { Decimal } from '../../values/decimal.ts'
 import { dateOf } from '../../values/far-date.ts'
 import { decimalOf, numberOfDate } from '../../values/logical-value.ts'
@@ -163,7 +163,7 @@ function decimalContent({ unscaled, scale }: Decimal): Fields {
 }
 
 function dateContent(type: 'date' | 'time' | 'timestamp', value: number | bigint): Fields {
-  if (type === 'date') return { ...dayOf(Number(value)) }
+  if (type === 'date') return { ...fromEpochDay(Number(value)) }
   if (type === 'timestamp') {
     const milliseconds = BigInt(value)
     const rest = ((milliseconds % 1000n) + 1000n) % 1000n
@@ -262,9 +262,9 @@ function singleReader(field: DescField, schema: ConnectSchema): Read {
 function logicalValue(type: 'decimal' | 'date' | 'time' | 'timestamp', content: Record<string, never>): ConnectValue {
   switch (type) {
     case 'decimal':
-      return new Decimal(bigintOfBytes(content.value!), content.scale!)
+      return new Decimal(bigintFromBytes(content.value!), content.scale!)
     case 'date':
-      return dateOf(dateOfDay({ year: content.year!, month: content.month!, day: content.day! }) * DAY_MS)
+      return dateOf(toEpochDay({ year: content.year!, month: content.month!, day: content.day! }) * DAY_MS)
     case 'time':
       return dateOf(
         ((content.hours! * 60 + content.minutes!) * 60 + content.seconds!) * 1000 + Math.floor(content.nanos! / 1e6),

@@ -1,7 +1,7 @@
+import { stringifyExactJson } from '@ottla/java-compat/json'
 import { backoffAfter, nextTurn } from '@ottla/platform'
 import type { SourceContext, SourcePlugin, SourceTask } from '../../define/connector.ts'
 import { RetriableError } from '../../errors.ts'
-import { exactJson } from '../../json/exact-json.ts'
 import { type SourceRecord, type SourceRecordInput, sourceRecord } from '../../record.ts'
 import type { Pipeline } from '../pipeline.ts'
 import type { TaskScope } from '../task-scope.ts'
@@ -89,5 +89,5 @@ async function poll(scope: TaskScope, task: SourceTask): Promise<readonly Source
 }
 
 function placeOf({ sourcePartition, sourceOffset }: SourceRecord): string {
-  return `source partition ${exactJson(sourcePartition)}, offset ${exactJson(sourceOffset)}`
+  return `source partition ${stringifyExactJson(sourcePartition)}, offset ${stringifyExactJson(sourceOffset)}`
 }

@@ -2,8 +2,8 @@ import type { TopicToCreate } from '@ottla/client'
 import { positiveOrDefault } from '../../config/checks.ts'
 import { type Properties, parseConfig } from '../../config/config-def.ts'
 import { listOf, withPrefix } from '../../config/properties.ts'
+import { JavaPattern } from '../../java-formats.ts'
 import { required } from '../../settings/setting.ts'
-import { JavaPattern } from '../../transforms/java-pattern.ts'
 
 const count = required('INT', 'The partitions or replicas of a new topic.', { check: positiveOrDefault })
 

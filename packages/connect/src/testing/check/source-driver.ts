@@ -1,10 +1,10 @@
 import { isDeepStrictEqual } from 'node:util'
+import { parseExactJson, stringifyExactJson } from '@ottla/java-compat/json'
 import { endsWithin } from '@ottla/platform'
 import type { Properties } from '../../config/config-def.ts'
 import { converters } from '../../converters/index.ts'
 import type { SourcePlugin, SourceTask } from '../../define/connector.ts'
 import { RetriableError } from '../../errors.ts'
-import { exactJson, parseExactJson } from '../../json/exact-json.ts'
 import { type SourcePosition, type SourceRecord, sourceRecord } from '../../record.ts'
 import { messageOf } from '../../runtime/redaction.ts'
 import { pause } from '../../runtime/waiting.ts'
@@ -128,7 +128,7 @@ export class SourceDriver {
     const id = value === null ? undefined : this.#trial.system.idOf(record)
     if (value === null) this.tombstoneCount += 1
     if (id !== undefined) this.delivered.push(id)
-    if (sourcePartition !== null) this.#offsets.set(partitionId(sourcePartition), exactJson(sourceOffset))
+    if (sourcePartition !== null) this.#offsets.set(partitionId(sourcePartition), stringifyExactJson(sourceOffset))
     await this.#trial.call('commitRecord', () =>
       task.commitRecord?.(record, { topic, partition: 0, offset: this.delivered.length }),
     )
@@ -157,6 +157,8 @@ export class SourceDriver {
 
 function survivesJson(position: unknown): boolean {
   const isKept = (value: unknown) =>
-    value === undefined || typeof value === 'bigint' || isDeepStrictEqual(parseExactJson(exactJson(value)), value)
+    value === undefined ||
+    typeof value === 'bigint' ||
+    isDeepStrictEqual(parseExactJson(stringifyExactJson(value)), value)
   return isPlainObject(position) && Object.values(position).every(isKept)
 }

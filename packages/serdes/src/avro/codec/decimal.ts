@@ -1,3 +1,4 @@
+import { bigintFromBytes, bigintSizeBytes, bigintToBytes, formatPlainDecimal } from '@ottla/java-compat/decimal'
 import { DECIMAL_BYTES_MAX } from './limits.ts'
 import type { DecimalType } from './logical-type.ts'
 
@@ -5,21 +6,15 @@ import type { DecimalType } from './logical-type.ts'
 export function formatDecimal(bytes: Buffer, scale: number): string | undefined {
   const { length } = bytes
   if (length === 0 || length > DECIMAL_BYTES_MAX) return undefined
-  const unscaled =
-    length <= 6 ? bytes.readIntBE(0, length) : BigInt.asIntN(8 * length, BigInt(`0x${bytes.toString('hex')}`))
-  if (scale === 0) return String(unscaled)
-  const digits = String(unscaled < 0 ? -unscaled : unscaled).padStart(scale + 1, '0')
-  return `${unscaled < 0 ? '-' : ''}${digits.slice(0, -scale)}.${digits.slice(-scale)}`
+  return formatPlainDecimal(length <= 6 ? bytes.readIntBE(0, length) : bigintFromBytes(bytes), scale)
 }
 
 /** Returns the two's complement bytes of a number such as `19.99` or `2e3`, or `undefined` if the type cannot hold it exactly. */
 export function parseDecimal(text: string, { precision, scale, size }: DecimalType): Buffer | undefined {
   const unscaled = parseScaled(text, precision, scale)
   if (unscaled === undefined) return undefined
-  const length = size ?? ((unscaled < 0n ? ~unscaled : unscaled).toString(2).length >> 3) + 1
-  if (length > DECIMAL_BYTES_MAX) return undefined
-  const hex = BigInt.asUintN(8 * length, unscaled).toString(16)
-  return Buffer.from(hex.padStart(2 * length, '0'), 'hex')
+  const length = size ?? bigintSizeBytes(unscaled)
+  return length > DECIMAL_BYTES_MAX ? undefined : bigintToBytes(unscaled, length)
 }
 
 /** Returns the number times `10^scale`, if that is an integer of at most `precision` digits. */

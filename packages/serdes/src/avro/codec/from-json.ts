@@ -1,4 +1,4 @@
-import { isObject, type Json, type JsonObject, jsonText } from '../../json.ts'
+import { isJsonObject, type Json, type JsonObject, stringifyJson } from '@ottla/java-compat/json'
 import type { AvroType, Field, RecordType, UnionType } from '../type.ts'
 import { formatDecimal } from './decimal.ts'
 import {
@@ -99,11 +99,11 @@ class JsonWriter {
       case 'union':
         return this.#union(type, json, depth)
       case 'record':
-        return isObject(json) ? this.#record(type, json, depth + 1) : unexpected(json, type)
+        return isJsonObject(json) ? this.#record(type, json, depth + 1) : unexpected(json, type)
       case 'array':
         return Array.isArray(json) ? this.#items(type.items, json, depth + 1) : unexpected(json, type)
       case 'map':
-        return isObject(json) ? this.#items(type.values, json, depth + 1) : unexpected(json, type)
+        return isJsonObject(json) ? this.#items(type.values, json, depth + 1) : unexpected(json, type)
       default:
         return this.#scalarWriters.some((write) => this.#scalar(write, type, json)) ? undefined : unexpected(json, type)
     }
@@ -123,7 +123,7 @@ class JsonWriter {
   }
 
   #items(type: AvroType, json: readonly Json[] | JsonObject, depth: number): Mismatch | undefined {
-    const count = isObject(json) ? json.size : json.length
+    const count = isJsonObject(json) ? json.size : json.length
     if (count > 0) this.#output.int(count)
     for (const [step, item] of json.entries()) {
       if (typeof step === 'string') this.#output.string(step)
@@ -160,13 +160,13 @@ class JsonWriter {
 
   #union(union: UnionType, json: Json, depth: number): Mismatch | undefined {
     const { branches } = union
-    const [step, inner] = !this.#isDefault && isObject(json) && json.size === 1 ? [...json][0]! : []
+    const [step, inner] = !this.#isDefault && isJsonObject(json) && json.size === 1 ? [...json][0]! : []
     const named = step === undefined ? -1 : branches.findIndex((branch) => branchName(branch) === step)
     const wrapped = named < 0 ? undefined : this.#branch(union, named, inner!, depth)
     if (named >= 0 && wrapped === undefined) return undefined
     if (json !== null) this.#isStandard = false
     const mismatches: Mismatch[] = []
-    if (isObject(json) || Array.isArray(json)) {
+    if (isJsonObject(json) || Array.isArray(json)) {
       for (const [index, { kind }] of branches.entries()) {
         if (Array.isArray(json) ? kind !== 'array' : kind !== 'record' && kind !== 'map') continue
         const mismatch = this.#branch(union, index, json, depth)
@@ -212,7 +212,7 @@ class JsonWriter {
 function unexpected(json: Json, type: AvroType): Mismatch {
   return {
     describe: () => {
-      const text = jsonText(json, (number) => number.text)
+      const text = stringifyJson(json, (number) => number.text)
       const expected =
         type.kind === 'union' ? `one of ${type.branches.map(branchName).join(', ')}` : describeExpected(type)
       return `${text.length > 50 ? `${text.slice(0, 50)}...` : text} is not ${expected}`

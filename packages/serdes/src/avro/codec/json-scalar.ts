@@ -1,4 +1,4 @@
-import { type Json, JsonNumber } from '../../json.ts'
+import { type Json, JsonNumber } from '@ottla/java-compat/json'
 import { type AvroType, type EnumType, type FixedType, fullName, isNamed, type PrimitiveType } from '../type.ts'
 import { describeDecimal, parseDecimal, parseScaled } from './decimal.ts'
 import { DEFAULT_BYTES_MAX } from './limits.ts'

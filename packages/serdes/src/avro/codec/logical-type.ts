@@ -1,4 +1,4 @@
-import { type Json, JsonNumber } from '../../json.ts'
+import { type Json, JsonNumber } from '@ottla/java-compat/json'
 import type { AvroType } from '../type.ts'
 import { DECIMAL_DIGITS_MAX } from './limits.ts'
 

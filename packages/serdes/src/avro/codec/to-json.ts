@@ -1,3 +1,4 @@
+import { shortestFloat } from '@ottla/java-compat/numbers'
 import type { AvroType, RecordType, UnionType } from '../type.ts'
 import { formatDecimal } from './decimal.ts'
 import type { AvroInput } from './input.ts'
@@ -154,16 +155,6 @@ function realText(value: number): string {
   if (value === 0) return Object.is(value, -0) ? '-0.0' : '0'
   // String() pads such a number with zeros, and a parser that keeps integers exact would read another value.
   return Math.abs(value) > Number.MAX_SAFE_INTEGER ? value.toExponential() : String(value)
-}
-
-/** The number with the fewest digits that rounds to this float: 0.1 and not 0.10000000149011612. */
-function shortestFloat(value: number): number {
-  if (value === 0) return value
-  for (let digits = 1; digits <= 9; digits++) {
-    const candidate = Number(value.toPrecision(digits))
-    if (Math.fround(candidate) === value) return candidate
-  }
-  return value
 }
 
 function bytesText(bytes: Buffer): string {

@@ -1,5 +1,5 @@
+import { type Json, JsonNumber } from '@ottla/java-compat/json'
 import type { SeededRandom } from '@ottla/platform/simulated'
-import { type Json, JsonNumber } from '../../json.ts'
 import { canonicalText } from '../canonical-text.ts'
 import {
   type AvroType,

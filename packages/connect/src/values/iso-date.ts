@@ -1,12 +1,11 @@
-import { millisecondsOf } from '../values/far-date.ts'
-import { DAY_MS } from './java-calendar.ts'
-import { SimpleDateFormat } from './simple-date-format.ts'
+import { DAY_MS, SimpleDateFormat } from '@ottla/java-compat/dates'
+import { millisecondsOf } from './far-date.ts'
 
 /** The forms in which Connect writes dates into texts. None has a short year, so that the time of today does not count. */
 export const isoForms = {
-  date: new SimpleDateFormat('yyyy-MM-dd', 0),
-  time: new SimpleDateFormat("HH:mm:ss.SSS'Z'", 0),
-  timestamp: new SimpleDateFormat("yyyy-MM-dd'T'HH:mm:ss.SSS'Z'", 0),
+  date: new SimpleDateFormat('yyyy-MM-dd'),
+  time: new SimpleDateFormat("HH:mm:ss.SSS'Z'"),
+  timestamp: new SimpleDateFormat("yyyy-MM-dd'T'HH:mm:ss.SSS'Z'"),
 } as const
 
 /** Connect looks at the value and not at its schema: what lies before the second of January 1970 is taken for a time of the day. */

@@ -1,0 +1,44 @@
+/** Connect's errors for the formats of `@ottla/java-compat`. The worker reports an error by its class and its `javaClass`. */
+import { type PatternPart, parseDatePattern } from '@ottla/java-compat/dates'
+import { JavaFormatError, JavaPattern as Pattern } from '@ottla/java-compat/regex'
+import { ConfigError, ConnectError } from './errors.ts'
+
+/** Runs a function, and converts a `JavaFormatError` to a `ConnectError`. */
+export function withConnectErrors<T>(run: () => T): T {
+  try {
+    return run()
+  } catch (cause) {
+    if (!(cause instanceof JavaFormatError)) throw cause
+    if (cause.javaClass === 'java.util.regex.PatternSyntaxException') throw new ConfigError(cause.message, { cause })
+    throw new ConnectError(cause.message, { cause, javaClass: cause.javaClass })
+  }
+}
+
+/** @deprecated Use `parseDatePattern` from `@ottla/java-compat/dates`. */
+export function parsePattern(pattern: string): readonly PatternPart[] {
+  return withConnectErrors(() => parseDatePattern(pattern))
+}
+
+/** A regular expression in Java's syntax. Throws a `ConfigError` if it is not valid or not supported. */
+export class JavaPattern {
+  readonly #pattern: Pattern
+  /** Matches only a whole string. */
+  readonly whole: RegExp
+
+  constructor(pattern: string) {
+    this.#pattern = withConnectErrors(() => new Pattern(pattern))
+    this.whole = this.#pattern.whole
+  }
+
+  matches(text: string): boolean {
+    return this.whole.test(text)
+  }
+
+  replaceFirst(text: string, replacement: string): string {
+    return withConnectErrors(() => this.#pattern.replaceFirst(text, replacement))
+  }
+
+  replaceAll(text: string, replacement: string): string {
+    return withConnectErrors(() => this.#pattern.replaceAll(text, replacement))
+  }
+}
