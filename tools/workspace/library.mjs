@@ -9,15 +9,22 @@
  */
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { createRequire } from 'node:module'
-import { dirname, join } from 'node:path'
+import { dirname, join, posix } from 'node:path'
 import { build, transform } from 'esbuild'
 import { root, run } from './workspace.mjs'
 
 const folder = process.cwd()
 const dist = join(folder, 'dist')
 const MODULE_URL = "const moduleUrl = require('node:url').pathToFileURL(__filename).href;"
-const { exports } = JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8'))
+const { exports, devDependencies = {} } = readManifest(folder)
 const entries = Object.values(exports).filter((entry) => entry.source !== undefined)
+
+/**
+ * The client and the packages below it have java-compat as a development dependency, and get a copy of the functions that they
+ * use. As a dependency it would add all formats and re2js to every installation of the client.
+ */
+const JAVA_COMPAT = '@ottla/java-compat'
+const javaCompatFolder = join(root, 'packages', 'java-compat')
 
 const typesCode = await run(join(root, 'node_modules', '.bin', 'tsc'), ['-b', folder])
 if (typesCode !== 0) process.exit(typesCode)
@@ -31,6 +38,10 @@ const fewerModules = {
     onResolve({ filter: /^\.\/messages\/\d+-/ }, ({ kind, resolveDir }) =>
       kind === 'dynamic-import' ? { path: join(resolveDir, 'messages/index.ts') } : undefined,
     )
+    onResolve({ filter: /^@ottla\/java-compat/ }, ({ path }) => {
+      const entry = inlinedEntry(path)
+      return entry && { path: join(javaCompatFolder, entry.source), sideEffects: false }
+    })
     // It has a hundred modules, most of them translations. The few functions that settings use are copied in.
     onResolve({ filter: /^zod\/mini$/ }, ({ importer }) => {
       const zod = dirname(createRequire(importer).resolve('zod/package.json'))
@@ -66,6 +77,16 @@ for (const { types } of entries) copyTypes(inDist(types, '.d.ts'))
 // The package as a whole consists of ES modules.
 write(join(dist, 'cjs', 'package.json'), '{ "type": "commonjs" }\n')
 
+function readManifest(packageFolder) {
+  return JSON.parse(readFileSync(join(packageFolder, 'package.json'), 'utf8'))
+}
+
+/** The entry of java-compat that an import refers to, if this package gets a copy of it. */
+function inlinedEntry(specifier) {
+  if (!(JAVA_COMPAT in devDependencies)) return undefined
+  return readManifest(javaCompatFolder).exports[`.${specifier.slice(JAVA_COMPAT.length)}`]
+}
+
 /** `./dist/record/index.js` as `record/index`. */
 function inDist(path, extension) {
   return path.slice('./dist/'.length, -extension.length)
@@ -91,10 +112,18 @@ async function toCommonJs(text) {
 function copyTypes(name) {
   const target = join(dist, 'esm', `${name}.d.ts`)
   if (existsSync(target)) return
-  const text = readFileSync(join(dist, `${name}.d.ts`), 'utf8')
+  const [, inlined] = /^java-compat[/\\](.*)/.exec(name) ?? []
+  const source = inlined === undefined ? join(dist, name) : join(javaCompatFolder, 'dist', inlined)
+  const text = readFileSync(`${source}.d.ts`, 'utf8')
   const imported = []
   const published = text
     .replace(/^\/\/# sourceMappingURL=.*\n?/m, '')
+    .replace(/(?<=(?:\bfrom |\bimport\()['"])@ottla\/java-compat[^'"]*/g, (specifier) => {
+      const entry = inlinedEntry(specifier)
+      return entry
+        ? `./${posix.relative(posix.dirname(name), `java-compat/${inDist(entry.types, '.d.ts')}`)}.ts`
+        : specifier
+    })
     .replace(/(\bfrom |\bimport\()(['"])(\.[^'"]+)\.ts\2/g, (_whole, before, quote, path) => {
       imported.push(join(dirname(name), path))
       return `${before}${quote}${path}.js${quote}`

@@ -1,3 +1,5 @@
+import { parseDurationMs } from '@ottla/java-compat/duration'
+
 /** Conditions on values that are neither a range nor a choice. */
 
 /** The largest long, with which Kafka says that there is no limit. */
@@ -20,11 +22,8 @@ export function isOffsetReset(text: string): boolean {
 
 /** `undefined` for a text that is not `by_duration:` and a duration. */
 export function resetDurationMs(text: string): number | undefined {
-  const duration = /^by_duration:P(?:(\d+)D)?(?:T(?:(\d+)H)?(?:(\d+)M)?(?:(\d+(?:\.\d+)?)S)?)?$/i.exec(text)
-  const parts = duration?.slice(1) ?? []
-  if (parts.every((part) => part === undefined)) return undefined
-  const [days = 0, hours = 0, minutes = 0, seconds = 0] = parts.map((part) => Number(part ?? 0))
-  return Math.round((((days * 24 + hours) * 60 + minutes) * 60 + seconds) * 1_000)
+  const durationMs = parseDurationMs(/^by_duration:(.*)$/i.exec(text)?.[1] ?? '')
+  return durationMs === undefined || durationMs < 0 ? undefined : durationMs
 }
 
 export function isNamed(text: string): boolean {

@@ -1,3 +1,4 @@
+import { stringifyExactJson } from '@ottla/java-compat/json'
 import { recordFields } from './generated/record-fields.ts'
 import type { MessageCodec } from './message.ts'
 import type { RecordField, StructFields } from './record-fields.ts'
@@ -19,12 +20,7 @@ export function recordToJson<T extends object>(codec: MessageCodec<T>, value: T,
 
 /** `JSON.stringify` without spaces, for values with bigints in them. */
 export function jsonText(value: Json): string {
-  if (typeof value === 'bigint') return value.toString()
-  if (Array.isArray(value)) return `[${value.map(jsonText).join(',')}]`
-  if (typeof value !== 'object' || value === null) return JSON.stringify(value)
-  return `{${Object.entries(value)
-    .map(([name, member]) => `${JSON.stringify(name)}:${jsonText(member)}`)
-    .join(',')}}`
+  return stringifyExactJson(value)
 }
 
 function structToJson(fields: StructFields, value: Record<string, unknown>, version: number): Json {

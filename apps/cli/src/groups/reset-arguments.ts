@@ -1,19 +1,13 @@
+import { parseDurationMs } from '@ottla/java-compat/duration'
 import type { TopicScope } from '@ottla/operations'
 import { utcTimeMs } from '@ottla/record-io'
 import { UsageError } from '../errors/report.ts'
 
-const MS = { day: 86_400_000, hour: 3_600_000, minute: 60_000, second: 1_000 } as const
-
 /** An ISO 8601 duration of days, hours, minutes and seconds: `P1DT12H`, `PT0.5S`. */
 export function durationMs(text: string): number {
-  const match = /^([-+])?P(?:(\d+)D)?(?:T(?:(\d+)H)?(?:(\d+)M)?(?:(\d+(?:\.\d{1,9})?)S)?)?$/i.exec(text)
-  const parts = match?.slice(2)
-  if (match === null || parts!.every((part) => part === undefined) || text.toUpperCase().endsWith('T')) {
-    throw new UsageError(`--by-duration: '${text}' is not a duration of the form PnDTnHnMnS`)
-  }
-  const [days, hours, minutes, seconds] = parts!.map((part) => Number(part ?? 0))
-  const ms = days! * MS.day + hours! * MS.hour + minutes! * MS.minute + Math.floor(seconds! * MS.second)
-  return match[1] === '-' ? -ms : ms
+  const ms = parseDurationMs(text)
+  if (ms === undefined) throw new UsageError(`--by-duration: '${text}' is not a duration of the form PnDTnHnMnS`)
+  return ms
 }
 
 /** Milliseconds since the epoch of `YYYY-MM-DDThh:mm:ss.sss`; UTC where no offset follows. */

@@ -1,3 +1,4 @@
+import { bigintFromBytes, formatPlainDecimal } from '@ottla/java-compat/decimal'
 import { type FileMetaData, parquetSchema } from 'hyparquet'
 import { InputError } from '../errors/user-errors.ts'
 
@@ -30,10 +31,5 @@ export function takeDecimals(metadata: FileMetaData): Map<string, number> {
 /** The JSON of an unscaled integer, which is a number or big-endian bytes. */
 export function decimalOf(cell: unknown, scale: number): string {
   if (cell === null || cell === undefined) return 'null'
-  const whole =
-    cell instanceof Uint8Array
-      ? BigInt.asIntN(cell.length * 8, BigInt(`0x0${Buffer.from(cell).toString('hex')}`))
-      : BigInt(cell as number | bigint)
-  const digits = String(whole < 0n ? -whole : whole).padStart(scale + 1, '0')
-  return `${whole < 0n ? '-' : ''}${scale === 0 ? digits : `${digits.slice(0, -scale)}.${digits.slice(-scale)}`}`
+  return formatPlainDecimal(cell instanceof Uint8Array ? bigintFromBytes(cell) : BigInt(cell as number | bigint), scale)
 }

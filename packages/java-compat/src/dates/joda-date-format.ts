@@ -31,8 +31,10 @@ export class JodaDateFormat {
       return ({ epochDay }) => format.format(epochDay * DAY_MS)
     }
     // A two-digit year has no sign.
-    const years = (read: (moment: Moment) => number, readShort = read): Dialect[string] => (count) =>
-      yearField(count === 2 ? (moment) => Math.abs(readShort(moment)) : read)(count)
+    const years =
+      (read: (moment: Moment) => number, readShort = read): Dialect[string] =>
+      (count) =>
+        yearField(count === 2 ? (moment) => Math.abs(readShort(moment)) : read)(count)
     const letters: Dialect = {
       ...sharedLetters,
       y: years(({ year }) => year),

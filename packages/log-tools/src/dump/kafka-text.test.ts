@@ -1,3 +1,4 @@
+import { formatJsonDouble } from '@ottla/java-compat/json'
 import { type Json, recordToJson } from '@ottla/protocol/record-json'
 import {
   clientQuotaRecord,
@@ -7,7 +8,7 @@ import {
   remotePartitionDeleteMetadataRecord,
 } from '@ottla/protocol/records'
 import { expect, it } from 'vitest'
-import { javaDouble, kafkaTextOf } from './kafka-text.ts'
+import { kafkaTextOf } from './kafka-text.ts'
 
 const topicIdPartition = { name: 'orders', id: 'JEXY6aqzQY-32P5TStzaFg', partition: 2 }
 const remoteLogSegmentId = { topicIdPartition, id: 'MvDxzVmcRsaTz33bUuRU6A' }
@@ -82,7 +83,9 @@ it('shows a quota as Java shows a number', () => {
       '"value":1.0E7,"remove":false}}',
   )
   const numbers = [0, 0.5, 9_999_999, 12_345_678.9, 1e-3, 1e-4, -2.5e20, 123_456_789_012]
-  expect(numbers.map(javaDouble).join(' ')).toBe('0.0 0.5 9999999.0 1.23456789E7 0.001 1.0E-4 -2.5E20 1.23456789012E11')
+  expect(numbers.map(formatJsonDouble).join(' ')).toBe(
+    '0.0 0.5 9999999.0 1.23456789E7 0.001 1.0E-4 -2.5E20 1.23456789012E11',
+  )
 })
 
 it('leaves all other records to their JSON', () => {

@@ -1,3 +1,4 @@
+import { formatJsonDouble } from '@ottla/java-compat/json'
 import { type Json, jsonText } from '@ottla/protocol/record-json'
 import type {
   ClientQuotaRecord,
@@ -115,20 +116,7 @@ function object(name: string, fields: Readonly<Record<string, string | number | 
 
 function quotaText({ value }: ClientQuotaRecord, json: { readonly [name: string]: Json }): string {
   const members = Object.entries(json).map(([name, member]) => {
-    return `${JSON.stringify(name)}:${name === 'value' ? javaDouble(value) : jsonText(member)}`
+    return `${JSON.stringify(name)}:${name === 'value' ? formatJsonDouble(value) : jsonText(member)}`
   })
   return `{"type":"CLIENT_QUOTA_RECORD","version":0,"data":{${members.join(',')}}}`
-}
-
-/** As `Double.toString` writes it: never without a fraction, and with an exponent from ten million on. */
-export function javaDouble(value: number): string {
-  if (!Number.isFinite(value)) return JSON.stringify(String(value))
-  const size = Math.abs(value)
-  if (size === 0 || (size >= 1e-3 && size < 1e7)) return withFraction(String(value))
-  const [digits, exponent] = value.toExponential().split('e')
-  return `${withFraction(digits!)}E${Number(exponent)}`
-}
-
-function withFraction(digits: string): string {
-  return digits.includes('.') ? digits : `${digits}.0`
 }

@@ -6,7 +6,7 @@ import {
   releaseByLevel,
   type TopicImage,
 } from '@ottla/metadata'
-import { javaDouble } from '../dump/kafka-text.ts'
+import { formatJsonDouble } from '@ottla/java-compat/json'
 import {
   aclText,
   brokerText,
@@ -120,5 +120,5 @@ function quotaName({ entity }: ClientQuotaImage): string {
 }
 
 function quotas({ quotas }: ClientQuotaImage): Folder {
-  return files(quotas, javaDouble)
+  return files(quotas, formatJsonDouble)
 }

@@ -1,5 +1,11 @@
 import type { Client } from '@ottla/client'
-import { compileLinearRegex, type LinearRegex, STEPS_PER_TURN } from '@ottla/coordinator'
+import {
+  compileLinearRegex,
+  InvalidRegexError,
+  type LinearRegex,
+  STEPS_PER_TURN,
+} from '@ottla/java-compat/linear-regex'
+import { KafkaError } from '@ottla/protocol'
 
 const LOOK_EVERY_MS = 5_000
 
@@ -9,7 +15,12 @@ export class TopicPattern {
   #nextLookMs = 0
 
   constructor(pattern: string) {
-    this.#regex = compileLinearRegex(pattern, 'topic_pattern')
+    try {
+      this.#regex = compileLinearRegex(pattern, 'topic_pattern')
+    } catch (cause) {
+      if (!(cause instanceof InvalidRegexError)) throw cause
+      throw new KafkaError('INVALID_REGULAR_EXPRESSION', cause.message, { cause })
+    }
   }
 
   /** The topics that match; `undefined` if the last look was a moment ago. */

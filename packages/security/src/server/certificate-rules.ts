@@ -1,5 +1,5 @@
 import { SecurityConfigError } from '../security-config-error.ts'
-import { inLetterCase, RulePattern } from './rule-pattern.ts'
+import { compileRulePattern, inLetterCase } from './rule-pattern.ts'
 
 /** Returns the user for a name, or undefined if no rule matches. */
 export type NameMapping = (name: string) => string | undefined
@@ -33,7 +33,9 @@ export function firstMatchOf(rules: readonly NameMapping[]): NameMapping {
 
 function ruleOf([, source, replacement = '', letterCase]: RegExpExecArray): NameMapping {
   if (source === undefined) return (name) => name
-  const pattern = new RulePattern(source, SETTING)
+  const pattern = compileRulePattern(source, SETTING)
   return (name) =>
-    pattern.matches(name) ? inLetterCase(pattern.replace(name, replacement, 'all'), letterCase) : undefined
+    pattern.matches(name)
+      ? inLetterCase(pattern.replaceAll(name, replacement, { isLenient: true }), letterCase)
+      : undefined
 }

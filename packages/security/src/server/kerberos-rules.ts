@@ -1,6 +1,6 @@
 import { SecurityConfigError } from '../security-config-error.ts'
 import { firstMatchOf, type NameMapping } from './certificate-rules.ts'
-import { inLetterCase, RulePattern } from './rule-pattern.ts'
+import { compileRulePattern, inLetterCase } from './rule-pattern.ts'
 
 const SETTING = 'sasl.kerberos.principal.to.local.rules'
 const RULE = /^RULE:\[([12]):([^\]]*)\](?:\(([^)]*)\))?(?:s\/([^/]*)\/([^/]*)\/(g)?)?\/?([LU])?$/
@@ -36,13 +36,14 @@ function ruleOf(text: string): NameMapping {
     throw new SecurityConfigError(`${SETTING}: expected DEFAULT or RULE:[1:$1@$0](pattern)s/from/to/ at "${text}"`)
   }
   const [condition, replaced] = [source, from].map((each) =>
-    each === undefined ? undefined : new RulePattern(each, SETTING),
+    each === undefined ? undefined : compileRulePattern(each, SETTING),
   )
   return (principal) => {
     const parts = partsOf(principal)
     if (parts.length !== Number(count) + 1) return undefined
     const base = format.replace(/\$(\d+)/g, (_match, index: string) => parts[Number(index)]!)
     if (condition !== undefined && !condition.matches(base)) return undefined
-    return inLetterCase(replaced?.replace(base, to, isGlobal ? 'all' : 'first') ?? base, letterCase)
+    const user = replaced?.[isGlobal ? 'replaceAll' : 'replaceFirst'](base, to, { isLenient: true })
+    return inLetterCase(user ?? base, letterCase)
   }
 }

@@ -1,4 +1,4 @@
-import type { Disk } from '@ottla/platform'
+import { type Disk, formatProperties, parseProperties } from '@ottla/platform'
 import type { Uuid } from '@ottla/protocol'
 import { StorageError } from '../errors.ts'
 import { readTextFile, replaceFile, writeUnsynced } from './atomic-file.ts'
@@ -42,9 +42,7 @@ export function formatMetaProperties(properties: MetaProperties): string {
   if (properties.directoryId !== undefined) entries.set('directory.id', properties.directoryId)
   entries.set('node.id', String(properties.nodeId))
   entries.set('version', '1')
-  let text = ''
-  for (const [key, value] of entries) text += `${escapeProperty(key, true)}=${escapeProperty(value, false)}\n`
-  return text
+  return formatProperties(entries)
 }
 
 /** Tells the operator how to mend a directory whose owner is unknown. */
@@ -58,7 +56,7 @@ export function wayToOwn(owner: { readonly nodeId: number; readonly clusterId: s
 
 /** `path` is only for the error. */
 export function parseMetaProperties(text: string, path: string): MetaProperties {
-  const entries = parseProperties(text)
+  const { entries } = parseProperties(text)
   const version = take(entries, 'version')
   if (version === undefined) throw new LostPropertiesError(path, 'version is missing')
   if (version !== '1') throw corrupt(path, `version is ${version}`)
@@ -134,29 +132,4 @@ function take(entries: Map<string, string>, key: string): string | undefined {
   const value = entries.get(key)
   entries.delete(key)
   return value
-}
-
-/** As much of Java's property format as a program writes: one pair a line, comments, backslash escapes. */
-function parseProperties(text: string): Map<string, string> {
-  const entries = new Map<string, string>()
-  for (const line of text.split(/\r?\n/)) {
-    const match = /^\s*((?:\\.|[^\s=:\\])+)\s*[=:]?\s*(.*)$/.exec(line)
-    if (match === null || /^\s*[#!]/.test(line)) continue
-    entries.set(unescapeProperty(match[1]!), unescapeProperty(match[2]!))
-  }
-  return entries
-}
-
-function unescapeProperty(text: string): string {
-  return text.replace(/\\(u[0-9a-fA-F]{4}|.)/g, (_, code: string) => {
-    if (code.length === 5) return String.fromCharCode(Number.parseInt(code.slice(1), 16))
-    return { t: '\t', n: '\n', r: '\r', f: '\f' }[code] ?? code
-  })
-}
-
-function escapeProperty(text: string, isKey: boolean): string {
-  const escaped = text.replace(/[\\=:#!]/g, '\\$&').replace(/[^\x20-\x7e]/g, (character) => {
-    return `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`
-  })
-  return isKey ? escaped.replace(/ /g, '\\ ') : escaped.replace(/^ /, '\\ ')
 }

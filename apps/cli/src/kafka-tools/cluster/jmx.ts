@@ -3,7 +3,7 @@ import { compareText } from '@ottla/operations'
 import { maskUrlPasswords } from '@ottla/platform'
 import { InputError } from '../../errors/report.ts'
 import { print } from '../../output/print-text.ts'
-import { dateText } from '../load/date-text.ts'
+import { localDateFormat } from '../load/date-text.ts'
 import { flagTool, warn } from '../runner/flag-tool.ts'
 import type { Flags } from '../runner/flags.ts'
 import { type Attributes, isPattern, JolokiaClient } from './jolokia-client.ts'
@@ -28,7 +28,7 @@ export const main = flagTool({
     'attributes <names>': 'only these attributes, separated by commas',
     'reporting-interval <ms>': 'between two readings; 2000 by default, and -1 for a single one',
     'one-time [true|false]': 'read once and end',
-    'date-format <pattern>': 'of y, M, d, H, m, s and S; milliseconds since the epoch by default',
+    'date-format <pattern>': "in the syntax of Java's SimpleDateFormat; milliseconds since the epoch by default",
     'report-format <format>': 'original, properties, csv or tsv',
     'jmx-auth-prop <user=password>': 'for basic authentication',
     'jmx-ssl-enable <any>': 'use HTTPS; as in Kafka, whatever the value is',
@@ -85,14 +85,15 @@ function valuesOf(objects: ReadonlyMap<string, Attributes>, flags: Flags): Map<s
 
 /** The columns are those of the first reading. One whose object has gone since is empty. */
 function reporterOf(flags: Flags, columns: readonly string[]) {
-  const dateFormat = flags.text('date-format')
+  const pattern = flags.text('date-format')
+  const dateFormat = pattern === undefined ? undefined : localDateFormat(pattern)
   const lineOf = lineFormats.get(flags.text('report-format')?.toLowerCase())
   const names = ['time', ...columns]
   if (columns.length === 0) warn('None of the objects has these attributes.')
   else if (lineOf === undefined) print(names.map((name) => `"${name}"`).join())
   return (values: ReadonlyMap<string, string>, nowMs: number) => {
     if (columns.length === 0) return
-    const time = dateFormat === undefined ? String(nowMs) : dateText(nowMs, dateFormat)
+    const time = dateFormat?.format(nowMs) ?? String(nowMs)
     const cells = [time, ...columns.map((column) => values.get(column) ?? '')]
     if (lineOf === undefined) print(cells.join())
     else print(...cells.map((cell, index) => lineOf(names[index]!, cell)))

@@ -4,7 +4,7 @@ import { errorCodes, KafkaError } from '@ottla/protocol'
 import { fetchApi } from '@ottla/protocol/messages'
 import { InputError } from '../../errors/report.ts'
 import { print } from '../../output/print-text.ts'
-import { dateText } from '../load/date-text.ts'
+import { localDateFormat } from '../load/date-text.ts'
 import { failureText, flagTool, warn } from '../runner/flag-tool.ts'
 import { namePattern } from '../runner/name-pattern.ts'
 import { ACCESS_FLAGS, fileSettings, serversOf, withToolClient } from '../runner/tool-client.ts'
@@ -51,13 +51,14 @@ export const main = flagTool({
     const access = { servers: serversOf(flags, 'broker-list'), settings: fileSettings(flags.text('command-config')) }
     const time = flags.integer('time') ?? -1
     if (time < -2) throw new InputError(`--time: ${time} is not -2, -1 or a time`)
+    const dateFormat = localDateFormat('yyyy-MM-dd HH:mm:ss,SSS')
     const options = {
       topics: namePattern(flags.text('topics-include') ?? '.*'),
       at: time === -1 ? 'latest' : time === -2 ? 'earliest' : time,
       fetchBytes: flags.integer('fetch-size') ?? 1_048_576,
       maxWaitMs: flags.integer('max-wait-ms') ?? 1_000,
       reportIntervalMs: flags.integer('report-interval-ms') ?? 30_000,
-      onLine: (line: string) => print(`${dateText(Date.now(), 'yyyy-MM-dd HH:mm:ss,SSS')}: ${line}`),
+      onLine: (line: string) => print(`${dateFormat.format(Date.now())}: ${line}`),
       onProblem: warn,
     } as const
     await untilSignal((stop) =>

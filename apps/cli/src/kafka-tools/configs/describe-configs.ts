@@ -1,3 +1,4 @@
+import { formatDouble } from '@ottla/java-compat/numbers'
 import { type Admin, type ConfigSetting, type ConfigSource, succeeded } from '@ottla/client'
 import { describeSettings, quotaEntityText, resourceNames } from '@ottla/operations'
 import { type ConfigsOptions, checkResource, type EntityPart, quotaEntityOf, resourceOf } from '../../configs/entity.ts'
@@ -43,7 +44,7 @@ export async function describeResources(admin: Admin, part: EntityPart, options:
 
 export async function describeQuotaEntity(admin: Admin, parts: readonly EntityPart[]): Promise<void> {
   for (const { entity, values } of await admin.quotas.list({ entity: quotaEntityOf(parts), isStrict: true })) {
-    const pairs = Object.entries(values).map(([name, value]) => `${name}=${javaDouble(value)}`)
+    const pairs = Object.entries(values).map(([name, value]) => `${name}=${formatDouble(value)}`)
     print(`Quota configs for ${quotaEntityText(entity)} are ${pairs.sort().join(', ')}`)
   }
   const { type, name } = parts[0]!
@@ -58,11 +59,4 @@ export async function describeQuotaEntity(admin: Admin, parts: readonly EntityPa
 function lineOf({ name, value, isSensitive, synonyms }: ConfigSetting): string {
   const others = synonyms.map((synonym) => `${SOURCE_NAMES[synonym.source]}:${synonym.name}=${synonym.value}`)
   return `  ${name}=${value} sensitive=${isSensitive} synonyms={${others.join(', ')}}`
-}
-
-/** As Java prints a double: `50.0`, `1.048576E7`. */
-function javaDouble(value: number): string {
-  if (!Number.isFinite(value)) return String(value)
-  const [digits = '', exponent] = (value >= 1e-3 && value < 1e7 ? String(value) : value.toExponential()).split('e')
-  return `${digits}${digits.includes('.') ? '' : '.0'}${exponent === undefined ? '' : `E${Number(exponent)}`}`
 }

@@ -1,3 +1,4 @@
+import { formatDouble, formatFloat } from '@ottla/java-compat/numbers'
 import type { ConsumedRecord } from '@ottla/client'
 import { InputError, UsageError } from '../../errors/report.ts'
 import { isTrue } from '../runner/tool-settings.ts'
@@ -78,8 +79,8 @@ const deserializers: ReadonlyMap<string, Deserializer> = new Map<string, Deseria
   sized('Short', 2, (bytes) => bytes.readInt16BE()),
   sized('Integer', 4, (bytes) => bytes.readInt32BE()),
   sized('Long', 8, (bytes) => bytes.readBigInt64BE()),
-  sized('Float', 4, (bytes) => javaDecimal(shortestFloat(bytes.readFloatBE()))),
-  sized('Double', 8, (bytes) => javaDecimal(bytes.readDoubleBE())),
+  sized('Float', 4, (bytes) => formatFloat(bytes.readFloatBE())),
+  sized('Double', 8, (bytes) => formatDouble(bytes.readDoubleBE())),
 ])
 
 function deserializerOf(className: string | undefined): Deserializer {
@@ -88,21 +89,4 @@ function deserializerOf(className: string | undefined): Deserializer {
     if (className === `${SERIALIZATION}${name}Deserializer`) return deserialize
   const known = [...deserializers.keys()].join(', ')
   throw new UsageError(`${className} is not built in; the deserializers of ${SERIALIZATION}* are: ${known}`)
-}
-
-function shortestFloat(value: number): number {
-  for (let digits = 1; digits < 9; digits++) {
-    if (Object.is(Math.fround(Number(value.toPrecision(digits))), value)) return Number(value.toPrecision(digits))
-  }
-  return Number(value.toPrecision(9))
-}
-
-/** As Java's `Double.toString`: always a fraction, and an exponent outside 0.001 to 10,000,000. */
-function javaDecimal(value: number): string {
-  if (!Number.isFinite(value)) return String(value)
-  const isPlain = value === 0 || (Math.abs(value) >= 1e-3 && Math.abs(value) < 1e7)
-  const [digits = '', exponent] = isPlain
-    ? [Object.is(value, -0) ? '-0' : String(value)]
-    : value.toExponential().split('e')
-  return `${digits.includes('.') ? digits : `${digits}.0`}${exponent === undefined ? '' : `E${Number(exponent)}`}`
 }

@@ -9,7 +9,7 @@ import { Progress } from '../../output/progress.ts'
 import { consumeLoad } from '../../perf/consume-load.ts'
 import { commandTool } from '../runner/command-tool.ts'
 import { KAFKA_VERSION } from '../runner/tool-main.ts'
-import { dateText } from './date-text.ts'
+import { localDateFormat } from './date-text.ts'
 import { MEGABYTE, metricsText, withPerfClient } from './perf-client.ts'
 
 interface Flags {
@@ -54,7 +54,7 @@ function kafkaConsumerPerfTest(): Command {
     .addOption(count('--fetch-size <bytes>', 'of a partition in one request').default(MEGABYTE))
     .addOption(count('--socket-buffer-size <bytes>', 'has no effect: the system sizes the buffer'))
     .addOption(count('--timeout <ms>', 'end when no record has come for so long').default(10_000))
-    .option('--date-format <pattern>', 'of y, M, d, H, m, s and S', 'yyyy-MM-dd HH:mm:ss:SSS')
+    .option('--date-format <pattern>', "in the syntax of Java's SimpleDateFormat", 'yyyy-MM-dd HH:mm:ss:SSS')
     .option('--hide-header', 'print no names of columns')
     .option('--show-detailed-stats', 'print a line for each interval, and no summary')
     .addOption(count('--reporting-interval <ms>', 'the length of an interval').default(5_000))
@@ -79,6 +79,7 @@ async function run(flags: Flags): Promise<void> {
   const records = flags.numRecords ?? flags.messages
   if (topics === undefined) throw new UsageError('give one of --topic and --include')
   if (records === undefined) throw new UsageError('--num-records is missing')
+  const dateFormat = localDateFormat(flags.dateFormat)
   if (flags.messages !== undefined) print('--messages is an old name: use --num-records')
   if (flags['consumer.config'] !== undefined) print('--consumer.config is an old name: use --command-config')
   if (!flags.hideHeader) print(`${showDetailedStats ? 'time, threadId' : 'start.time, end.time'}, ${COLUMNS}`)
@@ -95,7 +96,7 @@ async function run(flags: Flags): Promise<void> {
     const onBatch = () => {
       if (!showDetailedStats || Date.now() - reported.atMs < flags.reportingInterval) return
       const now = read()
-      print(`${dateText(now.atMs, flags.dateFormat)}, 0, ${figures(reported, now)}`)
+      print(`${dateFormat.format(now.atMs)}, 0, ${figures(reported, now)}`)
       reported = now
     }
     const consumer = client.consumer({ ...settings.consumer, topics, onAssigned })
@@ -103,7 +104,7 @@ async function run(flags: Flags): Promise<void> {
     const end = read()
     if (end.records < records)
       print(`WARNING: fewer records than expected: none came for ${idleMs} ms, which --timeout sets.`)
-    const times = [start, end].map(({ atMs }) => dateText(atMs, flags.dateFormat))
+    const times = [start, end].map(({ atMs }) => dateFormat.format(atMs))
     if (!showDetailedStats) print(`${times.join(', ')}, ${figures(start, end)}`)
     if (flags.printMetrics) process.stdout.write(metricsText(client.metrics(), settings.client['client.id']))
   })

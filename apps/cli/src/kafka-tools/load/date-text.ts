@@ -1,16 +1,13 @@
-/** The numeric fields of Java's date patterns, in the zone of the machine. Text in single quotes stays. */
-export function dateText(ms: number, pattern: string): string {
-  const date = new Date(ms)
-  const fields: Record<string, number> = {
-    y: date.getFullYear(),
-    M: date.getMonth() + 1,
-    d: date.getDate(),
-    H: date.getHours(),
-    m: date.getMinutes(),
-    s: date.getSeconds(),
-    S: date.getMilliseconds(),
+import { JavaFormatError, SimpleDateFormat } from '@ottla/java-compat/dates'
+import { TimeZone } from '@ottla/java-compat/time-zone'
+import { UsageError } from '../../errors/report.ts'
+
+/** Compiles the pattern of `--date-format`. Times are printed in the zone of the machine, as by Kafka's tools. */
+export function localDateFormat(pattern: string): SimpleDateFormat {
+  try {
+    return new SimpleDateFormat(pattern, { zone: TimeZone.system() })
+  } catch (cause) {
+    if (!(cause instanceof JavaFormatError)) throw cause
+    throw new UsageError(`--date-format: ${cause.message}`, { cause })
   }
-  return pattern.replace(/'([^']*)'|([yMdHmsS])\2*/g, (run, quoted: string | undefined, letter: string) => {
-    return quoted ?? String(run === 'yy' ? fields.y! % 100 : fields[letter]).padStart(run.length, '0')
-  })
 }

@@ -1,3 +1,4 @@
+import type { SimpleDateFormat } from '@ottla/java-compat/dates'
 import type { Client, SettingsByOwner } from '@ottla/client'
 import { UsageError } from '../../errors/report.ts'
 import { print } from '../../output/print-text.ts'
@@ -5,7 +6,7 @@ import { flagTool } from '../runner/flag-tool.ts'
 import type { Flags } from '../runner/flags.ts'
 import { ACCESS_FLAGS, serversOf, withToolClient } from '../runner/tool-client.ts'
 import { mergedSettings, untilSignal } from '../runner/tool-settings.ts'
-import { dateText } from './date-text.ts'
+import { localDateFormat } from './date-text.ts'
 import { MEGABYTE, metricsText } from './perf-client.ts'
 
 const HEADER = 'start.time, end.time, data.consumed.in.MB, MB.sec, nMsg.sec, data.consumed.in.nMsg, fetch.time.ms'
@@ -23,7 +24,7 @@ export const main = flagTool({
     'timeout <ms>': 'end when no record has come for so long; 10000 by default',
     'fetch-size <bytes>': 'has no effect, as in Kafka: a share fetch has no limit by partition',
     'socket-buffer-size <bytes>': 'has no effect: the system sizes the buffer',
-    'date-format <pattern>': 'of y, M, d, H, m, s and S; yyyy-MM-dd HH:mm:ss:SSS by default',
+    'date-format <pattern>': "in the syntax of Java's SimpleDateFormat; yyyy-MM-dd HH:mm:ss:SSS by default",
     'hide-header': 'print no names of columns',
     'show-detailed-stats': 'print a line for each interval and consumer',
     'reporting-interval <ms>': 'the length of an interval; 5000 by default',
@@ -87,6 +88,7 @@ const nothing = (): Amount => ({ startMs: Date.now(), endMs: Date.now(), records
 
 class Load {
   readonly #flags: Flags
+  readonly #dateFormat: SimpleDateFormat
   readonly #topic: string
   readonly #recordsMax: number
   readonly #idleMsMax: number
@@ -95,6 +97,7 @@ class Load {
 
   constructor(flags: Flags, topic: string, recordsMax: number) {
     this.#flags = flags
+    this.#dateFormat = localDateFormat(flags.text('date-format') ?? 'yyyy-MM-dd HH:mm:ss:SSS')
     this.#topic = topic
     this.#recordsMax = recordsMax
     this.#idleMsMax = countOf(flags, 'timeout', 10_000)
@@ -138,9 +141,8 @@ class Load {
   /** Rates are those of `span`, and amounts those of `totals`. */
   line(span: Amount, totals: Amount = span): string {
     const elapsedMs = span.endMs - span.startMs
-    const pattern = this.#flags.text('date-format') ?? 'yyyy-MM-dd HH:mm:ss:SSS'
     const rate = (amount: number) => ((amount * 1_000) / Math.max(elapsedMs, 1)).toFixed(4)
-    const times = [span.startMs, span.endMs].map((ms) => dateText(ms, pattern))
+    const times = [span.startMs, span.endMs].map((ms) => this.#dateFormat.format(ms))
     const megabytes = (totals.bytes / MEGABYTE).toFixed(4)
     return [...times, megabytes, rate(span.bytes / MEGABYTE), rate(span.records), totals.records, elapsedMs].join(', ')
   }

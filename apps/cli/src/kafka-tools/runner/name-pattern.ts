@@ -1,3 +1,4 @@
+import { JavaPattern } from '@ottla/java-compat/regex'
 import { FlagValueError } from './flags.ts'
 
 /** A pattern for whole topic names. As in Kafka, commas separate alternatives, and blanks and outer quotes do not count. */
@@ -11,8 +12,7 @@ export function namePattern(text: string): RegExp {
 
 export function wholeMatch(source: string): RegExp {
   try {
-    // Checked alone first: the brackets around it could repair an unbalanced one.
-    return new RegExp(`^(?:${new RegExp(source).source})$`)
+    return new JavaPattern(source).whole
   } catch (cause) {
     throw new FlagValueError(`${source} is not a valid regular expression`, { cause })
   }
