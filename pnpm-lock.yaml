@@ -961,9 +961,6 @@ importers:
       '@ottla/http-server':
         specifier: workspace:*
         version: link:../http-server
-      '@ottla/java-compat':
-        specifier: workspace:*
-        version: link:../java-compat
       '@ottla/platform':
         specifier: workspace:*
         version: link:../platform
@@ -1004,9 +1001,6 @@ importers:
       '@ottla/connect':
         specifier: workspace:*
         version: link:../connect
-      '@ottla/java-compat':
-        specifier: workspace:*
-        version: link:../java-compat
       mysql2:
         specifier: 'catalog:'
         version: 3.27.0(@types/node@20.19.43)
@@ -1064,9 +1058,6 @@ importers:
       '@ottla/connect':
         specifier: workspace:*
         version: link:../connect
-      '@ottla/java-compat':
-        specifier: workspace:*
-        version: link:../java-compat
       '@ottla/platform':
         specifier: workspace:*
         version: link:../platform
@@ -1363,9 +1354,6 @@ importers:
 
   packages/platform:
     devDependencies:
-      '@ottla/java-compat':
-        specifier: workspace:*
-        version: link:../java-compat
       fast-check:
         specifier: 'catalog:'
         version: 4.10.2
@@ -1437,9 +1425,6 @@ importers:
       '@ottla/client':
         specifier: workspace:*
         version: link:../client
-      '@ottla/java-compat':
-        specifier: workspace:*
-        version: link:../java-compat
       '@ottla/platform':
         specifier: workspace:*
         version: link:../platform

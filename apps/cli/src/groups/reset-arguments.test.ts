@@ -12,7 +12,7 @@ describe('durationMs', () => {
     expect(durationMs(text)).toBe(ms)
   })
 
-  it.each(['', 'P', 'PT', 'P1', '1D', 'P1DT', 'PT1D', 'P1Y', 'xx', 'PT1.S'])('refuses %j', (text) => {
+  it.each(['', 'P', 'PT', 'P1', '1D', 'P1DT', 'PT1D', 'P1Y', 'xx', 'PT.5S'])('refuses %j', (text) => {
     expect(() => durationMs(text)).toThrow('--by-duration')
   })
 })

@@ -1,7 +1,7 @@
 import { HttpError } from '@ottla/http-server'
 import type { Method, Operation } from '@ottla/http-server/api'
-import { z } from 'zod'
 import { parseExactJson } from '@ottla/java-compat/json'
+import { z } from 'zod'
 import type { Herder } from '../worker/herder.ts'
 
 /** The worker behind the API. */

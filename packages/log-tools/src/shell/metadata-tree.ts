@@ -1,3 +1,4 @@
+import { formatJsonDouble } from '@ottla/java-compat/json'
 import {
   type ClientQuotaImage,
   ConfigResourceType,
@@ -6,7 +7,6 @@ import {
   releaseByLevel,
   type TopicImage,
 } from '@ottla/metadata'
-import { formatJsonDouble } from '@ottla/java-compat/json'
 import {
   aclText,
   brokerText,

@@ -1,5 +1,5 @@
-import { formatDouble } from '@ottla/java-compat/numbers'
 import { type Admin, type ConfigSetting, type ConfigSource, succeeded } from '@ottla/client'
+import { formatDouble } from '@ottla/java-compat/numbers'
 import { describeSettings, quotaEntityText, resourceNames } from '@ottla/operations'
 import { type ConfigsOptions, checkResource, type EntityPart, quotaEntityOf, resourceOf } from '../../configs/entity.ts'
 import { print } from '../../output/print-text.ts'

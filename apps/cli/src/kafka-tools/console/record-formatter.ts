@@ -1,5 +1,5 @@
-import { formatDouble, formatFloat } from '@ottla/java-compat/numbers'
 import type { ConsumedRecord } from '@ottla/client'
+import { formatDouble, formatFloat } from '@ottla/java-compat/numbers'
 import { InputError, UsageError } from '../../errors/report.ts'
 import { isTrue } from '../runner/tool-settings.ts'
 

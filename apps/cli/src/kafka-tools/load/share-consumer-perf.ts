@@ -1,5 +1,5 @@
-import type { SimpleDateFormat } from '@ottla/java-compat/dates'
 import type { Client, SettingsByOwner } from '@ottla/client'
+import type { SimpleDateFormat } from '@ottla/java-compat/dates'
 import { UsageError } from '../../errors/report.ts'
 import { print } from '../../output/print-text.ts'
 import { flagTool } from '../runner/flag-tool.ts'
