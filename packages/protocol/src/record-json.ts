@@ -1,4 +1,3 @@
-import { stringifyExactJson } from '@ottla/java-compat/json'
 import { recordFields } from './generated/record-fields.ts'
 import type { MessageCodec } from './message.ts'
 import type { RecordField, StructFields } from './record-fields.ts'
@@ -20,7 +19,12 @@ export function recordToJson<T extends object>(codec: MessageCodec<T>, value: T,
 
 /** `JSON.stringify` without spaces, for values with bigints in them. */
 export function jsonText(value: Json): string {
-  return stringifyExactJson(value)
+  if (typeof value === 'bigint') return value.toString()
+  if (Array.isArray(value)) return `[${value.map(jsonText).join(',')}]`
+  if (typeof value !== 'object' || value === null) return JSON.stringify(value)
+  return `{${Object.entries(value)
+    .map(([name, member]) => `${JSON.stringify(name)}:${jsonText(member)}`)
+    .join(',')}}`
 }
 
 function structToJson(fields: StructFields, value: Record<string, unknown>, version: number): Json {
