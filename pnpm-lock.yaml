@@ -442,6 +442,9 @@ importers:
       '@ottla/http-server':
         specifier: workspace:*
         version: link:../../packages/http-server
+      '@ottla/java-compat':
+        specifier: workspace:*
+        version: link:../../packages/java-compat
       '@ottla/log-tools':
         specifier: workspace:*
         version: link:../../packages/log-tools
@@ -893,6 +896,9 @@ importers:
 
   packages/broker-config:
     dependencies:
+      '@ottla/java-compat':
+        specifier: workspace:*
+        version: link:../java-compat
       '@ottla/platform':
         specifier: workspace:*
         version: link:../platform
@@ -934,6 +940,9 @@ importers:
       '@opentelemetry/sdk-trace-node':
         specifier: 'catalog:'
         version: 2.12.2(@opentelemetry/api@1.10.0)
+      '@ottla/java-compat':
+        specifier: workspace:*
+        version: link:../java-compat
       esbuild:
         specifier: 'catalog:'
         version: 0.28.2
@@ -961,6 +970,9 @@ importers:
       '@ottla/http-server':
         specifier: workspace:*
         version: link:../http-server
+      '@ottla/java-compat':
+        specifier: workspace:*
+        version: link:../java-compat
       '@ottla/platform':
         specifier: workspace:*
         version: link:../platform
@@ -1001,6 +1013,9 @@ importers:
       '@ottla/connect':
         specifier: workspace:*
         version: link:../connect
+      '@ottla/java-compat':
+        specifier: workspace:*
+        version: link:../java-compat
       mysql2:
         specifier: 'catalog:'
         version: 3.27.0(@types/node@20.19.43)
@@ -1058,6 +1073,9 @@ importers:
       '@ottla/connect':
         specifier: workspace:*
         version: link:../connect
+      '@ottla/java-compat':
+        specifier: workspace:*
+        version: link:../java-compat
       '@ottla/platform':
         specifier: workspace:*
         version: link:../platform
@@ -1285,6 +1303,9 @@ importers:
 
   packages/log-tools:
     dependencies:
+      '@ottla/java-compat':
+        specifier: workspace:*
+        version: link:../java-compat
       '@ottla/metadata':
         specifier: workspace:*
         version: link:../metadata
@@ -1354,6 +1375,9 @@ importers:
 
   packages/platform:
     devDependencies:
+      '@ottla/java-compat':
+        specifier: workspace:*
+        version: link:../java-compat
       fast-check:
         specifier: 'catalog:'
         version: 4.10.2
@@ -1425,6 +1449,9 @@ importers:
       '@ottla/client':
         specifier: workspace:*
         version: link:../client
+      '@ottla/java-compat':
+        specifier: workspace:*
+        version: link:../java-compat
       '@ottla/platform':
         specifier: workspace:*
         version: link:../platform
@@ -1456,12 +1483,12 @@ importers:
       '@ottla/client':
         specifier: workspace:*
         version: link:../client
-      '@ottla/coordinator':
-        specifier: workspace:*
-        version: link:../coordinator
       '@ottla/http-server':
         specifier: workspace:*
         version: link:../http-server
+      '@ottla/java-compat':
+        specifier: workspace:*
+        version: link:../java-compat
       '@ottla/platform':
         specifier: workspace:*
         version: link:../platform
@@ -1552,6 +1579,9 @@ importers:
         specifier: 'catalog:'
         version: 1.4.5
     devDependencies:
+      '@ottla/java-compat':
+        specifier: workspace:*
+        version: link:../java-compat
       '@types/node-forge':
         specifier: 'catalog:'
         version: 1.3.14
