@@ -1790,6 +1790,9 @@ importers:
       '@ottla/connect':
         specifier: workspace:*
         version: link:../../packages/connect
+      '@ottla/connect-databases':
+        specifier: workspace:*
+        version: link:../../packages/connect-databases
       '@ottla/platform':
         specifier: workspace:*
         version: link:../../packages/platform

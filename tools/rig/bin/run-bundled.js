@@ -6,7 +6,7 @@
  * is newer than it. Packages from npm stay outside the bundle and are named by their absolute path, because a
  * bundled workspace package may depend on one that the tool itself cannot resolve.
  */
-import { mkdirSync, readFileSync, statSync, writeFileSync } from 'node:fs'
+import { mkdirSync, readFileSync, renameSync, statSync, writeFileSync } from 'node:fs'
 import { dirname, isAbsolute, join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 
@@ -56,13 +56,21 @@ async function makeBundle(toolFolder, entry, bundle, list) {
     conditions: ['source'],
     sourcemap: 'inline',
     metafile: true,
+    write: false,
     logLevel: 'warning',
     plugins: [outsidePackages, modulesKnowTheirPlace],
   })
   const inputs = Object.keys(result.metafile.inputs).map((file) => (isAbsolute(file) ? file : join(toolFolder, file)))
   inputs.push(import.meta.filename)
   mkdirSync(join(toolFolder, 'dist'), { recursive: true })
-  writeFileSync(list, JSON.stringify(inputs))
+  replaceFile(list, JSON.stringify(inputs))
+  replaceFile(bundle, result.outputFiles[0].contents)
+}
+
+/** Another run of the same tool may be reading the file. */
+function replaceFile(path, contents) {
+  writeFileSync(`${path}.${process.pid}`, contents)
+  renameSync(`${path}.${process.pid}`, path)
 }
 
 const outsidePackages = {

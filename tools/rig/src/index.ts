@@ -5,7 +5,14 @@ export type { BrokerTarget } from './broker-target.ts'
 export { type Browser, chromiumPath, launchBrowser, type Page } from './browser.ts'
 export { adopt, lastLines, type ProgramResult, runProgram } from './child-program.ts'
 export { type ClusterNodeOptions, kafkaNode, ottlaNode } from './cluster-node.ts'
-export { ConnectProcess, type ConnectProgram, connectSettings, kafkaConnect, ottlaConnect } from './connect-process.ts'
+export {
+  ConnectProcess,
+  type ConnectProgram,
+  connectSettings,
+  kafkaConnect,
+  ottlaConnect,
+  type TaskState,
+} from './connect-process.ts'
 export { ConsoleProcess } from './console-process.ts'
 export { FilePipe } from './file-pipe.ts'
 export { FrameSplitter } from './frame-splitter.ts'

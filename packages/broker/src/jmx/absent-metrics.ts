@@ -22,6 +22,10 @@ export const absentMetrics: readonly AbsentMetrics[] = [
     ],
     reason: 'Not measured. The metrics of the requests ShareFetch and ShareAcknowledge show rates, errors and times.',
   },
+  {
+    names: ['SharePartitionMetrics/AcquisitionLockTimeoutPerSec'],
+    reason: 'It exists as one total for the broker, without the tags `group`, `topic` and `partition`.',
+  },
   { names: ['DelayedRemoteListOffsetsMetrics/*'], reason: 'There is no tiered storage yet.' },
   {
     names: [
@@ -81,6 +85,7 @@ export const absentMetrics: readonly AbsentMetrics[] = [
       ...of('RequestMetrics', 'MessageConversionsTimeMs', 'TemporaryMemoryBytes'),
       ...of('socket-server-metrics', 'MemoryPool*', 'reauthentication-latency-*'),
       'ReplicaAlterLogDirsManager/FailedPartitionsCount',
+      ...of('plugins', 'acls-total-count', 'authorization-*'),
       ...of(
         'raft-metrics',
         'election-latency-*',

@@ -14,7 +14,7 @@ const GROUPS = [
   [28085, 'eos'],
   [28086, 'eos'],
 ] as const
-const READ_ATTEMPTS = 50
+const READ_ATTEMPTS = 300
 const PAUSE_MS = 100
 /** The recorded tasks had written all their records before these requests. */
 const AFTER_WORK = /\/(stop|topics\/reset)$/
@@ -65,7 +65,9 @@ async function replay(
   for (let attempt = 1; ; attempt += 1) {
     const ours = await send(line, url)
     const difference = differenceOf(essenceOf(line.request, ours), essenceOf(line.request, line))
-    const intent = difference && intentOf(line, ours)
+    // A new connector has no status for a moment, which must not pass for the intended 404 of a deleted one.
+    const isEarly = isRead && ours.status === 404 && herder.connectorNames().includes(line.request.split('/')[2] ?? '')
+    const intent = isEarly ? undefined : difference && intentOf(line, ours)
     if (intent !== undefined) {
       // Later lines count on what Kafka refused to do.
       if (ours.status === 201) await herder.deleteConnector((ours.response as { name: string }).name)

@@ -1,5 +1,5 @@
 import { reasonForAbsence } from '@ottla/broker/jmx'
-import { connect } from '@ottla/client'
+import { type Client, connect } from '@ottla/client'
 import { BrokerProcess, freePorts, ottla, ottlaFile, runProgram, ToolError } from '@ottla/rig'
 import { readLines } from './recorded-lines.ts'
 
@@ -29,6 +29,7 @@ export async function checkMetrics(file: string): Promise<boolean> {
   const client = await connect({ bootstrapServers: broker.bootstrap })
   try {
     await makeTraffic(broker.bootstrap)
+    await useShareGroup(client)
     for (const family of families) {
       for (const [name, isServed] of await metricsOf(family, `http://127.0.0.1:${metricsPort}/jolokia`)) {
         const isListed = reasonForAbsence(family.type, name) !== undefined
@@ -53,6 +54,15 @@ async function makeTraffic(bootstrap: string): Promise<void> {
       input: 'record\n',
     })
     if (code !== 0) throw new ToolError(`ottla ${command}: ${stderr}`)
+  }
+}
+
+/** Share group metrics appear with the first share consumer. This one stays open, with a record in flight. */
+async function useShareGroup(client: Client): Promise<void> {
+  const consumer = client.shareConsumer({ groupId: 'workers', topics: ['t'] })
+  for (let polls = 0; polls < 2; ) {
+    await client.produce('t', [{ value: 'job' }])
+    if ((await consumer.poll({ timeoutMs: 200 })).length > 0) polls++
   }
 }
 

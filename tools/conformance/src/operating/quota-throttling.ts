@@ -12,9 +12,12 @@ const LATE_MS = 250
 /** Limits that give the recorded throttle times for a request of 80,000 bytes, from the first level to the last. */
 const LEVEL_LIMITS = [100, 170, 290, 490, 840, 1420, 2400, 4100]
 
+export async function createMeteredTopic(stage: QuotaStage): Promise<void> {
+  await stage.admin.send(messages.createTopicsApi, topicsOf(TOPIC, [1]))
+}
+
 /** The recording describes these cases in words, so each is written out here. */
 export async function* observeThrottling(stage: QuotaStage): Observations {
-  await stage.admin.send(messages.createTopicsApi, topicsOf(TOPIC, [1]))
   for (const observe of [fetches, produces, requestTime, mutations, connectionRates]) {
     await stage.removeAll()
     yield* observe(stage)

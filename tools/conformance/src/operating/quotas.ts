@@ -1,6 +1,6 @@
 import { type RequestLine, replayAlter, replayDescribe } from './quota-requests.ts'
 import { QuotaStage } from './quota-stage.ts'
-import { observePrecedence, observeThrottling } from './quota-throttling.ts'
+import { createMeteredTopic, observePrecedence, observeThrottling } from './quota-throttling.ts'
 import { readLines, Tally } from './recorded-lines.ts'
 
 /** The rows of docs/operating/differences.md that explain a case. */
@@ -13,14 +13,22 @@ const KNOWN: Readonly<Record<string, string>> = {
 /** The recording rounds its times, and both sides measured them on a real clock. */
 const TOLERANCE = { ms: 600, share: 0.01, count: 2 }
 
-/** Replays a `quotas.jsonl` against a broker process. Resolves to whether all of it holds. */
-export async function replayQuotas(file: string): Promise<boolean> {
-  const lines = readLines<RequestLine & Record<string, unknown>>(file)
+const UNTIMED_CASE = /^(alter|value|describe|precedence)\//
+
+/**
+ * Replays a `quotas.jsonl` against a broker process, and resolves to whether it agrees. `quick` leaves out the cases that measure
+ * delays, which need an idle machine.
+ */
+export async function replayQuotas(file: string, { quick = false } = {}): Promise<boolean> {
+  const lines = readLines<RequestLine & Record<string, unknown>>(file).filter(
+    (line) => !quick || UNTIMED_CASE.test(line.case),
+  )
   const tally = new Tally()
   const stage = await QuotaStage.start()
   try {
     const throttling = new Map<string, object>()
-    for await (const [name, seen] of observeThrottling(stage)) throttling.set(name, seen)
+    await createMeteredTopic(stage)
+    if (!quick) for await (const [name, seen] of observeThrottling(stage)) throttling.set(name, seen)
     for (const line of lines) {
       const seen = Object.entries(throttling.get(line.case) ?? (await replay(stage, line))).filter(
         ([field]) => field in line,

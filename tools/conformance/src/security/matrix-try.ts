@@ -19,7 +19,7 @@ export interface MatrixLine {
 }
 
 const OWN_TOPICS = ['sales', 'old', 'grow', 'conf']
-const OWN_NAMES = [...OWN_TOPICS, 'new', 'newer', 'team', 'pickers', 'ann', 'caller']
+const OWN_NAMES = [...OWN_TOPICS, 'new', 'newer', 'team', 'pickers', 'app', 'ann', 'caller']
 export const SHARED_TOPICS = ['shop', 'hidden', 'inbox', 'attic']
 const UNKNOWN_ID = 'BwcHBwcHBwcHBwcHBwcHBw'
 const CHANGES_TILL =
@@ -79,6 +79,7 @@ export class MatrixTry {
     const steps: [RegExp, () => Promise<unknown>][] = [
       [/^(deletegroups|offsetdelete)/, () => this.#commit(this.nameOf('team'))],
       [/^(syncgroup|heartbeat|leavegroup)/, () => this.#joinClassic(!name.startsWith('sync'))],
+      [/^streamsgroupdescribe/, () => this.#joinStreams()],
       [/^consumergroupdescribe/, () => this.#joinConsumer()],
       [/^(sharegroupdescribe|sharefetch|describesharegroupoffsets\/one)/, () => this.#joinShare()],
       [/^(describesharegroupoffsets\/all|deletesharegroupoffsets)/, () => this.#setShareOffset()],
@@ -228,6 +229,19 @@ export class MatrixTry {
     const { memberId } = await this.#admin.must(messages.joinGroupApi, join, 3)
     this.#memberId = memberId
     if (isStable) await this.#admin.must(messages.syncGroupApi, { groupId, memberId, generationId: 1 }, 3)
+  }
+
+  #joinStreams(): Promise<unknown> {
+    return this.#admin.must(messages.streamsGroupHeartbeatApi, {
+      groupId: this.nameOf('app'),
+      memberId: 'm1',
+      processId: 'p1',
+      rebalanceTimeoutMs: 60_000,
+      topology: { subtopologies: [{ subtopologyId: '0', sourceTopics: ['shop'] }] },
+      activeTasks: [],
+      standbyTasks: [],
+      warmupTasks: [],
+    })
   }
 
   async #joinShare(): Promise<void> {

@@ -119,8 +119,13 @@ async function happen(
   else if (text.startsWith('alice expires'))
     await alice.must(expireDelegationTokenApi, { hmac: token.hmac, expiryTimePeriodMs: -1 })
   else if (text.startsWith('RenewDelegationToken')) {
-    const { errorCode } = (await alice.ask(renewDelegationTokenApi, { hmac: token.hmac }))!
-    return differenceOf(`RenewDelegationToken ${codeText(errorCode)}`, text)
+    // An expired token is removed by a periodic check, which had already run in the recording.
+    for (let attempt = 1; ; attempt++) {
+      const { errorCode } = (await alice.ask(renewDelegationTokenApi, { hmac: token.hmac }))!
+      const difference = differenceOf(`RenewDelegationToken ${codeText(errorCode)}`, text)
+      if (!difference?.includes('TOKEN_EXPIRED') || attempt === 150) return difference
+      await delay(100)
+    }
   } else return differenceOf(await logInAgain(text, stage), text.split(': ')[1])
   return undefined
 }

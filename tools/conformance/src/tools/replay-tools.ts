@@ -13,6 +13,7 @@ export interface ReplayOptions {
   readonly setup?: readonly string[]
   readonly kafka?: string
   readonly inProcess?: boolean
+  readonly quick?: boolean
 }
 
 const CHANGING =
@@ -28,7 +29,7 @@ export async function replayTools(folder: string, options: ReplayOptions): Promi
   const skipped = new Map<string, number>()
   const skip = ({ tool }: RecordedRun) => skipped.set(tool, (skipped.get(tool) ?? 0) + 1)
   for (const [name, setup] of Object.entries(setups)) {
-    const own = runs.filter((run) => run.setup === name)
+    const own = runs.filter((run) => run.setup === name && !(options.quick && dependsOnTime(run)))
     if (own.length === 0 || !(options.setup?.includes(name) ?? true)) continue
     // Apache Kafka alone has no Jolokia agent.
     if (name === 'jmx' && options.kafka !== undefined) {
@@ -55,6 +56,14 @@ export async function replayTools(folder: string, options: ReplayOptions): Promi
   }
   for (const [tool, count] of skipped) process.stdout.write(`not run: ${count} of ${tool}\n`)
   return tally.finish()
+}
+
+/** These runs retry until a client timeout of up to a minute has passed, or print what happened in each interval. */
+function dependsOnTime({ name, args }: RecordedRun): boolean {
+  return (
+    name === 'read partition not there' ||
+    args.some((word) => word.includes('<nobody>') || word === '--reporting-interval')
+  )
 }
 
 async function play(run: RecordedRun, stage: ToolStage, { inProcess }: ReplayOptions): Promise<Printed> {

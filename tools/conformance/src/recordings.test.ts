@@ -1,0 +1,80 @@
+import { readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { findPostgres } from '@ottla/connect-databases/testing'
+import { runProgram } from '@ottla/rig'
+import { describe, expect, test } from 'vitest'
+import { runBatches } from './batches.ts'
+import { replayConnect } from './connect/replay.ts'
+import { replayDebezium } from './debezium/replay.ts'
+import { runGolden } from './golden.ts'
+import { isOverloaded } from './overload.ts'
+import { replayStreams } from './streams/replay.ts'
+
+const recording = (path: string) => join(import.meta.dirname, '../recordings', path)
+
+describe('recordings that need no server', () => {
+  test.each([
+    ['3.9.1', 2253],
+    ['4.3.1', 2217],
+  ])('decodes and encodes every message as Kafka %s does', async (version, count) => {
+    const expected = { lines: count, decoded: count, encoded: count, failures: [] }
+    expect(await runGolden(recording(`protocol/${version}`))).toEqual(expected)
+  })
+
+  test('decodes and encodes record batches as Kafka does', async () => {
+    const expected = { lines: 65, decoded: 65, encoded: 65, failures: [] }
+    expect(await runBatches(recording('protocol/record-batches.jsonl'))).toEqual(expected)
+  })
+
+  test('runs programs as Kafka Streams does', async () => {
+    const output: string[] = []
+    await replayStreams(recording('streams'), { tell: (line) => output.push(line) })
+    expect(output.at(-1), output.join('\n')).toBe('646 programs agree, 0 differ, 11 left out')
+  })
+
+  test('converts and transforms records as Kafka Connect does', async () => {
+    const output: string[] = []
+    expect(await replayConnect(recording('connect'), (line) => output.push(line)), output.join('\n')).toBe(true)
+  })
+})
+
+const TOOL_GROUPS = 5
+const toolSetups = Object.keys(JSON.parse(readFileSync(recording('tools/setups.json'), 'utf8')))
+const toolCommands = Array.from({ length: TOOL_GROUPS }, (_, group) => {
+  const setups = toolSetups.filter((_name, index) => index % TOOL_GROUPS === group)
+  return `tools tools --in-process --quick --setup ${setups.join(' ')}`
+})
+
+// These spend much of their time waiting, so they run side by side, each in a process of its own.
+describe.concurrent('recordings of servers and tools', { timeout: 1_200_000 }, () => {
+  test.for([
+    'acl-matrix security/acl-matrix.jsonl',
+    'connect-worker connect',
+    ...toolCommands,
+    'connect-rest connect/rest-shapes.jsonl',
+    'acl-rules security/acl-rules.jsonl',
+    'sasl security/sasl.jsonl',
+    'tls security/tls.jsonl',
+    'quotas security/quotas.jsonl --quick',
+    'metrics metrics/metrics-broker.jsonl',
+  ])('agrees with Kafka: conformance %s', async (command, { expect }) => {
+    const [name, path, ...flags] = command.split(' ')
+    const args = [join(import.meta.dirname, '../bin/conformance.js'), name!, recording(path!), ...flags]
+    const replay = () => runProgram(process.execPath, args, { timeoutMs: 600_000 })
+    let result = await replay()
+    // Recorded command lines and logins contain timeouts of a second or two, which an overloaded machine can exceed.
+    if (result.code !== 0 && isOverloaded()) {
+      console.warn(`Replaying again, because the machine is overloaded: ${command}\n${result.stdout}${result.stderr}`)
+      result = await replay()
+    }
+    expect(result.code, `${result.stdout}${result.stderr}`).toBe(0)
+  })
+
+  test('the PostgreSQL CDC connector agrees with Debezium in as many records as before', async ({ expect, skip }) => {
+    skip(findPostgres() === undefined, 'PostgreSQL is not installed')
+    const results = [...(await replayDebezium(recording('debezium')))]
+    const lines = results.map(([name, { equalCount, equalRowCount }]) => `${name}\t${equalCount}\t${equalRowCount}\n`)
+    const agreement = join(import.meta.dirname, '../testdata/debezium-agreement.tsv')
+    await expect(`scenario\tequal records\tequal rows\n${lines.join('')}`).toMatchFileSnapshot(agreement)
+  })
+})
