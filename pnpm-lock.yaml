@@ -374,9 +374,18 @@ importers:
       '@ottla/broker':
         specifier: workspace:*
         version: link:../../packages/broker
+      '@ottla/client':
+        specifier: workspace:*
+        version: link:../../packages/client
+      '@ottla/controller':
+        specifier: workspace:*
+        version: link:../../packages/controller
       '@ottla/http-server':
         specifier: workspace:*
         version: link:../../packages/http-server
+      '@ottla/log-tools':
+        specifier: workspace:*
+        version: link:../../packages/log-tools
       '@ottla/platform':
         specifier: workspace:*
         version: link:../../packages/platform
@@ -676,9 +685,6 @@ importers:
       '@ottla/rest-proxy':
         specifier: workspace:*
         version: link:../../packages/rest-proxy
-      '@ottla/security':
-        specifier: workspace:*
-        version: link:../../packages/security
       '@ottla/serdes':
         specifier: workspace:*
         version: link:../../packages/serdes
@@ -834,6 +840,9 @@ importers:
       '@ottla/client':
         specifier: workspace:*
         version: link:../client
+      '@ottla/http-server':
+        specifier: workspace:*
+        version: link:../http-server
       '@ottla/platform':
         specifier: workspace:*
         version: link:../platform
@@ -843,6 +852,12 @@ importers:
       '@ottla/record-io':
         specifier: workspace:*
         version: link:../record-io
+      '@ottla/security':
+        specifier: workspace:*
+        version: link:../security
+      prom-client:
+        specifier: 'catalog:'
+        version: 15.1.3
     devDependencies:
       esbuild:
         specifier: 'catalog:'

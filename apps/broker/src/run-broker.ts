@@ -2,8 +2,9 @@ import { readFileSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
 import { exitCode } from '@ottla/app-kit/exit-code'
 import { addressOf, listenFailureOf, reachableAddressOf } from '@ottla/app-kit/listen-address'
-import { logLevel, logLevels } from '@ottla/app-kit/log-level'
+import { createProcessLogger, logLevels } from '@ottla/app-kit/log-level'
 import { whenParentEnds } from '@ottla/app-kit/parent-watch'
+import { reportSettingsFile } from '@ottla/app-kit/settings-file'
 import { onStopSignal } from '@ottla/app-kit/signal-listener'
 import { TextFileError } from '@ottla/app-kit/text-file'
 import { UsageError } from '@ottla/app-kit/user-errors'
@@ -27,7 +28,7 @@ import {
   type Platform,
 } from '@ottla/platform'
 import { FolderInUseError, FolderLock, FolderUnusableError } from '@ottla/platform/folder-lock'
-import { createLogger, nodePlatform } from '@ottla/platform/node'
+import { nodePlatform } from '@ottla/platform/node'
 import { KafkaError } from '@ottla/protocol'
 import { StorageError } from '@ottla/storage'
 import type { LoadedConfig } from './broker-config.ts'
@@ -36,8 +37,10 @@ import type { BrokerMonitoring } from './monitoring/broker-monitoring.ts'
 import { NodeLink } from './node-link.ts'
 import { BrokerSchemas, type LocalRegistry } from './schemas/broker-schemas.ts'
 
-/** Where `kafka-server-start` differs from `ottla broker start`. */
+/** Where `ottla-broker` and `kafka-server-start` differ from `ottla broker start`. */
 export interface StartOptions {
+  /** The name of the command, for messages. */
+  readonly command?: string
   readonly unformatted?: 'format' | 'refuse'
   /** The exit code for a wrong command line. */
   readonly usageCode?: number
@@ -55,16 +58,23 @@ export interface Sidecars {
   stop(): Promise<void>
 }
 
+/** How the log directories are to be opened. */
+export interface StorageChoice extends Pick<StartOptions, 'unformatted'> {
+  readonly clusterId?: string
+}
+
 /** The result of reading a command line and the settings. */
 export interface BrokerPlan {
   readonly loaded: LoadedConfig
   readonly createSidecars?: (config: BrokerConfig, platform: Platform) => Sidecars
+  /** Called when the log directories are locked and not yet opened. */
+  readonly prepareStorage?: (config: BrokerConfig, platform: Platform) => Promise<StorageChoice>
 }
 
 /** Starts a broker and runs it until a signal stops it. Resolves when it is ready. Errors of `plan` are reported like its own. */
 export async function runBroker(plan: (logger: Logger) => BrokerPlan, options: StartOptions = {}): Promise<void> {
-  const { unformatted = 'format', usageCode = exitCode.usage, onLocked } = options
-  const logger = createLogger({ level: logLevel(), format: process.stderr.isTTY ? 'plain' : 'json' })
+  const { unformatted = 'format', usageCode = exitCode.usage, onLocked, command } = options
+  const logger = createProcessLogger()
   exitOnBugs(logger)
   const level = process.env.OTTLA_LOG_LEVEL
   if (level !== undefined && !logLevels.includes(level)) {
@@ -72,7 +82,7 @@ export async function runBroker(plan: (logger: Logger) => BrokerPlan, options: S
   }
   const locks: FolderLock[] = []
   try {
-    const { loaded, createSidecars } = plan(logger)
+    const { loaded, createSidecars, prepareStorage } = plan(logger)
     const config = checkConfig(loaded, logger)
     if (config === undefined) return
     locks.push(...lockFolders(config, logger))
@@ -86,6 +96,7 @@ export async function runBroker(plan: (logger: Logger) => BrokerPlan, options: S
     const node = NodeLink.open()
     const monitoring = await startMonitoring(config, platform, metrics)
     if (node === undefined) await monitoring?.listen()
+    const storage = await prepareStorage?.(config, platform)
     const onFatal = (error: Error) => exitOnFatal(logger, error)
     const stop = new AbortController()
     const registryBeside = async () => companions?.findRegistry()
@@ -95,6 +106,7 @@ export async function runBroker(plan: (logger: Logger) => BrokerPlan, options: S
       platform,
       config,
       unformatted,
+      ...storage,
       workers: platform.workers,
       onFatal,
       telemetry: monitoring?.exporter,
@@ -131,7 +143,7 @@ export async function runBroker(plan: (logger: Logger) => BrokerPlan, options: S
     setTimeout(() => loadRest(logger), LOAD_REST_AFTER_MS).unref()
   } catch (error) {
     for (const lock of locks) lock.release()
-    process.stderr.write(`ottla: ${maskUrlPasswords(explain(error))}\n`)
+    process.stderr.write(`${command ?? 'ottla'}: ${maskUrlPasswords(explain(error, command ?? startCommand()))}\n`)
     process.exit(error instanceof UsageError || error instanceof TextFileError ? usageCode : exitCode.failed)
   }
 }
@@ -186,10 +198,8 @@ function lockFolders({ metadataLogDir, logDirs }: BrokerConfig, logger: Logger):
 }
 
 /** `undefined` where the settings are wrong; then all that is wrong has been said. */
-function checkConfig({ parsed, repeated, ambiguous }: LoadedConfig, logger: Logger): BrokerConfig | undefined {
-  if (repeated.length > 0) logger.warn({ settings: repeated }, 'settings appear twice in the file; the last one counts')
-  if (ambiguous.length > 0)
-    logger.warn({ settings: ambiguous }, 'the file is not UTF-8 and is read as Latin-1, as Kafka does')
+function checkConfig({ parsed, ...file }: LoadedConfig, logger: Logger): BrokerConfig | undefined {
+  reportSettingsFile(file, logger)
   for (const { message, settings } of parsed.warnings) logger.warn({ settings }, message)
   if (parsed.config !== undefined) return parsed.config
   const lines = parsed.problems.map((problem) => `  ${maskUrlPasswords(problem)}\n`)
@@ -319,13 +329,13 @@ function exitOnBugs(logger: Logger): void {
 }
 
 /** What went wrong and, where a user can do something, what. Only bugs show their stack. */
-function explain(error: unknown): string {
+function explain(error: unknown, command: string): string {
   if (error instanceof ListenError && error.kind === 'address-in-use') {
     const { host, port } = error
     const other = addressOf(host, port < 50_000 ? port + 10_000 : 0).replace('*', '')
     return (
       `port ${port} is taken: another program listens on ${addressOf(host, port)}.\n` +
-      `Stop that program, or take another port: ${startCommand()} --override listeners=${error.listenerName}://${other}`
+      `Stop that program, or take another port: ${command} --override listeners=${error.listenerName}://${other}`
     )
   }
   if (error instanceof ListenError) {
@@ -337,7 +347,7 @@ function explain(error: unknown): string {
     return `metrics.listen=${addressOf(error.host, error.port)}: ${listenFailureOf(error)}`
   }
   if (error instanceof FolderInUseError) {
-    return `${error.message}.\nStop that process, or use another folder: ${startCommand()} --override log.dirs=FOLDER`
+    return `${error.message}.\nStop that process, or use another folder: ${command} --override log.dirs=FOLDER`
   }
   if (error instanceof KafkaError) return `${error.errorName}: ${withCauses(error)}`
   const isKnown = [StorageError, MetadataError, DiskError, UsageError, TextFileError, FolderUnusableError].some(

@@ -3,12 +3,12 @@ import type { ClusterAccess } from '@ottla/app-kit/cluster-access'
 import { parseListenAddress } from '@ottla/app-kit/listen-address'
 import { readSettingsFile } from '@ottla/app-kit/settings-file'
 import { untilStopped } from '@ottla/app-kit/stop-signal'
-import { readTextFile } from '@ottla/app-kit/text-file'
 import { InputError, UsageError } from '@ottla/app-kit/user-errors'
 import { ConfigError, type Properties } from '@ottla/connect'
 import { modeOf, type RunningWorker, type WorkerOptions } from '@ottla/connect/worker'
 import { readConnector } from './connector-file.ts'
 import { openWorker } from './open-worker.ts'
+import { withUsersFile } from './worker-properties.ts'
 
 export interface WorkerArguments extends ClusterAccess, Pick<WorkerOptions, 'mode'> {
   readonly listen?: string
@@ -65,21 +65,10 @@ function workerProperties(
     throw new UsageError(`${listen} is not a valid HOST:PORT`)
   const protocol = /^https:/i.test(written.listeners ?? '') ? 'https' : 'http'
   return {
-    ...written,
+    ...withUsersFile(written, process.env),
     'bootstrap.servers': bootstrapServer ?? written['bootstrap.servers'] ?? connection['bootstrap.servers'],
     listeners: listen === undefined ? written.listeners : `${protocol}://${listen}`,
-    'rest.basic.auth.file':
-      written['rest.basic.auth.file'] ?? (written['rest.extension.classes'] ? usersFileOfJaas() : undefined),
   }
-}
-
-/** Kafka's worker finds its file of users in the JAAS file that KAFKA_OPTS names. */
-function usersFileOfJaas(): string | undefined {
-  const path = /-Djava\.security\.auth\.login\.config=(\S+)/.exec(process.env.KAFKA_OPTS ?? '')?.[1]
-  return (
-    path &&
-    /KafkaConnect\s*\{[^}]*PropertyFileLoginModule[^}]*\bfile\s*=\s*"([^"]+)"/.exec(readTextFile(path).text)?.[1]
-  )
 }
 
 export function readProperties(path: string): Properties {

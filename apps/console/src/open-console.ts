@@ -1,5 +1,5 @@
 import { addressOf, listenFailureOf, reachableAddressOf } from '@ottla/app-kit/listen-address'
-import { logLevel } from '@ottla/app-kit/log-level'
+import { createProcessLogger } from '@ottla/app-kit/log-level'
 import { isRegistrySetting, withLoginSources } from '@ottla/app-kit/registry-settings'
 import type { RunningServer } from '@ottla/app-kit/running-server'
 import { readTlsFiles } from '@ottla/app-kit/tls-files'
@@ -7,7 +7,7 @@ import { InputError, UsageError } from '@ottla/app-kit/user-errors'
 import { type ClientOptions, settingsByOwner } from '@ottla/client'
 import { type ConsoleOptions, type Credentials, isProtectedUrl, type SignInOptions, startConsole } from '@ottla/console'
 import { type Endpoint, isLoopback, NetworkError } from '@ottla/platform'
-import { createLogger, NodeClock, NodeDisk, NodeRandom } from '@ottla/platform/node'
+import { NodeClock, NodeDisk, NodeRandom } from '@ottla/platform/node'
 import { serdeOptions } from '@ottla/serdes'
 import type { ConsoleFlags } from './console-flags.ts'
 
@@ -29,7 +29,7 @@ const PASSWORD_MECHANISMS = ['SCRAM-SHA-512', 'SCRAM-SHA-256', 'PLAIN'] as const
 /** Starts a console as flags and client settings say. */
 export async function openConsole(place: ConsolePlace, flags: ConsoleFlags): Promise<RunningServer> {
   const { listener, settings } = place
-  const logger = createLogger({ level: logLevel(), format: process.stderr.isTTY ? 'plain' : 'json' })
+  const logger = createProcessLogger()
   const tls = readTlsFiles(flags)
   const signIn = signInOf(place, flags)
   checkUrls(flags)
@@ -96,7 +96,7 @@ function signInOf({ settings, saslMechanisms }: ConsolePlace, flags: ConsoleFlag
   if (mechanisms.length === 0 && issuer === undefined) {
     throw new UsageError(`users cannot sign in with ${offered.join(', ')} and no --oidc-issuer; ${sharing}`)
   }
-  const clientSecret = process.env.OTTLA_CONSOLE_OIDC_CLIENT_SECRET
+  const clientSecret = flags.oidcClientSecret ?? process.env.OTTLA_CONSOLE_OIDC_CLIENT_SECRET
   return {
     mechanisms,
     oidc: issuer && clientId ? { issuer, clientId, clientSecret, scope, parameters: flags.oidcParameters } : undefined,

@@ -1,5 +1,6 @@
 import { ORIGINS_SETTING, parseOrigins } from '@ottla/app-kit/allowed-origins'
 import { type ClusterAccess, LOCAL_BROKER } from '@ottla/app-kit/cluster-access'
+import { callerRestrictions, KEYSTORE_SETTING, rejectRestrictions } from '@ottla/app-kit/confluent-settings'
 import { parseListenAddress } from '@ottla/app-kit/listen-address'
 import { isRegistrySetting } from '@ottla/app-kit/registry-settings'
 import { UsageError } from '@ottla/app-kit/user-errors'
@@ -33,13 +34,10 @@ export interface RestSettings {
 
 const IDLE = 'consumer.instance.timeout.ms'
 const own = ['bootstrap.servers', 'listeners', 'port', 'host.name', 'advertised.listeners', ORIGINS_SETTING, IDLE]
-const ofKeystore = /^ssl\.(keystore\.(location|password|type)|key\.password)$/
 
 /** Settings that keep callers out of Confluent's proxy, with the values that do not. Ignoring one would let those callers in. */
 const restrictions: ReadonlyMap<string, string> = new Map([
-  ['authentication.method', 'none'],
-  ['ssl.client.auth', 'false'],
-  ['ssl.client.authentication', 'none'],
+  ...callerRestrictions,
   ['api.endpoints.allowlist', ''],
   ['api.endpoints.blocklist', ''],
   ['api.v2.enable', 'true'],
@@ -49,7 +47,11 @@ const restrictions: ReadonlyMap<string, string> = new Map([
 
 /** Options go before `clientFile`, which is as Java's clients have it, and that before `file`, a `kafka-rest.properties`. */
 export function restSettingsOf(options: RestOptions, file: Settings, clientFile: Settings): RestSettings {
-  requireNoRestriction(file)
+  rejectRestrictions(
+    file,
+    restrictions,
+    "this proxy does not have. Here each caller logs in as a Kafka user and the brokers' ACLs apply",
+  )
   const sortedOf = (prefix: string) =>
     settingsByOwner(withoutPrefix(file, prefix).filter(([name]) => prefix + name !== IDLE))
   const [common, producer, consumer] = [sortedOf('client.'), sortedOf('producer.'), sortedOf('consumer.')]
@@ -64,7 +66,7 @@ export function restSettingsOf(options: RestOptions, file: Settings, clientFile:
   if (options.registry !== undefined) registry.set('schema.registry.url', options.registry)
   const origins = parseOrigins(clientFile.get(ORIGINS_SETTING) ?? file.get(ORIGINS_SETTING))
   const isUsed = (name: string) =>
-    own.includes(name) || isRegistrySetting(name) || restrictions.has(name) || (isHttps && ofKeystore.test(name))
+    own.includes(name) || isRegistrySetting(name) || restrictions.has(name) || (isHttps && KEYSTORE_SETTING.test(name))
   const has = (settings: object, name: string) => Object.hasOwn(settings, name.slice(name.indexOf('.') + 1))
   const isTaken = (name: string) =>
     (name.startsWith('client.') && [common.client, common.producer, common.consumer].some((one) => has(one, name))) ||
@@ -91,24 +93,13 @@ export function restSettingsOf(options: RestOptions, file: Settings, clientFile:
       ]),
     },
     registry,
-    keystore: isHttps ? new Map([...file].filter(([name]) => ofKeystore.test(name))) : undefined,
+    keystore: isHttps ? new Map([...file].filter(([name]) => KEYSTORE_SETTING.test(name))) : undefined,
     ignored: [
       ...[...file.keys()].filter(
         (name) => !isUsed(name) && !isTaken(name) && !registry.has(name.replace(/^client\./, '')),
       ),
       ...ofClient.unknown.map(({ name }) => name),
     ],
-  }
-}
-
-function requireNoRestriction(file: Settings): void {
-  for (const [name, harmless] of restrictions) {
-    const value = file.get(name)?.trim()
-    if (value === undefined || value.toLowerCase() === harmless) continue
-    throw new UsageError(
-      `${name}=${value} restricts callers in a way that this proxy does not have. ` +
-        "Here each caller logs in as a Kafka user and the brokers' ACLs apply; remove the setting to go on",
-    )
   }
 }
 

@@ -30,9 +30,12 @@ const taken = [
   ORIGINS_SETTING,
 ]
 
-/** Confluent's settings, as far as this registry has a use for them. */
 export function readRegistryFile(path: string): RegistryFile {
-  const entries = readSettingsFile(path).entries
+  return parseRegistrySettings(readSettingsFile(path).entries, path)
+}
+
+/** Confluent's settings, as far as this registry has a use for them. `path` is for messages. */
+export function parseRegistrySettings(entries: ReadonlyMap<string, string>, path?: string): RegistryFile {
   const forClient = [...entries].filter(([name]) => name.startsWith(FOR_KAFKA) && !own.has(name))
   const renamed = forClient.map(([name, value]) => [name.slice(FOR_KAFKA.length), value] as const)
   const { client, unknown } = settingsByOwner(renamed)
@@ -58,9 +61,11 @@ export function readRegistryFile(path: string): RegistryFile {
   }
 }
 
-function listenerOf(listeners: string | undefined, path: string): string | undefined {
+function listenerOf(listeners: string | undefined, path: string | undefined): string | undefined {
   if (listeners === undefined) return undefined
   const [, address = ''] = /^https?:\/\/([^,\s]+)$/.exec(listeners.trim()) ?? []
   if (parseListenAddress(address) !== undefined) return address
-  throw new UsageError(`${path}: listeners=${listeners} is not one address such as http://0.0.0.0:8081`)
+  throw new UsageError(
+    `${path === undefined ? '' : `${path}: `}listeners=${listeners} is not one address such as http://0.0.0.0:8081`,
+  )
 }

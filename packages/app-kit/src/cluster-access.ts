@@ -13,24 +13,22 @@ export const LOCAL_BROKER = '127.0.0.1:9092'
 
 /** Runs `work` with a client that is closed afterwards, whatever happened. */
 export async function withClient<T>(
-  { bootstrapServer, commandConfig }: ClusterAccess,
+  access: ClusterAccess,
   work: (client: Client) => Promise<T>,
   options: ClientOptions = {},
 ): Promise<T> {
-  const settings = commandConfig === undefined ? {} : connectionSettings(commandConfig)
-  const { 'bootstrap.servers': servers = LOCAL_BROKER, ...others } = settings
-  const client = await connect({
-    'client.id': 'ottla-cli',
-    logger: false,
-    ...others,
-    bootstrapServers: bootstrapServer ?? servers,
-    ...options,
-  })
+  const client = await connect({ ...clientOptionsOf(access), ...options })
   try {
     return await work(client)
   } finally {
     await client.close()
   }
+}
+
+export function clientOptionsOf({ bootstrapServer, commandConfig }: ClusterAccess): ClientOptions {
+  const settings = commandConfig === undefined ? {} : connectionSettings(commandConfig)
+  const { 'bootstrap.servers': servers = LOCAL_BROKER, ...others } = settings
+  return { 'client.id': 'ottla-cli', logger: false, ...others, bootstrapServers: bootstrapServer ?? servers }
 }
 
 /** The options of a client, from the file of `--command-config`. */

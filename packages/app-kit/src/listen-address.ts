@@ -1,10 +1,18 @@
 import type { Endpoint, NetworkErrorKind } from '@ottla/platform'
+import { UsageError } from './user-errors.ts'
 
 /** `host:port` as users write it; an empty host stands for all addresses. Undefined where it is not one. */
 export function parseListenAddress(text: string): { host: string; port: number } | undefined {
   const [, inBrackets, plain, digits] = /^(?:\[([^\]]+)\]|([^:[\]]*)):(\d{1,5})$/.exec(text) ?? []
   const port = Number(digits)
   return digits === undefined || port > 65_535 ? undefined : { host: inBrackets ?? plain ?? '', port }
+}
+
+/** Like `parseListenAddress`, but throws an error that names the setting or flag. */
+export function parseListenSetting(name: string, text: string): Endpoint {
+  const address = parseListenAddress(text.trim())
+  if (address !== undefined) return address
+  throw new UsageError(`${name}=${text}: expected HOST:PORT, or :PORT for all addresses`)
 }
 
 /** `host:port` for a message; `*` stands for all addresses. */

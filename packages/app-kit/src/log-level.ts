@@ -1,4 +1,5 @@
-import type { LogLevel } from '@ottla/platform'
+import type { Logger, LogLevel } from '@ottla/platform'
+import { createLogger } from '@ottla/platform/node'
 
 export const logLevels: readonly string[] = ['error', 'warn', 'info', 'debug', 'trace', 'silent']
 
@@ -6,4 +7,9 @@ export const logLevels: readonly string[] = ['error', 'warn', 'info', 'debug', '
 export function logLevel(): LogLevel | 'silent' {
   const asked = process.env.OTTLA_LOG_LEVEL
   return asked !== undefined && logLevels.includes(asked) ? (asked as LogLevel | 'silent') : 'info'
+}
+
+/** Writes plain lines to a terminal, and JSON otherwise. */
+export function createProcessLogger(): Logger {
+  return createLogger({ level: logLevel(), format: process.stderr.isTTY ? 'plain' : 'json' })
 }

@@ -28,5 +28,5 @@ export function isWholeScript(script: string): boolean {
     .filter((word) => !/^\w+=/.test(word))
     .map((word) => word.replace(/^(['"])(.*)\1$/, '$2'))
   const program = /(^|\/)node$/.test(first ?? '') ? second : first
-  return /(^|\/)(ottla(\.js)?|start\.mjs)$/.test(program ?? '')
+  return /(^|\/)(ottla(-(broker|connect|schema-registry|rest-proxy|console))?(\.js)?|start\.mjs)$/.test(program ?? '')
 }

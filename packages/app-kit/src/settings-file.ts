@@ -1,4 +1,4 @@
-import { parseProperties } from '@ottla/platform'
+import { type Logger, parseProperties } from '@ottla/platform'
 import { readTextFile, TextFileError } from './text-file.ts'
 
 export interface SettingsFile {
@@ -25,4 +25,11 @@ export function readSettingsFile(path: string): SettingsFile {
   }
   const ambiguous = written.filter(({ line }) => /[\xa0-\xff]/.test(line)).map(({ name }) => name)
   return { entries, repeated, ambiguous }
+}
+
+/** Warns about the settings of a file that may not mean what the user intended. */
+export function reportSettingsFile({ repeated, ambiguous }: Omit<SettingsFile, 'entries'>, logger: Logger): void {
+  if (repeated.length > 0) logger.warn({ settings: repeated }, 'settings appear twice in the file; the last one counts')
+  if (ambiguous.length > 0)
+    logger.warn({ settings: ambiguous }, 'the file is not UTF-8 and is read as Latin-1, as Kafka does')
 }

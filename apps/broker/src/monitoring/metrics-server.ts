@@ -1,4 +1,4 @@
-import { version } from '@ottla/app-kit/version'
+import { addProbeRoutes } from '@ottla/app-kit/probe-routes'
 import type { Health } from '@ottla/broker'
 import { jolokiaRequestOf } from '@ottla/broker/jmx'
 import { HttpError, HttpServer, type HttpServerOptions } from '@ottla/http-server'
@@ -22,26 +22,12 @@ export interface MetricsServerOptions {
 
 type Server = Parameters<HttpServerOptions['routes']>[0]
 
-const PROMETHEUS_TEXT = 'text/plain; version=0.0.4; charset=utf-8'
 const JOLOKIA_REQUESTS_MAX = 32
 
 /** Serves `metrics.listen`. Imported only where that is set: the broker starts faster without. */
 export function serveMetrics({ address, monitored, clock, logger }: MetricsServerOptions): Promise<HttpServer> {
-  let scraping: Promise<string> | undefined
   const routes = (server: Server) => {
-    server.get('/metrics', async (_request, reply) => {
-      // Scrapes that overlap share one result.
-      scraping ??= monitored.metrics().finally(() => {
-        scraping = undefined
-      })
-      return reply.type(PROMETHEUS_TEXT).send(await scraping)
-    })
-    server.get('/health/live', () => ({ status: 'live' }))
-    server.get('/health/ready', async (_request, reply) => {
-      const { isReady, reasons } = await monitored.health()
-      return isReady ? { status: 'ready' } : reply.code(503).send({ status: 'not ready', reasons })
-    })
-    server.get('/version', () => ({ name: 'ottla', version, node: process.versions.node }))
+    addProbeRoutes(server, monitored)
     addJolokia(server, monitored)
   }
   return HttpServer.start({ listeners: [address], clock, logger, routes })

@@ -2,7 +2,7 @@ import { Command } from 'commander'
 import { BROKERS_MAX } from '../dev/dev-cluster.ts'
 import type { DevOptions, DownOptions, UpOptions } from '../dev/run-dev.ts'
 import { UsageError } from '../errors/report.ts'
-import { wholeNumber } from '../flags/value-parsers.ts'
+import { several, wholeNumber } from '../flags/value-parsers.ts'
 import { type OutputFormat, outputOption } from '../output/format.ts'
 import { askingFirst, type ConfirmOptions, confirmOptions } from '../prompts/confirm.ts'
 
@@ -15,6 +15,11 @@ export function devCommand(): Command {
   add('up', 'Start a cluster in the background, with the data that it had, and print how to connect.')
     .option('-n, --brokers <count>', 'how many brokers; 3, or as many as there were', brokerCount)
     .option('--port <port>', 'of the first broker, the others follow; 9092, or as it was', wholeNumber('--port', 1))
+    .option(
+      '--with <program>',
+      'also run console, rest, schema-registry or connect, with =host:port if wanted; as before by default, or none',
+      several,
+    )
     .addOption(outputOption())
     .action(async (options: UpOptions) => (await import('../dev/run-dev.ts')).up(options))
 

@@ -24,9 +24,8 @@ export interface CompanionContext {
   readonly platform: Platform
   /** The first data folder of the broker. */
   readonly dataFolder: string
-  readonly broker: Pick<Broker, 'permissionsOf'>
-  /** `--with-auth` */
-  readonly hasAuth: boolean
+  /** With `--with-auth`, the broker that decides what callers may do. */
+  readonly authorizer: Pick<Broker, 'permissionsOf'> | undefined
   /** A companion that is earlier in the list, once it has started; `undefined` if it does not run. */
   readonly find: (name: string) => Promise<Companion | undefined>
 }

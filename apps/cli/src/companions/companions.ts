@@ -102,8 +102,7 @@ export class Companions implements Sidecars {
         access,
         platform,
         dataFolder,
-        broker,
-        hasAuth: given.hasCompanionAuth,
+        authorizer: given.hasCompanionAuth ? broker : undefined,
         find: (other) => this.find(other),
       })
     } catch (cause) {

@@ -1,6 +1,7 @@
 import { ORIGINS_SETTING } from '@ottla/app-kit/allowed-origins'
 import { addressOf } from '@ottla/app-kit/listen-address'
 import type { Properties } from '@ottla/connect'
+import { defaultConverters, defaultGroup } from 'ottla-connect/default-settings'
 import type { BrokerAccess, Companion, CompanionContext } from './companion.ts'
 import { startInThread } from './companion-thread.ts'
 
@@ -11,36 +12,22 @@ export interface ConnectBeside {
   readonly authAccess: BrokerAccess | undefined
 }
 
-/** A distributed worker, so that its connectors outlive a restart. */
-const settings = {
-  'group.id': 'connect-cluster',
-  'key.converter': 'org.apache.kafka.connect.json.JsonConverter',
-  'value.converter': 'org.apache.kafka.connect.json.JsonConverter',
-  'config.storage.topic': 'connect-configs',
-  'config.storage.replication.factor': '-1',
-  'offset.storage.topic': 'connect-offsets',
-  'offset.storage.replication.factor': '-1',
-  'offset.storage.partitions': '1',
-  'status.storage.topic': 'connect-status',
-  'status.storage.replication.factor': '-1',
-  'status.storage.partitions': '1',
-  'offset.flush.interval.ms': '10000',
-}
-
 /** Runs a Connect worker in a thread of the broker's process. */
-export function startConnectBeside({ access, listener, platform, hasAuth }: CompanionContext): Promise<Companion> {
+export function startConnectBeside({ access, listener, platform, authorizer }: CompanionContext): Promise<Companion> {
   // As in Kafka, the producers and consumers of connectors do not inherit the login of the worker.
   const login = Object.entries(access.settings).filter(([name]) => /^(security|sasl|ssl)\./.test(name))
   const ofClients = ['', 'producer.', 'consumer.'].flatMap((prefix) =>
     login.map(([name, value]) => [prefix + name, value]),
   )
   const properties = {
-    ...settings,
+    ...defaultConverters,
+    // A distributed worker, so that its connectors outlive a restart.
+    ...defaultGroup,
     ...Object.fromEntries(ofClients),
     'bootstrap.servers': access.settings['bootstrap.servers'],
     [ORIGINS_SETTING]: access.settings[ORIGINS_SETTING] ?? '',
     listeners: `http://${addressOf(listener.host, listener.port).replace('*', '')}`,
   }
-  const data: ConnectBeside = { properties, authAccess: hasAuth ? access : undefined }
+  const data: ConnectBeside = { properties, authAccess: authorizer && access }
   return startInThread('connect-beside', data, platform.logger)
 }

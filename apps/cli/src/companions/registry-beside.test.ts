@@ -20,8 +20,7 @@ it('keeps schemas in the broker of its own process, and says where an address is
       platform,
       listener: { host: '127.0.0.1', port },
       dataFolder: '',
-      broker: kafka.broker,
-      hasAuth: false,
+      authorizer: undefined,
       find: async () => undefined,
     })
   const registry = await startOn(0)

@@ -8,7 +8,7 @@ import { createBrokerUsers } from './registry-users.ts'
 /** A schema registry in the process of a broker, for development and small installations. */
 export async function startRegistryBeside(context: CompanionContext): Promise<Companion> {
   const { access, listener, platform } = context
-  const users = context.hasAuth ? createBrokerUsers(context) : undefined
+  const users = context.authorizer && createBrokerUsers(context, context.authorizer)
   const { clock, logger } = platform
   const settings = settingsByOwner(Object.entries(access.settings)).client
   const client = await connect({ ...settings, platform, openTelemetry: false })

@@ -1,4 +1,5 @@
 import { createHash, randomBytes, timingSafeEqual } from 'node:crypto'
+import type { Broker } from '@ottla/broker'
 import { parseAuthorization } from '@ottla/http-server/api'
 import type { SchemaRegistryServerOptions } from '@ottla/schema-registry'
 import type { Permissions } from '@ottla/security/acl'
@@ -14,7 +15,10 @@ export interface BrokerUsers {
 const readsSchemas: Permissions = (operation, type) => operation === 'DESCRIBE' && type === 'TOPIC'
 
 /** The broker decides who may log in to the registry, and its authorizer what they may do there. */
-export function createBrokerUsers({ access, broker, platform }: CompanionContext): BrokerUsers {
+export function createBrokerUsers(
+  { access, platform }: CompanionContext,
+  broker: Pick<Broker, 'permissionsOf'>,
+): BrokerUsers {
   const readToken = randomBytes(32).toString('base64url')
   const readDigest = digestOf(`Bearer ${readToken}`)
   const logins = new BrokerLogins(access, platform.clock, (_client, header) => parseUsername(header, access.userClaim))

@@ -6,6 +6,8 @@ export interface DevCluster {
   readonly controllerCount: number
   /** Of the first broker; the others follow. */
   readonly port: number
+  /** The values of `--with`. */
+  readonly companions?: readonly string[]
 }
 
 const CONTROLLERS_MAX = 3

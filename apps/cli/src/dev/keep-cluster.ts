@@ -7,6 +7,7 @@ import { InputError } from '../errors/report.ts'
 import { launchBroker, type Member } from '../node/broker-process.ts'
 import { BrokerProcesses } from '../node/broker-processes.ts'
 import { brokerIds, type DevCluster } from './dev-cluster.ts'
+import { DevCompanions } from './dev-companions.ts'
 import { DevFolder } from './dev-folder.ts'
 
 /** How the start went, for `ottla dev up`. */
@@ -29,12 +30,16 @@ export async function keepCluster({ folder: path }: { readonly folder?: string }
     onChange: (states) => folder.saveStates(states),
     onAllFailed: () => isStarted && end(exitCode.failed),
   })
+  const companions = new DevCompanions()
   let isStarted = false
   let isEnding = false
   const end = (code: number) => {
     if (isEnding) return
     isEnding = true
-    const stopped = processes.stop().then(() => lock.release())
+    const stopped = companions
+      .stop()
+      .finally(() => processes.stop())
+      .then(() => lock.release())
     stopped.then(
       () => process.exit(code),
       (error: unknown) => {
@@ -51,6 +56,7 @@ export async function keepCluster({ folder: path }: { readonly folder?: string }
   }
   try {
     await processes.start(await membersOf(folder, cluster))
+    await companions.start(cluster, folder.dataOf(1), logger)
     isStarted = true
     tell({})
   } catch (error) {

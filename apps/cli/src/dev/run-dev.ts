@@ -5,9 +5,10 @@ import { setTimeout as delay } from 'node:timers/promises'
 import { FolderLock } from '@ottla/platform/folder-lock'
 import { NodeRandom } from '@ottla/platform/node'
 import { newUuid } from '@ottla/storage/format'
-import { InputError } from '../errors/report.ts'
+import { InputError, UsageError } from '../errors/report.ts'
 import { type OutputFormat, printOutcome, printRows } from '../output/format.ts'
 import { bootstrapOf, controllersFor, type DevCluster, portsOf } from './dev-cluster.ts'
+import { companionsOf } from './dev-companions.ts'
 import { DevFolder } from './dev-folder.ts'
 import type { FromCluster } from './keep-cluster.ts'
 
@@ -18,6 +19,7 @@ export interface DevOptions {
 export interface UpOptions extends DevOptions {
   readonly brokers?: number
   readonly port?: number
+  readonly with?: readonly string[]
   readonly output?: OutputFormat
 }
 
@@ -32,10 +34,17 @@ export async function up(options: UpOptions): Promise<void> {
   const known = folder.readCluster()
   if (FolderLock.holder(folder.path) !== undefined && known !== undefined) {
     refuseChange(known, options)
+    const urlsOf = (companions: readonly string[] = []) =>
+      companionsOf({ companions })
+        .map(({ name, url }) => name + url)
+        .join()
+    if (urlsOf(chooseCompanions(known, options)) !== urlsOf(known.companions)) {
+      throw new InputError('the cluster runs with other programs: stop it with ottla dev down before you change --with')
+    }
     printConnection('the cluster runs already', known, folder, options.output)
     return
   }
-  const cluster = nextCluster(known, options)
+  const cluster = { ...nextCluster(known, options), companions: chooseCompanions(known, options) }
   await untilGone(folder)
   await refuseTakenPorts(cluster, folder)
   folder.saveCluster(cluster)
@@ -98,9 +107,11 @@ const POLL_MS = 20
 
 function printConnection(headline: string, cluster: DevCluster, folder: DevFolder, output?: OutputFormat): void {
   const [first] = bootstrapOf(cluster).split(',')
+  const companions = companionsOf(cluster)
   const lines = [
     headline,
     `connect to    ${bootstrapOf(cluster)}`,
+    ...companions.map(({ kind, url }) => `${kind.label.padEnd(14)}${url}`),
     `data in       ${folder.path}`,
     `log in        ${folder.log}`,
     `try           ottla topics create orders -b ${first}`,
@@ -111,6 +122,7 @@ function printConnection(headline: string, cluster: DevCluster, folder: DevFolde
     brokers: cluster.brokerCount,
     folder: folder.path,
     log: folder.log,
+    ...(companions.length > 0 && { with: Object.fromEntries(companions.map(({ name, url }) => [name, url])) }),
   }
   printOutcome(lines.join('\n'), data, output)
 }
@@ -123,6 +135,13 @@ function refuseChange(
   throw new InputError(
     `the cluster runs with ${brokerCount} brokers from port ${port} on: stop it with ottla dev down before you change that`,
   )
+}
+
+function chooseCompanions(known: DevCluster | undefined, options: UpOptions): readonly string[] {
+  const companions = options.with?.filter((text) => text !== 'none') ?? known?.companions ?? []
+  const anyPort = companionsOf({ companions }).find(({ listener }) => listener.port === 0)
+  if (anyPort !== undefined) throw new UsageError(`--with ${anyPort.name} needs a port other than 0`)
+  return companions
 }
 
 const DEFAULT_BROKERS = 3
@@ -161,6 +180,12 @@ async function holds(condition: () => boolean, timeoutMs: number): Promise<boole
 }
 
 async function refuseTakenPorts(cluster: DevCluster, folder: DevFolder): Promise<void> {
+  for (const { name, listener } of companionsOf(cluster)) {
+    if (await isFree(listener.port)) continue
+    throw new InputError(
+      `another program listens on port ${listener.port}.\nStop it, or name another address: --with ${name}=HOST:PORT`,
+    )
+  }
   const ports = portsOf(cluster)
   const taken = (await Promise.all(ports.map(async (port) => ((await isFree(port)) ? [] : [port])))).flat()
   if (taken.length === 0) return

@@ -1,0 +1,27 @@
+import { expect, it } from 'vitest'
+import { loadBrokerConfig } from './broker-config.ts'
+
+const parse = (overrides: object) =>
+  loadBrokerConfig({ file: undefined, overrides: new Map(Object.entries(overrides)) }).parsed
+
+it.each([
+  [{ listeners: 'PLAINTEXT://:9092,SSL://:9094' }, ['PLAINTEXT', 'SSL', 'CONTROLLER']],
+  [{ listeners: 'SSL://:9094' }, ['SSL', 'CONTROLLER']],
+  [{ listeners: 'IN://:9092', 'listener.security.protocol.map': 'IN:PLAINTEXT' }, ['IN', 'CONTROLLER']],
+  [{ listeners: 'PLAINTEXT://:9092,controller://:9095' }, ['PLAINTEXT', 'CONTROLLER']],
+  [{ 'listener.security.protocol.map': 'PLAINTEXT:PLAINTEXT' }, ['PLAINTEXT', 'CONTROLLER']],
+  [{ 'controller.listener.names': 'QUORUM' }, ['PLAINTEXT', 'QUORUM']],
+  [{ 'process.roles': 'controller' }, ['CONTROLLER']],
+  [{ 'process.roles': 'broker', 'controller.quorum.voters': '2@a:9093' }, ['PLAINTEXT']],
+  [{ 'broker.id': '5' }, ['PLAINTEXT', 'CONTROLLER']],
+])('fits the defaults of a start without a file to %j', (overrides, names) => {
+  const { problems, config } = parse(overrides)
+  expect(problems).toEqual([])
+  expect(config!.listeners.map(({ name }) => name)).toEqual(names)
+})
+
+it('does not choose PLAINTEXT for a controller listener that the user has put beside a secured one', () => {
+  expect(parse({ listeners: 'SSL://:9094,CONTROLLER://:9095' }).problems.join()).toContain(
+    'which protocol CONTROLLER speaks',
+  )
+})

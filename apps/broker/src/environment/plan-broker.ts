@@ -1,0 +1,105 @@
+import { existsSync } from 'node:fs'
+import { join, resolve } from 'node:path'
+import { defaultHost, type Environment, isContainer } from '@ottla/app-kit/environment'
+import { addDefaults, type GivenSettings, splitList } from '@ottla/app-kit/given-settings'
+import { JAAS_PROPERTY, OAUTH_URLS_PROPERTY, readSystemProperties } from '@ottla/app-kit/jvm-variables'
+import { UsageError } from '@ottla/app-kit/user-errors'
+import type { Logger } from '@ottla/platform'
+import { parseSettings } from '../broker-config.ts'
+import { listenersOf, protocolMapOf } from '../listener-settings.ts'
+import type { BrokerPlan } from '../run-broker.ts'
+import { completeListeners, singleNodeDefaults } from '../single-node.ts'
+import { addBitnamiSecurity, isBitnami } from './bitnami.ts'
+import { prepareStorage } from './prepare-storage.ts'
+import { readSecretFiles } from './secret-files.ts'
+
+export interface Surroundings {
+  readonly env: Environment
+  readonly logger: Logger
+  /** The root of the file system, for tests. */
+  readonly root?: string
+}
+
+type Settings = Map<string, string>
+
+const NO_ZOOKEEPER = `zookeeper.connect is set, but Ottla keeps its metadata itself, as Kafka 4 does.
+For one broker, remove KAFKA_ZOOKEEPER_CONNECT (or KAFKA_CFG_ZOOKEEPER_CONNECT) and the ZooKeeper service.
+For several, also set KAFKA_PROCESS_ROLES=broker,controller and KAFKA_CONTROLLER_QUORUM_VOTERS=1@host1:9093,2@host2:9093,3@host3:9093.
+Data from a ZooKeeper cluster must first be migrated to KRaft with Kafka 3.9.`
+
+/** Completes the settings as the start scripts of the Kafka images do. */
+export function planBroker(given: GivenSettings, { env, logger, root = '/' }: Surroundings): BrokerPlan {
+  const settings = new Map(given.entries)
+  if (settings.get('zookeeper.connect')?.trim()) throw new UsageError(NO_ZOOKEEPER)
+  const ofConfluent = Object.keys(env).filter((name) => name.startsWith('CONFLUENT_'))
+  if (ofConfluent.length > 0) logger.info({ variables: ofConfluent }, 'variables of Confluent Server are ignored')
+  const defaults = new Map(given.file === undefined ? nodeDefaults(settings, env) : [])
+  addDefaults(settings, defaults)
+  const advertised = settings.get('advertised.listeners')
+  const everywhere = advertised?.replace(/:\/\/(\[[^\]]*\]|[^:,]*):/g, '://0.0.0.0:')
+  if (given.file === undefined) {
+    if (!settings.has('listeners') && advertised === undefined) addLocalListener(settings, env)
+    completeListeners(settings, everywhere ?? `PLAINTEXT://${isContainer(env) ? '' : defaultHost(env)}:9092`)
+  } else if (everywhere !== undefined) addDefaults(settings, [['listeners', everywhere]])
+  const logDirectory = settings.has('log.dir') ? undefined : defaultLogDirectory(given, env, root)
+  if (logDirectory !== undefined) addDefaults(settings, [['log.dirs', logDirectory]])
+  fixListenerPrefixes(settings)
+  addDefaults(settings, readSecretFiles(env, root))
+  addDefaults(
+    settings,
+    [...readSystemProperties(env)].filter(([name]) => [JAAS_PROPERTY, OAUTH_URLS_PROPERTY].includes(name)),
+  )
+  const users = isBitnami(env) ? addBitnamiSecurity(settings, env, root) : []
+  return {
+    loaded: { ...given, parsed: parseSettings(settings, (name) => defaults.has(name) && !given.entries.has(name)) },
+    prepareStorage: (config, platform) => prepareStorage({ config, platform, env, users }),
+  }
+}
+
+/** A node that names neither its roles nor a quorum runs alone. Others get Kafka's defaults, which replicate internal topics. */
+function nodeDefaults(settings: Settings, env: Environment): [string, string][] {
+  const isAlone = !['process.roles', 'controller.quorum.voters', 'controller.quorum.bootstrap.servers'].some((name) =>
+    settings.has(name),
+  )
+  // Bitnami's image starts from the server.properties that Kafka ships, which has one replica of everything.
+  if (isAlone || isBitnami(env)) {
+    return singleNodeDefaults(settings).filter(([name]) => isAlone || (name !== 'node.id' && name !== 'process.roles'))
+  }
+  return [['controller.listener.names', 'CONTROLLER']]
+}
+
+/** As in apache/kafka, `docker run -p 9092:9092` without variables serves clients on the host. */
+function addLocalListener(settings: Settings, env: Environment): void {
+  const isAlone =
+    splitList(settings.get('controller.quorum.voters')).length <= 1 &&
+    splitList(settings.get('process.roles')).length === 2
+  if (isAlone && isContainer(env) && !isBitnami(env)) settings.set('advertised.listeners', 'PLAINTEXT://localhost:9092')
+}
+
+function defaultLogDirectory({ file }: GivenSettings, env: Environment, root: string): string | undefined {
+  if (isBitnami(env) && existsSync(join(root, 'bitnami'))) return join(root, 'bitnami/kafka/data')
+  if (!isContainer(env)) return file === undefined ? resolve('data') : undefined
+  // In a container, the defaults of apache/kafka exist only if a volume is mounted there.
+  const mounted = ['tmp/kraft-combined-logs', 'tmp/kafka-logs'].find((path) => existsSync(join(root, path)))
+  return join(root, mounted ?? 'var/lib/kafka/data')
+}
+
+/**
+ * `KAFKA_LISTENER_NAME_SASL_SSL_SCRAM_SHA_256_...` is a common way to name the listener `SASL_SSL` and the mechanism `SCRAM-SHA-256`,
+ * and Confluent has documented `__` both as `_` and as `-`. These settings secure listeners, so every spelling must take effect.
+ */
+function fixListenerPrefixes(settings: Settings): void {
+  const names = [...listenersOf(settings).map(({ name }) => name), ...protocolMapOf(settings).keys()]
+  const prefixes = names.map((name) => `listener.name.${name.toLowerCase()}.`).sort((a, b) => b.length - a.length)
+  const dotted = (text: string) => text.replace(/[_-]/g, '.')
+  const inUse = listenersOf(settings).map(({ name }) => `listener.name.${name.toLowerCase()}.`)
+  for (const [name, value] of [...settings]) {
+    const prefix =
+      inUse.find((one) => name.startsWith(one)) ?? prefixes.find((one) => dotted(name).startsWith(dotted(one)))
+    if (prefix === undefined) continue
+    const fixed = prefix + name.slice(prefix.length).replace(/^scram[._-]sha[._-](\d+)\./, 'scram-sha-$1.')
+    if (fixed === name) continue
+    settings.delete(name)
+    settings.set(fixed, value)
+  }
+}

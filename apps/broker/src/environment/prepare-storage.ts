@@ -1,0 +1,74 @@
+import { pbkdf2Sync } from 'node:crypto'
+import { hostname } from 'node:os'
+import type { Environment } from '@ottla/app-kit/environment'
+import { parseBoolean } from '@ottla/app-kit/given-settings'
+import { UsageError } from '@ottla/app-kit/user-errors'
+import type { BrokerConfig } from '@ottla/broker'
+import { hasOthers } from '@ottla/controller'
+import type { Platform, Random } from '@ottla/platform'
+import { isAnyFormatted, newUuid } from '@ottla/storage/format'
+import type { StorageChoice } from '../run-broker.ts'
+import type { ScramUser } from './bitnami.ts'
+
+/** The default of apache/kafka. Nodes that are given no id must agree on one. */
+export const DEFAULT_CLUSTER_ID = '5L6g3nShT-eMCtK--X86sw'
+
+export interface StorageRequest {
+  readonly config: BrokerConfig
+  readonly platform: Platform
+  readonly env: Environment
+  readonly users: readonly ScramUser[]
+}
+
+/** Chooses the cluster id of a first start. The broker formats its directories itself, unless they need users or voters. */
+export async function prepareStorage({ config, platform, env, users }: StorageRequest): Promise<StorageChoice> {
+  const given = (env.CLUSTER_ID || env.KAFKA_CLUSTER_ID || env.KAFKA_KRAFT_CLUSTER_ID)?.trim()
+  const choice = given ? { clusterId: given } : {}
+  if (parseBoolean('KAFKA_SKIP_KRAFT_STORAGE_INIT', env.KAFKA_SKIP_KRAFT_STORAGE_INIT ?? '')) {
+    return { ...choice, unformatted: 'refuse' }
+  }
+  const directories = [...new Set([config.metadataLogDir, ...config.logDirs])]
+  if (await isAnyFormatted(platform.disk, directories)) return choice
+  const hasQuorum = config.controllerQuorumVoters.length + config.controllerQuorumBootstrapServers.length > 0
+  const clusterId = given || (hasQuorum ? DEFAULT_CLUSTER_ID : newUuid(platform.random))
+  const isController = config.processRoles.includes('controller')
+  const initialControllers = isController && env.KAFKA_INITIAL_CONTROLLERS
+  const isAlone = !hasOthers(config)
+  if (isController && !isAlone && !initialControllers && config.controllerQuorumVoters.length === 0) {
+    platform.logger.warn(
+      {},
+      'this controller joins an existing quorum; a new one needs controller.quorum.voters or KAFKA_INITIAL_CONTROLLERS',
+    )
+  }
+  if (users.length > 0 || initialControllers) {
+    const { formatStorage, StorageToolError, storageSettings } = await import('@ottla/log-tools/storage')
+    const { logDirs, metadataLogDir, layers } = config
+    const { disk, random, clock, logger } = platform
+    const settings = { ...storageSettings(layers.static, { hostname: hostname() }), logDirs, metadataLogDir }
+    const request = {
+      clusterId,
+      ignoreFormatted: false,
+      releaseVersion: undefined,
+      features: [],
+      scram: users.map((user) => formatScramArgument(user, random)),
+      standalone: !initialControllers && isAlone && !settings.hasStaticVoters,
+      noInitialControllers: !initialControllers && !isAlone,
+      initialControllers: initialControllers || undefined,
+    }
+    const say = (step: string) => logger.info({ step }, 'formatting')
+    await formatStorage(settings, request, { disk, random, nowMs: clock.now(), say }).catch((cause: unknown) => {
+      throw cause instanceof StorageToolError ? new UsageError(cause.message, { cause }) : cause
+    })
+  }
+  return { clusterId }
+}
+
+const SCRAM_ITERATIONS = 4_096
+
+/** The value of `--add-scram`, with a salted password because that syntax cannot quote every character. */
+function formatScramArgument({ mechanism, name, password }: ScramUser, random: Random): string {
+  const bits = mechanism.endsWith('512') ? 512 : 256
+  const salt = Buffer.from(random.bytes(24))
+  const salted = pbkdf2Sync(password, salt, SCRAM_ITERATIONS, bits / 8, `sha${bits}`)
+  return `${mechanism}=[name="${name}",iterations=${SCRAM_ITERATIONS},salt="${salt.toString('base64')}",saltedpassword="${salted.toString('base64')}"]`
+}

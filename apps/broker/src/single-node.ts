@@ -1,0 +1,49 @@
+import { splitList } from '@ottla/app-kit/given-settings'
+import { singleNodeSettings } from '@ottla/broker'
+import { isLoopback } from '@ottla/platform'
+import { listenersOf, PROTOCOL_MAP, protocolMapOf } from './listener-settings.ts'
+
+/** The defaults of a node that runs alone, except for its listeners and its log directory. */
+export function singleNodeDefaults(given: ReadonlyMap<string, string>): [string, string][] {
+  const left = ['listeners', 'log.dirs', ...(given.has('broker.id') ? ['node.id'] : [])]
+  return [...singleNodeSettings].filter(([name]) => !left.includes(name))
+}
+
+/**
+ * Lets a user choose the listeners for clients without knowing that a controller needs one too. Adds that listener, and the settings
+ * that Kafka's rules then require.
+ */
+export function completeListeners(settings: Map<string, string>, defaultListeners: string): void {
+  const roles = splitList(settings.get('process.roles'))
+  const controller = splitList(settings.get('controller.listener.names'))[0]?.toUpperCase()
+  if (!settings.has('listeners')) settings.set('listeners', roles.includes('broker') ? defaultListeners : '')
+  const listeners = listenersOf(settings)
+  if (controller !== undefined && roles.includes('controller') && !listeners.some(({ name }) => name === controller)) {
+    const { host, port } = controllerAddress(settings)
+    settings.set('listeners', [...splitList(settings.get('listeners')), `${controller}://${host}:${port}`].join())
+    const protocols = protocolMapOf(settings)
+    const needsEntry = settings.has(PROTOCOL_MAP) || listeners.some(({ protocol }) => protocol !== 'PLAINTEXT')
+    // A listener that other machines can reach must not become PLAINTEXT unnoticed.
+    if (needsEntry && !protocols.has(controller) && isLoopback(host)) {
+      const written = settings.get(PROTOCOL_MAP) ?? [...protocols].map((pair) => pair.join(':')).join()
+      settings.set(PROTOCOL_MAP, `${written},${controller}:PLAINTEXT`)
+    }
+  }
+  const forClients = listeners.filter(({ name }) => name !== controller)
+  const isChosen = settings.has('inter.broker.listener.name') || settings.has('security.inter.broker.protocol')
+  if (!isChosen && forClients.length > 0 && !forClients.some(({ protocol }) => protocol === 'PLAINTEXT')) {
+    settings.set('inter.broker.listener.name', forClients[0]!.name)
+  }
+}
+
+function controllerAddress(settings: ReadonlyMap<string, string>): { host: string; port: number } {
+  const voters = splitList(settings.get('controller.quorum.voters'))
+  const nodeId = (settings.get('node.id') ?? settings.get('broker.id'))?.trim()
+  const [, host, port] = /@(.+):(\d+)$/.exec(voters.find((voter) => voter.startsWith(`${nodeId}@`)) ?? '') ?? []
+  const ports = listenersOf(settings).map((listener) => listener.port)
+  // Other nodes connect to this address, unless this node is the only controller and a broker too.
+  if (host !== undefined && (voters.length > 1 || ports.length === 0)) return { host, port: Number(port) }
+  // The next port, so that several brokers on a machine do not collide. With 0, the system chooses.
+  const highest = ports.length === 0 ? 9092 : Math.max(...ports)
+  return { host: '127.0.0.1', port: highest === 0 || highest >= 65_535 ? 0 : highest + 1 }
+}

@@ -1,0 +1,64 @@
+import { existsSync } from 'node:fs'
+import { defaultHost, type Environment, isContainer } from '@ottla/app-kit/environment'
+import { addDefaults, splitList, takeOptions } from '@ottla/app-kit/given-settings'
+import { addJaasClientLogin } from '@ottla/app-kit/jaas-login'
+import { JAAS_PROPERTY, readSystemProperties } from '@ottla/app-kit/jvm-variables'
+import type { StartContext } from '@ottla/app-kit/serve-app'
+import { readTextFile } from '@ottla/app-kit/text-file'
+import type { Properties } from '@ottla/connect'
+import { defaultConverters, defaultGroup } from './default-settings.ts'
+
+/** Debezium's image has these without a prefix. The names are too general to be read outside a container. */
+const UNPREFIXED = /^(BOOTSTRAP_SERVERS|GROUP_ID|(CONFIG|OFFSET|STATUS)_STORAGE_TOPIC|(KEY|VALUE)_CONVERTER)$/
+
+/** Common in compose files, and without effect in Kafka 4 too. */
+const OBSOLETE = /^(internal\.(key|value)\.converter|zookeeper\.connect$|confluent\.)/
+
+const MONITORING_INTERCEPTOR = 'io.confluent.monitoring.'
+
+/** Completes the settings of `ottla-connect`, and removes those that only make sense in Confluent's image. */
+export function completeWorkerSettings({ settings, env, logger }: Omit<StartContext, 'waitForKafka'>): Properties {
+  const unprefixed = Object.entries(isContainer(env) ? env : {}).filter(
+    ([name, value]) => value && UNPREFIXED.test(name),
+  )
+  addDefaults(
+    settings,
+    unprefixed.map(([name, value]) => [name.toLowerCase().replaceAll('_', '.'), value!]),
+  )
+  const { restHostName = defaultHost(env), restPort = '8083' } = takeOptions(settings, {
+    restHostName: 'string',
+    restPort: 'string',
+  })
+  addDefaults(settings, Object.entries({ ...defaultConverters, listeners: `http://${restHostName}:${restPort}` }))
+  if (!settings.has('group.id') && !settings.has('offset.storage.file.filename'))
+    addDefaults(settings, Object.entries(defaultGroup))
+  addJaasClientLogin(settings, ['', 'producer.', 'consumer.', 'admin.'], env)
+  const ignored = [...settings.keys()].filter((name) => OBSOLETE.test(name))
+  for (const name of ignored) settings.delete(name)
+  for (const name of ['producer.interceptor.classes', 'consumer.interceptor.classes']) {
+    if (removeItems(settings, name, (item) => item.startsWith(MONITORING_INTERCEPTOR)).length > 0) ignored.push(name)
+  }
+  if (ignored.length > 0) logger.warn({ settings: ignored }, 'settings have no effect here')
+  const paths = removeItems(settings, 'plugin.path', (path) => !existsSync(path))
+  if (paths.length > 0) logger.warn({ paths }, 'entries of plugin.path do not exist; the built-in plug-ins need none')
+  return withUsersFile(Object.fromEntries(settings), env)
+}
+
+/** Returns the items that it has removed from a list setting. */
+function removeItems(settings: Map<string, string>, name: string, isRemoved: (item: string) => boolean): string[] {
+  const items = splitList(settings.get(name))
+  const kept = items.filter((item) => !isRemoved(item))
+  if (kept.length === 0) settings.delete(name)
+  else settings.set(name, kept.join())
+  return items.filter((item) => !kept.includes(item))
+}
+
+/** Kafka's worker finds its file of users in the JAAS file of the JVM. */
+export function withUsersFile(properties: Properties, env: Environment): Properties {
+  const path = readSystemProperties(env).get(JAAS_PROPERTY)
+  if (!path || !properties['rest.extension.classes'] || properties['rest.basic.auth.file'] !== undefined)
+    return properties
+  const [, file] =
+    /KafkaConnect\s*\{[^}]*PropertyFileLoginModule[^}]*\bfile\s*=\s*"([^"]+)"/.exec(readTextFile(path).text) ?? []
+  return { ...properties, 'rest.basic.auth.file': file }
+}

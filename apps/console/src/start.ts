@@ -1,0 +1,41 @@
+import { LOCAL_BROKER } from '@ottla/app-kit/cluster-access'
+import { defaultHost } from '@ottla/app-kit/environment'
+import { takeOptions } from '@ottla/app-kit/given-settings'
+import { addJaasClientLogin } from '@ottla/app-kit/jaas-login'
+import { parseListenSetting } from '@ottla/app-kit/listen-address'
+import { isRegistrySetting } from '@ottla/app-kit/registry-settings'
+import type { RunningServer } from '@ottla/app-kit/running-server'
+import type { StartContext } from '@ottla/app-kit/serve-app'
+import { settingsByOwner } from '@ottla/client'
+import { openConsole } from './open-console.ts'
+
+/** The flags of `ottla console` are settings here. All other settings are for the Kafka client, with or without the prefix `kafka.`. */
+export function startConsoleApp({ settings, env, logger, waitForKafka }: StartContext): Promise<RunningServer> {
+  const { listen = `${defaultHost(env)}:8080`, ...flags } = takeOptions(settings, {
+    listen: 'string',
+    publicUrl: 'string',
+    allowChanges: 'boolean',
+    readOnly: 'boolean',
+    sharedLogin: 'boolean',
+    mask: 'string',
+    registry: 'string',
+    connect: 'string',
+    history: 'string',
+    tlsCertificate: 'string',
+    tlsKey: 'string',
+    oidcIssuer: 'string',
+    oidcClientId: 'string',
+    oidcClientSecret: 'string',
+    oidcScope: 'string',
+    oidcParameters: 'string',
+  })
+  const client = new Map([...settings].map(([name, value]) => [name.replace(/^kafka\./, ''), value]))
+  addJaasClientLogin(client, [''], env)
+  const { unknown } = settingsByOwner([...client].filter(([name]) => !isRegistrySetting(name)))
+  if (unknown.length > 0) logger.warn({ settings: unknown.map(({ name }) => name) }, 'unknown settings are ignored')
+  const place = {
+    listener: parseListenSetting('listen', listen),
+    settings: { 'bootstrap.servers': LOCAL_BROKER, ...Object.fromEntries(client) },
+  }
+  return waitForKafka(() => openConsole(place, { oidcScope: 'openid', ...flags }))
+}

@@ -1,0 +1,89 @@
+import { addressOf, parseListenAddress } from '@ottla/app-kit/listen-address'
+import type { RunningServer } from '@ottla/app-kit/running-server'
+import { InputError, UsageError } from '@ottla/app-kit/user-errors'
+import { type ClientOptions, connect } from '@ottla/client'
+import { type Logger, NetworkError, type TlsIdentity } from '@ottla/platform'
+import { NodeClock } from '@ottla/platform/node'
+import { BrokerAclsError, RegistryError, SchemaRegistryServer, UsersFileError } from '@ottla/schema-registry'
+import { fetchSchemaFrom } from './fetch-schema.ts'
+import { securityOf, watchUsers } from './registry-security.ts'
+import { type TokenOptions, tokenLoginOf } from './token-login.ts'
+
+export interface SchemaRegistryPlace extends TokenOptions {
+  readonly listen: string
+  readonly topic: string
+  readonly fetchSchemasFrom?: readonly string[]
+  readonly group: string
+  readonly compatProfile: '7' | '8'
+  readonly advertise?: string
+  readonly allowOrigin?: readonly string[]
+  readonly users?: string
+  readonly brokerAcls?: boolean
+  readonly tlsCertificate?: string
+  readonly tlsKey?: string
+  readonly tlsAuthority?: string
+  /** From a key store, in place of the PEM files. */
+  readonly tls?: TlsIdentity
+  readonly isEligible?: boolean
+}
+
+/** Connects to Kafka and starts a registry. */
+export async function openRegistry(
+  options: SchemaRegistryPlace,
+  kafka: ClientOptions,
+  logger: Logger,
+): Promise<RunningServer> {
+  const { listen, topic, group, compatProfile: profile, advertise, fetchSchemasFrom = [] } = options
+  const listeners = [parseAddress('--listen', listen)]
+  const advertised = advertise === undefined ? undefined : parseAddress('--advertise', advertise)
+  const secured = { ...(options.tls && { tls: options.tls }), ...securityOf(options), ...tokenLoginOf(options) }
+  const { brokerAcls = false, isEligible = true } = options
+  if (brokerAcls && secured.usersFile === undefined && secured.tokens === undefined) {
+    throw new UsageError('--broker-acls needs --users or --token-keys, by which users log in')
+  }
+  const client = await connect({ ...kafka, logger })
+  const registry = await SchemaRegistryServer.start({
+    client,
+    listeners,
+    topic,
+    fetchSchema: fetchSchemaFrom(fetchSchemasFrom),
+    groupId: group,
+    profile,
+    isEligible,
+    brokerAcls,
+    allowedOrigins: options.allowOrigin ?? [],
+    ...(advertised !== undefined && { advertised }),
+    ...secured,
+    clock: new NodeClock(),
+    logger,
+  }).catch(async (error: unknown) => {
+    await client.close()
+    throw startFailure(error, options)
+  })
+  const { host, port } = registry.listeners[0]!
+  const unwatch = watchUsers(options.users, { registry, logger })
+  return {
+    url: `http${secured.tls === undefined ? '' : 's'}://${host === '' ? `:${port}` : addressOf(host, port)}`,
+    async stop() {
+      unwatch()
+      await registry.stop().finally(() => client.close())
+    },
+  }
+}
+
+/** In the words of the command line, where the operator can mend it. */
+function startFailure(cause: unknown, { users }: SchemaRegistryPlace): unknown {
+  const told = (message: string) => new InputError(message, { cause })
+  if (cause instanceof UsersFileError) return told(`${users}: ${cause.message}`)
+  if (cause instanceof NetworkError) return told(`${cause.message}; --listen names another address`)
+  if (cause instanceof BrokerAclsError) {
+    return told(`${cause.message}\n--broker-acls needs brokers with an authorizer, and Describe on the cluster`)
+  }
+  return cause instanceof RegistryError ? told(cause.message) : cause
+}
+
+function parseAddress(option: string, text: string): { host: string; port: number } {
+  const address = parseListenAddress(text)
+  if (address !== undefined) return address
+  throw new UsageError(`${option}: '${text}' is not host:port; use 127.0.0.1:8081, or :8081 for all addresses`)
+}

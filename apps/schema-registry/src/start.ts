@@ -1,0 +1,62 @@
+import { LOCAL_BROKER } from '@ottla/app-kit/cluster-access'
+import {
+  callerRestrictions,
+  KEYSTORE_SETTING,
+  readKeystore,
+  rejectRestrictions,
+} from '@ottla/app-kit/confluent-settings'
+import { defaultHost } from '@ottla/app-kit/environment'
+import { addDefaults, takeOptions } from '@ottla/app-kit/given-settings'
+import { addJaasClientLogin } from '@ottla/app-kit/jaas-login'
+import type { RunningServer } from '@ottla/app-kit/running-server'
+import type { StartContext } from '@ottla/app-kit/serve-app'
+import { UsageError } from '@ottla/app-kit/user-errors'
+import { openRegistry } from './open-registry.ts'
+import { parseRegistrySettings } from './registry-file.ts'
+
+const restrictions = new Map([
+  ...callerRestrictions,
+  ['resource.extension.class', ''],
+  ['schema.registry.resource.extension.class', ''],
+])
+
+/** Takes the settings of `schema-registry.properties`, and the flags of `ottla schema-registry start` that this file has no setting for. */
+export async function startRegistry({ settings, env, logger, waitForKafka }: StartContext): Promise<RunningServer> {
+  const { compatProfile = '8', ...options } = takeOptions(settings, {
+    advertise: 'string',
+    users: 'string',
+    brokerAcls: 'boolean',
+    fetchSchemasFrom: 'list',
+    tokenKeys: 'string',
+    tokenIssuer: 'string',
+    tokenAudience: 'list',
+    tokenUserClaim: 'string',
+    tlsCertificate: 'string',
+    tlsKey: 'string',
+    tlsAuthority: 'string',
+    compatProfile: 'string',
+  })
+  if (compatProfile !== '7' && compatProfile !== '8')
+    throw new UsageError(`compat.profile=${compatProfile}: expected 7 or 8`)
+  rejectRestrictions(
+    settings,
+    restrictions,
+    'this registry does not have. Use the settings users or token.keys instead',
+  )
+  if (settings.has('kafkastore.connection.url') && !settings.has('kafkastore.bootstrap.servers')) {
+    throw new UsageError(
+      'the registry cannot find brokers through ZooKeeper; set kafkastore.bootstrap.servers (SCHEMA_REGISTRY_KAFKASTORE_BOOTSTRAP_SERVERS)',
+    )
+  }
+  const { port = '8081' } = takeOptions(settings, { port: 'string' })
+  addDefaults(settings, [['listeners', `http://${defaultHost(env)}:${port}`]])
+  addJaasClientLogin(settings, ['kafkastore.'], env)
+  const hasKeystore = /^\s*https:/.test(settings.get('listeners')!) && options.tlsCertificate === undefined
+  const tls = hasKeystore ? await readKeystore(settings) : undefined
+  const { client, ignored, ...place } = parseRegistrySettings(settings)
+  const unused = ignored.filter((name) => !restrictions.has(name) && !(hasKeystore && KEYSTORE_SETTING.test(name)))
+  if (unused.length > 0) logger.warn({ settings: unused }, 'this registry does not act on some settings')
+  const defaults = { listen: '', topic: '_schemas', group: 'schema-registry', compatProfile } as const
+  const kafka = { 'client.id': 'schema-registry', bootstrapServers: LOCAL_BROKER, ...client }
+  return waitForKafka(() => openRegistry({ ...defaults, ...place, ...options, ...(tls && { tls }) }, kafka, logger))
+}

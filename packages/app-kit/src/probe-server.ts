@@ -1,0 +1,37 @@
+import { subscribe } from 'node:diagnostics_channel'
+import type { IncomingMessage, ServerResponse } from 'node:http'
+import { HttpServer } from '@ottla/http-server'
+import { type Logger, NetworkError } from '@ottla/platform'
+import { NodeClock } from '@ottla/platform/node'
+import prometheus from 'prom-client'
+import { METRICS_SETTING } from './given-settings.ts'
+import { listenFailureOf, parseListenSetting } from './listen-address.ts'
+import { addProbeRoutes, type Probed } from './probe-routes.ts'
+import { InputError } from './user-errors.ts'
+
+/** Serves `metrics.listen` for an HTTP app. It adds the metrics of the process and of the app's responses to those of `probed`. */
+export async function startProbeServer(address: string, probed: Probed, logger: Logger): Promise<HttpServer> {
+  const registry = new prometheus.Registry()
+  prometheus.collectDefaultMetrics({ register: registry })
+  const responses = new prometheus.Counter({
+    name: 'ottla_http_responses_total',
+    help: 'HTTP responses by status, without those of the metrics port.',
+    labelNames: ['status'],
+    registers: [registry],
+  })
+  const metrics = async () => `${await registry.metrics()}${await probed.metrics()}`
+  const server = await HttpServer.start({
+    listeners: [parseListenSetting(METRICS_SETTING, address)],
+    routes: (routed) => addProbeRoutes(routed, { health: probed.health, metrics }),
+    clock: new NodeClock(),
+    logger,
+  }).catch((cause: unknown) => {
+    if (!(cause instanceof NetworkError)) throw cause
+    throw new InputError(`${METRICS_SETTING}=${address}: ${listenFailureOf(cause)}`, { cause })
+  })
+  subscribe('http.server.response.finish', (message) => {
+    const { request, response } = message as { request: IncomingMessage; response: ServerResponse }
+    if (request.socket?.localPort !== server.listeners[0]!.port) responses.inc({ status: response.statusCode })
+  })
+  return server
+}

@@ -1,0 +1,28 @@
+import { once } from 'node:events'
+import { get, type IncomingMessage } from 'node:http'
+import { text } from 'node:stream/consumers'
+import { METRICS_SETTING } from './given-settings.ts'
+import { parseListenSetting, reachableAddressOf } from './listen-address.ts'
+import { InputError } from './user-errors.ts'
+
+const TIMEOUT_MS = 10_000
+
+/** Requests a health route of the server on this machine. Resolves to the body of a good response, and rejects otherwise. */
+export async function probe(metricsListen: string | undefined, check: 'live' | 'ready'): Promise<string> {
+  if (metricsListen === undefined) {
+    throw new InputError(`health needs ${METRICS_SETTING} or OTTLA_METRICS_LISTEN, with the value that the server has`)
+  }
+  const url = `http://${reachableAddressOf(parseListenSetting(METRICS_SETTING, metricsListen))}/health/${check}`
+  const { status, body } = await request(url).catch((cause: Error) => {
+    const reason = cause.name === 'AbortError' ? `no response within ${TIMEOUT_MS} ms` : cause.message
+    throw new InputError(`${url}: ${reason}`, { cause })
+  })
+  if (status !== 200) throw new InputError(`${url}: status ${status} ${body}`)
+  return body
+}
+
+async function request(url: string): Promise<{ status: number | undefined; body: string }> {
+  const sent = get(url, { agent: false, signal: AbortSignal.timeout(TIMEOUT_MS) })
+  const [response] = (await once(sent, 'response')) as [IncomingMessage]
+  return { status: response.statusCode, body: await text(response) }
+}

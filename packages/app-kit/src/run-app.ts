@@ -1,0 +1,77 @@
+import { maskUrlPasswords } from '@ottla/platform'
+import type { Environment } from './environment.ts'
+import { exitCode } from './exit-code.ts'
+import { type GivenSettings, METRICS_SETTING } from './given-settings.ts'
+import { translateJvmVariables } from './jvm-variables.ts'
+import { parseServerArguments, type ServerArguments } from './server-arguments.ts'
+import { version } from './version.ts'
+
+export interface App {
+  readonly command: string
+  readonly summary: string
+  /** The prefix of its environment variables. */
+  readonly prefix: string
+  /** Command lines for the help. */
+  readonly examples: readonly string[]
+  readSettings(given: ServerArguments, env: Environment): GivenSettings
+  run(given: GivenSettings, env: Environment): Promise<void>
+}
+
+/** The command line of every app. Everything except a start ends the process here, so that it leaves no code cache for a start. */
+export async function runApp(app: App, args: readonly string[]): Promise<void> {
+  if (args.includes('--help') || args.includes('-h')) return exitWith(process.stdout, formatHelp(app), exitCode.done)
+  if (args.includes('--version')) return exitWith(process.stdout, version, exitCode.done)
+  const isProbe = args[0] === 'health'
+  try {
+    if (isProbe) return await exitWith(process.stdout, await checkHealth(app, args.slice(1)), exitCode.done)
+    exitOnEarlySignal()
+    // Threads and the Kerberos library read the environment themselves.
+    Object.assign(process.env, translateJvmVariables(process.env, app.prefix))
+    await app.run(app.readSettings(parseServerArguments(app.command, args), process.env), process.env)
+  } catch (error) {
+    const { code, text } = (await import('./explain-error.ts')).explainError(error)
+    // Docker reserves the exit code 2 of a health check.
+    await exitWith(process.stderr, `${app.command}: ${maskUrlPasswords(text)}`, isProbe ? exitCode.failed : code)
+  }
+}
+
+/** As PID 1, a process would ignore a signal that arrives before the app has added its own listener. */
+function exitOnEarlySignal(): void {
+  for (const signal of ['SIGINT', 'SIGTERM'] as const) {
+    process.on(signal, () => process.listenerCount(signal) === 1 && process.exit(exitCode.done))
+  }
+}
+
+async function checkHealth(app: App, args: readonly string[]): Promise<string> {
+  const given = parseServerArguments(`${app.command} health`, args, { '--ready': '' })
+  const address = app.readSettings(given, process.env).entries.get(METRICS_SETTING)
+  const { probe } = await import('./probe.ts')
+  return probe(address, given.options.has('--ready') ? 'ready' : 'live')
+}
+
+function exitWith(stream: NodeJS.WriteStream, text: string, code: number): Promise<never> {
+  return new Promise(() => stream.write(`${text}\n`, () => process.exit(code)))
+}
+
+function formatHelp({ command, summary, prefix, examples }: App): string {
+  return `Usage: ${command} [FILE] [--override name=value]...
+       ${command} health [--ready] [FILE] [--override name=value]...
+
+${summary}
+
+Settings come from --override, then from ${prefix}* variables, then from the properties file FILE.
+In the name of a variable, _ stands for a dot, __ for an underscore, and ___ for a dash.
+
+metrics.listen=HOST:PORT (by default $OTTLA_METRICS_LISTEN) serves /health/live, /health/ready and /metrics.
+The health command requests one of the first two and exits with 0 or 1.
+SIGTERM and SIGINT stop the server cleanly.
+
+Options:
+  --override name=value  set a setting; can be repeated
+  --ready                check readiness instead of liveness
+  --version              print the version
+  -h, --help             print this help
+
+Examples:
+${examples.map((example) => `  ${example}`).join('\n')}`
+}

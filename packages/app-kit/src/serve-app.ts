@@ -1,0 +1,113 @@
+import { once } from 'node:events'
+import { isRetriableError } from '@ottla/client'
+import { ConnectionError } from '@ottla/client/connection'
+import { backoffAfter, type Logger } from '@ottla/platform'
+import { KafkaError } from '@ottla/protocol'
+import type { Environment } from './environment.ts'
+import { exitCode } from './exit-code.ts'
+import { type GivenSettings, METRICS_SETTING } from './given-settings.ts'
+import { reportJvmVariables } from './jvm-variables.ts'
+import { reachableAddressOf } from './listen-address.ts'
+import { createProcessLogger } from './log-level.ts'
+import { whenParentEnds } from './parent-watch.ts'
+import type { App } from './run-app.ts'
+import type { RunningServer } from './running-server.ts'
+import { reportSettingsFile } from './settings-file.ts'
+import { onStopSignal } from './signal-listener.ts'
+import { sleepUnlessStopped } from './stop-signal.ts'
+
+export interface StartContext {
+  /** The app may change this map. It does not contain `metrics.listen`. */
+  readonly settings: Map<string, string>
+  readonly env: Environment
+  readonly logger: Logger
+  /** Repeats `attempt` for as long as it fails because the cluster is not up. */
+  waitForKafka<T>(attempt: () => Promise<T>): Promise<T>
+}
+
+const BACKOFF = { backoffMs: 250, backoffMaxMs: 5_000 }
+
+/** Runs an HTTP app from its start to the end of the process, with probes and signals. */
+export async function serveApp(
+  { command, prefix }: Pick<App, 'command' | 'prefix'>,
+  given: GivenSettings,
+  start: (context: StartContext) => Promise<RunningServer>,
+): Promise<never> {
+  const logger = createProcessLogger()
+  const stop = stopOnSignals(logger)
+  const stopped = once(stop, 'abort').then(() => undefined)
+  reportJvmVariables(process.env, prefix, logger)
+  reportSettingsFile(given, logger)
+  let server: RunningServer | undefined
+  let startState = 'the server is starting'
+  const health = async () => {
+    const reasons = stop.aborted ? ['the server is stopping'] : server === undefined ? [startState] : []
+    return { isReady: reasons.length === 0, reasons }
+  }
+  const metrics = async () => (await server?.exposeMetrics?.()) ?? ''
+  const settings = new Map(given.entries)
+  const address = settings.get(METRICS_SETTING)
+  settings.delete(METRICS_SETTING)
+  const probes =
+    address && (await (await import('./probe-server.ts')).startProbeServer(address, { health, metrics }, logger))
+  const onWait = (error: Error) => {
+    startState = 'waiting for Kafka'
+    logger.warn({ reason: error.message }, 'waiting for Kafka')
+  }
+  const waitForKafka = <T>(attempt: () => Promise<T>) => retryUntilKafkaIsUp(attempt, stop, onWait)
+  // A server that is still starting has accepted no work, so a signal need not wait for it.
+  server = await Promise.race([stopped, start({ settings, env: process.env, logger, waitForKafka })])
+  if (server !== undefined) {
+    process.stdout.write(`${command} on ${server.url}\n`)
+    if (probes) process.stdout.write(`metrics on http://${reachableAddressOf(probes.listeners[0]!)}/metrics\n`)
+    try {
+      await Promise.race([stopped, ...(server.failed ? [server.failed.then((error) => Promise.reject(error))] : [])])
+    } finally {
+      await server.stop()
+    }
+  }
+  logger.info({}, 'stopped')
+  process.exit(exitCode.done)
+}
+
+function stopOnSignals(logger: Logger): AbortSignal {
+  const stop = new AbortController()
+  onStopSignal({
+    onStop(signal) {
+      logger.info({ signal }, 'stopping')
+      stop.abort()
+    },
+    // As PID 1, a process ignores the signals that it does not handle.
+    onForce(signal) {
+      logger.warn({ signal }, 'second stop signal; exiting at once')
+      process.exit(exitCode.failed)
+    },
+  })
+  whenParentEnds(() => stop.abort())
+  return stop.signal
+}
+
+export async function retryUntilKafkaIsUp<T>(
+  attempt: () => Promise<T>,
+  stop: AbortSignal,
+  onWait: (error: Error) => void,
+): Promise<T> {
+  for (let failureCount = 1; ; failureCount += 1) {
+    try {
+      return await attempt()
+    } catch (error) {
+      if (!isClusterDown(error)) throw error
+      onWait(error as Error)
+      await sleepUnlessStopped(backoffAfter(failureCount, BACKOFF), stop)
+      if (stop.aborted) throw error
+    }
+  }
+}
+
+/** Wrong settings and rejected logins do not count: waiting would only hide them. */
+function isClusterDown(error: unknown): boolean {
+  if (error instanceof ConnectionError && (error.kind === 'tls' || error.kind === 'login')) return false
+  // The other brokers have not registered yet.
+  if (error instanceof KafkaError && error.errorName === 'INVALID_REPLICATION_FACTOR') return true
+  return error instanceof Error && (isRetriableError(error) || isClusterDown(error.cause))
+}
