@@ -1,11 +1,11 @@
 // Create a topic, write to it, read it back. Start a broker first (`npm start` in the root), then:
 //   node examples/first-minute/first-minute.mjs [host:port]
-import { connect, keyAsString, valueAsString } from '@ottla/client'
+import { connect, keyAsString, succeeded, valueAsString } from '@ottla/client'
 
 const client = await connect({ bootstrapServers: process.argv[2] ?? '127.0.0.1:9092' })
 const topic = `first-minute-${Date.now()}`
 
-await client.admin.createTopic({ name: topic, partitions: 2 })
+succeeded(await client.admin.topics.create([{ name: topic, partitions: 2 }]))
 await client.produce(
   topic,
   ['ada', 'grace', 'ada', 'edsger'].map((key, number) => ({ key, value: JSON.stringify({ number }) })),

@@ -1,17 +1,22 @@
 // Three workers share one partition as a queue. Start a broker first (`npm start` in the root), then:
 //   node examples/queue/queue.mjs [host:port]
 import { setTimeout as delay } from 'node:timers/promises'
-import { connect, json, topic } from '@ottla/client'
+import { connect, json, succeeded, topic } from '@ottla/client'
 
 const client = await connect({ bootstrapServers: process.argv[2] ?? '127.0.0.1:9092' })
 const mails = topic(`mails-${Date.now()}`, { value: json() })
 const groupId = `${mails.name}-senders`
 
-await client.admin.createTopic({ name: mails.name, partitions: 1 })
+succeeded(await client.admin.topics.create([{ name: mails.name, partitions: 1 }]))
 // A new share group begins at the end of the topic unless it is told otherwise.
-await client.admin.alterConfigs({ type: 'group', name: groupId }, [
-  { name: 'share.auto.offset.reset', value: 'earliest', operation: 'set' },
-])
+succeeded(
+  await client.admin.configs.alter([
+    {
+      resource: { type: 'group', name: groupId },
+      changes: [{ name: 'share.auto.offset.reset', value: 'earliest', operation: 'set' }],
+    },
+  ]),
+)
 
 const addresses = ['sales@example.com', 'busy@example.com', 'not an address', 'help@example.com', 'jobs@example.com']
 await client.producer().send(

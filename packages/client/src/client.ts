@@ -82,7 +82,7 @@ const ownOptions = [
  * A client of one cluster: owns the connections and the metadata, and makes producers, consumers and the admin.
  *
  *     const client = await connect({ bootstrapServers: '127.0.0.1:9092' })
- *     await client.admin.createTopic({ name: 'orders', partitions: 3 })
+ *     succeeded(await client.admin.topics.create([{ name: 'orders', partitions: 3 }]))
  *     await client.produce('orders', [{ key: 'a', value: 'b' }])
  *     for await (const record of client.read({ topic: 'orders', partition: 0, from: 'earliest' })) ...
  *     await client.close()

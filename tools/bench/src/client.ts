@@ -1,5 +1,6 @@
 import { existsSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { succeeded } from '@ottla/client'
 import { cacheFolder, lastLines, runProgram, workspaceFolder } from '@ottla/rig'
 import { type Contestant, makeTopic, measured, withContestants } from './contest.ts'
 import { type CommonOptions, inTurn } from './options.ts'
@@ -72,7 +73,7 @@ export async function benchClient(options: ClientOptions, onRound: (round: Round
             onRound({ row: `${row.name}, ${contestant.name}`, broker: client, measures })
           }
         }
-        await contestant.client.admin.deleteTopics([topic])
+        succeeded(await contestant.client.admin.topics.delete([topic]))
       }
     }
   })

@@ -1,6 +1,6 @@
 import { statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { type Client, connect } from '@ottla/client'
+import { type Client, connect, succeeded } from '@ottla/client'
 import {
   BrokerProcess,
   ConnectProcess,
@@ -69,7 +69,7 @@ async function runPart(
     onRound({ row, broker: program.name, measures: { ...measures, residentMb } })
   }
   try {
-    await client.admin.createTopic({ name: 'lines', partitions: 1 })
+    succeeded(await client.admin.topics.create([{ name: 'lines', partitions: 1 }]))
     await part({ client, folder, lines, addWorker, report })
   } finally {
     await Promise.all(workers.map((worker) => worker.end('SIGKILL')))
@@ -91,7 +91,10 @@ async function moveLines({ client, folder, lines, addWorker, report }: Stage): P
     await report(row, worker, { linesPerSecond: ((lines - first) * 1000) / (performance.now() - sinceMs) })
   }
   await worker.put('in', { 'connector.class': 'FileStreamSource', file: input, topic: 'lines' })
-  await measure('FileStream source', async () => (await client.admin.offsets('lines', 0)).latest)
+  await measure(
+    'FileStream source',
+    async () => (await client.admin.partitions.bounds({ topic: 'lines', partition: 0 })).latest,
+  )
   await worker.put('out', { 'connector.class': 'FileStreamSink', file: output, topics: 'lines' })
   await measure('FileStream sink', async () => statSync(output).size / LINE.length)
 }

@@ -3,7 +3,7 @@ import { randomUUID } from 'node:crypto'
 import { once } from 'node:events'
 import { freemem } from 'node:os'
 import { setTimeout as delay } from 'node:timers/promises'
-import { type Client, connect } from '@ottla/client'
+import { type Client, connect, succeeded } from '@ottla/client'
 import { letGo } from '@ottla/platform'
 import { BrokerProcess, type BrokerTarget, cpuSecondsOf, memoryOf } from '@ottla/rig'
 import { brokersOf, type CommonOptions, parentFolderOf, programsOf, settingsOf } from './options.ts'
@@ -45,9 +45,11 @@ export async function withContestants(
 
 export async function makeTopic({ client }: Contestant, partitions: number): Promise<string> {
   const name = `bench-${randomUUID()}`
-  await client.admin.createTopic({ name, partitions, configs: { 'file.delete.delay.ms': '0' } })
+  succeeded(await client.admin.topics.create([{ name, partitions, configs: { 'file.delete.delay.ms': '0' } }]))
   // A partition is made before it is led. The client asks again while it is not; the generator would not.
-  await Promise.all(Array.from({ length: partitions }, (_, partition) => client.admin.offsets(name, partition)))
+  await Promise.all(
+    Array.from({ length: partitions }, (_, partition) => client.admin.partitions.bounds({ topic: name, partition })),
+  )
   return name
 }
 
@@ -67,7 +69,7 @@ export async function measured<T>({ pid }: Contestant, work: () => Promise<T>): 
 
 /** Deletes a topic, and waits until the broker is idle again, so that no later round pays for removing its files. */
 export async function removeTopic({ client, pid }: Contestant, topic: string): Promise<void> {
-  await client.admin.deleteTopics([topic])
+  succeeded(await client.admin.topics.delete([topic]))
   for (let look = 0; pid !== undefined && look < IDLE_LOOKS_MAX; look++) {
     const before = await cpuSecondsOf(pid)
     await delay(IDLE_LOOK_MS)

@@ -1,4 +1,4 @@
-import { type Client, connect } from '@ottla/client'
+import { type Client, connect, succeeded } from '@ottla/client'
 import { type DatabaseServer, findPostgres, startPostgres } from '@ottla/connect-databases/testing'
 import { BrokerProcess, ConnectProcess, cpuSecondsOf, ottla, ottlaConnect, ToolError } from '@ottla/rig'
 import pg from 'pg'
@@ -104,7 +104,7 @@ async function withStage(rows: number, work: (stage: Stage) => Promise<void>): P
 }
 
 async function fillTopic({ client, rows }: Stage): Promise<void> {
-  await client.admin.createTopic({ name: 'orders', partitions: 1 })
+  succeeded(await client.admin.topics.create([{ name: 'orders', partitions: 1 }]))
   const producer = client.producer()
   for (let from = 1; from <= rows; from += 10_000) {
     const orders = Array.from({ length: Math.min(10_000, rows - from + 1) }, (_, index) => orderOf(from + index))
@@ -216,8 +216,8 @@ async function measure(
 }
 
 async function recordCount({ client }: Stage, topic: string): Promise<() => Promise<number>> {
-  await client.admin.createTopic({ name: topic, partitions: 1 })
-  return async () => (await client.admin.offsets(topic, 0)).latest
+  succeeded(await client.admin.topics.create([{ name: topic, partitions: 1 }]))
+  return async () => (await client.admin.partitions.bounds({ topic, partition: 0 })).latest
 }
 
 async function renewTable(driver: pg.Client): Promise<void> {

@@ -1,5 +1,6 @@
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
+import { succeeded } from '@ottla/client'
 import { lastLines, runProgram, workspaceFolder } from '@ottla/rig'
 import { type Contestant, makeTopic, measured, settleDisk, type Use } from './contest.ts'
 import { inTurn, type ThroughputOptions } from './options.ts'
@@ -34,7 +35,7 @@ export async function benchLibrdkafka(
       onRound({ row: `${direction}: ${workload.name}, librdkafka`, broker: contestant.name, measures })
     }
   }
-  for (const [{ client }, topic] of topics) await client.admin.deleteTopics([topic])
+  for (const [{ client }, topic] of topics) succeeded(await client.admin.topics.delete([topic]))
 }
 
 /** Seconds, or why there is no librdkafka. */

@@ -32,7 +32,7 @@ export async function benchMirror(options: MirrorOptions, onRound: (round: Round
     throw new ToolError('mirror starts its own brokers, and its only peer is kafka')
   const programs = [ottlaMirror(), ...(options.peer === undefined ? [] : [await kafkaMirror(options.kafkaVersion)])]
   await withBroker(async (source, client) => {
-    await client.admin.createTopic({ name: 'backlog', partitions: PARTITIONS })
+    succeeded(await client.admin.topics.create([{ name: 'backlog', partitions: PARTITIONS }]))
     let count = 0
     for (; count < options.records; count += BATCH.length)
       await client.produce(
@@ -53,7 +53,7 @@ export async function benchMirror(options: MirrorOptions, onRound: (round: Round
 /** Timed from the first record that arrives. */
 function copy(program: ConnectProgram, source: BrokerProcess, count: number): Promise<Measures> {
   return withBroker(async (target, { admin }) => {
-    await admin.createTopic({ name: 'a.backlog', partitions: PARTITIONS })
+    succeeded(await admin.topics.create([{ name: 'a.backlog', partitions: PARTITIONS }]))
     const ends = Array.from({ length: PARTITIONS }, (_, partition) => ({
       topic: 'a.backlog',
       partition,

@@ -138,7 +138,7 @@ async function authorize(open: Contestant, guarded: Contestant, options: Securit
         }
         const { use } = await measured(contestant, () => runProduceLoad(contestant.target, load))
         seconds.set(contestant, use.cpuSeconds!)
-        await contestant.client.admin.deleteTopics([topic])
+        succeeded(await contestant.client.admin.topics.delete([topic]))
       }
       const cpuRatio = seconds.get(guarded)! / seconds.get(open)!
       if (round > 0) tell(`produce with ACLs, batches of ${batchBytes / 1000} KB`, { cpuRatio })

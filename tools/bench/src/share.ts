@@ -1,5 +1,5 @@
 import { randomUUID } from 'node:crypto'
-import { type Client, connect, type ShareBatch } from '@ottla/client'
+import { type Client, connect, type ShareBatch, succeeded } from '@ottla/client'
 import { ToolError } from '@ottla/rig'
 import { type Contestant, makeTopic, measured, withContestants } from './contest.ts'
 import { type CommonOptions, inTurn, settingsOf } from './options.ts'
@@ -62,7 +62,7 @@ export async function benchShare(options: ShareOptions, onRound: (round: Round) 
           if (round >= 0) onRound({ row: row.name, broker: one.name, measures })
         }
       }
-      for (const [{ client }, topic] of topics) await client.admin.deleteTopics([topic])
+      for (const [{ client }, topic] of topics) succeeded(await client.admin.topics.delete([topic]))
     }
   }
   if (rows.some(({ name }) => isWanted(name)))
@@ -94,9 +94,13 @@ async function backlog(contestant: Contestant, partitions: number, count: number
 async function newGroup({ admin }: Client, settings: Readonly<Record<string, string>> = {}): Promise<string> {
   const name = `bench-${randomUUID()}`
   const all = Object.entries({ 'share.auto.offset.reset': 'earliest', ...settings })
-  await admin.alterConfigs(
-    { type: 'group', name },
-    all.map(([setting, value]) => ({ name: setting, value, operation: 'set' })),
+  succeeded(
+    await admin.configs.alter([
+      {
+        resource: { type: 'group', name },
+        changes: all.map(([setting, value]) => ({ name: setting, value, operation: 'set' })),
+      },
+    ]),
   )
   return name
 }

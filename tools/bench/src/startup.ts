@@ -1,4 +1,4 @@
-import { connect } from '@ottla/client'
+import { connect, succeeded } from '@ottla/client'
 import { BrokerProcess, type BrokerProgram } from '@ottla/rig'
 import { firstByteOf } from './first-byte.ts'
 import { brokersOf, type CommonOptions, inTurn, parentFolderOf, programsOf, settingsOf } from './options.ts'
@@ -30,7 +30,7 @@ async function startThrice(program: BrokerProgram, options: StartupOptions, onRo
     report('again')
     const client = await connect({ bootstrapServers: broker.bootstrap })
     for (let topic = 0; topic < options.topics; topic++) {
-      await client.admin.createTopic({ name: `startup-${topic}`, partitions: options.partitions })
+      succeeded(await client.admin.topics.create([{ name: `startup-${topic}`, partitions: options.partitions }]))
     }
     await client.close()
     await broker.kill()

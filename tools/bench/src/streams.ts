@@ -1,6 +1,6 @@
 import { mkdtempSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
-import { type Client, connect } from '@ottla/client'
+import { type Client, connect, succeeded } from '@ottla/client'
 import {
   AppProcess,
   BrokerProcess,
@@ -106,7 +106,7 @@ async function writeInput(client: Client, { records, keys }: StreamsOptions): Pr
   const producer = client.producer()
   let timeMs = Date.now() - (HOT_KEY_COUNT + records + keys) / RECORDS_PER_MS - 1000
   const fill = async (name: string, count: number, keyCount: number) => {
-    await client.admin.createTopic({ name, partitions: PARTITION_COUNT })
+    succeeded(await client.admin.topics.create([{ name, partitions: PARTITION_COUNT }]))
     for (let first = 0; first < count; first += RECORDS_PER_SEND) {
       const recordOf = (index: number) => ({
         // A prime step visits the keys out of order.
@@ -134,17 +134,17 @@ async function runRow(row: Row, library: Library, stage: Stage, onRound: (round:
   const applicationId = `bench-${applicationCount++}`
   const run = async (name: string) =>
     onRound({ row: name, broker: library.name, measures: await measure(row, library, applicationId, stage) })
-  await client.admin.createTopic({ name: `${applicationId}-out`, partitions: PARTITION_COUNT })
+  succeeded(await client.admin.topics.create([{ name: `${applicationId}-out`, partitions: PARTITION_COUNT }]))
   if (row.work === 'table') {
     await run('new keys on disk')
     await run('restore')
   } else {
     await run(row.name)
-    const { latest } = await client.admin.offsets(`${applicationId}-out`, 0)
+    const { latest } = await client.admin.partitions.bounds({ topic: `${applicationId}-out`, partition: 0 })
     if (latest === 0) throw new Error(`${library.name} wrote no results in the row ${row.name}`)
   }
-  const topics = (await client.admin.listTopics()).filter(({ name }) => name.startsWith(`${applicationId}-`))
-  await client.admin.deleteTopics(topics.map(({ name }) => name))
+  const topics = (await client.admin.topics.list()).filter(({ name }) => name.startsWith(`${applicationId}-`))
+  succeeded(await client.admin.topics.delete(topics.map(({ name }) => name)))
 }
 
 /** Each run starts with an empty state directory, so a second run of an application restores its store. */

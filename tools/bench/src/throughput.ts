@@ -140,7 +140,7 @@ export async function drain(
   workload: Workload,
 ): Promise<LoadResult> {
   const partitions = Array.from({ length: options.partitions }, (_, partition) => partition)
-  const ends = await Promise.all(partitions.map((partition) => client.admin.offsets(topic, partition)))
+  const ends = await Promise.all(partitions.map((partition) => client.admin.partitions.bounds({ topic, partition })))
   return runConsumeLoad(target, {
     topic,
     partitions: options.partitions,

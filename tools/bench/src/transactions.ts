@@ -1,4 +1,5 @@
 import { randomUUID } from 'node:crypto'
+import { succeeded } from '@ottla/client'
 import { decodeResponse } from '@ottla/protocol'
 import {
   addPartitionsToTxnApi,
@@ -141,7 +142,7 @@ async function smallTransactions(contestant: Contestant, { producers, transactio
     return { perSecond: transactions / ((performance.now() - startedAt) / 1000), ...latencies.summary() }
   } finally {
     for (const lane of opened) lane.close()
-    await contestant.client.admin.deleteTopics([topic])
+    succeeded(await contestant.client.admin.topics.delete([topic]))
   }
 }
 
@@ -207,7 +208,7 @@ async function stream(
     return bytes / 1e6 / ((performance.now() - startedAt) / 1000)
   } finally {
     for (const lane of opened) lane.close()
-    await contestant.client.admin.deleteTopics([topic])
+    succeeded(await contestant.client.admin.topics.delete([topic]))
   }
 }
 

@@ -7,6 +7,7 @@ import {
   ClientError as OwnError,
   type Producer,
   type RecordToSend,
+  succeeded,
 } from '@ottla/client'
 import { KafkaError } from '@ottla/protocol'
 import { deleteRecordsApi, listOffsetsApi } from '@ottla/protocol/messages'
@@ -60,8 +61,8 @@ export class OwnClient implements ForeignClient {
 
   cluster(): Promise<ClusterView> {
     return this.#run(async ({ admin }) => {
-      const { brokers } = await admin.describeCluster()
-      const topics = await admin.listTopics()
+      const { brokers } = await admin.cluster.describe()
+      const topics = await admin.topics.list()
       return {
         brokers: brokers.map(({ host, port }) => `${host}:${port}`),
         topics: Object.fromEntries(topics.map(({ name, partitions }) => [name, partitions.length])),
@@ -72,28 +73,30 @@ export class OwnClient implements ForeignClient {
   createTopics(topics: readonly NewTopic[]): Promise<void> {
     return this.#run(async ({ admin }) => {
       for (const { replicas = 1, ...topic } of topics)
-        await admin.createTopic({ ...topic, replicationFactor: replicas })
+        succeeded(await admin.topics.create([{ ...topic, replicationFactor: replicas }]))
     })
   }
 
-  deleteTopics(names: readonly string[]): Promise<void> {
-    return this.#run(({ admin }) => admin.deleteTopics(names))
+  async deleteTopics(names: readonly string[]): Promise<void> {
+    await this.#run(({ admin }) => admin.topics.delete(names).then(succeeded))
   }
 
-  createPartitions(topic: string, count: number): Promise<void> {
-    return this.#run(({ admin }) => admin.createPartitions(topic, count))
+  async createPartitions(topic: string, count: number): Promise<void> {
+    await this.#run(({ admin }) => admin.topics.createPartitions([{ topic, count }]).then(succeeded))
   }
 
   describeConfigs(topic: string): Promise<Record<string, string | null>> {
     return this.#run(async ({ admin }) => {
-      const entries = await admin.describeConfigs({ type: 'topic', name: topic })
-      return Object.fromEntries(entries.map(({ name, value }) => [name, value]))
+      const [described] = succeeded(await admin.configs.describe([{ type: 'topic', name: topic }]))
+      return Object.fromEntries(described!.settings.map(({ name, value }) => [name, value]))
     })
   }
 
-  alterConfigs(topic: string, configs: Record<string, string>): Promise<void> {
+  async alterConfigs(topic: string, configs: Record<string, string>): Promise<void> {
     const changes = Object.entries(configs).map(([name, value]) => ({ name, operation: 'set' as const, value }))
-    return this.#run(({ admin }) => admin.alterConfigs({ type: 'topic', name: topic }, changes))
+    await this.#run(({ admin }) =>
+      admin.configs.alter([{ resource: { type: 'topic', name: topic }, changes }]).then(succeeded),
+    )
   }
 
   deleteRecords({ topic, partition }: Place, offset: number): Promise<void> {
@@ -144,7 +147,7 @@ export class OwnClient implements ForeignClient {
   }
 
   offsets({ topic, partition }: Place): Promise<{ earliest: number; latest: number }> {
-    return this.#run(({ admin }) => admin.offsets(topic, partition))
+    return this.#run(({ admin }) => admin.partitions.bounds({ topic, partition }))
   }
 
   offsetForTime({ topic, partition }: Place, timestamp: number): Promise<number | null> {

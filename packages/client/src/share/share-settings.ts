@@ -51,7 +51,7 @@ export function shareConfigOf(options: object, others: readonly string[]): Share
   for (const [name, ofGroup] of Object.entries(groupSettings)) {
     const option = given.find((one) => [name, ofGroup].map(camelCase).includes(camelCase(one)))
     if (option === undefined) continue
-    const advice = `set ${ofGroup} on the group, with admin.alterConfigs or \`ottla configs\``
+    const advice = `set ${ofGroup} on the group, with admin.configs.alter or \`ottla configs\``
     throw new ClientError('invalid-config', `${option} is not a share consumer setting: ${advice}`)
   }
   const config = parseSettings(shareConsumerSettings, options, {

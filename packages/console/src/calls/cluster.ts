@@ -152,10 +152,18 @@ export const clusterChanges = {
   /** A `null` value goes back to the default. */
   'change-setting': call(
     { ...resource, setting: name, value: z.string().nullable() },
-    ({ client }, { type, name, setting, value }) =>
-      client.admin.alterConfigs({ type, name }, [
-        value === null ? { name: setting, operation: 'delete' } : { name: setting, operation: 'set', value },
-      ]),
+    async ({ client }, { type, name, setting, value }) => {
+      succeeded(
+        await client.admin.configs.alter([
+          {
+            resource: { type, name },
+            changes: [
+              value === null ? { name: setting, operation: 'delete' } : { name: setting, operation: 'set', value },
+            ],
+          },
+        ]),
+      )
+    },
     (input) => (isSecretName(input.setting) ? { ...input, value: '(hidden)' } : input),
   ),
 

@@ -25,7 +25,7 @@ export async function recordAt(
   const selection = await Selection.open(query, context, ended)
   // Fails at once for a topic that is not there, where the next call would retry.
   await client.topic(topic, { allowAutoTopicCreation: false })
-  const { earliest, latest } = await client.admin.offsets(topic, partition)
+  const { earliest, latest } = await client.admin.partitions.bounds({ topic, partition })
   const range = { partition, start: Math.max(offset, earliest), end: Math.min(offset + 1, latest) }
   for await (const records of readRange(client, query, range, ended)) {
     return { record: (await selection.select(records))[0]!, selection }

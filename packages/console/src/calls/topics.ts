@@ -58,15 +58,19 @@ export const topicChanges = {
     { name, partitions: count.optional(), replicas: count.max(100).optional(), settings: z.record(name, z.string()) },
     async ({ client }, { name, partitions, replicas, settings }) => {
       const sizes = { ...(partitions && { partitions }), ...(replicas && { replicationFactor: replicas }) }
-      await client.admin.createTopic({ name, ...sizes, configs: settings })
+      succeeded(await client.admin.topics.create([{ name, ...sizes, configs: settings }]))
       // Brokers learn of it a moment after the controller has answered.
       await client.retrying(() => client.topic(name, { fresh: true, allowAutoTopicCreation: false }))
     },
   ),
 
-  'delete-topic': call({ name }, ({ client }, { name }) => client.admin.deleteTopics([name])),
+  'delete-topic': call({ name }, async ({ client }, { name }) => {
+    succeeded(await client.admin.topics.delete([name]))
+  }),
 
-  'add-partitions': call({ name, count }, ({ client }, { name, count }) => client.admin.createPartitions(name, count)),
+  'add-partitions': call({ name, count }, async ({ client }, { name, count }) => {
+    succeeded(await client.admin.topics.createPartitions([{ topic: name, count }]))
+  }),
 
   'empty-topic': call({ name }, async ({ client }, { name: topic }) => {
     // The last sample may lack partitions that were added since.

@@ -54,7 +54,7 @@ export async function* readRange(
       return signal.throwIfAborted()
     } catch (error) {
       if (!(error instanceof KafkaError && error.errorName === 'OFFSET_OUT_OF_RANGE')) throw error
-      const earliest = await client.admin.offsetAt(topic, partition, 'earliest')
+      const earliest = await client.admin.partitions.offsetAt({ topic, partition }, 'earliest')
       if (earliest <= from) throw error
       from = earliest
     }

@@ -60,7 +60,7 @@ export const partitionRoutes = [
     result: offsetsShape,
     async handle(call) {
       const { topic, partition } = await namedPartition(call)
-      const { earliest, latest } = await call.client.admin.offsets(topic, partition)
+      const { earliest, latest } = await call.client.admin.partitions.bounds({ topic, partition })
       return {
         ...Place.ofCluster(call).partition(topic, partition).part('offset').head('KafkaPartitionWithOffsets'),
         topic_name: topic,

@@ -124,7 +124,9 @@ export const topicRoutes = [
     method: 'DELETE',
     path: TOPIC,
     summary: 'Delete a topic',
-    handle: ({ client, params }) => client.admin.deleteTopics([params.topic_name!]),
+    handle: async ({ client, params }) => {
+      succeeded(await client.admin.topics.delete([params.topic_name!]))
+    },
   }),
 ]
 

@@ -67,7 +67,7 @@ export async function resetApplication(client: Client, options: ApplicationReset
     const advice = group.type === 'Streams' ? 'wait for their sessions to end' : 'use force if they have crashed'
     throw new StreamsError('state', `${applicationId} is still running: stop all its instances, and ${advice}`)
   }
-  const partitionsOf = new Map((await client.admin.listTopics()).map(({ name, partitions }) => [name, partitions]))
+  const partitionsOf = new Map((await client.admin.topics.list()).map(({ name, partitions }) => [name, partitions]))
   const missing = options.inputTopics?.find((name) => !partitionsOf.has(name))
   if (missing !== undefined) throw new StreamsError('config', `the input topic ${missing} does not exist`)
   const existing = [...partitionsOf.keys()].sort()
@@ -132,6 +132,10 @@ async function inferTopics(
 }
 
 async function findOffset({ admin }: Client, { topic, partition }: TopicPartition, to: 'earliest' | 'latest' | Date) {
-  const offset = await admin.offsetAt(topic, partition, to instanceof Date ? to.getTime() : to)
-  return { topic, partition, offset: offset >= 0 ? offset : await admin.offsetAt(topic, partition, 'latest') }
+  const offset = await admin.partitions.offsetAt({ topic, partition }, to instanceof Date ? to.getTime() : to)
+  return {
+    topic,
+    partition,
+    offset: offset >= 0 ? offset : await admin.partitions.offsetAt({ topic, partition }, 'latest'),
+  }
 }

@@ -6,7 +6,7 @@ import type { TaskPlan, TopicToMake } from './topic-plan.ts'
 
 /** Plans the tasks from fresh metadata, and creates the internal topics that they need. A streams group creates them itself. */
 export async function prepareTopics({ client, planner, settings }: Instance): Promise<readonly TaskPlan[]> {
-  const topics = await client.admin.listTopics()
+  const topics = await client.admin.topics.list()
   const existing = new Map(topics.map(({ name, partitions }) => [name, partitions.length]))
   const { tasks, topicsToMake } = planner.plan(existing)
   if (settings.groupProtocol === 'streams') return tasks

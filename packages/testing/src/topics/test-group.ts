@@ -130,7 +130,7 @@ async function sharePositions({ admin }: Client, groupId: string): Promise<Posit
 }
 
 async function lagOf(client: Client, place: TopicPartition, committed = 0): Promise<number> {
-  const { earliest } = await client.admin.offsets(place.topic, place.partition)
+  const { earliest } = await client.admin.partitions.bounds({ topic: place.topic, partition: place.partition })
   const from = Math.max(earliest, committed)
   let lag = 0
   for await (const batch of client.read({ ...place, from, until: 'end', isolation: 'read-committed' }).batches()) {

@@ -132,7 +132,7 @@ async function fill({ cluster, client, batches }: Stage, parts: readonly Part[],
   for (const { name, assignment } of topics) {
     await untilKnown(cluster, name, assignment.length)
     // A partition is made before it is led. The client asks again while it is not; the generator would not.
-    await Promise.all(assignment.map((_, partition) => client.admin.offsets(name, partition)))
+    await Promise.all(assignment.map((_, partition) => client.admin.partitions.bounds({ topic: name, partition })))
   }
   await settleDisk()
   const startedAt = performance.now()
@@ -144,7 +144,7 @@ async function fill({ cluster, client, batches }: Stage, parts: readonly Part[],
     }),
   )
   const seconds = (performance.now() - startedAt) / 1000
-  await client.admin.deleteTopics(topics.map(({ name }) => name))
+  succeeded(await client.admin.topics.delete(topics.map(({ name }) => name)))
   const bytes = results.reduce((sum, { valueBytes }) => sum + valueBytes, 0)
   const latencies = new Latencies()
   for (const result of results) latencies.addAll(result.latencies)
@@ -225,7 +225,7 @@ async function topicOn({ client, cluster, topics }: Stage, count: number, ids: r
 async function removeTopics({ client, topics }: Stage): Promise<void> {
   const names = [...topics.values()]
   topics.clear()
-  if (names.length > 0) await client.admin.deleteTopics(names)
+  if (names.length > 0) succeeded(await client.admin.topics.delete(names))
 }
 
 const METADATA_VERSION = 9

@@ -1,5 +1,5 @@
 import { randomUUID } from 'node:crypto'
-import { type Client, connect } from '@ottla/client'
+import { type Client, connect, succeeded } from '@ottla/client'
 import { incrementalAlterConfigsApi, metadataApi } from '@ottla/protocol/messages'
 import { memoryOf, ToolError } from '@ottla/rig'
 import { Lane } from '../lane.ts'
@@ -102,7 +102,7 @@ async function createAtOnce(cluster: BenchCluster, { topics }: QuorumOptions): P
     const tookMs = performance.now() - startedAt
     const failed = outcomes.find(({ error }) => error !== undefined)
     if (failed !== undefined) throw failed.error
-    await client.admin.deleteTopics(named.map(({ name }) => name))
+    succeeded(await client.admin.topics.delete(named.map(({ name }) => name)))
     return { tookMs }
   })
 }
@@ -114,11 +114,11 @@ async function createOneByOne(cluster: BenchCluster, { topics }: QuorumOptions):
     const startedAt = performance.now()
     for (const name of names) {
       const askedAt = performance.now()
-      await client.admin.createTopic({ name, partitions: 1, replicationFactor: 1 })
+      succeeded(await client.admin.topics.create([{ name, partitions: 1, replicationFactor: 1 }]))
       latencies.add(performance.now() - askedAt)
     }
     const tookMs = performance.now() - startedAt
-    await client.admin.deleteTopics(names)
+    succeeded(await client.admin.topics.delete(names))
     return { tookMs, ...latencies.summary() }
   })
 }
@@ -132,7 +132,7 @@ const SET = 0
 async function alter(cluster: BenchCluster, { changes }: QuorumOptions): Promise<Measures> {
   return withClient(cluster, async (client) => {
     const name = randomUUID()
-    await client.admin.createTopic({ name, partitions: 1, replicationFactor: 1 })
+    succeeded(await client.admin.topics.create([{ name, partitions: 1, replicationFactor: 1 }]))
     const lanes = await Promise.all(Array.from({ length: ALTER_LANES }, () => Lane.open(cluster.brokers[0]!)))
     const latencies = new Latencies()
     let count = 0
@@ -152,7 +152,7 @@ async function alter(cluster: BenchCluster, { changes }: QuorumOptions): Promise
     await Promise.all(lanes.map(run))
     const seconds = (performance.now() - startedAt) / 1000
     for (const lane of lanes) lane.close()
-    await client.admin.deleteTopics([name])
+    succeeded(await client.admin.topics.delete([name]))
     return { perSecond: changes / seconds, ...latencies.summary() }
   })
 }
@@ -169,7 +169,7 @@ async function learn(cluster: BenchCluster): Promise<Measures> {
   try {
     for (let index = 0; index < LEARN_COUNT; index += 1) {
       const name = randomUUID()
-      await client.admin.createTopic({ name, partitions: 1, replicationFactor: 1 })
+      succeeded(await client.admin.topics.create([{ name, partitions: 1, replicationFactor: 1 }]))
       const answeredAt = performance.now()
       for (;;) {
         const asked = { topics: [{ name }], allowAutoTopicCreation: false }

@@ -133,7 +133,7 @@ export class BrokerCluster {
 
   async partitions(): Promise<DescribedPartition[]> {
     const { admin } = await this.client()
-    const names = (await admin.listTopics()).map(({ name }) => name)
+    const names = (await admin.topics.list()).map(({ name }) => name)
     const described = await admin.topics.describe([...names])
     return described.flatMap((topic) => {
       if (topic.error !== undefined) throw topic.error

@@ -20,7 +20,7 @@ async function takeOver({ cluster, step }: ClusterStage, oldId: number, make: Ma
     await cluster.add(newId, make)
     const { admin } = await cluster.client()
     await until(`broker ${newId} is in the cluster`, async () => {
-      const { brokers } = await admin.describeCluster()
+      const { brokers } = await admin.cluster.describe()
       return brokers.some(({ id }) => id === newId) ? [] : [`there are ${brokers.map(({ id }) => id)}`]
     })
     const moves = (await cluster.partitions())

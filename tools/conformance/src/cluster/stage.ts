@@ -44,7 +44,7 @@ async function problemsOf(cluster: BrokerCluster, workers: readonly Worker[]): P
   const client = await cluster.client()
   const ends = await Promise.all(
     Array.from({ length: PARTITIONS }, async (_, partition) => {
-      return (await client.admin.offsets(topics.plain, partition)).latest
+      return (await client.admin.partitions.bounds({ topic: topics.plain, partition })).latest
     }),
   )
   await Promise.all(workers.map((worker) => worker.readTo(ends)))

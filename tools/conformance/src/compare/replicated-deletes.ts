@@ -1,5 +1,5 @@
 import { setTimeout as delay } from 'node:timers/promises'
-import { type Client, connect } from '@ottla/client'
+import { type Client, connect, succeeded } from '@ottla/client'
 import { errorNameOf } from '@ottla/protocol'
 import { deleteRecordsApi } from '@ottla/protocol/messages'
 import { BrokerProcess, type BrokerProgram, type ClusterNodeOptions, freePorts, kafkaNode, ottlaNode } from '@ottla/rig'
@@ -40,8 +40,8 @@ async function answersOf(programOf: ProgramOf): Promise<Map<string, string>> {
   try {
     follower = await BrokerProcess.launch(await programOf({ ...cluster, id: FOLLOWER, role: 'broker' }), options)
     client = await connect({ bootstrapServers: leader.bootstrap, retryTimeoutMs: PATIENT_MS })
-    while ((await client.admin.describeCluster()).brokers.length < 2) await delay(100)
-    await client.admin.createTopic({ name: TOPIC, assignment: [[LEADER, FOLLOWER]] })
+    while ((await client.admin.cluster.describe()).brokers.length < 2) await delay(100)
+    succeeded(await client.admin.topics.create([{ name: TOPIC, assignment: [[LEADER, FOLLOWER]] }]))
     return await ask(client, follower)
   } finally {
     await client?.close()
@@ -56,7 +56,7 @@ async function ask(client: Client, follower: BrokerProcess): Promise<Map<string,
     const request = { topics: [{ name: TOPIC, partitions: [{ partitionIndex: 0, offset }] }], timeoutMs }
     const answer = await connection.send(deleteRecordsApi, request, { timeoutMs: 2 * PATIENT_MS })
     const { errorCode, lowWatermark } = answer.topics[0]!.partitions[0]!
-    const { earliest } = await client.admin.offsets(TOPIC, 0)
+    const { earliest } = await client.admin.partitions.bounds({ topic: TOPIC, partition: 0 })
     answers.set(name, `${errorNameOf(errorCode)}, low watermark ${lowWatermark}, the log starts at ${earliest}`)
   }
   const hundred = Array.from({ length: 100 }, (_, index) => ({ value: `${index}` }))

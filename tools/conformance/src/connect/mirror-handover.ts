@@ -1,5 +1,5 @@
 import { deepStrictEqual } from 'node:assert'
-import { type Client, connect } from '@ottla/client'
+import { type Client, connect, succeeded } from '@ottla/client'
 import { BrokerProcess, kafkaMirror, MirrorProcess, ottla, ottlaMirror } from '@ottla/rig'
 import { LIGHT_JVM } from './mixed-group.ts'
 
@@ -23,7 +23,7 @@ export async function runMirrorHandover(kafkaVersion: string, say: (line: string
     connect({ bootstrapServers: brokers[1].bootstrap }),
   ])
   try {
-    await a.admin.createTopic({ name: 'orders', partitions: 1 })
+    succeeded(await a.admin.topics.create([{ name: 'orders', partitions: 1 }]))
     await a.produce('orders', Array(FIRST_OFFSET).fill({ value: 'deleted' }))
     await a.admin.topics.deleteRecords([{ topic: 'orders', partition: 0, offset: FIRST_OFFSET }])
     for (const [turn, program] of programs.entries()) {

@@ -1,6 +1,6 @@
 /** Lives each recorded connector's life again on a simulated clock, and compares its calls, its states and its dead letters. */
 import { SimulatedBroker } from '@ottla/broker/testing'
-import { type Client, connect } from '@ottla/client'
+import { type Client, connect, succeeded } from '@ottla/client'
 import type { Properties } from '@ottla/connect'
 import { type ConnectorStatus, type Herder, startWorker } from '@ottla/connect/worker'
 import { World } from '@ottla/platform/simulated'
@@ -114,14 +114,14 @@ function stepsOf(
     'restart of task 0': () => herder.restart(name, 0),
     'restart with tasks': () => herder.restartAll(name, { includeTasks: true, onlyFailed: false }),
     'DELETE offsets': () => herder.alterOffsets(name),
-    'another topic appears': () => client.admin.createTopic({ name: 'more-b', partitions: 2 }),
+    'another topic appears': () => client.admin.topics.create([{ name: 'more-b', partitions: 2 }]).then(succeeded),
     delete: () => herder.deleteConnector(name),
   }
 }
 
 async function fillTopics(client: Client): Promise<void> {
   for (const name of ['life-in', 'more-a']) {
-    await client.admin.createTopic({ name, partitions: 2 })
+    succeeded(await client.admin.topics.create([{ name, partitions: 2 }]))
     await client.produce(
       name,
       ['1', '2', '3'].map((value) => ({ value, partition: 0 })),

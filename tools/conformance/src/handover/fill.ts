@@ -1,5 +1,5 @@
 import { setTimeout as delay } from 'node:timers/promises'
-import type { Client, RecordToProduce } from '@ottla/client'
+import { type Client, type RecordToProduce, succeeded } from '@ottla/client'
 import { KafkaError } from '@ottla/protocol'
 import { compressionById } from '@ottla/protocol/compression'
 import { deleteRecordsApi, initProducerIdApi, produceApi } from '@ottla/protocol/messages'
@@ -31,7 +31,7 @@ const topics: readonly { name: string; partitions?: number; configs?: Record<str
 /** Everything that a folder can hold and a client can see. */
 export async function fill(client: Client): Promise<void> {
   for (const { name, partitions = 1, configs } of topics) {
-    await client.admin.createTopic({ name, partitions, ...(configs === undefined ? {} : { configs }) })
+    succeeded(await client.admin.topics.create([{ name, partitions, ...(configs === undefined ? {} : { configs }) }]))
   }
   for (const compression of compressionById) {
     await client.produce(`codec-${compression}`, someRecords(200, compression), { compression })
@@ -44,7 +44,7 @@ export async function fill(client: Client): Promise<void> {
   await client.produce('recoded', someRecords(100, 'recoded'), { compression: 'gzip' })
   for (let round = 0; round < 10; round += 1) await client.produce('compacted', keyedRecords(round))
   await client.produce('soon-gone', someRecords(10, 'gone'))
-  await client.admin.deleteTopics(['soon-gone'])
+  succeeded(await client.admin.topics.delete(['soon-gone']))
   for (let partition = 0; partition < IDEMPOTENT_PARTITIONS; partition += 1) {
     for (const count of [1, 2]) await produceIdempotently(client, partition, 7 * count)
   }
@@ -75,12 +75,16 @@ export async function goOnEverywhere(
   await client.produce('segments', someRecords(600, by, 1_500), { compression: 'snappy' })
   await client.produce('compacted', keyedRecords(100))
   await deleteRecords(client, 'codec-gzip', 50)
-  await client.admin.createTopic({ name: `made-by-${by}`, partitions: 2, configs: { 'retention.bytes': '99999999' } })
+  succeeded(
+    await client.admin.topics.create([
+      { name: `made-by-${by}`, partitions: 2, configs: { 'retention.bytes': '99999999' } },
+    ]),
+  )
   await client.produce(`made-by-${by}`, someRecords(40, by))
   const change = { name: 'max.message.bytes', operation: 'set', value: '234567' } as const
-  await client.admin.alterConfigs({ type: 'topic', name: 'codec-zstd' }, [change])
+  succeeded(await client.admin.configs.alter([{ resource: { type: 'topic', name: 'codec-zstd' }, changes: [change] }]))
   const [leaving] = ['codec-none', 'recoded'].filter((name) => client.metadata.topic(name) !== undefined)
-  await client.admin.deleteTopics([leaving!])
+  succeeded(await client.admin.topics.delete([leaving!]))
   await onceGone(client, leaving!)
   await produceIdempotently(client, 0, 3)
   return differences

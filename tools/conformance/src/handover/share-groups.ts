@@ -1,5 +1,5 @@
 import { setTimeout as delay } from 'node:timers/promises'
-import type { Client } from '@ottla/client'
+import { type Client, succeeded } from '@ottla/client'
 import { errorCodes, KafkaError } from '@ottla/protocol'
 import {
   alterShareGroupOffsetsApi,
@@ -27,7 +27,7 @@ const TRIES = 100
 /** Leaves a share group with a member, and a topic of the group's name in which only offset 1 of the first four is unfinished. */
 export async function fillShareGroup(client: Client, groupId: string): Promise<void> {
   if (!(await servesShareGroups(client))) return
-  await client.admin.createTopic({ name: groupId, partitions: 1 })
+  succeeded(await client.admin.topics.create([{ name: groupId, partitions: 1 }]))
   const records = VERDICTS.map(() => ({ key: null, value: Buffer.from('job') }))
   await produceBatch(client, { topic: groupId, partition: 0 }, records)
   const key = `${groupId}:${(await client.topic(groupId)).id}:0`

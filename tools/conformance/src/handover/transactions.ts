@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { type Client, connect } from '@ottla/client'
+import { type Client, connect, succeeded } from '@ottla/client'
 import { KafkaError, Reader, Writer } from '@ottla/protocol'
 import {
   addOffsetsToTxnApi,
@@ -66,7 +66,7 @@ export async function goOnInTransactions(client: Client, topic: string, by: stri
  */
 export async function prepare(client: Client, by: string): Promise<void> {
   const topic = preparedTopic(by)
-  await client.admin.createTopic({ name: topic, partitions: 1 })
+  succeeded(await client.admin.topics.create([{ name: topic, partitions: 1 }]))
   const transactionalId = `prepared-by-${by}`
   const producer = await begin(client, transactionalId, { topic, partition: 0 })
   await addOffsets(client, producer, `group-of-prepared-by-${by}`, topic, 44)

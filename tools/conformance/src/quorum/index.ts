@@ -1,7 +1,7 @@
 import { appendFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
-import { connect } from '@ottla/client'
+import { connect, succeeded } from '@ottla/client'
 import { type BrokerProcess, findJava, kafkaJars } from '@ottla/rig'
 import { MetadataChanges } from './metadata-changes.ts'
 import { readMetadataFolder, storyDifferences } from './metadata-folder.ts'
@@ -139,7 +139,7 @@ const NEARLY = 5
 async function serves(cluster: MixedCluster, id: number, round: string): Promise<string[]> {
   const client = await cluster.client()
   const topic = `${round}-on-${id}`
-  await client.admin.createTopic({ name: topic, assignment: [[id]] })
+  succeeded(await client.admin.topics.create([{ name: topic, assignment: [[id]] }]))
   const values = Array.from({ length: 100 }, (_, index) => `record ${index}`)
   await client.produce(
     topic,

@@ -1,5 +1,5 @@
 import { setTimeout as delay } from 'node:timers/promises'
-import type { Client } from '@ottla/client'
+import { type Client, succeeded } from '@ottla/client'
 
 /** Creates topics and changes their settings, one after the other, and keeps what was answered. */
 export class MetadataChanges {
@@ -47,12 +47,16 @@ export class MetadataChanges {
     const { admin } = this.#client
     for (let number = 1; !this.#isStopped; number += 1) {
       const name = `topic-${number}`
-      const isThere = await this.#tried(() => admin.createTopic({ name, partitions: 1 + (number % 3) }))
+      const isThere = await this.#tried(() =>
+        admin.topics.create([{ name, partitions: 1 + (number % 3) }]).then(succeeded),
+      )
       if (isThere) {
         this.#retention.set(name, undefined)
         const value = String(1_000_000 + number)
         const changes = [{ name: 'retention.ms', operation: 'set', value }] as const
-        if (await this.#tried(() => admin.alterConfigs({ type: 'topic', name }, changes)))
+        if (
+          await this.#tried(() => admin.configs.alter([{ resource: { type: 'topic', name }, changes }]).then(succeeded))
+        )
           this.#retention.set(name, value)
       }
       await delay(PAUSE_MS)
@@ -71,12 +75,13 @@ export class MetadataChanges {
 }
 
 async function missingOf(answered: ReadonlyMap<string, string | undefined>, client: Client): Promise<string[]> {
-  const known = new Set((await client.admin.listTopics()).map(({ name }) => name))
+  const known = new Set((await client.admin.topics.list()).map(({ name }) => name))
   const missing = [...answered.keys()].filter((name) => !known.has(name)).map((name) => `topic ${name}`)
   const looked = [...answered].slice(-SETTINGS_LOOKED_AT)
   for (const [name, expected] of looked) {
     if (expected === undefined || !known.has(name)) continue
-    const [entry] = await client.admin.describeConfigs({ type: 'topic', name }, ['retention.ms'])
+    const described = await client.admin.configs.describe([{ type: 'topic', name }], { names: ['retention.ms'] })
+    const [entry] = succeeded(described)[0]!.settings
     if (entry?.value !== expected) missing.push(`${name}: retention.ms is ${entry?.value} and not ${expected}`)
   }
   return missing

@@ -70,7 +70,7 @@ export async function replaySasl(file: string, only = ''): Promise<boolean> {
 }
 
 async function createUsers({ admin }: Client): Promise<void> {
-  await admin.createTopic({ name: 'shop' })
+  succeeded(await admin.topics.create([{ name: 'shop' }]))
   const users = [
     ...['alice', 'bob', 'carl', 'a,b', 'a=b'].flatMap((user) => MECHANISMS.map((mechanism) => ({ user, mechanism }))),
     { user: 'only512', mechanism: MECHANISMS[1] },

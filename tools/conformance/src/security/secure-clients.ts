@@ -83,7 +83,7 @@ async function prepare(disk: DiskBroker): Promise<Pick<Login, 'username' | 'pass
   const client = await connect({ bootstrapServers: disk.bootstrap, securityProtocol: 'SASL_PLAINTEXT', sasl })
   try {
     const { admin } = client
-    await admin.createTopic({ name: 'orders' })
+    succeeded(await admin.topics.create([{ name: 'orders' }]))
     succeeded(
       await admin.scramUsers.set(SCRAM.map((mechanism) => ({ user: 'ann', mechanism, password: 'ann-secret' }))),
     )

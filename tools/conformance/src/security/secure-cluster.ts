@@ -95,7 +95,7 @@ async function missingMarkers(cluster: BrokerCluster): Promise<string[]> {
   const { admin } = await cluster.client()
   const missing = async () => {
     const ends = await Promise.all(
-      PARTITIONS.map(async (partition) => (await admin.offsets('orders', partition)).latest),
+      PARTITIONS.map(async (partition) => (await admin.partitions.bounds({ topic: 'orders', partition })).latest),
     )
     return ends.flatMap((end, partition) => (end === 6 ? [] : [`partition ${partition} ends at ${end}, not at 6`]))
   }

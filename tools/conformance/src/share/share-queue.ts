@@ -26,8 +26,8 @@ export class ShareQueue {
   async create(partitions: number, groupSettings: Readonly<Record<string, string>> = {}): Promise<void> {
     const settings = { 'share.auto.offset.reset': 'earliest', ...groupSettings }
     const changes = Object.entries(settings).map(([name, value]) => ({ name, value, operation: 'set' as const }))
-    await this.client.admin.alterConfigs({ type: 'group', name: this.groupId }, changes)
-    await this.client.admin.createTopic({ name: this.topic, partitions })
+    succeeded(await this.client.admin.configs.alter([{ resource: { type: 'group', name: this.groupId }, changes }]))
+    succeeded(await this.client.admin.topics.create([{ name: this.topic, partitions }]))
     this.#partitionCount = partitions
   }
 

@@ -1,6 +1,6 @@
 import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
-import { connect } from '@ottla/client'
+import { connect, succeeded } from '@ottla/client'
 import {
   AppProcess,
   apacheKafka,
@@ -81,7 +81,7 @@ export async function runMixedApplication(options: MixedOptions, tell: (line: st
     const client = await connect({ bootstrapServers: broker.bootstrap })
     try {
       for (const name of [...inputTopics, ...outputTopics])
-        await client.admin.createTopic({ name, partitions: PARTITION_COUNT })
+        succeeded(await client.admin.topics.create([{ name, partitions: PARTITION_COUNT }]))
       await play(launch, new MixedLedger(client), tell)
     } finally {
       await client.close()

@@ -133,7 +133,7 @@ export class ToolStage {
           value,
           operation: 'set' as const,
         }))
-        return admin.alterConfigs({ type: word(step.type), name: step.name }, changes)
+        return admin.configs.alter([{ resource: { type: word(step.type), name: step.name }, changes }]).then(succeeded)
       }
       case 'acl': {
         const { resource, name, principal, operation, pattern = 'LITERAL', permission = 'ALLOW', host = '*' } = step

@@ -1,4 +1,4 @@
-import type { Client } from '@ottla/client'
+import { type Client, succeeded } from '@ottla/client'
 import type { ThreeNodes } from '@ottla/rig'
 import { type Anomalies, anomaliesOf } from './anomalies.ts'
 import { differingReplicas, readFinalLog } from './final-log.ts'
@@ -48,9 +48,9 @@ export class Workload {
   async start(replicationFactor: number): Promise<void> {
     const { admin } = await this.#connect('admin', 30_000)
     await until('all brokers are registered', async () => {
-      return (await admin.describeCluster()).brokers.length === this.#nodes.all.length
+      return (await admin.cluster.describe()).brokers.length === this.#nodes.all.length
     })
-    await admin.createTopic({ name: TOPIC, partitions: PARTITIONS.length, replicationFactor })
+    succeeded(await admin.topics.create([{ name: TOPIC, partitions: PARTITIONS.length, replicationFactor }]))
     for (const kind of ['plain', 'idempotent', 'transactional'] as const) {
       const writer = new Writer(kind, await this.#connect(kind), this.history, this.outages)
       this.#producers.push(writer)

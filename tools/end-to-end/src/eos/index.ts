@@ -1,5 +1,5 @@
 import { setTimeout as delay } from 'node:timers/promises'
-import type { Client } from '@ottla/client'
+import { type Client, succeeded } from '@ottla/client'
 import { BrokerProcess, type BrokerProgram, ottla } from '@ottla/rig'
 import { LoadProducer } from '../load/load-producer.ts'
 import { randomOf } from '../load/random.ts'
@@ -121,7 +121,7 @@ class ExactlyOnceRun {
     const { bootstrap } = this.#broker
     const { rounds, pauseMsMax = 500, recordsPerPartition, say } = this.#options
     await withClient(bootstrap, async (client) => {
-      for (const name of TOPICS) await client.admin.createTopic({ name, partitions: PARTITIONS })
+      for (const name of TOPICS) succeeded(await client.admin.topics.create([{ name, partitions: PARTITIONS }]))
     })
     for (const one of [...this.#producers, ...this.#processors, ...this.#readers]) one.start()
     for (let round = 1; round <= rounds; round += 1) {

@@ -2,6 +2,7 @@ import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
+import { succeeded } from '@ottla/client'
 import { errorNameOf } from '@ottla/protocol'
 import { describeLogDirsApi } from '@ottla/protocol/messages'
 import { BrokerProcess, ottla } from '@ottla/rig'
@@ -27,7 +28,9 @@ export async function fillTheDisk(say: (line: string) => void): Promise<string |
   const broker = await launch(folder, small)
   const producers: LoadProducer[] = []
   try {
-    await withClient(broker.bootstrap, ({ admin }) => admin.createTopic({ name: TOPIC, partitions: PARTITIONS }))
+    await withClient(broker.bootstrap, ({ admin }) =>
+      admin.topics.create([{ name: TOPIC, partitions: PARTITIONS }]).then(succeeded),
+    )
     const crowded = await partitionsIn(broker, small.data)
     if (crowded.size === 0 || crowded.size === PARTITIONS) {
       throw new Error(`${crowded.size} of ${PARTITIONS} partitions are in the small directory: nothing to compare`)

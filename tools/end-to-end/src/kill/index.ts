@@ -1,5 +1,5 @@
 import { setTimeout as delay } from 'node:timers/promises'
-import type { Client } from '@ottla/client'
+import { type Client, succeeded } from '@ottla/client'
 import { BrokerProcess, type BrokerProgram, ottla } from '@ottla/rig'
 import { KcatProducer } from '../load/kcat-producer.ts'
 import { PartitionLedger } from '../load/ledger.ts'
@@ -52,7 +52,9 @@ export async function killUnderLoad(options: KillOptions): Promise<KillReport> {
   const producers = lanes.map(({ name, ...lane }) => new LoadProducer(name, { bootstrap, topic: TOPIC, ...lane }))
   let kcat: KcatProducer | undefined
   try {
-    await withClient(bootstrap, (client) => client.admin.createTopic({ name: TOPIC, partitions: PARTITIONS }))
+    await withClient(bootstrap, (client) =>
+      client.admin.topics.create([{ name: TOPIC, partitions: PARTITIONS }]).then(succeeded),
+    )
     kcat = await KcatProducer.start('kcat', { bootstrap, topic: TOPIC, partition: KCAT_PARTITION })
     const ledgers = Array.from({ length: PARTITIONS }, (_, partition) => {
       return new PartitionLedger(TOPIC, partition, partition === KCAT_PARTITION && kcat !== undefined ? ['kcat'] : [])

@@ -29,7 +29,7 @@ export async function readPartition(
   partition: number,
   from: number,
 ): Promise<{ records: ReadRecord[]; end: number }> {
-  const { latest: end } = await client.admin.offsets(topic, partition)
+  const { latest: end } = await client.admin.partitions.bounds({ topic, partition })
   const records: ReadRecord[] = []
   let offset = from
   while (offset < end) {

@@ -2,7 +2,7 @@ import { mkdtempSync, renameSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
-import type { Client } from '@ottla/client'
+import { type Client, succeeded } from '@ottla/client'
 import { errorNameOf } from '@ottla/protocol'
 import { describeLogDirsApi, metadataApi } from '@ottla/protocol/messages'
 import { BrokerProcess, ottla } from '@ottla/rig'
@@ -26,7 +26,9 @@ export async function loseDisks(say: (line: string) => void): Promise<void> {
   ]
   const broker = await BrokerProcess.launch(ottla(), { folder, settings: { 'log.dirs': `${first},${second}` } })
   try {
-    await withClient(broker.bootstrap, ({ admin }) => admin.createTopic({ name: TOPIC, partitions: PARTITIONS }))
+    await withClient(broker.bootstrap, ({ admin }) =>
+      admin.topics.create([{ name: TOPIC, partitions: PARTITIONS }]).then(succeeded),
+    )
     const epochs = await withClient(broker.bootstrap, leaderEpochs)
     renameSync(second, elsewhere)
     await until(broker, 'half of the partitions are without a leader', async (client) => {

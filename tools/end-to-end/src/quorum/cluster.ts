@@ -100,7 +100,7 @@ export class Cluster {
 async function checkKnown(broker: BrokerProcess, names: readonly string[]): Promise<void> {
   const deadlineMs = performance.now() + KNOWN_WITHIN_MS
   for (;;) {
-    const topics = await withClient(broker.bootstrap, (client) => client.admin.listTopics())
+    const topics = await withClient(broker.bootstrap, (client) => client.admin.topics.list())
     const known = new Set(topics.map(({ name }) => name))
     const missing = names.filter((name) => !known.has(name))
     if (missing.length === 0) return

@@ -1,5 +1,5 @@
 import { setTimeout as delay } from 'node:timers/promises'
-import type { Client } from '@ottla/client'
+import { type Client, succeeded } from '@ottla/client'
 import { BrokerProcess, freePorts } from '@ottla/rig'
 import { withClient } from '../load/with-client.ts'
 import { type GrowingNodeOptions, growingNode } from './growing-node.ts'
@@ -34,7 +34,7 @@ export async function growFromOne(say: (line: string) => void = () => {}): Promi
   }
   const topics: string[] = []
   const create = async (client: Client, name: string) => {
-    await client.admin.createTopic({ name, partitions: 4 })
+    succeeded(await client.admin.topics.create([{ name, partitions: 4 }]))
     topics.push(name)
   }
   try {
@@ -42,7 +42,7 @@ export async function growFromOne(say: (line: string) => void = () => {}): Promi
     const one = await launch({ id: 1, roles: ['broker', 'controller'], quorum: {} }, [first, firstController])
     await withClient(one.bootstrap, async (client) => {
       await create(client, 'alone')
-      clusterId = (await client.admin.describeCluster()).clusterId ?? undefined
+      clusterId = (await client.admin.cluster.describe()).clusterId ?? undefined
     })
 
     const two = await launch({ id: 2, roles: ['broker'], quorum: servers }, [second])
@@ -85,7 +85,7 @@ export async function growFromOne(say: (line: string) => void = () => {}): Promi
       )
       if (ids[0] !== '3' || ids[1] !== '1,2') throw new Error(`voters ${ids[0]}, observers ${ids[1]}`)
       await until('the broker knows all topics', async () => {
-        const known = new Set((await client.admin.listTopics()).map(({ name }) => name))
+        const known = new Set((await client.admin.topics.list()).map(({ name }) => name))
         return topics.every((name) => known.has(name)) || undefined
       })
     })

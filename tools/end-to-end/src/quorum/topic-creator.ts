@@ -1,5 +1,5 @@
 import { setTimeout as delay } from 'node:timers/promises'
-import { type Client, connect } from '@ottla/client'
+import { type Client, connect, succeeded } from '@ottla/client'
 
 /** Thousands of topics would prove no more than hundreds. */
 const PAUSE_MS = 200
@@ -38,7 +38,7 @@ export class TopicCreator {
     for (let number = 1; !this.#isStopped; number += 1) {
       const name = `${this.#name}-${number}`
       try {
-        await this.#client.admin.createTopic({ name, partitions: 1 })
+        succeeded(await this.#client.admin.topics.create([{ name, partitions: 1 }]))
         this.answered.add(name)
       } catch {
         // Whether it is there is not known: the next one has another name.

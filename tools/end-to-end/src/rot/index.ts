@@ -118,7 +118,9 @@ function isNamed(said: string, file: string): boolean {
 
 /** Reads all of it, each batch by itself, and by time, so that every entry of an index is used. Throws for what is wrong. */
 async function readAll(client: Client, { values, times }: PartitionContent): Promise<string> {
-  const { latest: end } = await client.retrying(() => client.admin.offsets(ROTTEN_TOPIC, 0))
+  const { latest: end } = await client.retrying(() =>
+    client.admin.partitions.bounds({ topic: ROTTEN_TOPIC, partition: 0 }),
+  )
   const hold = (records: readonly ReadRecord[]) => {
     for (const { offset, value } of records) {
       if (values.get(offset) !== value) throw new Error(`WRONG DATA at offset ${offset}`)

@@ -1,7 +1,7 @@
 import { appendFileSync, cpSync, mkdirSync, mkdtempSync, readdirSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import type { Client } from '@ottla/client'
+import { type Client, succeeded } from '@ottla/client'
 import { KafkaError } from '@ottla/protocol'
 import { listOffsetsApi } from '@ottla/protocol/messages'
 import { endTransactionBatch, RecordBatchBuilder } from '@ottla/protocol/record'
@@ -58,7 +58,9 @@ export async function leaveFolders(): Promise<{ folders: LeftFolder[]; remove: (
       return Math.round(beganMs + ((Date.now() - beganMs) * index) / TIME_SAMPLES)
     })
   try {
-    await withClient(broker.bootstrap, ({ admin }) => admin.createTopic({ name: ROTTEN_TOPIC, partitions: 1 }))
+    await withClient(broker.bootstrap, ({ admin }) =>
+      admin.topics.create([{ name: ROTTEN_TOPIC, partitions: 1 }]).then(succeeded),
+    )
     await write(broker, 'first')
     const end = (await look(broker, [])).values.size
     await broker.stop()

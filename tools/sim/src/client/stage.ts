@@ -1,5 +1,5 @@
 import { SimulatedBroker } from '@ottla/broker/testing'
-import { Client, type ClientOptions, type ClientPlatform } from '@ottla/client'
+import { Client, type ClientOptions, type ClientPlatform, succeeded } from '@ottla/client'
 import type { LogFields } from '@ottla/platform'
 import { World } from '@ottla/platform/simulated'
 
@@ -87,8 +87,8 @@ export async function play(body: (stage: Stage, client: Client) => Promise<void>
     await broker.start()
     const stage = new Stage(world, broker)
     const client = stage.client()
-    await client.admin.createTopic({ name: 'a', partitions: 1 })
-    await client.admin.createTopic({ name: 'b', partitions: 2 })
+    succeeded(await client.admin.topics.create([{ name: 'a', partitions: 1 }]))
+    succeeded(await client.admin.topics.create([{ name: 'b', partitions: 2 }]))
     await body(stage, client)
   })
 }

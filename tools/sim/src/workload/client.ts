@@ -1,5 +1,5 @@
 import { SimulatedBroker } from '@ottla/broker/testing'
-import { Client } from '@ottla/client'
+import { Client, succeeded } from '@ottla/client'
 import type { World } from '@ottla/platform/simulated'
 import type { RunOptions, RunReport, Workload } from '../workload.ts'
 import { type ClientPlan, drawClientPlan } from './client/client-plan.ts'
@@ -52,7 +52,9 @@ async function play({ world, plan, broker, written }: Scene): Promise<void> {
   const bootstrapServers = `${broker.node.name}:${broker.port}`
   const clientOn = (machine: string) => new Client({ bootstrapServers, platform: world.node(machine).platform })
   const keeper = clientOn('keeper')
-  await keeper.retrying(() => keeper.admin.createTopic({ name: TOPIC, partitions: plan.partitionCount }))
+  await keeper.retrying(() =>
+    keeper.admin.topics.create([{ name: TOPIC, partitions: plan.partitionCount }]).then(succeeded),
+  )
   let isEnding = false
   const writers = plan.writers.map((own, index) => {
     const name = `writer-${index}`

@@ -1,5 +1,5 @@
 import { SimulatedBroker } from '@ottla/broker/testing'
-import { Client } from '@ottla/client'
+import { Client, succeeded } from '@ottla/client'
 import type { World } from '@ottla/platform/simulated'
 import type { RunOptions, RunReport, Workload } from '../workload.ts'
 import { type ConsumersPlan, drawConsumersPlan } from './consumers/consumers-plan.ts'
@@ -49,7 +49,9 @@ async function play({ world, plan, broker, book }: Scene): Promise<void> {
   await broker.start()
   const bootstrapServers = `${broker.node.name}:${broker.port}`
   const keeper = new Client({ bootstrapServers, platform: world.node('keeper').platform })
-  await keeper.retrying(() => keeper.admin.createTopic({ name: TOPIC, partitions: plan.partitionCount }))
+  await keeper.retrying(() =>
+    keeper.admin.topics.create([{ name: TOPIC, partitions: plan.partitionCount }]).then(succeeded),
+  )
   let isEnding = false
   const readers = plan.readers.map((own, index) => {
     const options = { world, book, bootstrapServers, topic: TOPIC, plan: own }

@@ -1,5 +1,5 @@
 import { SimulatedBroker } from '@ottla/broker/testing'
-import { Client } from '@ottla/client'
+import { Client, succeeded } from '@ottla/client'
 import type { World } from '@ottla/platform/simulated'
 import { QueryError } from '@ottla/streams'
 import { checkResults } from '../checkers/streams-results.ts'
@@ -65,7 +65,7 @@ async function play(broker: SimulatedBroker, parts: InstanceParts): Promise<RunR
   await broker.start()
   const client = new Client({ bootstrapServers, platform: world.node('keeper').platform })
   for (const name of [...inputTopics, ...outputTopics]) {
-    await client.retrying(() => client.admin.createTopic({ name, partitions: plan.partitionCount }))
+    await client.retrying(() => client.admin.topics.create([{ name, partitions: plan.partitionCount }]).then(succeeded))
   }
   const input = drawInput(world, plan, client.clock.now())
   await client.produce('regions', input.regions)

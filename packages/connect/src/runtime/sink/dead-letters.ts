@@ -20,7 +20,7 @@ export async function openDeadLetters(scope: TaskScope): Promise<WriteDeadLetter
   if (name === '') return undefined
   await clients.withAdmin(spec.connector, scope.clientId('dlq-adminclient'), async (client) => {
     const replicasMax =
-      spec.connector[REPLICAS] === undefined ? (await client.admin.describeCluster()).brokers.length : Infinity
+      spec.connector[REPLICAS] === undefined ? (await client.admin.cluster.describe()).brokers.length : Infinity
     await ensureTopic(client, { name, partitions: 1, replicationFactor: Math.min(config[REPLICAS], replicasMax) })
   })
   const producer: Producer = scope.producer({ 'client.id': scope.clientId('dlq-producer'), 'linger.ms': '0' })

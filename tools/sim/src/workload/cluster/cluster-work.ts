@@ -38,7 +38,7 @@ export async function readCommitted(stage: ClusterStage, client: Client, topic: 
   const found: FoundRecord[][] = []
   for (let partition = 0; partition < stage.plan.partitionCount; partition += 1) {
     const endFor = (isolation: 'read-committed' | 'read-uncommitted') =>
-      client.admin.offsetAt(topic, partition, 'latest', isolation)
+      client.admin.partitions.offsetAt({ topic, partition }, 'latest', isolation)
     // A producer hears of a commit before the partitions do.
     for (let attempt = 0; (await endFor('read-committed')) < (await endFor('read-uncommitted')); attempt += 1) {
       await stage.backOff(attempt)

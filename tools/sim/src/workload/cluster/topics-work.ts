@@ -51,7 +51,7 @@ export class TopicsWork implements ClusterWork {
     this.#acknowledged = new Map()
     const topic = { name: TOPIC, partitions: partitionCount, replicationFactor }
     // The answer to a creation that was done may have been lost.
-    await this.#insist('TOPIC_ALREADY_EXISTS', () => this.#client.admin.createTopic(topic))
+    await this.#insist('TOPIC_ALREADY_EXISTS', () => this.#client.admin.topics.create([topic]).then(succeeded))
     while (this.#deleted.has(this.#id)) {
       await this.#stage.world.sleep(20)
       await this.#insist('UNKNOWN_TOPIC_OR_PARTITION', async () => {

@@ -26,7 +26,11 @@ export class StreamsInspector {
     const subtopologies = apps[0]!.report().subtopologies.filter(({ isGlobal }) => !isGlobal)
     if (active.length !== subtopologies.length * this.#plan.partitionCount) return false
     const inputs = active.flatMap((task) => task.inputs)
-    const ends = await Promise.all(inputs.map((one) => this.#client.admin.offsetAt(one.topic, one.partition, 'latest')))
+    const ends = await Promise.all(
+      inputs.map((one) =>
+        this.#client.admin.partitions.offsetAt({ topic: one.topic, partition: one.partition }, 'latest'),
+      ),
+    )
     if (inputs.some(({ committedOffset }, index) => (committedOffset ?? 0) !== ends[index])) return false
     const lags = await Promise.all(apps.map((app) => app.allLocalStorePartitionLags()))
     return lags.flat().every(({ lag }) => lag === 0)
