@@ -27,12 +27,20 @@ export type {
 export type { DelegationToken, NewDelegationToken, Principal } from './admin/delegation-tokens.ts'
 export type { FeatureDescription, FeatureLevels, FeatureUpdate, FeatureUpdateResult } from './admin/features.ts'
 export { FeatureAdmin } from './admin/features.ts'
-export type { DescribeGroupsOptions, GroupDescription, GroupMember } from './admin/group-descriptions.ts'
-export type { PartitionLag } from './admin/group-lag.ts'
-export type { CommittedOffset, OffsetToSet, WantedOffsets } from './admin/group-offsets.ts'
-export type { GroupListing, GroupsFilter, MemberToRemove, PartitionOutcome } from './admin/groups.ts'
-export { GroupAdmin } from './admin/groups.ts'
-export type { LagChart, LagHistoryOptions, LagHistorySources } from './admin/lag-history.ts'
+export type { DescribeGroupsOptions, GroupDescription, GroupMember } from './admin/groups/group-descriptions.ts'
+export type { PartitionLag } from './admin/groups/group-lag.ts'
+export type { CommittedOffset, OffsetToSet, WantedOffsets } from './admin/groups/group-offsets.ts'
+export type { GroupListing, GroupsFilter, MemberToRemove, PartitionOutcome } from './admin/groups/groups.ts'
+export { GroupAdmin } from './admin/groups/groups.ts'
+export type { LagChart, LagHistoryOptions, LagHistorySources } from './admin/groups/lag-history.ts'
+export type { ShareGroupDescription, ShareGroupMember, ShareOffset } from './admin/groups/share-groups.ts'
+export type {
+  StreamsGroupDescription,
+  StreamsGroupMember,
+  StreamsTask,
+  StreamsTasks,
+  Subtopology,
+} from './admin/groups/streams-groups.ts'
 export type { LogDirectory, ReplicaPlace, StoredReplica } from './admin/log-dirs.ts'
 export type { Outcome } from './admin/outcome.ts'
 export { succeeded } from './admin/outcome.ts'
@@ -46,14 +54,6 @@ export {
 } from './admin/quorum.ts'
 export type { QuotaChange, QuotaEntity, QuotaFilter, QuotaValues } from './admin/quotas.ts'
 export type { NewScramCredential, ScramCredentialInfo } from './admin/scram-users.ts'
-export type { ShareGroupDescription, ShareGroupMember, ShareOffset } from './admin/share-groups.ts'
-export type {
-  StreamsGroupDescription,
-  StreamsGroupMember,
-  StreamsTask,
-  StreamsTasks,
-  Subtopology,
-} from './admin/streams-groups.ts'
 export type { DescribeTopicsOptions, PartitionDescription, TopicDescription } from './admin/topic-descriptions.ts'
 export type { CheckOptions, CreatedTopic, MorePartitions, TopicName, TopicToCreate } from './admin/topics.ts'
 export type {

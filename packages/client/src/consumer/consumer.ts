@@ -1,6 +1,6 @@
 import { endsWithin, type LogFields, type Timer } from '@ottla/platform'
 import { consumerLag } from '@ottla/protocol'
-import type { CommittedOffset } from '../admin/group-offsets.ts'
+import type { CommittedOffset } from '../admin/groups/group-offsets.ts'
 import type { Cluster } from '../cluster.ts'
 import { warnOfUnknownOptions } from '../config/unknown-options.ts'
 import { ClientError } from '../errors.ts'

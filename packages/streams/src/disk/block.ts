@@ -6,8 +6,8 @@
  */
 import { crc32c } from '@ottla/protocol'
 import { allocate, copyRange, readInt32, writeInt32 } from '../bytes.ts'
-import { TOMBSTONE } from '../state/memory-rows.ts'
-import type { RowKey } from '../state/rows.ts'
+import { TOMBSTONE } from '../state/rows/memory-rows.ts'
+import type { RowKey } from '../state/rows/rows.ts'
 
 /** Only a block with a single entry is larger. */
 export const BLOCK_BYTES = 4096

@@ -1,4 +1,4 @@
-import type { RowKey } from '../state/rows.ts'
+import type { RowKey } from '../state/rows/rows.ts'
 
 const BITS_PER_KEY = 12
 const PROBE_COUNT = 6

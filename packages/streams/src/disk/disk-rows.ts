@@ -1,6 +1,6 @@
 import { StreamsError } from '../errors.ts'
-import { MemoryRows, TOMBSTONE } from '../state/memory-rows.ts'
-import type { RowKey, RowRange, RowTable } from '../state/rows.ts'
+import { MemoryRows, TOMBSTONE } from '../state/rows/memory-rows.ts'
+import type { RowKey, RowRange, RowTable } from '../state/rows/rows.ts'
 import { hashKey } from './bloom-filter.ts'
 import { mergeFiles, planCompaction } from './compaction.ts'
 import { RangeCursor } from './range-cursor.ts'

@@ -1,5 +1,5 @@
 import { Reader, Writer } from '@ottla/protocol'
-import { fromRowKey, type RowKey, toRowKey } from '../state/rows.ts'
+import { fromRowKey, type RowKey, toRowKey } from '../state/rows/rows.ts'
 import { BloomFilter } from './bloom-filter.ts'
 
 /** The end of a sorted file, which stays in memory while the file is open. */

@@ -1,5 +1,5 @@
 import { writeLatin1 } from '../bytes.ts'
-import type { RowKey } from '../state/rows.ts'
+import type { RowKey } from '../state/rows/rows.ts'
 
 /** One for the end of a key, and one for each byte. */
 const BUCKET_COUNT = 257

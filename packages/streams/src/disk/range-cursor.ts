@@ -1,5 +1,5 @@
-import type { MemoryRows } from '../state/memory-rows.ts'
-import { isInRange, type RowKey, type RowRange } from '../state/rows.ts'
+import type { MemoryRows } from '../state/rows/memory-rows.ts'
+import { isInRange, type RowKey, type RowRange } from '../state/rows/rows.ts'
 import { copyValue, entryAt, entryCount, keyOf, seekEntry } from './block.ts'
 import type { SortedFile } from './sorted-file.ts'
 

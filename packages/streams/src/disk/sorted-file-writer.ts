@@ -1,7 +1,7 @@
 import type { DiskFile } from '@ottla/platform'
 import { crc32c } from '@ottla/protocol'
 import { copyBytes, copyRange, writeInt32 } from '../bytes.ts'
-import { type MemoryRows, TOMBSTONE } from '../state/memory-rows.ts'
+import { type MemoryRows, TOMBSTONE } from '../state/rows/memory-rows.ts'
 import {
   BLOCK_BYTES,
   BLOCK_HEADER_SIZE,

@@ -1,7 +1,7 @@
 import type { Platform } from '@ottla/platform'
 import { World } from '@ottla/platform/simulated'
 import { expect, test } from 'vitest'
-import { fromRowKey, isInRange, type RowRange, type Rows, toRowKey } from '../state/rows.ts'
+import { fromRowKey, isInRange, type RowRange, type Rows, toRowKey } from '../state/rows/rows.ts'
 import { StateDirectory } from './state-directory.ts'
 import type { TaskState } from './task-state.ts'
 

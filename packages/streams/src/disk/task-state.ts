@@ -1,7 +1,7 @@
 import type { Disk } from '@ottla/platform'
 import { StreamsError } from '../errors.ts'
 import type { MaybePromise } from '../maybe-promise.ts'
-import type { RowTable } from '../state/rows.ts'
+import type { RowTable } from '../state/rows/rows.ts'
 import type { BlockCache } from './block-cache.ts'
 import { DiskRows } from './disk-rows.ts'
 import { type Checkpoint, type CheckpointedOffset, readManifest, removeTaskFolder } from './manifest.ts'

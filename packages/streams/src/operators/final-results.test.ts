@@ -4,7 +4,7 @@ import { decodeOffsetMetadata, encodeOffsetMetadata } from '../app/tasks/offset-
 import { StreamsBuilder, TimeWindows } from '../index.ts'
 import { defaultTaskSettings } from '../runtime/settings.ts'
 import { Task } from '../runtime/task.ts'
-import { MemoryRows } from '../state/memory-rows.ts'
+import { MemoryRows } from '../state/rows/memory-rows.ts'
 
 /** Returns the starts of the windows that are emitted, and the metadata of the next commit. */
 async function resume(committed: Record<string, number>) {

@@ -11,7 +11,7 @@ import {
 } from '../serde/foreign-key-serdes.ts'
 import { JoinCodec, type JoinSerdes, type JoinTopics } from '../serde/join-codec.ts'
 import type { KeyValueStore } from '../state/key-value-store.ts'
-import { toRowKey } from '../state/rows.ts'
+import { toRowKey } from '../state/rows/rows.ts'
 import type { ValueAndTimestamp } from '../state/value-form.ts'
 import { CommitChecks } from './commit-checks.ts'
 import { type OperatorContext, operator, type Work } from './operator.ts'

@@ -4,11 +4,11 @@ import type { MaybePromise } from '../maybe-promise.ts'
 import { StreamRecord } from '../record.ts'
 import { deserializeNow, prepareSerdes, serializeNow } from '../serde-calls.ts'
 import { readRecordContext, writeRecordContext } from './record-context.ts'
-import { fromRowKey, type RowKey, type RowTable, toRowKey } from './rows.ts'
+import { fromRowKey, type RowKey, type RowTable, toRowKey } from './rows/rows.ts'
+import { StoredRows } from './rows/stored-rows.ts'
 import { rowKeyOf } from './serde-store.ts'
 import type { ChangelogRecord, RecordContext, StateStore, StoreContext } from './state-store.ts'
 import type { StoreBuilder } from './store-builder.ts'
-import { StoredRows } from './stored-rows.ts'
 import { int32Bytes, nextSequence, sequenceOf, TIME_SIZE, timeAt, timeBytes } from './time-key.ts'
 
 export interface JoinBufferOptions<K, V> {

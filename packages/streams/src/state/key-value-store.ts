@@ -1,5 +1,5 @@
 import type { Serde } from '@ottla/client'
-import type { RowKey, RowRange } from './rows.ts'
+import type { RowKey, RowRange } from './rows/rows.ts'
 import { rowKeyOf, SerdeStore } from './serde-store.ts'
 import type { StateStore } from './state-store.ts'
 

@@ -1,11 +1,11 @@
 import type { Serde } from '@ottla/client'
 import { StreamsError } from '../errors.ts'
 import { type KeyValueStore, SerdeKeyValueStore } from './key-value-store.ts'
-import { LruRows } from './lru-rows.ts'
-import { MemoryRows } from './memory-rows.ts'
+import { LruRows } from './rows/lru-rows.ts'
+import { MemoryRows } from './rows/memory-rows.ts'
+import { StoredRows } from './rows/stored-rows.ts'
 import type { SerdeStoreParts } from './serde-store.ts'
 import type { ChangelogSpec, StoreBuilder } from './store-builder.ts'
-import { StoredRows } from './stored-rows.ts'
 import {
   headersForm,
   plainForm,

@@ -2,10 +2,10 @@ import type { Serde } from '@ottla/client'
 import { StreamsError } from '../errors.ts'
 import { isPromise, type MaybePromise } from '../maybe-promise.ts'
 import { deserializeNow, notAtOnce, prepareSerdes, toBytes } from '../serde-calls.ts'
-import { fromRowKey, type RowKey, type RowRange, toRowKey } from './rows.ts'
+import { fromRowKey, type RowKey, type RowRange, toRowKey } from './rows/rows.ts'
+import type { StoredRows } from './rows/stored-rows.ts'
 import type { ChangelogRecord, RecordContext, StateStore, StoreContext, StoreWatcher } from './state-store.ts'
 import type { StoreUsage } from './store-usage.ts'
-import type { StoredRows } from './stored-rows.ts'
 import type { ValueForm } from './value-form.ts'
 
 export interface SerdeStoreParts<K, E> {

@@ -1,6 +1,6 @@
 import { Windowed } from '../windowed.ts'
-import type { ExpiringRows } from './expiring-rows.ts'
-import type { RowKey, RowRange } from './rows.ts'
+import type { ExpiringRows } from './rows/expiring-rows.ts'
+import type { RowKey, RowRange } from './rows/rows.ts'
 import { SerdeStore, type SerdeStoreParts } from './serde-store.ts'
 import type { StateStore } from './state-store.ts'
 import { keyOfSessionRow, LATEST, sessionEndOf, sessionRowKey, sessionStartOf } from './time-key.ts'

@@ -1,5 +1,5 @@
 import type { Serde } from '@ottla/client'
-import type { RowTable } from './rows.ts'
+import type { RowTable } from './rows/rows.ts'
 import type { StateStore } from './state-store.ts'
 
 /** What the topic is made with that a store writes its changes to. */

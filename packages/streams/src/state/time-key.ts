@@ -1,5 +1,5 @@
 import { readInt32 } from '../bytes.ts'
-import type { RowKey } from './rows.ts'
+import type { RowKey } from './rows/rows.ts'
 
 export const TIME_SIZE = 8
 const SEQUENCE_SIZE = 4

@@ -2,9 +2,9 @@ import type { Serde } from '@ottla/client'
 import type { RecordHeader } from '@ottla/protocol/record'
 import { allocate, copyBytes, readInt64, writeInt64 } from '../bytes.ts'
 import { deserializeNow, serializeNow } from '../serde-calls.ts'
+import type { LoggedForm } from './rows/stored-rows.ts'
 import type { RecordContext } from './state-store.ts'
 import { readStoredHeaders, writeStoredHeaders } from './stored-headers.ts'
-import type { LoggedForm } from './stored-rows.ts'
 
 /** A value and the time that it is of. */
 export interface ValueAndTimestamp<V> {

@@ -1,6 +1,6 @@
 import { allocate, copyBytes, readInt64, writeInt64 } from '../bytes.ts'
-import { ExpiringRows } from './expiring-rows.ts'
-import type { RowKey, RowTable } from './rows.ts'
+import { ExpiringRows } from './rows/expiring-rows.ts'
+import type { RowKey, RowTable } from './rows/rows.ts'
 import { int32Bytes, LATEST, TIME_SIZE, timeAt, timeBytes } from './time-key.ts'
 
 /** What a key held from `timestamp` until just before `validTo`. */

@@ -1,6 +1,6 @@
 import { Windowed } from '../windowed.ts'
-import type { ExpiringRows } from './expiring-rows.ts'
-import type { RowKey, RowRange } from './rows.ts'
+import type { ExpiringRows } from './rows/expiring-rows.ts'
+import type { RowKey, RowRange } from './rows/rows.ts'
 import { SerdeStore, type SerdeStoreParts } from './serde-store.ts'
 import type { ChangelogRecord, StateStore } from './state-store.ts'
 import { keyOfWindowRow, LATEST, nextSequence, sequenceOf, windowRowKey, windowStartOf } from './time-key.ts'

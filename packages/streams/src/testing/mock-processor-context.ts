@@ -2,7 +2,7 @@ import { StreamsError } from '../errors.ts'
 import type { MaybePromise } from '../maybe-promise.ts'
 import type { Cancellable, FixedKeyProcessorContext, FixedKeyRecord, ProcessorContext, Schedule } from '../processor.ts'
 import type { RecordMetadata, StreamRecord } from '../record.ts'
-import { MemoryRows } from '../state/memory-rows.ts'
+import { MemoryRows } from '../state/rows/memory-rows.ts'
 import type { StateStore } from '../state/state-store.ts'
 import type { StoreBuilder } from '../state/store-builder.ts'
 

@@ -1,9 +1,9 @@
 import { KafkaError } from '@ottla/protocol'
 import { type OffsetFetchResponse, offsetCommitApi, offsetDeleteApi, offsetFetchApi } from '@ottla/protocol/messages'
-import type { Connection } from '../connection/connection.ts'
-import { byTopic, type TopicPartition } from '../consumer/offsets/topic-partition.ts'
-import { byPartition, errorAt } from './partition-results.ts'
-import { throwIfFailed } from './throw-if-failed.ts'
+import type { Connection } from '../../connection/connection.ts'
+import { byTopic, type TopicPartition } from '../../consumer/offsets/topic-partition.ts'
+import { byPartition, errorAt } from '../partition-results.ts'
+import { throwIfFailed } from '../throw-if-failed.ts'
 
 export interface CommittedOffset extends TopicPartition {
   readonly offset: number

@@ -5,14 +5,14 @@ import {
   describeShareGroupOffsetsApi,
   shareGroupDescribeApi,
 } from '@ottla/protocol/messages'
-import { byTopic, type TopicPartition } from '../consumer/offsets/topic-partition.ts'
-import type { Router } from '../routing.ts'
-import { askEach, atCoordinators } from './ask-each.ts'
+import { byTopic, type TopicPartition } from '../../consumer/offsets/topic-partition.ts'
+import type { Router } from '../../routing.ts'
+import { askEach, atCoordinators } from '../ask-each.ts'
+import { indexBy } from '../index-by.ts'
+import { type Outcome, outcomesOf } from '../outcome.ts'
+import { byPartition, errorAt, nameOf } from '../partition-results.ts'
 import { partitionsOf } from './group-descriptions.ts'
 import type { WantedOffsets } from './group-offsets.ts'
-import { indexBy } from './index-by.ts'
-import { type Outcome, outcomesOf } from './outcome.ts'
-import { byPartition, errorAt, nameOf } from './partition-results.ts'
 
 export interface ShareGroupDescription {
   readonly state: string

@@ -1,4 +1,4 @@
-import { writeLatin1 } from '../bytes.ts'
+import { writeLatin1 } from '../../bytes.ts'
 
 /** A key of bytes as text, a character for each byte: engines compare and hash text faster than bytes, in the same order. */
 export type RowKey = string

@@ -1,4 +1,4 @@
-import { copyBytes, readInt32, writeInt32 } from '../bytes.ts'
+import { copyBytes, readInt32, writeInt32 } from '../../bytes.ts'
 
 const CHUNK_BYTES_MIN = 512
 const CHUNK_BYTES_MAX = 64 * 1024

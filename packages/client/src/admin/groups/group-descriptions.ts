@@ -7,9 +7,9 @@ import {
   streamsGroupDescribeApi,
 } from '@ottla/protocol/messages'
 import { consumerProtocolAssignment } from '@ottla/protocol/records'
-import type { Connection } from '../connection/connection.ts'
-import type { TopicPartition } from '../consumer/offsets/topic-partition.ts'
-import { type Operation, operationsIn } from './authorized-operations.ts'
+import type { Connection } from '../../connection/connection.ts'
+import type { TopicPartition } from '../../consumer/offsets/topic-partition.ts'
+import { type Operation, operationsIn } from '../authorized-operations.ts'
 
 export interface GroupMember {
   readonly memberId: string

@@ -1,8 +1,8 @@
 import { consumerLag } from '@ottla/protocol'
-import { placeOf, type TopicPartition } from '../consumer/offsets/topic-partition.ts'
+import { placeOf, type TopicPartition } from '../../consumer/offsets/topic-partition.ts'
+import { nameOf } from '../partition-results.ts'
+import type { PartitionAdmin } from '../partitions.ts'
 import type { CommittedOffset } from './group-offsets.ts'
-import { nameOf } from './partition-results.ts'
-import type { PartitionAdmin } from './partitions.ts'
 
 export interface PartitionLag extends TopicPartition {
   /** `undefined` if the group has not committed an offset. */

@@ -1,5 +1,5 @@
+import type { RecordContext } from '../state-store.ts'
 import type { RowKey, Rows } from './rows.ts'
-import type { RecordContext } from './state-store.ts'
 import { ValueArena } from './value-arena.ts'
 
 /** All changes to one key since the last flush. */

@@ -3,9 +3,9 @@ import { type ChartSpan, GAP_SECONDS, mergedChart, POINT, type Timeline } from '
 import { asExtension, extensionIn, KafkaError } from '@ottla/protocol'
 import { describeGroupsApi } from '@ottla/protocol/messages'
 import { lagHistoryAnswer, lagHistoryQuery } from '@ottla/protocol/records'
-import { ConnectionError } from '../connection/connection-error.ts'
-import type { Router } from '../routing.ts'
-import { throwIfFailed } from './throw-if-failed.ts'
+import { ConnectionError } from '../../connection/connection-error.ts'
+import type { Router } from '../../routing.ts'
+import { throwIfFailed } from '../throw-if-failed.ts'
 
 export interface LagHistoryOptions {
   /** How far to look back from the newest measurement. A day by default; brokers keep a week. */

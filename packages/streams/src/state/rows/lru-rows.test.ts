@@ -1,7 +1,7 @@
 import { string } from '@ottla/client'
 import { expect, test } from 'vitest'
-import { type KeyValueStore, keyValueStore, StreamsBuilder } from '../index.ts'
-import { TopologyTestDriver } from '../testing/index.ts'
+import { type KeyValueStore, keyValueStore, StreamsBuilder } from '../../index.ts'
+import { TopologyTestDriver } from '../../testing/index.ts'
 
 const serdes = { key: string(), value: string() }
 

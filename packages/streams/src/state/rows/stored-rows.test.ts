@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
+import type { StoreContext } from '../state-store.ts'
 import { MemoryRows } from './memory-rows.ts'
-import type { StoreContext } from './state-store.ts'
 import { StoredRows } from './stored-rows.ts'
 
 test('times the first call of each operation, and then one in 64', () => {

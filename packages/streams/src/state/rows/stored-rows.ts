@@ -1,9 +1,9 @@
 import type { RecordHeader } from '@ottla/protocol/record'
-import { inOrder, isPromise, type MaybePromise } from '../maybe-promise.ts'
+import { inOrder, isPromise, type MaybePromise } from '../../maybe-promise.ts'
+import type { RecordContext, StoreContext } from '../state-store.ts'
+import type { Timing } from '../store-usage.ts'
 import { RowCache } from './row-cache.ts'
 import { fromRowKey, type RowKey, type Rows } from './rows.ts'
-import type { RecordContext, StoreContext } from './state-store.ts'
-import type { Timing } from './store-usage.ts'
 
 /** Reading the clock costs as much as a cached read, so only one call in this many is timed. */
 const TIMED_EVERY = 64

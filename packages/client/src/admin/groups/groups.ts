@@ -1,10 +1,14 @@
 import { KafkaError } from '@ottla/protocol'
 import { deleteGroupsApi, leaveGroupApi, listGroupsApi } from '@ottla/protocol/messages'
-import type { Connection } from '../connection/connection.ts'
-import type { TopicPartition } from '../consumer/offsets/topic-partition.ts'
-import { coordinatorOf } from '../coordinator.ts'
-import type { Router } from '../routing.ts'
-import { askEach, atCoordinators } from './ask-each.ts'
+import type { Connection } from '../../connection/connection.ts'
+import type { TopicPartition } from '../../consumer/offsets/topic-partition.ts'
+import { coordinatorOf } from '../../coordinator.ts'
+import type { Router } from '../../routing.ts'
+import { askEach, atCoordinators } from '../ask-each.ts'
+import { type Outcome, outcomesOf } from '../outcome.ts'
+import { nameOf } from '../partition-results.ts'
+import { PartitionAdmin } from '../partitions.ts'
+import { throwIfFailed } from '../throw-if-failed.ts'
 import { type DescribeGroupsOptions, describeGroups, type GroupDescription } from './group-descriptions.ts'
 import { measureLag, type PartitionLag } from './group-lag.ts'
 import {
@@ -22,12 +26,8 @@ import {
   lagHistory,
   totalLagHistory,
 } from './lag-history.ts'
-import { type Outcome, outcomesOf } from './outcome.ts'
-import { nameOf } from './partition-results.ts'
-import { PartitionAdmin } from './partitions.ts'
 import { ShareGroupAdmin } from './share-groups.ts'
 import { describeStreamsGroups, type StreamsGroupDescription } from './streams-groups.ts'
-import { throwIfFailed } from './throw-if-failed.ts'
 
 export interface GroupListing {
   readonly groupId: string

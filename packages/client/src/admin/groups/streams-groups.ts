@@ -1,9 +1,9 @@
 import { KafkaError } from '@ottla/protocol'
 import { type StreamsGroupDescribeResponse, streamsGroupDescribeApi } from '@ottla/protocol/messages'
-import type { Router } from '../routing.ts'
-import { askEach, atCoordinators } from './ask-each.ts'
-import { indexBy } from './index-by.ts'
-import { type Outcome, outcomesOf } from './outcome.ts'
+import type { Router } from '../../routing.ts'
+import { askEach, atCoordinators } from '../ask-each.ts'
+import { indexBy } from '../index-by.ts'
+import { type Outcome, outcomesOf } from '../outcome.ts'
 
 export interface StreamsGroupDescription {
   readonly state: string
