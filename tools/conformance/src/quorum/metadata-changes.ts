@@ -63,7 +63,7 @@ export class MetadataChanges {
     }
   }
 
-  async #tried(change: () => Promise<void>): Promise<boolean> {
+  async #tried(change: () => Promise<unknown>): Promise<boolean> {
     try {
       await change()
       return true

@@ -133,7 +133,9 @@ export class ToolStage {
           value,
           operation: 'set' as const,
         }))
-        return admin.configs.alter([{ resource: { type: word(step.type), name: step.name }, changes }]).then(succeeded)
+        return void succeeded(
+          await admin.configs.alter([{ resource: { type: word(step.type), name: step.name }, changes }]),
+        )
       }
       case 'acl': {
         const { resource, name, principal, operation, pattern = 'LITERAL', permission = 'ALLOW', host = '*' } = step
