@@ -1,4 +1,4 @@
-import type { Admin, Client, TopicMetadata, TopicPartition } from '@ottla/client'
+import { type Admin, type Client, succeeded, type TopicMetadata, type TopicPartition } from '@ottla/client'
 import { KafkaError } from '@ottla/protocol'
 
 export interface TopicFilter {
@@ -30,17 +30,16 @@ export function topicPartitions(topics: readonly TopicMetadata[]): TopicPartitio
 
 /** Adds the offsets of each partition, and the settings that the topic overrides. */
 export async function describeTopic(client: Client, topic: TopicMetadata) {
-  const [configs, partitions] = await Promise.all([
-    client.admin.describeConfigs({ type: 'topic', name: topic.name }),
+  const [[described], partitions] = await Promise.all([
+    client.admin.configs.describe([{ type: 'topic', name: topic.name }]).then(succeeded),
     Promise.all(
       topic.partitions.map(async (partition) => ({
         ...partition,
-        ...(await client.admin.offsets(topic.name, partition.partition)),
+        ...(await client.admin.partitions.bounds({ topic: topic.name, partition: partition.partition })),
       })),
     ),
   ])
-  const topicSource = 1
-  const changed = configs.filter(({ configSource }) => configSource === topicSource)
+  const changed = described!.settings.filter(({ source }) => source === 'topic')
   return {
     name: topic.name,
     id: topic.id ?? null,

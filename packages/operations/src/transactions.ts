@@ -24,7 +24,7 @@ export async function findHangingTransactions(
   { brokerId, topic, partition }: TransactionSearch,
   idleMs: number,
 ) {
-  const topics = topic === undefined ? await client.admin.listTopics() : await client.admin.describeTopics([topic])
+  const topics = topic === undefined ? await client.admin.topics.list() : await client.admin.topics.metadata([topic])
   const names = topics.flatMap(({ name, partitions }) =>
     partitions
       .filter((one) => partition === undefined || one.partition === partition)

@@ -14,7 +14,7 @@ export interface ClusterOptions extends ClusterAccess {
 
 export function describeCluster(options: ClusterOptions): Promise<void> {
   return withClient(options, async (client) => {
-    const topics = await client.admin.listTopics()
+    const topics = await client.admin.topics.list()
     const partitions = topics.flatMap((topic) => topic.partitions)
     const { clusterId } = client.metadata
     const brokers = [...client.metadata.brokers.values()]
@@ -41,7 +41,7 @@ export function describeCluster(options: ClusterOptions): Promise<void> {
 
 export function checkHealth(options: ClusterOptions): Promise<void> {
   return withClient(options, async (client) => {
-    const rows = unhealthyPartitions(await client.admin.listTopics())
+    const rows = unhealthyPartitions(await client.admin.topics.list())
     if (rows.length > 0) process.exitCode = exitCode.failed
     if (rows.length > 0 || options.output !== 'table') {
       printRows(rows, ['topic', 'partition', 'problem', 'leader', 'replicas', 'isr'], options.output)
@@ -51,7 +51,7 @@ export function checkHealth(options: ClusterOptions): Promise<void> {
 
 export function unregisterBroker(id: number, options: ClusterOptions & ConfirmOptions): Promise<void> {
   return withClient(options, async (client) => {
-    const partitions = (await client.admin.listTopics()).flatMap((topic) => topic.partitions)
+    const partitions = (await client.admin.topics.list()).flatMap((topic) => topic.partitions)
     if (client.metadata.brokers.has(id)) throw new InputError(`broker ${id} is running; stop it first`)
     const held = partitions.filter(({ replicas }) => replicas.includes(id)).length
     const action = `unregister broker ${id}, which is a replica of ${counted(held, 'partition')}`

@@ -39,7 +39,7 @@ export function logDirsCommand(): Command {
 
 /** A broker or directory that fails is reported and sets the exit code; the others are shown. */
 async function directoriesOf(client: Client, { broker, topic }: LogDirsOptions): Promise<Directory[]> {
-  const partitions = topic && topicPartitions(await client.admin.describeTopics(topic))
+  const partitions = topic && topicPartitions(await client.admin.topics.metadata(topic))
   const fail = (where: string, error: unknown) => {
     tell(`ottla: ${where}: ${explain(error).text}`)
     process.exitCode = exitCode.failed

@@ -1,4 +1,4 @@
-import type { ConfigChange } from '@ottla/client'
+import { type ConfigChange, succeeded } from '@ottla/client'
 import { describeTopic, estimateRecords, findTopic, findTopics, isUnknownTopic } from '@ottla/operations'
 import { KafkaError } from '@ottla/protocol'
 import { Command } from 'commander'
@@ -76,13 +76,13 @@ async function create(
   const { partitions, replicationFactor, config, validateOnly } = options
   await withClient(options, async (client) => {
     try {
-      await client.admin.createTopic({
+      const topic = {
         name,
         ...(partitions !== undefined && { partitions }),
         ...(replicationFactor !== undefined && { replicationFactor }),
         ...(config !== undefined && { configs: config }),
-        ...(validateOnly !== undefined && { validateOnly }),
-      })
+      }
+      succeeded(await client.admin.topics.create([topic], { validateOnly: validateOnly === true }))
     } catch (error) {
       if (!options.ifNotExists || !isNamed(error, 'TOPIC_ALREADY_EXISTS')) throw error
       process.stderr.write(`${name} is there already\n`)
@@ -109,7 +109,7 @@ async function list(options: Common & { excludeInternal?: boolean }): Promise<vo
 async function describe(named: string[], options: Common & { topic?: string[] }): Promise<void> {
   const names = [...new Set([...named, ...(options.topic ?? [])])]
   await withClient(options, async (client) => {
-    const topics = names.length === 0 ? await client.admin.listTopics() : await client.admin.describeTopics(names)
+    const topics = names.length === 0 ? await client.admin.topics.list() : await client.admin.topics.metadata(names)
     const described = await Promise.all(topics.map((topic) => describeTopic(client, topic)))
     if (options.output !== 'table') {
       printData(described, options.output)
@@ -136,8 +136,10 @@ async function alter(
     throw new UsageError('topics alter: nothing to change; give --partitions, --config or --delete-config')
   }
   await withClient(options, async (client) => {
-    if (changes.length > 0) await client.admin.alterConfigs({ type: 'topic', name }, changes)
-    if (options.partitions !== undefined) await client.admin.createPartitions(name, options.partitions)
+    if (changes.length > 0)
+      succeeded(await client.admin.configs.alter([{ resource: { type: 'topic', name }, changes }]))
+    if (options.partitions !== undefined)
+      succeeded(await client.admin.topics.createPartitions([{ topic: name, count: options.partitions }]))
     process.stderr.write(`altered ${name}\n`)
     printData(
       { topic: name, partitions: options.partitions ?? null, configs: changes.map((one) => one.name) },
@@ -166,10 +168,13 @@ async function remove(names: string[], options: RemoveOptions): Promise<void> {
     const rows: { topic: string; deleted: boolean }[] = []
     try {
       for (const topic of names) {
-        const deleted = await client.admin.deleteTopics([topic]).then(
-          () => true,
-          (error) => (options.ifExists && isUnknownTopic(error) ? false : Promise.reject(error)),
-        )
+        const deleted = await client.admin.topics
+          .delete([topic])
+          .then(succeeded)
+          .then(
+            () => true,
+            (error) => (options.ifExists && isUnknownTopic(error) ? false : Promise.reject(error)),
+          )
         process.stderr.write(deleted ? `deleted ${topic}\n` : `${topic} is not there\n`)
         rows.push({ topic, deleted })
       }

@@ -4,7 +4,7 @@ import { type ClusterAccess, withClient } from '../connection/cluster-access.ts'
 export type LiveKind = 'topics' | 'groups' | 'brokers'
 
 const namesOf: Record<LiveKind, (client: Client) => Promise<string[]>> = {
-  topics: async (client) => (await client.admin.listTopics()).map(({ name }) => name),
+  topics: async (client) => (await client.admin.topics.list()).map(({ name }) => name),
   groups: async (client) =>
     (await client.admin.groups.list()).map(({ groupId }) => groupId).filter((id) => !id.includes('\t')),
   brokers: async (client) =>

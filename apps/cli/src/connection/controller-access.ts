@@ -20,7 +20,7 @@ export async function withQuorum(access: QuorumAccess, work: (quorum: Quorum) =>
   const { bootstrapController, bootstrapServer } = access
   if (bootstrapController === undefined) {
     await withClient(access, async (client) => {
-      const { clusterId } = await client.admin.describeCluster()
+      const { clusterId } = await client.admin.cluster.describe()
       await work({ clusterId: clusterId ?? '', admin: client.admin.quorum })
     })
     return

@@ -49,7 +49,7 @@ async function offsetAfterGap(
   next: number,
   cause: unknown,
 ): Promise<number> {
-  const { earliest, latest } = await client.admin.offsets(topic, partition)
+  const { earliest, latest } = await client.admin.partitions.bounds({ topic, partition })
   if (next > latest) {
     const text = `${topic}-${partition} ends at ${latest}, where ${next} comes next: it has been cut, or made anew`
     throw new KafkaError('OFFSET_OUT_OF_RANGE', text, { cause })

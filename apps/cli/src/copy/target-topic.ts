@@ -1,9 +1,7 @@
-import type { Client, TopicMetadata } from '@ottla/client'
+import { type Client, succeeded, type TopicMetadata } from '@ottla/client'
 import { KafkaError } from '@ottla/protocol'
 import { counted } from '../output/amounts.ts'
 import { tell } from '../output/status-line.ts'
-
-const TOPIC_SOURCE = 1
 
 /** Settings about the records themselves. Others, such as `min.insync.replicas`, depend on the cluster. */
 const CARRIED =
@@ -11,11 +9,11 @@ const CARRIED =
 
 /** Creates a topic with the partitions of the source, and with its own settings for retention, compaction and size. */
 export async function createLike(source: Client, like: TopicMetadata, target: Client, name: string): Promise<void> {
-  const carried = (await settingsOf(source, like.name)).flatMap(({ name, value, configSource }) =>
-    configSource === TOPIC_SOURCE && CARRIED.test(name) && value !== null ? [[name, value]] : [],
+  const carried = (await settingsOf(source, like.name)).flatMap(({ name, value, source: origin }) =>
+    origin === 'topic' && CARRIED.test(name) && value !== null ? [[name, value]] : [],
   )
   const configs = { ...Object.fromEntries(carried), 'message.timestamp.type': 'CreateTime' }
-  await target.admin.createTopic({ name, partitions: like.partitions.length, configs })
+  succeeded(await target.admin.topics.create([{ name, partitions: like.partitions.length, configs }]))
   await target.retrying(() => target.topic(name, { fresh: true }))
   tell(`created ${name} with ${counted(like.partitions.length, 'partition')}`)
 }
@@ -32,7 +30,7 @@ export async function inspectTarget(target: Client, name: string): Promise<{ rea
 /** A user who may read and write a topic need not be allowed to see its settings. */
 async function settingsOf(client: Client, name: string) {
   try {
-    return await client.admin.describeConfigs({ type: 'topic', name })
+    return succeeded(await client.admin.configs.describe([{ type: 'topic', name }]))[0]!.settings
   } catch (error) {
     if (!(error instanceof KafkaError) || error.errorName !== 'TOPIC_AUTHORIZATION_FAILED') throw error
     tell(`you may not see the settings of ${name}; going on without them`)

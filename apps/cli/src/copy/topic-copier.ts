@@ -40,14 +40,20 @@ export class TopicCopier {
   /** Completes the write that a checkpoint announced. The checkpoint stays valid if this is interrupted too. */
   async complete({ topic: from, partition }: PlannedRead, checkpoint: Checkpoint): Promise<void> {
     const { source, target, topic, select, isolation } = this.#options
-    const start = Math.max(checkpoint.from, await source.admin.offsetAt(from, partition, 'earliest'))
+    const start = Math.max(
+      checkpoint.from,
+      await source.admin.partitions.offsetAt({ topic: from, partition }, 'earliest'),
+    )
     const sent: ConsumedRecord[] = []
     for await (const records of source
       .read({ topic: from, partition, from: start, until: checkpoint.until, isolation })
       .batches()) {
       for (const record of await select(records)) sent.push(record)
     }
-    const tailStart = Math.max(checkpoint.targetOffset, await target.admin.offsetAt(topic, partition, 'earliest'))
+    const tailStart = Math.max(
+      checkpoint.targetOffset,
+      await target.admin.partitions.offsetAt({ topic, partition }, 'earliest'),
+    )
     const tail = target.read({ topic, partition, from: tailStart, until: 'end' }).batches()
     await this.#send(partition, await missingRecords(sent, tail))
   }

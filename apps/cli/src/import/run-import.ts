@@ -2,7 +2,7 @@ import { statSync } from 'node:fs'
 import type { Readable } from 'node:stream'
 import { exitCode } from '@ottla/app-kit/exit-code'
 import { untilStopped } from '@ottla/app-kit/stop-signal'
-import type { Client } from '@ottla/client'
+import { type Client, succeeded } from '@ottla/client'
 import { findTopic } from '@ottla/operations'
 import { jsonLineReader } from '@ottla/record-io'
 import type { CsvOptions } from '@ottla/record-io/csv'
@@ -124,7 +124,7 @@ async function prepareTopic(client: Client, name: string, partitions: number): P
     )
   }
   if (count !== undefined) return
-  await client.admin.createTopic({ name, partitions })
+  succeeded(await client.admin.topics.create([{ name, partitions }]))
   await client.retrying(() => client.topic(name, { fresh: true }))
   tell(`created ${name} with ${counted(partitions, 'partition')}`)
 }

@@ -29,7 +29,7 @@ export async function sampleCluster(
   isWhole: boolean,
 ): Promise<ClusterSample> {
   // Committed offsets come before the ends of the logs, so that no lag is below 0.
-  const [groups, topics] = await Promise.all([sampleGroups(client, named), client.admin.listTopics()])
+  const [groups, topics] = await Promise.all([sampleGroups(client, named), client.admin.topics.list()])
   const read = new Set(
     groups.flatMap(({ offsets, members }) =>
       [...offsets, ...members.flatMap((one) => one.assignment)].map(({ topic }) => topic),

@@ -47,7 +47,7 @@ function cluster({
               : settings(broker),
         })),
     },
-    describeCluster: async () => ({ brokers: [{ id: 4 }] }) as never,
+    cluster: { describe: async () => ({ brokers: [{ id: 4 }] }) as never },
   }
 }
 

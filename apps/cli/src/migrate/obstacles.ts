@@ -13,7 +13,7 @@ export interface AskedAdmin {
   readonly features: Pick<Admin['features'], 'describe'>
   readonly topics: Pick<Admin['topics'], 'list' | 'describe'>
   readonly configs: Pick<Admin['configs'], 'describe'>
-  readonly describeCluster: Admin['describeCluster']
+  readonly cluster: Pick<Admin['cluster'], 'describe'>
 }
 
 /** `levels`: by the name of each feature, the highest level that a broker of Ottla can run at. */
@@ -50,7 +50,7 @@ async function tieredTopics(admin: AskedAdmin): Promise<Obstacle[]> {
 
 /** Settings that would stop the start of a broker of Ottla, such as a Java class for authorization or logins. */
 async function refusedByBrokers(admin: AskedAdmin): Promise<Obstacle[]> {
-  const { brokers } = await admin.describeCluster()
+  const { brokers } = await admin.cluster.describe()
   const resources = brokers.map(({ id }): ConfigResource => ({ type: 'broker', name: `${id}` }))
   return succeeded(await admin.configs.describe(resources)).flatMap(({ resource, settings }) => {
     const texts = new Map(settings.flatMap(({ name, value }) => (value === null ? [] : [[name, value] as const])))

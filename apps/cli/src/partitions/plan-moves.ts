@@ -27,7 +27,7 @@ export async function planMoves(client: Client, options: PlanOptions): Promise<P
       `${listed('broker', unknown)} cannot take replicas: the brokers that run are ${live.join(', ')}`,
     )
   }
-  const topics = options.topics ?? (await client.admin.listTopics()).map(({ name }) => name)
+  const topics = options.topics ?? (await client.admin.topics.list()).map(({ name }) => name)
   const before = await topicAssignment(client, topics)
   if (options.brokerIds === undefined) refuseMissing(before, live)
   const after = await balanceAssignment(client, before, options)

@@ -52,7 +52,7 @@ export async function policyOptionsOf(admin: Admin, flags: PolicyFlags): Promise
 
 /** `null` for a setting that the broker hides. */
 async function settingsOfBroker(admin: Admin): Promise<Map<string, string | null> | undefined> {
-  const { brokers } = await admin.describeCluster()
+  const { brokers } = await admin.cluster.describe()
   const resources = brokers.slice(0, 1).map(({ id }) => ({ type: 'broker', name: String(id) }) as const)
   const [described] = await admin.configs.describe(resources, { names: [SUPER_USERS, IF_NO_ACL] })
   if (described === undefined || described.error !== undefined) return undefined

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { startDiskBroker } from '@ottla/broker/testing'
-import { connect, type RecordToProduce } from '@ottla/client'
+import { connect, type RecordToProduce, succeeded } from '@ottla/client'
 import { loadYaml } from '../output/lazy-yaml.ts'
 import { runOttla } from './run-ottla.ts'
 
@@ -22,7 +22,7 @@ export async function startCommandFixture() {
       return join(folder, name)
     },
     async topic(name: string, partitions: number, records: readonly RecordToProduce[] = []): Promise<void> {
-      await client.admin.createTopic({ name, partitions })
+      succeeded(await client.admin.topics.create([{ name, partitions }]))
       if (records.length > 0) await client.produce(name, records)
     },
     /** All that a copy has to keep, by partition and in order. */

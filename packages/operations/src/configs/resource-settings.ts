@@ -16,9 +16,9 @@ const OWN_SOURCES: Readonly<Record<ConfigResource['type'], ConfigSource>> = {
 
 /** The entities of a type, sorted. Those of brokers end with '', the defaults of all. */
 export async function resourceNames(admin: Admin, type: ConfigResource['type']): Promise<string[]> {
-  if (type === 'topic') return (await admin.listTopics()).map(({ name }) => name).sort()
+  if (type === 'topic') return (await admin.topics.list()).map(({ name }) => name).sort()
   if (type === 'broker' || type === 'broker-logger') {
-    const ids = (await admin.describeCluster()).brokers.map(({ id }) => id)
+    const ids = (await admin.cluster.describe()).brokers.map(({ id }) => id)
     return [...ids.sort((left, right) => left - right).map(String), '']
   }
   const groups = type === 'group' ? (await admin.groups.list()).map(({ groupId }) => groupId) : []

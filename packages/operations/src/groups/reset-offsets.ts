@@ -88,7 +88,7 @@ export async function activeState(client: Client, groupId: string, kind: GroupKi
 
 /** The partitions that the scopes name, each once. Throws if one does not exist. */
 export async function existingPartitions(client: Client, scopes: readonly TopicScope[]): Promise<TopicPartition[]> {
-  const known = topicPartitions(await client.admin.describeTopics([...new Set(scopes.map(({ topic }) => topic))]))
+  const known = topicPartitions(await client.admin.topics.metadata([...new Set(scopes.map(({ topic }) => topic))]))
   const names = new Set(known.map(partitionName))
   const chosen = scopes.flatMap(({ topic, partitions }) => {
     if (partitions.length === 0) return known.filter((one) => one.topic === topic)
@@ -113,7 +113,8 @@ async function resolveTarget(
   reset: OffsetReset & { readonly target: ResetTarget },
 ): Promise<number> {
   const { target } = reset
-  const at = (when: 'earliest' | 'latest' | number) => client.admin.offsetAt(one.topic, one.partition, when)
+  const at = (when: 'earliest' | 'latest' | number) =>
+    client.admin.partitions.offsetAt({ topic: one.topic, partition: one.partition }, when)
   switch (target.kind) {
     case 'earliest':
     case 'latest':
@@ -142,7 +143,7 @@ async function clampToLog(
   wanted: number,
   { onAdjusted }: OffsetReset,
 ): Promise<number> {
-  const { earliest, latest } = await client.admin.offsets(one.topic, one.partition)
+  const { earliest, latest } = await client.admin.partitions.bounds({ topic: one.topic, partition: one.partition })
   const taken = Math.min(Math.max(wanted, earliest), latest)
   if (taken !== wanted) {
     const bound = wanted < earliest ? 'before the first' : 'beyond the last'

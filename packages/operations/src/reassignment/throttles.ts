@@ -53,7 +53,7 @@ export async function clearTopicThrottles(client: Client, topics: Iterable<strin
 
 /** Topics of which some replicas are throttled. */
 export async function throttledTopics({ admin }: Client): Promise<string[]> {
-  const resources = (await admin.listTopics()).map(({ name }): ConfigResource => ({ type: 'topic', name }))
+  const resources = (await admin.topics.list()).map(({ name }): ConfigResource => ({ type: 'topic', name }))
   const described =
     resources.length === 0 ? [] : await admin.configs.describe(resources, { names: [LEADERS, FOLLOWERS] })
   return succeeded(described)

@@ -69,7 +69,7 @@ async function clusterId(options: Options): Promise<void> {
   const show = (described: { clusterId: string | null }) => print(`Cluster ID: ${described.clusterId}`)
   if (options.bootstrapController !== undefined)
     show(await controllersOf(options.bootstrapController, accessIn(options)))
-  else await withAdmin(options, async (admin) => show(await admin.describeCluster()))
+  else await withAdmin(options, async (admin) => show(await admin.cluster.describe()))
 }
 
 async function listEndpoints(options: Options): Promise<void> {

@@ -20,7 +20,7 @@ export const main = flagTool({
     const topics = listIn('topic-list')
     const named = listIn('broker-list').map((id) => integerOf(id, '--broker-list'))
     await withToolClient(accessOf(flags), async ({ admin }) => {
-      const all = (await admin.describeCluster()).brokers.map(({ id }) => id)
+      const all = (await admin.cluster.describe()).brokers.map(({ id }) => id)
       const unknown = named.filter((id) => !all.includes(id))
       if (unknown.length > 0)
         throw new InputError(`ERROR: the cluster has no broker ${unknown}; its brokers are ${all}`)

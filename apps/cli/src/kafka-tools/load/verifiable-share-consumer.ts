@@ -1,4 +1,4 @@
-import type { AcknowledgementOutcome, Client, SettingsByOwner } from '@ottla/client'
+import { type AcknowledgementOutcome, type Client, type SettingsByOwner, succeeded } from '@ottla/client'
 import { Command, Option } from 'commander'
 import { integer } from '../../flags/value-parsers.ts'
 import { print } from '../../output/print-text.ts'
@@ -46,7 +46,7 @@ async function consume(client: Client, sorted: SettingsByOwner, options: Options
   await emit('startup_complete')
   if (offsetResetStrategy) {
     const change = { name: 'share.auto.offset.reset', value: offsetResetStrategy, operation: 'set' } as const
-    await client.admin.alterConfigs({ type: 'group', name: groupId }, [change])
+    succeeded(await client.admin.configs.alter([{ resource: { type: 'group', name: groupId }, changes: [change] }]))
     await emit('offset_reset_strategy_set', { offsetResetStrategy })
   }
   const own = { 'group.id': groupId, 'share.acknowledgement.mode': 'explicit' }
