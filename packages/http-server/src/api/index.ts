@@ -1,7 +1,7 @@
 export { type Credentials, createPasswordCheck, parseAuthorization, unauthorized } from './credentials.ts'
 export { type EventStream, formatEvent, openEventStream, type ServerSentEvent } from './event-stream.ts'
 export { LoginCache, type LoginCacheOptions } from './login-cache.ts'
-export { type Api, explainSchemaError, mountApi } from './mount-api.ts'
+export { type Api, explainSchemaError, mountApi, setBodyFormat } from './mount-api.ts'
 export {
   type Call,
   HttpResponse,

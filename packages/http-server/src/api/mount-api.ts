@@ -51,7 +51,7 @@ export function mountApi<User = undefined, R extends Operation = Operation>(
   const urlsOf = (path: string) =>
     (api.acceptsTrailingSlash && path !== '/' ? [path, `${path}/`] : [path]).map(toRouterPath)
   void server.register(async (scope) => {
-    addBodyParser(scope, api.bodies)
+    setBodyFormat(scope, api.bodies)
     for (const route of routes) {
       const options = {
         method: route.method,
@@ -73,7 +73,8 @@ export function mountApi<User = undefined, R extends Operation = Operation>(
   })
 }
 
-function addBodyParser(scope: FastifyInstance, bodies: ApiRules<unknown>['bodies']): void {
+/** Sets how bodies are read, as `bodies` does for one API. On the server itself, it applies to all APIs and to unknown paths. */
+export function setBodyFormat(scope: FastifyInstance, bodies: ApiRules<unknown>['bodies']): void {
   if (bodies === undefined) return
   scope.removeAllContentTypeParsers()
   if (bodies === 'stream') scope.addContentTypeParser('*', (_request, _body, done) => done(null))

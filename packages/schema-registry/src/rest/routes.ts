@@ -1,5 +1,5 @@
 import { type FastifyInstance, type FastifyRequest, HttpError, type WebGuard } from '@ottla/http-server'
-import { type Call as HttpCall, HttpResponse, mountApi, unauthorized } from '@ottla/http-server/api'
+import { type Call as HttpCall, HttpResponse, mountApi, setBodyFormat, unauthorized } from '@ottla/http-server/api'
 import { InvalidTokenError } from '@ottla/security'
 import { type Access, BrokerAclsError, type Rights } from '../access/access.ts'
 import type { SharedKeys } from '../keys/shared-keys.ts'
@@ -37,8 +37,8 @@ export interface RoutesOptions {
 export function addRoutes(server: FastifyInstance, options: RoutesOptions): void {
   const { registry, profile } = options
   options.guard.protect(server)
-  // An unknown path is a 404, whatever its body is.
-  server.removeAllContentTypeParsers()
+  // Clients send bodies under Confluent's media types or under none, and DELETE requests that announce JSON and have no body.
+  setBodyFormat(server, { json: [...answerTypes, 'application/octet-stream'] })
   const answers = new Answers(profile)
   const all: Routes = {
     'GET /openapi.json': () => openApi(withSubjectInBody(all), versions[profile]),
@@ -52,8 +52,6 @@ export function addRoutes(server: FastifyInstance, options: RoutesOptions): void
   const routes = withSubjectInBody(inContexts(registry.state, guarded(all)))
   mountApi(server, {
     routes: Object.entries(routes).map(([name, route]) => ({ ...parseRouteName(name), route })),
-    // Clients send bodies under Confluent's media types or under none, and DELETE requests that announce JSON and have no body.
-    bodies: { json: [...answerTypes, 'application/octet-stream'] },
     acceptsHead: true,
     errors: { explain: (error) => explain(error, profile) },
     serve: (call, { route }) => serve(call, route, options),
