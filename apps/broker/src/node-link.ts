@@ -12,7 +12,7 @@ export type FromBroker =
 
 export interface Question {
   /** By default the metrics. The text of the other answers is JSON. */
-  readonly subject?: 'health' | 'jolokia'
+  readonly subject?: 'health' | 'syncHealth' | 'jolokia'
   readonly request?: unknown
 }
 

@@ -14,7 +14,7 @@ const STARTING: Health = { isReady: false, reasons: ['the node is starting'] }
 /** What the process of a broker shows to the outside. It starts before the broker, so that a long recovery can be watched. */
 export class BrokerMonitoring implements Monitored {
   /** Set once the broker has started. */
-  broker: Pick<Broker, 'health'> | undefined
+  broker: Pick<Broker, 'health' | 'syncHealth'> | undefined
   readonly exporter: OtlpExporter | undefined
   readonly #config: BrokerConfig
   readonly #platform: Platform
@@ -50,6 +50,10 @@ export class BrokerMonitoring implements Monitored {
 
   async health(): Promise<Health> {
     return this.broker?.health ?? STARTING
+  }
+
+  async syncHealth(): Promise<Health> {
+    return this.broker?.syncHealth ?? STARTING
   }
 
   async jolokia(request: unknown, brokerId = this.#config.nodeId): Promise<unknown> {

@@ -42,10 +42,12 @@ it('answers Jolokia by GET, and by POST under any content type', async () => {
 
 it('is live throughout, and ready only between the start and the stop of the broker', async () => {
   const statuses = () =>
-    Promise.all(['/version', '/health/live', '/health/ready'].map(async (path) => (await ask(path)).status))
-  expect(await statuses()).toEqual([200, 200, 503])
+    Promise.all(
+      ['/version', '/health/live', '/health/ready', '/health/in-sync'].map(async (path) => (await ask(path)).status),
+    )
+  expect(await statuses()).toEqual([200, 200, 503, 503])
   monitoring.broker = disk.broker
-  expect(await statuses()).toEqual([200, 200, 200])
+  expect(await statuses()).toEqual([200, 200, 200, 200])
   await disk.broker.stop()
-  expect(await statuses()).toEqual([200, 200, 503])
+  expect(await statuses()).toEqual([200, 200, 503, 503])
 })

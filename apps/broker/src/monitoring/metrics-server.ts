@@ -9,6 +9,7 @@ export interface Monitored {
   /** In the text format of Prometheus. */
   metrics(): Promise<string>
   health(): Promise<Health>
+  syncHealth(): Promise<Health>
   /** Of the broker with this id, or of the first. Undefined where it does not run here. */
   jolokia(request: unknown, brokerId?: number): Promise<unknown>
 }
@@ -29,6 +30,10 @@ export function serveMetrics({ address, monitored, clock, logger }: MetricsServe
   const routes = (server: Server) => {
     addProbeRoutes(server, monitored)
     addJolokia(server, monitored)
+    server.get('/health/in-sync', async (_request, reply) => {
+      const { isReady, reasons } = await monitored.syncHealth()
+      return isReady ? { status: 'in sync' } : reply.code(503).send({ status: 'not in sync', reasons })
+    })
   }
   return HttpServer.start({ listeners: [address], clock, logger, routes })
 }

@@ -5,19 +5,20 @@ import { mergeMetrics } from './merged-metrics.ts'
 
 /** The brokers of one machine behind one address. The node is ready when all of them are. */
 export function monitoredNode(processes: BrokerProcesses, isStarted: () => boolean): Monitored {
+  async function askAll(subject: 'health' | 'syncHealth'): Promise<Health> {
+    if (!isStarted()) return { isReady: false, reasons: ['the node is starting'] }
+    const ofEach = processes.states.map(async ({ id, state }) => {
+      const health = (await processes.ask(id, { subject })) as Health | undefined
+      return (health?.reasons ?? [`no answer; its state is ${state}`]).map((reason) => `broker ${id}: ${reason}`)
+    })
+    const reasons = (await Promise.all(ofEach)).flat()
+    return { isReady: reasons.length === 0, reasons }
+  }
+
   return {
     metrics: async () => mergeMetrics(await processes.metrics()),
-
-    async health() {
-      if (!isStarted()) return { isReady: false, reasons: ['the node is starting'] }
-      const ofEach = processes.states.map(async ({ id, state }) => {
-        const health = (await processes.ask(id, { subject: 'health' })) as Health | undefined
-        return (health?.reasons ?? [`no answer; its state is ${state}`]).map((reason) => `broker ${id}: ${reason}`)
-      })
-      const reasons = (await Promise.all(ofEach)).flat()
-      return { isReady: reasons.length === 0, reasons }
-    },
-
+    health: () => askAll('health'),
+    syncHealth: () => askAll('syncHealth'),
     jolokia: (request, brokerId = processes.states[0]?.id ?? -1) =>
       processes.ask(brokerId, { subject: 'jolokia', request }),
   }

@@ -60,6 +60,7 @@ it('runs two brokers of one cluster with one log and one set of metrics', async 
 it('answers for the health of both, passes Jolokia on to each, and logs at the level that one was given', async () => {
   const ask = async (path: string) => (await fetch(`http://127.0.0.1:${port + 2}${path}`)).json()
   expect(await ask('/health/ready')).toEqual({ status: 'ready' })
+  await expect.poll(() => ask('/health/in-sync'), { timeout: 60_000 }).toEqual({ status: 'in sync' })
   expect(await ask('/brokers/1001/jolokia/read/kafka.server:type=raft-metrics/current-state')).toMatchObject({
     value: 'observer',
   })
