@@ -1,0 +1,84 @@
+# Build from the root of the repository:
+#
+#   docker build -f deploy/Dockerfile --target broker -t ottla/broker .
+#
+# Targets: broker, connect, schema-registry, rest-proxy, console, and platform (all of them in one container; the default).
+
+# Any Debian image with Node.js 20.19 or later, and npm.
+ARG NODE_IMAGE=node:22-bookworm-slim
+
+FROM ${NODE_IMAGE} AS build
+WORKDIR /source
+COPY package.json ./
+RUN npm install --global "$(node -p "require('./package.json').packageManager")"
+COPY . .
+# Each app is packed as for a release, and then installed with only its own dependencies.
+RUN pnpm install --frozen-lockfile --filter ottla --filter '{./apps/*}...' \
+ && for app in broker connect-worker schema-registry rest-proxy console cli; do \
+      pnpm --dir "apps/$app" pack --out "/packed/$app.tgz" || exit 1; \
+    done \
+ && npm install --prefix /installed/broker /packed/broker.tgz /packed/cli.tgz \
+ && for app in connect-worker schema-registry rest-proxy console; do \
+      npm install --prefix "/installed/$app" "/packed/$app.tgz" || exit 1; \
+    done
+
+FROM ${NODE_IMAGE} AS runtime
+# tini forwards signals and reaps orphans. Health checks in existing compose files call curl and nc. GSSAPI needs MIT Kerberos.
+RUN apt-get update \
+ && apt-get install --yes --no-install-recommends ca-certificates curl libgssapi-krb5-2 netcat-openbsd tini \
+ && rm -rf /var/lib/apt/lists/*
+ENV PATH=/opt/ottla/node_modules/.bin:$PATH \
+    OTTLA_CONTAINER=1 \
+    OTTLA_METRICS_LISTEN=:9404
+LABEL org.opencontainers.image.licenses=Apache-2.0
+EXPOSE 9404
+WORKDIR /tmp
+# The uid of the apache/kafka and Confluent images. Group 0 may write the data directories too, so any other uid works.
+USER 1000:0
+ENTRYPOINT ["tini", "--"]
+
+FROM runtime AS connect
+COPY --from=build /installed/connect-worker /opt/ottla
+EXPOSE 8083
+HEALTHCHECK --interval=10s --timeout=10s --start-period=2m CMD ["ottla-connect", "health", "--ready"]
+CMD ["ottla-connect"]
+
+FROM runtime AS schema-registry
+COPY --from=build /installed/schema-registry /opt/ottla
+EXPOSE 8081
+HEALTHCHECK --interval=10s --timeout=10s --start-period=2m CMD ["ottla-schema-registry", "health", "--ready"]
+CMD ["ottla-schema-registry"]
+
+FROM runtime AS rest-proxy
+COPY --from=build /installed/rest-proxy /opt/ottla
+EXPOSE 8082
+HEALTHCHECK --interval=10s --timeout=10s --start-period=2m CMD ["ottla-rest-proxy", "health", "--ready"]
+CMD ["ottla-rest-proxy"]
+
+FROM runtime AS console
+COPY --from=build /installed/console /opt/ottla
+EXPOSE 8080
+HEALTHCHECK --interval=10s --timeout=10s --start-period=2m CMD ["ottla-console", "health", "--ready"]
+CMD ["ottla-console"]
+
+# Includes the ottla CLI, which provides Kafka's command-line tools.
+FROM runtime AS broker
+COPY --from=build /installed/broker /opt/ottla
+COPY deploy/image/cub /usr/local/bin/
+COPY deploy/image/kafka-layout.sh /opt/ottla/
+USER 0
+RUN sh /opt/ottla/kafka-layout.sh
+USER 1000:0
+ENV PATH=$PATH:/opt/kafka/bin
+WORKDIR /opt/kafka
+VOLUME /var/lib/kafka/data
+EXPOSE 9092
+HEALTHCHECK --interval=10s --timeout=10s --start-period=5m CMD ["ottla-broker", "health", "--ready"]
+CMD ["ottla-broker"]
+
+FROM broker AS platform
+COPY deploy/image/platform.properties /etc/ottla/
+COPY deploy/image/ottla-platform /usr/local/bin/
+EXPOSE 8080 8081 8082 8083
+HEALTHCHECK --interval=10s --timeout=10s --start-period=5m CMD ["ottla-platform", "health"]
+CMD ["ottla-platform"]
