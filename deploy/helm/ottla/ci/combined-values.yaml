@@ -1,0 +1,2 @@
+# The defaults: three nodes that are brokers and controllers.
+image: { repository: ottla }
