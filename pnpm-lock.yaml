@@ -1875,6 +1875,9 @@ importers:
       s3rver:
         specifier: 'catalog:'
         version: 3.7.1
+      yaml:
+        specifier: 'catalog:'
+        version: 2.9.1
     devDependencies:
       vitest:
         specifier: 'catalog:'

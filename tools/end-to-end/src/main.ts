@@ -4,6 +4,7 @@ import { addClusterCommands } from './cluster/commands.ts'
 import { killConnectWorkers } from './connect/index.ts'
 import { killConnectors } from './connectors/index.ts'
 import { takePictures } from './console/pictures.ts'
+import { addDeployCommands } from './deploy/commands.ts'
 import { transformExactlyOnce } from './eos/index.ts'
 import { fillTheDisk } from './full-disk/index.ts'
 import { killUnderLoad } from './kill/index.ts'
@@ -66,9 +67,11 @@ export async function main(argv: readonly string[]): Promise<number> {
       await growFromOne(say)
     })
 
-  addClusterCommands(program, say, (code) => {
+  const setExitCode = (code: number) => {
     exitCode = code
-  })
+  }
+  addClusterCommands(program, say, setExitCode)
+  addDeployCommands(program, say, setExitCode)
 
   program
     .command('registry')

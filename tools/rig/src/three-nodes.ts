@@ -19,6 +19,7 @@ export interface ThreeNodesOptions {
 
 /** The smallest cluster that survives the loss of a machine: three processes that are broker and controller each. */
 export class ThreeNodes {
+  readonly ids = NODE_IDS
   readonly #nodes = new Map<number, BrokerProcess>()
   readonly #ports = new Map<number, readonly number[]>()
   readonly #temporaryFolders: string[] = []

@@ -3,9 +3,9 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { type Client, succeeded } from '@ottla/client'
 import { batches } from '@ottla/protocol/record'
-import type { ThreeNodes } from '@ottla/rig'
 import { fetchFrom } from '../load/read-partition.ts'
 import type { Stored } from './history.ts'
+import type { LoadedNodes } from './loaded-nodes.ts'
 import { idIn, PARTITIONS, TOPIC, until } from './topic.ts'
 
 const BATCH_BYTES_MAX = 64 * 1024 * 1024
@@ -55,7 +55,7 @@ async function readLog(client: Client, partition: number, end: number): Promise<
 }
 
 /** The partitions whose three replicas are not the same byte for byte. */
-export function differingReplicas(nodes: ThreeNodes): string[] {
+export function differingReplicas(nodes: LoadedNodes): string[] {
   return PARTITIONS.flatMap((partition) => {
     const digests = nodes.all.map(({ folder }) => digestOf(join(folder, 'data', `${TOPIC}-${partition}`)))
     return new Set(digests).size === 1 ? [] : [`the replicas of partition ${partition} differ: ${digests.join(', ')}`]

@@ -7,6 +7,9 @@ import { isInSandbox } from './sandbox.ts'
 /** The place of this process and its clients, beside the ids of nodes. */
 export const CLIENTS = 100
 
+/** Without an address of its own, a bridge changes it when links come and go. */
+const HUB_MAC = '02:00:00:00:00:01'
+
 /** Packets from one place to another that do not arrive. */
 export interface Drop {
   readonly from: number
@@ -24,23 +27,31 @@ export function hostOf(place: number): string {
 
 /** A network namespace for each node, joined by a bridge on which the clients live. */
 export class Network {
-  static async create(): Promise<Network> {
+  static async create(places: readonly number[] = NODE_IDS): Promise<Network> {
     if (!isInSandbox())
       throw new Error("links and packet filters are made in the sandbox only, never in the machine's network")
-    await configure(CLIENTS, ['link add name hub type bridge', ...upCommands(CLIENTS, 'hub')])
-    for (const id of NODE_IDS) {
-      writeFileSync(namespaceFile(id), '')
-      await runAt(CLIENTS, 'unshare', [`--net=${namespaceFile(id)}`, 'true'])
-      await configure(CLIENTS, [
-        `link add name node${id} type veth peer name eth0 netns ${namespaceFile(id)}`,
-        `link set dev node${id} master hub up`,
-      ])
-      await configure(id, upCommands(id, 'eth0'))
-    }
-    return new Network()
+    await configure(CLIENTS, [`link add name hub address ${HUB_MAC} type bridge`, ...upCommands(CLIENTS, 'hub')])
+    const network = new Network()
+    for (const place of places) await network.add(place)
+    return network
   }
 
   private constructor() {}
+
+  async add(id: number): Promise<void> {
+    writeFileSync(namespaceFile(id), '')
+    await runAt(CLIENTS, 'unshare', [`--net=${namespaceFile(id)}`, 'true'])
+    await configure(CLIENTS, [
+      `link add name node${id} type veth peer name eth0 netns ${namespaceFile(id)}`,
+      `link set dev node${id} master hub up`,
+    ])
+    await configure(id, upCommands(id, 'eth0'))
+  }
+
+  /** From now on nothing responds at this node's address. */
+  disconnect(id: number): Promise<void> {
+    return configure(CLIENTS, [`link delete dev node${id}`])
+  }
 
   /** The same command in a node's namespace. `nsenter` replaces itself, so signals reach the broker. */
   commandAt(id: number, command: BrokerCommand): BrokerCommand {

@@ -9,7 +9,8 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { adopt, lastLines, runProgram, workspaceFolder } from '@ottla/rig'
 
-const UNSHARE = ['--user', '--map-root-user', '--net', '--mount', '--pid', '--fork', '--kill-child', '--mount-proc']
+const NAMESPACES = ['--net', '--mount', '--pid', '--fork', '--kill-child', '--mount-proc']
+const UNSHARE = ['--user', '--map-root-user', ...NAMESPACES]
 const MARKER = 'OTTLA_END_TO_END_SANDBOX'
 /** `ip` and `nft` are not on an ordinary user's path. */
 const PATH = `${process.env.PATH}:/usr/sbin:/sbin`
@@ -32,11 +33,14 @@ export async function sandboxObstacle(): Promise<string | undefined> {
   return code === 0 ? undefined : lastLines(stderr, 1)
 }
 
-/** Resolves to the command's exit code. Its temporary files are removed, also after Ctrl-C. */
-export async function runInSandbox(args: readonly string[]): Promise<number> {
+/**
+ * Resolves to the command's exit code. Its temporary files are removed, also after Ctrl-C. `asRealRoot` leaves out the user
+ * namespace, so that the command can run processes as other users.
+ */
+export async function runInSandbox(args: readonly string[], { asRealRoot = false } = {}): Promise<number> {
   const folder = mkdtempSync(join(tmpdir(), 'ottla-sandbox-'))
   const tool = join(workspaceFolder(), 'tools/end-to-end/bin/end-to-end.js')
-  const child = spawn('unshare', [...UNSHARE, process.execPath, tool, ...args], {
+  const child = spawn('unshare', [...(asRealRoot ? NAMESPACES : UNSHARE), process.execPath, tool, ...args], {
     env: { ...process.env, PATH, TMPDIR: folder, [MARKER]: '1' },
     stdio: ['pipe', 'inherit', 'inherit'],
   })

@@ -2,8 +2,8 @@ import { setTimeout as delay } from 'node:timers/promises'
 import { Connection, ConnectionError } from '@ottla/client/connection'
 import { NodeClock, NodeNetwork } from '@ottla/platform/node'
 import { describeTransactionsApi, listOffsetsApi, metadataApi, offsetFetchApi } from '@ottla/protocol/messages'
-import { NODE_IDS, type ThreeNodes } from '@ottla/rig'
 import type { History } from './history.ts'
+import type { LoadedNodes } from './loaded-nodes.ts'
 import { GROUP_COORDINATOR, leaderOf, type Outages, TRANSACTION_COORDINATOR } from './outages.ts'
 import { GROUP, TOPIC, TRANSACTIONAL_ID } from './topic.ts'
 
@@ -21,12 +21,12 @@ export class Watcher {
   /** Hears of each change in what a node says of the leaders and ISRs. */
   onChange: ((line: string) => void) | undefined
   readonly #views = new Map<number, string>()
-  readonly #nodes: ThreeNodes
+  readonly #nodes: LoadedNodes
   readonly #history: History
   readonly #outages: Outages
   readonly #epochs = new Map<number, number>()
 
-  constructor(nodes: ThreeNodes, history: History, outages: Outages) {
+  constructor(nodes: LoadedNodes, history: History, outages: Outages) {
     this.#nodes = nodes
     this.#history = history
     this.#outages = outages
@@ -35,7 +35,7 @@ export class Watcher {
   async run(signal: AbortSignal): Promise<void> {
     // Two connections to each node: a coordinator that waits for its replicas must not hold up the question about leaders.
     await Promise.all(
-      NODE_IDS.flatMap((id) => [
+      this.#nodes.ids.flatMap((id) => [
         this.#watch(
           id,
           signal,

@@ -1,8 +1,8 @@
 import { type Client, succeeded } from '@ottla/client'
-import type { ThreeNodes } from '@ottla/rig'
 import { type Anomalies, anomaliesOf } from './anomalies.ts'
 import { differingReplicas, readFinalLog } from './final-log.ts'
 import { History, type Stored } from './history.ts'
+import type { LoadedNodes } from './loaded-nodes.ts'
 import { GROUP_COORDINATOR, leaderOf, Outages, TRANSACTION_COORDINATOR, writesTo } from './outages.ts'
 import { READERS, read } from './reader.ts'
 import { connectTo, PARTITIONS, TOPIC, until } from './topic.ts'
@@ -27,7 +27,7 @@ export class Workload {
   readonly history = new History()
   readonly outages = new Outages()
   readonly watcher: Watcher
-  readonly #nodes: ThreeNodes
+  readonly #nodes: LoadedNodes
   readonly #clients: Client[] = []
   readonly #writing = new AbortController()
   readonly #reading = new AbortController()
@@ -35,7 +35,7 @@ export class Workload {
   readonly #writers: Promise<void>[] = []
   readonly #readers: Promise<void>[] = []
 
-  constructor(nodes: ThreeNodes) {
+  constructor(nodes: LoadedNodes) {
     this.#nodes = nodes
     this.watcher = new Watcher(nodes, this.history, this.outages)
   }

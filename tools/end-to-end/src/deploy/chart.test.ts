@@ -1,0 +1,105 @@
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { runProgram, workspaceFolder } from '@ottla/rig'
+import { describe, expect, onTestFinished, test } from 'vitest'
+import { CHART, EXAMPLES, findManifest, renderChart, valuesFlag } from './chart.ts'
+import { isInstalled, runTool } from './run-tool.ts'
+
+describe.skipIf(!isInstalled('helm'))('the chart (needs helm)', () => {
+  test('passes helm lint with each example', async () => {
+    for (const example of EXAMPLES) {
+      expect(await runTool('helm', ['lint', '--strict', CHART, valuesFlag(example)])).toContain('0 chart(s) failed')
+    }
+  })
+
+  test('gives separate controllers their own ids, and writes large numbers in full', async () => {
+    const manifests = await renderChart('separate', 'brokers.config.min\\.insync\\.replicas=1')
+    const broker = findManifest(manifests, 'ConfigMap', 'ottla-broker').data!
+    const controller = findManifest(manifests, 'ConfigMap', 'ottla-controller').data!
+    expect(broker['controller.properties']).toBeUndefined()
+    expect(broker['app.properties']!.split('\n')).toEqual(
+      expect.arrayContaining(['process.roles=broker', 'log.retention.ms=604800000', 'min.insync.replicas=1']),
+    )
+    expect(controller['controller.properties']).toMatch(/^node\.id=%\{ordinal:9000\}$/m)
+    expect(controller['controller.properties']).toMatch(/^controller\.quorum\.voters=9000@ottla-controller-0\./m)
+  })
+
+  test('restarts the brokers for a changed setting, but not to add a broker', async () => {
+    const [before, scaled, changed] = await Promise.all(
+      ['brokers.replicas=3', 'brokers.replicas=5', 'config.num\\.partitions=2'].map(
+        async (override) =>
+          findManifest(await renderChart('combined', override), 'StatefulSet', 'ottla-broker').spec.template,
+      ),
+    )
+    expect(scaled).toEqual(before)
+    expect(changed).not.toEqual(before)
+  })
+
+  test('gives a companion only the authority and its own password', async () => {
+    const { volumes } = findManifest(await renderChart('secured'), 'Deployment', 'ottla-connect').spec.template.spec
+    expect(volumes.flatMap(({ secret }) => (secret ? [secret.items?.map(({ key }) => key)] : []))).toEqual([
+      ['ca.crt'],
+      ['connect'],
+    ])
+  })
+
+  test.each([
+    ['image.repository=', 'image.repository is required'],
+    ['brokers.replicas=1', 'must not be greater than brokers.replicas'],
+    ['brokers.replica=5', 'replica'],
+    ['tls.clientAuth=required', 'need tls.secretName'],
+    ['tls.secretName=a,tls.clientAuth=required,connect.enabled=true', 'connect needs a certificate'],
+    ['external.enabled=true,external.type=LoadBalancer,external.host=kafka', 'must contain %{ordinal}'],
+  ])('rejects %s', async (override, message) => {
+    await expect(renderChart('combined', override)).rejects.toThrow(
+      new RegExp(`failed:[^]*${message.replace('{', '\\{')}`),
+    )
+  })
+
+  // kubernetes-validate comes from PyPI and has the schemas of Kubernetes, but not those of the Prometheus Operator.
+  test.skipIf(!isInstalled('kubernetes-validate'))(
+    'renders valid objects (needs kubernetes-validate)',
+    async () => {
+      const manifests = (await Promise.all(EXAMPLES.map((example) => renderChart(example)))).flat()
+      const builtIn = manifests.filter(({ kind }) => kind !== 'ServiceMonitor')
+      const file = join(createDirectory(), 'all.yaml')
+      writeFileSync(file, builtIn.map((manifest) => JSON.stringify(manifest)).join('\n---\n'))
+      const output = await runTool('kubernetes-validate', ['--strict', file])
+      expect(output.match(/^INFO .* passed /gm)).toHaveLength(builtIn.length)
+    },
+    120_000,
+  )
+})
+
+describe('the init container', () => {
+  async function prepare(template: string, users: Record<string, string>) {
+    const directory = createDirectory()
+    mkdirSync(join(directory, 'sasl/..data'), { recursive: true })
+    for (const [user, password] of Object.entries(users)) writeFileSync(join(directory, 'sasl', user), password)
+    writeFileSync(join(directory, 'app.properties'), template)
+    const output = createDirectory()
+    const script = join(workspaceFolder(), CHART, 'files/prepare.mjs')
+    const env = { POD_NAME: 'ottla-broker-12', HOST_IP: '2001:db8::1' }
+    const { code, stderr } = await runProgram(process.execPath, [script, directory, directory, output], { env })
+    return code === 0 ? readFileSync(join(output, 'app.properties'), 'utf8') : `exit ${code}: ${stderr}`
+  }
+
+  test('fills in the placeholders, and escapes passwords for JAAS and for the file', async () => {
+    const template = 'a=%{ordinal:9000} %{hostIp} %{other}\nb=%{plainUsers}'
+    expect(await prepare(template, { ann: 'x"%{pod}\n' })).toBe(
+      'a=9012 [2001:db8::1] %{other}\nb="user_ann"="x\\\\"%{pod}"',
+    )
+  })
+
+  test('names a user whose password is missing or empty', async () => {
+    expect(await prepare('%{password:node}', {})).toMatch(/^exit 1: .* no entry for the user "node"/)
+    expect(await prepare('%{password:node}', { node: '\n' })).toMatch(/^exit 1: .* password of "node" must be one line/)
+  })
+})
+
+function createDirectory(): string {
+  const directory = mkdtempSync(join(tmpdir(), 'ottla-chart-'))
+  onTestFinished(() => rmSync(directory, { recursive: true }))
+  return directory
+}

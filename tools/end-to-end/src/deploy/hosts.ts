@@ -1,0 +1,46 @@
+import { writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { CLIENTS, hostOf, Network } from '../cluster/network.ts'
+import { runTool } from './run-tool.ts'
+
+/** The network namespaces of containers, and their names in the sandbox's own /etc/hosts, which stands in for DNS. */
+export class Hosts {
+  readonly network: Network
+  readonly #file = join(tmpdir(), 'hosts')
+  readonly #names = new Map<number, readonly string[]>()
+  #lastPlace = 0
+
+  static async create(): Promise<Hosts> {
+    // Throws outside the sandbox, so the machine's own file is never covered.
+    const hosts = new Hosts(await Network.create([]))
+    hosts.#write()
+    await runTool('mount', ['--bind', hosts.#file, '/etc/hosts'])
+    return hosts
+  }
+
+  private constructor(network: Network) {
+    this.network = network
+  }
+
+  /** Returns the place of a new host. Its address has not been used before. */
+  async add(names: readonly string[]): Promise<number> {
+    this.#lastPlace += this.#lastPlace + 1 === CLIENTS ? 2 : 1
+    const place = this.#lastPlace
+    await this.network.add(place)
+    this.#names.set(place, names)
+    this.#write()
+    return place
+  }
+
+  async remove(place: number): Promise<void> {
+    this.#names.delete(place)
+    this.#write()
+    await this.network.disconnect(place)
+  }
+
+  #write(): void {
+    const lines = [...this.#names].map(([place, names]) => `${hostOf(place)} ${names.join(' ')}\n`)
+    writeFileSync(this.#file, `127.0.0.1 localhost\n${lines.join('')}`)
+  }
+}
