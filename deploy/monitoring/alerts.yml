@@ -8,116 +8,116 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "A node does not answer Prometheus."
-          runbook: docs/operating/runbooks.md#ottlanodedown
+          runbook: docs/operate/runbooks.md#ottlanodedown
       - alert: OttlaNoActiveController
         expr: "sum by (job) (kafka_controller_active_controllers) < 1"
         for: 1m
         labels: { severity: critical }
         annotations:
           summary: "The cluster has no active controller. Metadata cannot change and no partition gets a new leader."
-          runbook: docs/operating/runbooks.md#ottlanoactivecontroller
+          runbook: docs/operate/runbooks.md#ottlanoactivecontroller
       - alert: OttlaOfflinePartitions
         expr: "max by (job) (kafka_controller_offline_partitions) > 0"
         for: 1m
         labels: { severity: critical }
         annotations:
           summary: "Partitions have no leader. Clients cannot read or write them."
-          runbook: docs/operating/runbooks.md#ottlaofflinepartitions
+          runbook: docs/operate/runbooks.md#ottlaofflinepartitions
       - alert: OttlaUnderMinIsr
         expr: "kafka_server_under_min_isr_partitions > 0"
         for: 2m
         labels: { severity: critical }
         annotations:
           summary: "Partitions refuse acks=all, because too few replicas are in sync."
-          runbook: docs/operating/runbooks.md#ottlaunderminisr
+          runbook: docs/operate/runbooks.md#ottlaunderminisr
       - alert: OttlaUnderReplicated
         expr: "kafka_server_under_replicated_partitions - kafka_server_reassigning_partitions > 0"
         for: 10m
         labels: { severity: warning }
         annotations:
           summary: "Replicas are out of sync, and no reassignment explains it."
-          runbook: docs/operating/runbooks.md#ottlaunderreplicated
+          runbook: docs/operate/runbooks.md#ottlaunderreplicated
       - alert: OttlaUncleanElection
         expr: "increase(kafka_controller_unclean_leader_elections_total[15m]) > 0"
         for: 0m
         labels: { severity: critical }
         annotations:
           summary: "A replica that was not in sync became leader. Acknowledged records may be lost."
-          runbook: docs/operating/runbooks.md#ottlauncleanelection
+          runbook: docs/operate/runbooks.md#ottlauncleanelection
       - alert: OttlaDiskFailed
         expr: "kafka_log_directory_offline > 0"
         for: 0m
         labels: { severity: critical }
         annotations:
           summary: "A data folder has failed, and its replicas are offline."
-          runbook: docs/operating/runbooks.md#ottladiskfailed
+          runbook: docs/operate/runbooks.md#ottladiskfailed
       - alert: OttlaDiskAlmostFull
         expr: "kafka_log_directory_usable_bytes / kafka_log_directory_total_bytes < 0.1"
         for: 5m
         labels: { severity: warning }
         annotations:
           summary: "A disk has less than a tenth free. Writes fail when it is full."
-          runbook: docs/operating/runbooks.md#ottladiskalmostfull
+          runbook: docs/operate/runbooks.md#ottladiskalmostfull
       - alert: OttlaBrokerOverloaded
         expr: "rate(kafka_server_request_handler_idle_seconds_total[5m]) < 0.1"
         for: 10m
         labels: { severity: warning }
         annotations:
           summary: "The event loop of a broker is busy for more than 90% of the time."
-          runbook: docs/operating/runbooks.md#ottlabrokeroverloaded
+          runbook: docs/operate/runbooks.md#ottlabrokeroverloaded
       - alert: OttlaRequestMemoryFull
         expr: "kafka_network_request_memory_used_bytes > 0.9 * kafka_network_request_memory_available_bytes"
         for: 5m
         labels: { severity: warning }
         annotations:
           summary: "Requests and unsent responses hold about half of the memory for them. Reading from clients pauses at the limit."
-          runbook: docs/operating/runbooks.md#ottlarequestmemoryfull
+          runbook: docs/operate/runbooks.md#ottlarequestmemoryfull
       - alert: OttlaMetadataErrors
         expr: "increase(kafka_server_metadata_apply_errors_total[15m]) > 0 or increase(kafka_controller_metadata_errors_total[15m]) > 0"
         for: 0m
         labels: { severity: warning }
         annotations:
           summary: "A node failed to make or apply a change of metadata."
-          runbook: docs/operating/runbooks.md#ottlametadataerrors
+          runbook: docs/operate/runbooks.md#ottlametadataerrors
       - alert: OttlaCompactionFails
         expr: "kafka_log_cleaner_uncleanable_partitions > 0"
         for: 15m
         labels: { severity: warning }
         annotations:
           summary: "Partitions cannot be compacted, and keep growing."
-          runbook: docs/operating/runbooks.md#ottlacompactionfails
+          runbook: docs/operate/runbooks.md#ottlacompactionfails
       - alert: OttlaHangingTransaction
         expr: "kafka_server_partitions_with_late_transactions > 0"
         for: 5m
         labels: { severity: warning }
         annotations:
           summary: "A transaction is open beyond its timeout. read_committed consumers cannot pass it."
-          runbook: docs/operating/runbooks.md#ottlahangingtransaction
+          runbook: docs/operate/runbooks.md#ottlahangingtransaction
       - alert: OttlaConsumerStalled
         expr: "max by (job, consumergroup, topic) (kafka_consumergroup_stalled_seconds) > 300 and on (job, consumergroup) kafka_consumergroup_members > 0"
         for: 1m
         labels: { severity: critical }
         annotations:
           summary: "A group has members and waiting records, and an offset of it has not moved for five minutes."
-          runbook: docs/operating/runbooks.md#ottlaconsumerstalled
+          runbook: docs/operate/runbooks.md#ottlaconsumerstalled
       - alert: OttlaConsumerStopped
         expr: "max by (job, consumergroup) (kafka_consumergroup_stalled_seconds) > 900 and on (job, consumergroup) kafka_consumergroup_members == 0"
         for: 1m
         labels: { severity: warning }
         annotations:
           summary: "A group has no members, and records have been waiting for 15 minutes."
-          runbook: docs/operating/runbooks.md#ottlaconsumerstopped
+          runbook: docs/operate/runbooks.md#ottlaconsumerstopped
       - alert: OttlaConsumerBehind
         expr: "max by (job, consumergroup, topic) (kafka_consumergroup_lag_seconds and deriv(kafka_consumergroup_current_offset[5m]) > 0) > 600"
         for: 10m
         labels: { severity: warning }
         annotations:
           summary: "A group makes progress, but is more than ten minutes behind."
-          runbook: docs/operating/runbooks.md#ottlaconsumerbehind
+          runbook: docs/operate/runbooks.md#ottlaconsumerbehind
       - alert: OttlaClientThrottled
         expr: "rate(kafka_server_quota_throttle_time_ms_total[5m]) > 500"
         for: 15m
         labels: { severity: warning }
         annotations:
           summary: "A client is throttled for more than half of the time."
-          runbook: docs/operating/runbooks.md#ottlaclientthrottled
+          runbook: docs/operate/runbooks.md#ottlaclientthrottled

@@ -13,7 +13,7 @@ export function connectPage(): string {
   return page(workerReference, [
     '<!-- Generated from packages/connect/src/settings and worker/metric-tables.ts; do not edit. -->',
     '# Connect worker: settings and metrics',
-    'A worker also takes the connection settings of [a client](client-config.md). [Run Connect](../operating/connect.md) shows how they fit together.',
+    'A worker also takes the connection settings of [a client](client-config.md). [Run Connect](../operate/connect.md) shows how they fit together.',
   ])
 }
 
@@ -21,7 +21,7 @@ export function mirrorPage(): string {
   return page(mirrorReference, [
     '<!-- Generated from settings.ts and metrics.ts in packages/connect-mirror/src; do not edit. -->',
     '# MirrorMaker 2: settings and metrics',
-    '[Replicate between clusters](../operating/mirror-maker.md) shows how they fit together, and how to set up the clients.',
+    '[Replicate between clusters](../operate/mirror-maker.md) shows how they fit together, and how to set up the clients.',
   ])
 }
 

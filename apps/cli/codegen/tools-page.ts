@@ -16,7 +16,7 @@ export function toolsPage(): string {
     "# Apache Kafka's tools",
     '',
     `Ottla has ${rows(true).length} of the ${tools.length} tools of Apache Kafka ${KAFKA_VERSION}, under the same names and with the same flags.`,
-    '[Scripts for Kafka](../operating/kafka-scripts.md) explains how to install them and where they differ.',
+    '[Scripts for Kafka](../migrate/kafka-scripts.md) explains how to install them and where they differ.',
     '',
     '| tool | what is covered |',
     '|---|---|',

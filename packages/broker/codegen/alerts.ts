@@ -185,7 +185,7 @@ export function alertRules(): string {
     `        labels: { severity: ${severity} }`,
     '        annotations:',
     `          summary: ${JSON.stringify(summary)}`,
-    `          runbook: docs/operating/runbooks.md#${name.toLowerCase()}`,
+    `          runbook: docs/operate/runbooks.md#${name.toLowerCase()}`,
   ])
   return [
     '# Generated from packages/broker/codegen/alerts.ts; do not edit.',
@@ -197,7 +197,7 @@ export function alertRules(): string {
   ].join('\n')
 }
 
-/** `docs/operating/runbooks.md` */
+/** `docs/operate/runbooks.md` */
 export function runbooksPage(): string {
   const sections = Object.entries(alerts).map(([name, { summary, steps }]) => {
     const list = steps.map((step, index) => `${index + 1}. ${step}`)

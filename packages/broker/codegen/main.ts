@@ -9,7 +9,7 @@ const PAGES = {
   'docs/reference/config.md': configPage,
   'docs/reference/metrics.md': metricsPage,
   'deploy/monitoring/alerts.yml': alertRules,
-  'docs/operating/runbooks.md': runbooksPage,
+  'docs/operate/runbooks.md': runbooksPage,
   ...dashboardFiles,
 } as const
 

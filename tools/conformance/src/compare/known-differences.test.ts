@@ -4,7 +4,7 @@ import { workspaceFolder } from '@ottla/rig'
 import { expect, it } from 'vitest'
 import { knownDifferences, knownReasonFor } from './known-differences.ts'
 
-const page = readFileSync(join(workspaceFolder(), 'docs/operating/differences.md'), 'utf8')
+const page = readFileSync(join(workspaceFolder(), 'docs/migrate/differences.md'), 'utf8')
 
 it('has a row on the page of differences for each', () => {
   for (const { title } of knownDifferences) expect(page).toContain(`\n| ${title} |`)

@@ -1,7 +1,7 @@
 import type { Difference } from './difference.ts'
 import type { Step } from './outcome.ts'
 
-/** A difference that is meant. `docs/operating/differences.md` has a row with the same title for each. */
+/** A difference that is meant. `docs/migrate/differences.md` has a row with the same title for each. */
 export interface KnownDifference {
   readonly title: string
   readonly cases: RegExp

@@ -3,7 +3,7 @@ import { QuotaStage } from './quota-stage.ts'
 import { createMeteredTopic, observePrecedence, observeThrottling } from './quota-throttling.ts'
 import { readLines, Tally } from './recorded-lines.ts'
 
-/** The rows of docs/operating/differences.md that explain a case. */
+/** The rows of docs/migrate/differences.md that explain a case. */
 const KNOWN: Readonly<Record<string, string>> = {
   'alter/same-entity-twice': 'Client quotas',
   'fetch/over': 'Fetch over a quota',

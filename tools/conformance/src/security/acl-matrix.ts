@@ -26,7 +26,7 @@ interface Gist {
 const NAMES = [...SHARED_TOPICS, 'readers', 'till', 'team', 'sales', 'old', 'new', 'newer', '__consumer_offsets']
 const NOT_ASKED = -(2 ** 31)
 
-/** The rows of docs/operating/differences.md that explain a case. */
+/** The rows of docs/migrate/differences.md that explain a case. */
 const KNOWN: readonly (readonly [RegExp, string])[] = [
   [/^fetchsnapshot.*SNAPSHOT_NOT_FOUND.*UNKNOWN_SERVER_ERROR/, 'Errors where Kafka stumbles'],
 ]

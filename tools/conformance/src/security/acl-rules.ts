@@ -41,7 +41,7 @@ export async function replayAclRules(file: string, only = ''): Promise<boolean> 
   return tally.finish()
 }
 
-/** The rows of docs/operating/differences.md that explain a line. */
+/** The rows of docs/migrate/differences.md that explain a line. */
 function knownReason(seen: string, recorded: string): string | undefined {
   if (recorded === '"IllegalArgumentException"' && seen === '"denied"') return 'A user named *'
   const isRefusedAlike = seen === recorded.replaceAll('UNKNOWN_SERVER_ERROR(-1)', 'INVALID_REQUEST(42)')

@@ -17,7 +17,7 @@ import { afterAll, beforeAll, expect, it, onTestFinished, vi } from 'vitest'
 import { ScramReplay } from './sasl-tokens.ts'
 import { addressOf, Caller, errorCodesIn, WITH_AUTHORIZER } from './secured-broker.ts'
 
-/** The classes of Kafka's published CVEs that show on the wire. docs/operating/security.md lists the tests of the others. */
+/** The classes of Kafka's published CVEs that show on the wire. docs/operate/security.md lists the tests of the others. */
 
 const { SASL_AUTHENTICATION_FAILED, TOPIC_AUTHORIZATION_FAILED, INVALID_REQUEST } = errorCodes
 const rule = { resourceType: 2, resourceName: 'orders', principal: 'User:ann', host: '*', permissionType: 3 }

@@ -30,7 +30,7 @@ type Address = { host: string; port: number }
 const IN_2020 = { notBefore: new Date('2020-01-01'), notAfter: new Date('2020-12-31') }
 const QUIET_MS = 1_500
 const SSL_LISTENERS = ['NONE', 'REQUESTED', 'REQUIRED', 'ELSEWHERE', 'OLDSERVER', 'MAPCN', 'MAPSOME']
-/** The row of docs/operating/differences.md for a refusal that looks different to the client. */
+/** The row of docs/migrate/differences.md for a refusal that looks different to the client. */
 const ALERTS = 'TLS alerts'
 
 /** Replays a `tls.jsonl` with certificates of the same subjects. */

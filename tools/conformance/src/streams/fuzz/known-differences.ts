@@ -1,7 +1,7 @@
 import type { Step } from '../recorded.ts'
 import type { Trial } from './random-program.ts'
 
-/** A difference that docs/operating/streams-differences.md describes. */
+/** A difference that docs/migrate/streams-differences.md describes. */
 export interface KnownDifference {
   readonly reason: string
   /** Changes a program as little as possible, so that this difference cannot occur. */
