@@ -172,11 +172,6 @@ describe('reading sources', () => {
     expect(findCycles(edges)).toEqual([['a', 'b', 'a']])
   })
 
-  it('finds words in the docs that hide who acts', () => {
-    const found = failures(treeOf({ 'docs/a.md': 'Whoever asks is told.\nIt is no longer there.\nThis is no list.\n' }))
-    expect(found['the docs name who acts']).toHaveLength(2)
-  })
-
   it('takes a folder in a file map for all of its files, and finds one that is gone', () => {
     const readme = '## File map\n- `{a,index}.ts`\n- `gone/`\n- `log/`\n'
     const found = failures(

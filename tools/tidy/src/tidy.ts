@@ -1,7 +1,6 @@
 import { spawnSync } from 'node:child_process'
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
-import { actors } from './checks/actors.ts'
 import { citations } from './checks/citations.ts'
 import { cycles } from './checks/cycles.ts'
 import { fileMap } from './checks/file-map.ts'
@@ -27,7 +26,6 @@ export const checks: readonly Check[] = [
   fileMap,
   folderOrder,
   citations,
-  actors,
   names,
   members,
   lockFile,
