@@ -19,8 +19,8 @@ function codeBlocks(file: string, language: string): string[] {
     .map(([, , code]) => code!)
 }
 
-describe("the client's README, bundled and without node_modules", () => {
-  const blocks = codeBlocks('packages/client/README.md', 'ts')
+describe("the examples of the client's README and the root README, bundled and without node_modules", () => {
+  const blocks = ['packages/client/README.md', 'README.md'].flatMap((file) => codeBlocks(file, 'ts'))
   const first = blocks[0]!
   /** What later examples take for granted: the first one up to its `connect`, and a steady supply of orders. */
   const prelude = `${first.slice(0, first.indexOf('\n', first.indexOf('await connect')))}
@@ -33,6 +33,9 @@ describe("the client's README, bundled and without node_modules", () => {
 
   function programOf(block: string): string {
     if (block === first) return block
+    // The root README's example is complete, and consumes until it is stopped.
+    if (block.startsWith('import { connect,'))
+      return block.replace('for await', "process.on('SIGTERM', () => client.close())\n$&")
     if (block.includes('await connect')) {
       return `import { connect } from '@ottla/client'\nconst password = 'secret'\n${block}\nawait client.close()`
     }
@@ -142,14 +145,13 @@ describe("the client's README, bundled and without node_modules", () => {
   })
 })
 
-describe("the repository's README", () => {
+describe('the quickstart', () => {
   /** Blocks that install or start things are left to published-package.test.ts, published-library.test.ts and CI itself. */
-  const blocks = codeBlocks('README.md', 'sh').filter((block) => !/^(npm|npx|pnpm) /.test(block))
-  const example = 'node examples/first-minute/first-minute.mjs 127.0.0.1:9092\n'
+  const blocks = codeBlocks('docs/start/quickstart.md', 'sh').filter((block) => !/^(npm|npx|pnpm) /.test(block))
 
   beforeAll(() => ottla().prepare({ folder: '', ports: [], settings: {} }))
 
-  test.for([...blocks, example])('%s', async (block, { skip }) => {
+  test.for(blocks)('%s', async (block, { skip }) => {
     if (block.includes('kcat') && (await runProgram('sh', ['-c', 'command -v kcat'])).code !== 0)
       skip('kcat is not installed')
     await using kafka = await startBroker({ timeout })
