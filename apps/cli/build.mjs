@@ -1,9 +1,10 @@
 /**
- * Bundles the `ottla` program: `dist/ottla.js` has the commands, with chunks in `dist/ottla`, and `dist/broker/script.js` has the broker.
+ * Bundles the CLI: the commands go to `dist/ottla.js` with chunks in `dist/ottla`, and the broker to
+ * `dist/broker/script.js`.
  */
 import { brokerSupport, bundleApp } from '../../packages/app-kit/bundle.mjs'
 
-// They share their chunks with the commands, so that the connectors are bundled once.
+// The worker threads share chunks with the commands, so that the connectors are bundled only once.
 const threads = {
   'ottla/rest-beside': 'src/rest-beside-main.ts',
   'ottla/connect-task': '../connect-worker/src/connect-task-main.ts',

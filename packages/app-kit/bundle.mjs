@@ -1,8 +1,8 @@
 /**
- * Bundles an app. Loading hundreds of separate modules would cost a quarter of a second at each start.
+ * Bundles an app, because loading hundreds of separate modules would slow down every start.
  *
- * The bundles contain everything except the native packages, which are the `dependencies` of the app. Only esbuild and the bundled
- * packages have to be installed, not the workspace, so that npm can build a clone of the repository.
+ * The bundles contain everything except native packages, which are the app's `dependencies`. Building needs only
+ * esbuild and the bundled packages, not an installed workspace, so that npm can build a clone of the repository.
  */
 import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname, join, resolve } from 'node:path'
@@ -11,11 +11,12 @@ import { build } from 'esbuild'
 
 const root = fileURLToPath(new URL('../..', import.meta.url))
 
-// Bundled CommonJS is loaded by `require`, which an ES module has to make itself.
+// Bundled CommonJS code calls `require`, which an ES module must create itself.
 const banner =
   "import { createRequire as createRequireOfBundle } from 'node:module'\nconst require = createRequireOfBundle(import.meta.url)"
 
-// Most of a short command's time goes into parsing. Names stay, so that stack traces can be read.
+// A short command spends most of its time parsing, so whitespace is removed. Identifiers are kept for readable stack
+// traces.
 const compact = { minifyWhitespace: true, lineLimit: 200 }
 
 const formats = {
@@ -23,7 +24,8 @@ const formats = {
   modules: { ...compact, format: 'esm', splitting: true, banner: { js: banner } },
   // For files that are loaded with `require`, or whose source the broker keeps in memory.
   script: { format: 'cjs', outExtension: { '.js': '.cjs' }, define: { 'import.meta.url': 'undefined' } },
-  // A function for `src/cached-script.ts` to call. It contains lazily imported modules, which run when they are imported.
+  // Wraps the bundle in a function for `src/cached-script.ts` to call. Lazily imported modules are included, but run
+  // only when imported.
   cachedScript: {
     ...compact,
     format: 'cjs',
@@ -34,7 +36,7 @@ const formats = {
   },
 }
 
-/** The bundles that a broker needs besides its own script. */
+/** The bundles that a broker needs in addition to its own script. */
 export const brokerSupport = [
   { format: 'script', entries: { 'cached-script': join(root, 'packages/app-kit/src/cached-script.ts') } },
   { format: 'script', entries: { tasks: join(root, 'apps/broker/src/tasks.ts') } },
@@ -43,8 +45,8 @@ export const brokerSupport = [
 /**
  * Writes the bundles of the app in `folderUrl` to its `dist`, with the licenses of the bundled packages.
  *
- * Each bundle has a `format` and `entries`, which map output paths to sources. Chunks go into the folder `chunks`. With
- * `withConsolePage`, the page of the console is embedded.
+ * Each bundle has a `format` and `entries`, which map output paths to sources. `chunks` names the directory for chunks.
+ * `withConsolePage` embeds the console's web page.
  */
 export async function bundleApp(folderUrl, bundles) {
   const folder = fileURLToPath(folderUrl)
@@ -94,7 +96,10 @@ export async function bundleApp(folderUrl, bundles) {
   replaceFiles(outputs, join(folder, 'dist'))
 }
 
-/** Resolves workspace packages by the `source` of their exports, whether or not the workspace is installed. */
+/**
+ * Resolves workspace packages through the `source` condition of their exports, whether or not the workspace is
+ * installed.
+ */
 function workspaceSources() {
   const members = new Map(
     ['packages', 'apps']
@@ -117,8 +122,8 @@ function workspaceSources() {
 }
 
 /**
- * Commands may start while this runs, as when tests pack the program beside other tests. So a file that is current stays, another is
- * replaced in one step, and old chunks go last.
+ * Writes the output files safely while commands may be starting from them, as happens in parallel tests. Unchanged
+ * files are left alone, changed files are replaced atomically, and stale chunks are removed last.
  */
 function replaceFiles(files, dist) {
   for (const [path, contents] of files) {
@@ -134,7 +139,7 @@ function replaceFiles(files, dist) {
   }
 }
 
-/** The licenses of what is bundled want to be handed on with it. */
+/** Returns a bundled package's license text, which must be distributed with the bundle. */
 function licenseOf(path) {
   const { name, version, license } = readManifest(path)
   const file = readdirSync(path).find((entry) => /^licen[cs]e/i.test(entry))

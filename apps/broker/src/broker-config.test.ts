@@ -14,13 +14,13 @@ it.each([
   [{ 'process.roles': 'controller' }, ['CONTROLLER']],
   [{ 'process.roles': 'broker', 'controller.quorum.voters': '2@a:9093' }, ['PLAINTEXT']],
   [{ 'broker.id': '5' }, ['PLAINTEXT', 'CONTROLLER']],
-])('fits the defaults of a start without a file to %j', (overrides, names) => {
+])('adapts the defaults of a start without a file to %j', (overrides, names) => {
   const { problems, config } = parse(overrides)
   expect(problems).toEqual([])
   expect(config!.listeners.map(({ name }) => name)).toEqual(names)
 })
 
-it('does not choose PLAINTEXT for a controller listener that the user has put beside a secured one', () => {
+it('does not default the controller listener to PLAINTEXT when another listener is secured', () => {
   expect(parse({ listeners: 'SSL://:9094,CONTROLLER://:9095' }).problems.join()).toContain(
     'which protocol CONTROLLER speaks',
   )

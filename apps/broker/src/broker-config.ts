@@ -10,13 +10,13 @@ import { completeListeners, singleNodeDefaults } from './single-node.ts'
 
 export interface LoadedConfig {
   readonly parsed: ParsedBrokerConfig
-  /** Settings that stand twice in the file. */
+  /** Settings that appear more than once in the file. */
   readonly repeated: readonly string[]
-  /** Settings whose characters are a guess: the file is neither UTF-8 nor UTF-16. */
+  /** Settings whose encoding had to be guessed, because the file is neither UTF-8 nor UTF-16. */
   readonly ambiguous: readonly string[]
 }
 
-/** Settings from a file as Kafka has it; without one, those of a single node for a first start. */
+/** Loads the settings from a Kafka properties file. Without a file, uses the defaults for a single node. */
 export function loadBrokerConfig({ file, overrides }: Pick<ServerArguments, 'file' | 'overrides'>): LoadedConfig {
   if (file !== undefined) {
     const { entries, repeated, ambiguous } = readSettingsFile(file)
@@ -32,7 +32,7 @@ export function loadBrokerConfig({ file, overrides }: Pick<ServerArguments, 'fil
   }
 }
 
-/** Warnings leave out the settings for which `isDefault` is true: the user did not write them. */
+/** Parses broker settings. Warnings omit settings for which `isDefault` is true, since the user did not write them. */
 export function parseSettings(
   settings: ReadonlyMap<string, string>,
   isDefault = (_name: string) => false,

@@ -1,17 +1,18 @@
 import { getHeapStatistics, setFlagsFromString } from 'node:v8'
 
 /**
- * Lets garbage grow to a fixed size before it is collected, rather than to a share of what lives.
+ * Makes V8 collect garbage after a fixed amount of heap growth, rather than a percentage of the live heap.
  *
- * A broker's objects take some 10 MB, and the bytes that it moves go through buffers outside of them which count
- * against the same limit. V8 lets a heap of that size grow by some 20 MB, and so collects a hundred times for each
- * gigabyte that is produced: half of the broker's CPU. With room for `GARBAGE_BYTES` it is a few times.
+ * A broker's live objects take about 10 MB, and record data passes through off-heap buffers that count against the same
+ * limit. V8 lets such a heap grow by about 20 MB, so it collects about a hundred times per gigabyte produced, which
+ * takes half of the broker's CPU. With room for `GARBAGE_BYTES` it collects only a few times.
  *
- * The flag is a percentage of what lives, so it is set again as that changes, and left to V8 where much lives.
+ * V8's flag is a percentage of the live heap, so it is adjusted periodically, and left at V8's default when the live
+ * heap is large.
  */
 export function growHeapByFixedStep(): void {
-  // V8 refuses all cached code, Node's own too, once a flag has changed. So this is called after the start, and
-  // leaves `runScript` time to write its cache.
+  // V8 rejects all cached code, including Node's own, once a flag has changed. The first adjustment is therefore
+  // delayed until after startup, when `runScript` has written its cache.
   setTimeout(adjust, FIRST_AFTER_MS).unref()
   setInterval(adjust, ADJUST_INTERVAL_MS).unref()
 }

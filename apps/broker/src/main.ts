@@ -24,7 +24,7 @@ const app: App = {
     ),
 }
 
-/** `ottla-broker` */
+/** Entry point of `ottla-broker`. */
 export function main(args: readonly string[]): Promise<void> {
   return runApp(app, args)
 }

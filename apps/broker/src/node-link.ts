@@ -1,17 +1,20 @@
 import type { Monitored } from './monitoring/metrics-server.ts'
 
 /**
- * What the processes of a node and the one that has started them tell each other. A broker that was started otherwise has no link.
+ * The IPC messages between a broker process and the supervisor that started it. A broker started any other way has no
+ * link.
  *
- *   broker -> node   ready, with its facts; metrics, as the answer to a question
- *   node -> broker   metrics, as a question
+ * ```
+ * broker -> supervisor   `ready`, with the broker's details; `metrics`, as a response
+ * supervisor -> broker   `metrics`, as a request
+ * ```
  */
 export type FromBroker =
   | ({ readonly kind: 'ready' } & BrokerFacts)
   | { readonly kind: 'metrics'; readonly question: number; readonly text: string }
 
 export interface Question {
-  /** By default the metrics. The text of the other answers is JSON. */
+  /** The information to request; by default the metrics. The other responses are JSON. */
   readonly subject?: 'health' | 'syncHealth' | 'jolokia'
   readonly request?: unknown
 }
@@ -23,11 +26,14 @@ export interface ToBroker extends Question {
 
 export interface BrokerFacts {
   readonly clusterId: string
-  /** Where clients reach it, as `host:port`; none for a controller alone. */
+  /** The broker's client address as `host:port`, or `undefined` for a controller-only node. */
   readonly bootstrap: string | undefined
 }
 
-/** Set for the processes of a node: a channel alone may have been opened by any program that starts a broker. */
+/**
+ * The environment variable that marks a supervised broker. An IPC channel alone is not enough, since any parent process
+ * may open one.
+ */
 export const LINKED = 'OTTLA_NODE_PROCESS'
 
 export class NodeLink {
@@ -39,7 +45,7 @@ export class NodeLink {
     this.#tell({ kind: 'ready', ...facts })
   }
 
-  /** Answers whenever the node asks for the metrics of this process. */
+  /** Responds to the supervisor's requests for metrics and health. */
   serveMetrics(monitored: Monitored): void {
     const read = async ({ subject, request }: Question) =>
       subject === undefined ? monitored.metrics() : JSON.stringify(await monitored[subject](request))
@@ -51,13 +57,13 @@ export class NodeLink {
     })
   }
 
-  /** However the node has ended: its processes do not outlive it. */
+  /** Calls `callback` when the supervisor exits for any reason, so that its brokers do not outlive it. */
   onNodeEnded(callback: () => void): void {
     process.once('disconnect', callback)
   }
 
   #tell(message: FromBroker): void {
-    // The node may end at this very moment, which `onNodeEnded` tells.
+    // Send errors are ignored: the supervisor may be exiting, which `onNodeEnded` reports.
     if (process.connected) process.send?.(message, undefined, undefined, () => {})
   }
 }

@@ -37,23 +37,23 @@ import type { BrokerMonitoring } from './monitoring/broker-monitoring.ts'
 import { NodeLink } from './node-link.ts'
 import { BrokerSchemas, type LocalRegistry } from './schemas/broker-schemas.ts'
 
-/** Where `ottla-broker` and `kafka-server-start` differ from `ottla broker start`. */
+/** The options in which `ottla-broker` and `kafka-server-start` differ from `ottla broker start`. */
 export interface StartOptions {
   /** The name of the command, for messages. */
   readonly command?: string
   readonly unformatted?: 'format' | 'refuse'
-  /** The exit code for a wrong command line. */
+  /** The exit code for a usage error. */
   readonly usageCode?: number
-  /** Called when this process holds the data folders. */
+  /** Called once this process has locked the log directories. */
   readonly onLocked?: (config: BrokerConfig) => void
 }
 
-/** Servers that run in the process of the broker. They start after it and stop before it. */
+/** Servers that run in the broker's process. They start after the broker and stop before it. */
 export interface Sidecars {
   readonly hasRegistry: boolean
   findRegistry(): Promise<LocalRegistry | undefined>
   startAfter(starting: Promise<Broker | undefined>): void
-  /** Resolves when all have started. */
+  /** Resolves to the servers' banner lines once all have started. */
   bannerLines(): Promise<string[]>
   stop(): Promise<void>
 }
@@ -71,7 +71,10 @@ export interface BrokerPlan {
   readonly prepareStorage?: (config: BrokerConfig, platform: Platform) => Promise<StorageChoice>
 }
 
-/** Starts a broker and runs it until a signal stops it. Resolves when it is ready. Errors of `plan` are reported like its own. */
+/**
+ * Starts a broker and runs it until a signal stops it. Resolves when the broker is ready. Errors from `plan` are
+ * reported as startup errors.
+ */
 export async function runBroker(plan: (logger: Logger) => BrokerPlan, options: StartOptions = {}): Promise<void> {
   const { unformatted = 'format', usageCode = exitCode.usage, onLocked, command } = options
   const logger = createProcessLogger()
@@ -92,7 +95,7 @@ export async function runBroker(plan: (logger: Logger) => BrokerPlan, options: S
     const metrics = new MetricRegistry()
     const platform = nodePlatform({ logger, metrics, workers })
     const companions = createSidecars?.(config, platform)
-    // The processes of a node have one set of metrics, which the node serves.
+    // A supervised broker does not listen for metrics itself; the supervisor serves those of all its brokers.
     const node = NodeLink.open()
     const monitoring = await startMonitoring(config, platform, metrics)
     if (node === undefined) await monitoring?.listen()
@@ -119,19 +122,19 @@ export async function runBroker(plan: (logger: Logger) => BrokerPlan, options: S
     companions?.startAfter(starting)
     stopOnSignals({ starting, companions, stop, monitoring, locks, logger, node })
     const broker = await starting
-    // A signal has ended the start, and ends the process.
+    // A signal aborted the start, and its handler exits the process.
     if (broker === undefined) return
     if (monitoring !== undefined) monitoring.broker = broker
     const companionLines = await Promise.resolve(companions?.bannerLines() ?? []).catch(async (error: unknown) => {
       if (stop.signal.aborted) {
-        logger.warn({ error }, 'a program beside the broker did not start before the stop')
+        logger.warn({ error }, 'a companion did not start before shutdown')
         return undefined
       }
       await broker.stop()
       throw error
     })
     if (companionLines === undefined || stop.signal.aborted) return
-    // In a terminal the banner says the same in the next line.
+    // On a terminal this log line would only repeat the banner.
     if (!(process.stdout.isTTY && process.stderr.isTTY)) logger.info(factsOf(broker), 'started')
     process.stdout.write(bannerOf(broker, config, monitoring, companionLines))
     if (node !== undefined) {
@@ -148,10 +151,10 @@ export async function runBroker(plan: (logger: Logger) => BrokerPlan, options: S
   }
 }
 
-/** Late enough to be in the way of no start, and of no client that has waited for it. */
+/** Late enough not to slow down startup or the first clients. */
 const LOAD_REST_AFTER_MS = 1_000
 
-/** From here on the broker does without the files of the program, which an upgrade or a build replaces. */
+/** Loads the remaining code, so that the broker no longer depends on files that an upgrade or a build may replace. */
 function loadRest(logger: Logger): void {
   loadHandlers().then(
     () => logger.debug({}, 'the whole program is loaded'),
@@ -159,7 +162,9 @@ function loadRest(logger: Logger): void {
   )
 }
 
-/** Before the broker, so that an address that is taken stops nothing half-way, and a long recovery can be watched. */
+/**
+ * Creates the monitoring before the broker, so that a port conflict fails early and a long recovery can be monitored.
+ */
 async function startMonitoring(
   config: BrokerConfig,
   platform: Platform,
@@ -178,7 +183,7 @@ function exitOnFatal(logger: Logger, error: Error): never {
 
 const NO_KERNEL_LOCK = 'the data folder is locked by a lease, which keeps out Ottla but not Apache Kafka'
 
-/** A disk that has failed takes no lock. The broker does without it, unless the metadata log is on it or it is the only one. */
+/** Locks the log directories. One on a failed disk is skipped, unless it holds the metadata log or is the only one. */
 function lockFolders({ metadataLogDir, logDirs }: BrokerConfig, logger: Logger): FolderLock[] {
   const locks: FolderLock[] = []
   for (const folder of new Set([metadataLogDir, ...logDirs])) {
@@ -197,7 +202,10 @@ function lockFolders({ metadataLogDir, logDirs }: BrokerConfig, logger: Logger):
   return locks
 }
 
-/** `undefined` where the settings are wrong; then all that is wrong has been said. */
+/**
+ * Reports warnings and returns the configuration. If the settings are invalid, prints all problems and returns
+ * `undefined`.
+ */
 function checkConfig({ parsed, ...file }: LoadedConfig, logger: Logger): BrokerConfig | undefined {
   reportSettingsFile(file, logger)
   for (const { message, settings } of parsed.warnings) logger.warn({ settings }, message)
@@ -209,7 +217,7 @@ function checkConfig({ parsed, ...file }: LoadedConfig, logger: Logger): BrokerC
   return undefined
 }
 
-/** Files from the time of ZooKeeper lack what a node needs today. */
+/** Returns a hint for files written for ZooKeeper mode, which lack the settings that KRaft needs. */
 function singleNodeHint(): string {
   const needed = ['process.roles', 'node.id', 'controller.listener.names', 'listeners']
   const lines = needed.map((name) => `  ${name}=${singleNodeSettings.get(name)}\n`)
@@ -246,7 +254,7 @@ function bannerOf(
   ].join('\n')
 }
 
-/** A secured listener needs a login, which only the user has. */
+/** Returns commands to suggest in the banner. A secured listener needs credentials, which the user must supply. */
 function firstCommandsOf(listeners: Broker['listeners'], config: BrokerConfig): string[] {
   const plain = listeners.find(({ name }) =>
     config.listeners.some((each) => each.name === name && each.securityProtocol === 'PLAINTEXT'),
@@ -257,13 +265,16 @@ function firstCommandsOf(listeners: Broker['listeners'], config: BrokerConfig): 
     .map((first) => `ottla cluster describe -b ${reachableAddressOf(first)} --command-config client.properties`)
 }
 
-/** When the program was launched, on the clock of this process: `npm start` may have built it before, in this very process. */
+/**
+ * Returns the launch time on the `performance` clock. It is later than the process start if `npm start` ran a build in
+ * this process first.
+ */
 function launchMs(): number {
   return performance.getEntriesByName('ottla:launch')[0]?.startTime ?? 0
 }
 
 interface Stoppable {
-  /** `undefined` where the start was ended by `stop`. */
+  /** Resolves to `undefined` if `stop` aborted the start. */
   readonly starting: Promise<Broker | undefined>
   readonly companions: Sidecars | undefined
   readonly stop: AbortController
@@ -274,8 +285,8 @@ interface Stoppable {
 }
 
 /**
- * A start that waits for other nodes ends at once. One that works on its folders is let come to its end: cut off, it would leave them
- * to recover.
+ * Stops the broker on a signal. A start that is waiting for other nodes is aborted at once. A start that is working on
+ * its log directories finishes first, since interrupting it would require recovery.
  */
 function stopOnSignals({ starting, companions, stop: ending, monitoring, locks, logger, node }: Stoppable): void {
   let isStopping = false
@@ -304,7 +315,7 @@ function stopOnSignals({ starting, companions, stop: ending, monitoring, locks, 
     if (!isStopping) begin({ signal })
   }
   const onForce = (signal: NodeJS.Signals) => {
-    // The node passes on what a service manager sends to all processes as well.
+    // A supervised broker may get the signal twice: from a service manager, and forwarded by the supervisor.
     if (node !== undefined) return
     logger.warn({ signal }, 'second stop signal; exiting at once')
     process.exit(exitCode.failed)
@@ -318,7 +329,7 @@ function stopOnSignals({ starting, companions, stop: ending, monitoring, locks, 
   })
 }
 
-/** A broken assumption or an unexpected error: going on could cost data, so the process ends. */
+/** Exits on a failed assertion or an unexpected error, because continuing could lose data. */
 function exitOnBugs(logger: Logger): void {
   const onBug = (error: unknown) => {
     logger.error({ error }, 'the broker failed and exits')
@@ -328,7 +339,7 @@ function exitOnBugs(logger: Logger): void {
   process.on('unhandledRejection', onBug)
 }
 
-/** What went wrong and, where a user can do something, what. Only bugs show their stack. */
+/** Formats a startup error, with advice if the user can fix it. Only unexpected errors include a stack. */
 function explain(error: unknown, command: string): string {
   if (error instanceof ListenError && error.kind === 'address-in-use') {
     const { host, port } = error
@@ -342,7 +353,7 @@ function explain(error: unknown, command: string): string {
     const { listenerName, host, port } = error
     return `listener ${listenerName} cannot listen on ${addressOf(host, port)}: ${listenFailureOf(error)}`
   }
-  // Only the server of the metrics says it without a listener's name.
+  // Only the metrics server throws a network error without a listener name.
   if (error instanceof NetworkError) {
     return `metrics.listen=${addressOf(error.host, error.port)}: ${listenFailureOf(error)}`
   }
@@ -353,18 +364,18 @@ function explain(error: unknown, command: string): string {
   const isKnown = [StorageError, MetadataError, DiskError, UsageError, TextFileError, FolderUnusableError].some(
     (type) => error instanceof type,
   )
-  // By name, because the class is loaded only with TLS or SASL.
+  // Checked by name, because the class is loaded only when TLS or SASL is configured.
   if (isKnown || (error instanceof Error && error.name === 'SecurityConfigError')) return (error as Error).message
   return error instanceof Error ? (error.stack ?? error.message) : String(error)
 }
 
-/** An error and what led to it, as long as each says something of its own. */
+/** Formats an error's message, followed by those of its causes. */
 function withCauses(error: Error): string {
   const { cause } = error
   return cause instanceof Error ? `${error.message} (${withCauses(cause)})` : error.message
 }
 
-/** The command that started this program, for lines that a user copies. */
+/** Returns the command that started this process, for use in suggested commands. */
 function startCommand(): string {
   return process.env.npm_lifecycle_event === 'start' ? 'npm start --' : 'ottla broker start'
 }

@@ -3,15 +3,15 @@ import { singleNodeSettings } from '@ottla/broker'
 import { isLoopback } from '@ottla/platform'
 import { listenersOf, PROTOCOL_MAP, protocolMapOf } from './listener-settings.ts'
 
-/** The defaults of a node that runs alone, except for its listeners and its log directory. */
+/** Returns the default settings of a single node, except for its listeners and log directory. */
 export function singleNodeDefaults(given: ReadonlyMap<string, string>): [string, string][] {
   const left = ['listeners', 'log.dirs', ...(given.has('broker.id') ? ['node.id'] : [])]
   return [...singleNodeSettings].filter(([name]) => !left.includes(name))
 }
 
 /**
- * Lets a user choose the listeners for clients without knowing that a controller needs one too. Adds that listener, and the settings
- * that Kafka's rules then require.
+ * Adds the controller listener, and the settings that Kafka then requires, so that a user only has to configure the
+ * client listeners.
  */
 export function completeListeners(settings: Map<string, string>, defaultListeners: string): void {
   const roles = splitList(settings.get('process.roles'))
@@ -23,7 +23,7 @@ export function completeListeners(settings: Map<string, string>, defaultListener
     settings.set('listeners', [...splitList(settings.get('listeners')), `${controller}://${host}:${port}`].join())
     const protocols = protocolMapOf(settings)
     const needsEntry = settings.has(PROTOCOL_MAP) || listeners.some(({ protocol }) => protocol !== 'PLAINTEXT')
-    // A listener that other machines can reach must not become PLAINTEXT unnoticed.
+    // Only a loopback listener defaults to PLAINTEXT; one that other machines can reach must be configured explicitly.
     if (needsEntry && !protocols.has(controller) && isLoopback(host)) {
       const written = settings.get(PROTOCOL_MAP) ?? [...protocols].map((pair) => pair.join(':')).join()
       settings.set(PROTOCOL_MAP, `${written},${controller}:PLAINTEXT`)
@@ -41,9 +41,9 @@ function controllerAddress(settings: ReadonlyMap<string, string>): { host: strin
   const nodeId = (settings.get('node.id') ?? settings.get('broker.id'))?.trim()
   const [, host, port] = /@(.+):(\d+)$/.exec(voters.find((voter) => voter.startsWith(`${nodeId}@`)) ?? '') ?? []
   const ports = listenersOf(settings).map((listener) => listener.port)
-  // Other nodes connect to this address, unless this node is the only controller and a broker too.
+  // Other nodes connect to the voter address, unless this node is the only controller and also a broker.
   if (host !== undefined && (voters.length > 1 || ports.length === 0)) return { host, port: Number(port) }
-  // The next port, so that several brokers on a machine do not collide. With 0, the system chooses.
+  // Uses the next port, so that several brokers on one machine do not collide. With 0, the system chooses.
   const highest = ports.length === 0 ? 9092 : Math.max(...ports)
   return { host: '127.0.0.1', port: highest === 0 || highest >= 65_535 ? 0 : highest + 1 }
 }

@@ -1,5 +1,5 @@
 import type { TaskTable } from '@ottla/platform'
 import { compactionTasks } from '@ottla/storage'
 
-/** What the broker's worker threads can do; each of them loads the bundle of this module. */
+/** The tasks that the broker's worker threads can run. Each thread loads this module's bundle. */
 export const tasks: TaskTable = compactionTasks

@@ -1,6 +1,6 @@
 #!/usr/bin/env node
-// Loads the built program. The broker is a bundle of its own, so that its start does not wait for the
-// parsing of commands that it does not run. This file is CommonJS, because Node takes 10 ms to load its first ES module.
+// Loads the built CLI. The broker is a separate bundle, so that it starts without parsing the other commands. This file
+// is CommonJS because Node takes 10 ms to load its first ES module.
 const { existsSync } = require('node:fs')
 const { basename } = require('node:path')
 const { pathToFileURL } = require('node:url')
@@ -11,7 +11,7 @@ if (major < 20 || (major === 20 && minor < 19)) {
   process.exit(1)
 }
 
-// By a link with the name of one of Kafka's tools the program is that tool.
+// When started through a link named after one of Kafka's tools, the CLI runs that tool.
 const name = basename(process.argv[1] ?? '', '.sh')
 const args = [...(/^(kafka|connect)-/.test(name) ? [name] : []), ...process.argv.slice(2)]
 const [command, action] = args
@@ -28,7 +28,7 @@ if (!existsSync(bundle)) {
 if (isBroker || isQuick) {
   require('../dist/cached-script.cjs').runScript(bundle, args)
 } else {
-  // Node 22 and later keep compiled code between runs.
+  // Node 22 and later cache compiled code between runs.
   require('node:module').enableCompileCache?.()
   void import(bundle.href).then(({ main }) => main(args))
 }

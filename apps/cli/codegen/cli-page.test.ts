@@ -3,7 +3,7 @@ import { expect, it } from 'vitest'
 import { program } from '../src/program/all-commands.ts'
 import { cliPage } from './cli-page.ts'
 
-it('has a section for every command that does something', () => {
+it('has a section for every runnable command', () => {
   const page = cliPage(program())
   expect(page).toContain('## ottla broker start\n')
   expect(page).toContain('ottla topics describe [topics...] [options]')

@@ -5,7 +5,7 @@ const GENERATED = '<!-- generated, do not edit: `pnpm --filter @ottla/cli genera
 const INTRODUCTION = `Every command, as \`ottla COMMAND --help\` shows it. From a clone the program is \`node apps/cli/bin/ottla.js\`. What a
 command reads goes to standard output, what it did and what went wrong to standard error.`
 
-/** `docs/reference/cli.md`: every command with its arguments and options. */
+/** Renders `docs/reference/cli.md`, which lists every command with its arguments and options. */
 export function cliPage(program: Command): string {
   const sections = leavesOf(program, []).map(({ command, path }) => section(command, path))
   const exitCodes = afterHelp(program).replace(/^[\s\S]*?(?=Exit codes:)/, '')
@@ -24,7 +24,7 @@ export function cliPage(program: Command): string {
   ].join('\n')}\n`
 }
 
-/** The commands that do something, each with the words that lead to it. */
+/** Returns the commands that have no subcommands, each with its full name. */
 function leavesOf(command: Command, before: readonly string[]): { command: Command; path: string }[] {
   const path = [...before, command.name()]
   if (command.commands.length === 0) return [{ command, path: path.join(' ') }]
@@ -41,7 +41,7 @@ function section(command: Command, path: string): string {
     ...command.options.map((option) => [`\`${option.flags}\``, textOf(option), defaultOf(option)]),
   ]
   const parts = [`## ${path}`, command.description(), fenced(synopsis)]
-  if (rows.length > 0) parts.push(table(['argument or option', 'what it is', 'default'], rows))
+  if (rows.length > 0) parts.push(table(['argument or option', 'description', 'default'], rows))
   const after = afterHelp(command)
   if (after !== '') parts.push(fenced(after))
   return parts.join('\n\n')
@@ -62,7 +62,7 @@ function defaultOf({ defaultValue, defaultValueDescription = defaultValue }: Opt
   return defaultValue === undefined ? '' : `\`${defaultValueDescription}\``
 }
 
-/** What a command's help says behind its options: examples and notes. */
+/** Returns the examples and notes that a command's help prints after its options. */
 function afterHelp(command: Command): string {
   let whole = ''
   command.configureOutput({
@@ -78,7 +78,7 @@ function fenced(text: string): string {
   return `\`\`\`\n${text}\n\`\`\``
 }
 
-/** A table of Markdown; a bar inside of a cell would end it. */
+/** Renders a Markdown table, escaping `|` in cells. */
 function table(header: readonly string[], rows: readonly (readonly string[])[]): string {
   const line = (cells: readonly string[]) => `| ${cells.map((cell) => cell.replaceAll('|', '\\|')).join(' | ')} |`
   return [line(header), `|${header.map(() => '---|').join('')}`, ...rows.map(line)].join('\n')

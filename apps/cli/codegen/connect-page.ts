@@ -8,7 +8,7 @@ function table(head: readonly string[], rows: readonly (readonly string[])[]): s
   return [head, head.map(() => '---'), ...rows].map((cells) => `| ${cells.join(' | ')} |`).join('\n')
 }
 
-/** The settings and metrics of a Connect worker. */
+/** Renders the reference page for the settings and metrics of a Connect worker. */
 export function connectPage(): string {
   return page(workerReference, [
     '<!-- Generated from packages/connect/src/settings and worker/metric-tables.ts; do not edit. -->',
@@ -47,7 +47,7 @@ function page(reference: typeof workerReference, opening: readonly string[]): st
     ...opening,
     ...settings,
     '## Metrics',
-    "`GET /metrics` serves them for Prometheus. Kafka's rates are totals here. Averages and maxima count from the start of the task.",
+    '`GET /metrics` serves these metrics in Prometheus format. Metrics that Kafka reports as rates are totals here. Averages and maxima cover the time since the task started.',
     table(['metric', 'labels', 'meaning', 'in Kafka'], metrics),
   ]
   return `${parts.join('\n\n')}\n`

@@ -1,10 +1,10 @@
-// Writes docs/reference/cli.md; with `--check` only compares it.
+// Generates the CLI's pages in docs/reference. With `--check`, only verifies that they are current.
 import { mkdirSync, mkdtempSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath, pathToFileURL } from 'node:url'
 import { build } from 'esbuild'
 
-// Below this package, where what stays outside of the bundle is found.
+// The bundle is written inside this package, so that its external dependencies resolve.
 const cache = fileURLToPath(new URL('../node_modules/.cache', import.meta.url))
 mkdirSync(cache, { recursive: true })
 const folder = mkdtempSync(join(cache, 'codegen-'))
@@ -18,7 +18,8 @@ try {
     format: 'esm',
     target: 'node20',
     conditions: ['source'],
-    // The commands are described and never run: what runs them on foreign code stays outside.
+    // The generator only describes commands and never runs them, so native addons and the metrics library stay
+    // external.
     external: ['@mongodb-js/zstd', '@node-rs/crc32', 'lz4-napi', 'snappy', 'prom-client'],
     define: { OTTLA_VERSION: '"0"' },
     banner: {

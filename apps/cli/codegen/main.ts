@@ -5,7 +5,7 @@ import { cliPage } from './cli-page.ts'
 import { connectPage, mirrorPage } from './connect-page.ts'
 import { toolsPage } from './tools-page.ts'
 
-/** Writes the pages, or with `--check` says whether they are current; gives the exit code. */
+/** Writes the reference pages, or with `--check` verifies that they are current. Returns the exit code. */
 export function main(root: string, args: readonly string[]): number {
   const pages = [
     { path: 'docs/reference/cli.md', content: cliPage(program()) },

@@ -1,7 +1,7 @@
 import { KAFKA_VERSION } from '../src/kafka-tools/runner/tool-main.ts'
 import { toolList } from '../src/kafka-tools/tool-list.ts'
 
-/** docs/reference/kafka-tools.md */
+/** Renders `docs/reference/kafka-tools.md`. */
 export function toolsPage(): string {
   const tools = [...toolList].map(([name, { note, load }]) => ({
     name,

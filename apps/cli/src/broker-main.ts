@@ -5,7 +5,7 @@ import { Companions } from './companions/companions.ts'
 
 export type { StartOptions }
 
-/** `ottla broker start`: the entry of the broker's bundle. */
+/** Entry point of the broker bundle, which runs `ottla broker start`. */
 export function main(args: readonly string[], options?: StartOptions): Promise<void> {
   return runBroker(() => {
     const given = parseBrokerArguments(args)

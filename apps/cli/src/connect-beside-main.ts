@@ -1,4 +1,4 @@
-/** The entry of the thread in which `--with connect` runs its worker. */
+/** Entry point of the worker thread for `--with connect`. */
 import { workerData } from 'node:worker_threads'
 import { NodeClock } from '@ottla/platform/node'
 import { openWorker } from 'ottla-connect/open-worker'

@@ -1,4 +1,4 @@
-/** The entry of the thread in which `--with console` runs. */
+/** Entry point of the worker thread for `--with console`. */
 import { workerData } from 'node:worker_threads'
 import { Command } from 'commander'
 import { addConsoleFlags, type ConsoleFlags } from 'ottla-console/console-flags'

@@ -1,7 +1,7 @@
 import { rootCommandFor } from './program/load-command.ts'
 import { runProgram } from './program/run-program.ts'
 
-/** The commands of `ottla`. `broker start` and the commands of `quick-main.ts` are bundles of their own. */
+/** Entry point of the `ottla` commands. `broker start` and the commands in `quick-main.ts` have their own bundles. */
 export function main(args: readonly string[]): Promise<void> {
   return runProgram(args, () => run(args))
 }

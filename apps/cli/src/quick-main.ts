@@ -7,8 +7,8 @@ import { rootCommand } from './program/root-command.ts'
 import { runProgram } from './program/run-program.ts'
 
 /**
- * The commands that users run most and that end at once; `bin/ottla.js` has their names. In the large bundle they share
- * chunks with every other command, and so load dozens of files and half as much code again.
+ * Entry point of a small bundle for the most common short-lived commands, which `bin/ottla.js` lists. In the main
+ * bundle they would share chunks with all other commands, and load many more files.
  */
 export function main(args: readonly string[]): Promise<void> {
   const commands = [topicsCommand, groupsCommand, clusterCommand, logDirsCommand, apiVersionsCommand]

@@ -1,4 +1,4 @@
-/** The entry of the thread in which `--with rest` runs its proxy. */
+/** Entry point of the worker thread for `--with rest`. */
 import { workerData } from 'node:worker_threads'
 import { RegistryClient } from '@ottla/serdes'
 import { openRest } from 'ottla-rest-proxy/open-rest'

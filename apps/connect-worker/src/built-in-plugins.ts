@@ -3,7 +3,7 @@ import { extractNewRecordState, jdbcSink, jdbcSource, postgresCdc } from '@ottla
 import { mirrorConnectors } from '@ottla/connect-mirror'
 import * as connectors from '@ottla/connectors'
 
-/** The connectors and transforms that come with the program. Each loads its drivers only when it runs. */
+/** The built-in connectors and transforms. Each loads its drivers only when it runs. */
 export const builtInPlugins = [
   // Databases
   jdbcSource,
@@ -15,6 +15,6 @@ export const builtInPlugins = [
   fileStreamSink,
   // MirrorMaker 2
   ...mirrorConnectors,
-  // Folders, S3, HTTP, Redis, Elasticsearch and generated data
+  // Directories, S3, HTTP, Redis, Elasticsearch and generated data
   ...Object.values(connectors),
 ] as const

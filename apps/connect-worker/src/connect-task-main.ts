@@ -1,4 +1,4 @@
-/** The entry of the thread of a task with `task.isolation=thread`. */
+/** Entry point of the worker thread for a task with `task.isolation=thread`. */
 import { serveTask } from '@ottla/connect/worker'
 import { loadPlugins } from './load-plugins.ts'
 

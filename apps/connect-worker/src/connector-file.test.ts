@@ -17,21 +17,21 @@ function read(name: string, content: string | Buffer) {
 describe('readConnector', () => {
   const settings = { name: 'lines', 'tasks.max': '1', file: 'in.txt' }
 
-  it('reads properties, settings in JSON, and the body of a request alike', () => {
+  it('reads a properties file, JSON settings and a REST request body alike', () => {
     expect(read('a.properties', 'name=lines\r\ntasks.max=1\r\nfile=in.txt\r\n').settings).toEqual(settings)
     expect(read('b.json', '\uFEFF{"name": "lines", "tasks.max": 1, "file": "in.txt"}').settings).toEqual(settings)
     const request = '{"name": "lines", "config": {"tasks.max": 1, "file": "in.txt"}}'
     expect(read('c.json', Buffer.from(request, 'utf16le')).settings).toEqual(settings)
   })
 
-  it('names the file and what is wrong in it', () => {
+  it('reports the file and what is wrong with it', () => {
     expect(() => read('d.json', '{"file": "in.txt"}')).toThrow(/d\.json: name has to be set$/)
     expect(() => read('e.json', 'null')).toThrow(/e\.json: name has to be set$/)
     expect(() => read('f.json', '{"name": "x", "topics": ["a"]}')).toThrow(/f\.json: topics is not a text, a number/)
     expect(() => read('g.json', '{"name"')).toThrow(/g\.json: .*JSON/)
   })
 
-  it('says in one line that there is not such a file', () => {
+  it('reports a missing file in one line', () => {
     let error: unknown
     try {
       readConnector(join(folder, 'none.properties'))

@@ -11,7 +11,7 @@ interface ConnectorFile {
   readonly initialState?: (typeof INITIAL_STATES)[number] | undefined
 }
 
-/** The settings of a connector, from a properties file or from the JSON that the REST API takes. */
+/** Reads a connector's settings from a properties file, or from JSON in the REST API's format. */
 export function readConnector(path: string): ConnectorFile & { name: string; path: string } {
   const { settings, initialState }: ConnectorFile = path.toLowerCase().endsWith('.json')
     ? readJson(path)
@@ -20,7 +20,7 @@ export function readConnector(path: string): ConnectorFile & { name: string; pat
   return { name: settings.name, settings, path, initialState }
 }
 
-/** Settings alone, or with the name beside them as a request has them. */
+/** Reads JSON that is either the settings themselves or a REST request body with `name` and `config`. */
 function readJson(path: string): ConnectorFile {
   let read: unknown
   try {

@@ -3,7 +3,7 @@ export const defaultConverters = {
   'value.converter': 'org.apache.kafka.connect.json.JsonConverter',
 }
 
-/** A distributed worker that runs on a cluster of any size. */
+/** Default settings for a distributed worker, which work on a cluster of any size. */
 export const defaultGroup = {
   'group.id': 'connect-cluster',
   'config.storage.topic': 'connect-configs',

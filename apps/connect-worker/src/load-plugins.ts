@@ -3,7 +3,7 @@ import { type AnyPlugin, discoverPlugins } from '@ottla/connect/worker'
 import type { Logger } from '@ottla/platform'
 import { builtInPlugins } from './built-in-plugins.ts'
 
-/** The built-in plug-ins, those installed beside the working directory, and those in `plugin.path`. */
+/** Loads the built-in plug-ins, those installed in the working directory, and those in `plugin.path`. */
 export async function loadPlugins(properties: Properties, logger?: Logger): Promise<AnyPlugin[]> {
   const paths = (properties['plugin.path'] ?? '').split(',').map((path) => path.trim())
   return [...builtInPlugins, ...(await discoverPlugins({ paths: paths.filter(Boolean), from: process.cwd(), logger }))]

@@ -17,7 +17,10 @@ export function openWorker(
   return openInProgram(options.properties, (ofProgram) => startWorker({ ...options, ...ofProgram }))
 }
 
-/** Starts workers with the program's plug-ins, log and metrics, and turns their refusals into messages for the user. */
+/**
+ * Starts workers with this process's plug-ins, logger and metrics, and converts their startup errors to messages for
+ * the user.
+ */
 export async function openInProgram<T>(
   properties: Properties,
   start: (options: ProgramOptions) => Promise<T>,

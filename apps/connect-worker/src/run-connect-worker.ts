@@ -14,10 +14,10 @@ export interface WorkerArguments extends ClusterAccess, Pick<WorkerOptions, 'mod
   readonly listen?: string
 }
 
-/** A task that was cut off may still hold sockets or timers. They keep the process this long at most. */
+/** How long the process may linger after shutdown, since an abandoned task may still hold sockets or timers. */
 export const EXIT_AFTER_MS = 1_000
 
-/** Runs a worker until a signal ends it; what its tasks have done is committed then. */
+/** Runs a worker until it receives a signal, then stops it and commits its tasks' offsets. */
 export async function runConnectWorker(
   given: WorkerArguments,
   file: string,

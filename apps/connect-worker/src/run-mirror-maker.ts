@@ -13,7 +13,7 @@ export interface MirrorArguments {
   readonly listen?: string
 }
 
-/** Runs a node of a dedicated MirrorMaker until a signal ends it. */
+/** Runs a dedicated MirrorMaker node until it receives a signal. */
 export async function runMirrorMaker(file: string, { clusters, listen }: MirrorArguments): Promise<void> {
   const address = listen === undefined ? undefined : parseListenAddress(listen)
   if (listen !== undefined && address === undefined) throw new UsageError(`${listen} is not a valid HOST:PORT`)
@@ -22,7 +22,7 @@ export async function runMirrorMaker(file: string, { clusters, listen }: MirrorA
     const started = await startMirrorMaker({ ...options, properties, clusters })
     const { clock, logger } = options.platform
     const routes = (routed: FastifyInstance) => {
-      // The workers' own metrics are left out: their labels do not tell the flows apart.
+      // The workers' own metrics are omitted, because their labels do not distinguish the flows.
       routed.get('/metrics', () => exposeMetrics?.(new MetricRegistry()))
       routed.get('/status', () => statusOf(started))
     }

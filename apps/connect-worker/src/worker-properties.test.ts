@@ -7,7 +7,7 @@ import { completeWorkerSettings } from './worker-properties.ts'
 const complete = (env: Record<string, string>) =>
   completeWorkerSettings({ settings: readVariables(env, 'CONNECT_'), env, logger: createLogger({ level: 'silent' }) })
 
-it("keeps what a worker can use of the variables of Confluent's image", () => {
+it("keeps the variables of Confluent's image that apply to this worker", () => {
   const properties = complete({
     OTTLA_CONTAINER: '1',
     CONNECT_GROUP_ID: 'compose',

@@ -8,10 +8,12 @@ import { readTextFile } from '@ottla/app-kit/text-file'
 import type { Properties } from '@ottla/connect'
 import { defaultConverters, defaultGroup } from './default-settings.ts'
 
-/** Debezium's image has these without a prefix. The names are too general to be read outside a container. */
+/**
+ * The variables that Debezium's image reads without a prefix. The names are too generic to read outside a container.
+ */
 const UNPREFIXED = /^(BOOTSTRAP_SERVERS|GROUP_ID|(CONFIG|OFFSET|STATUS)_STORAGE_TOPIC|(KEY|VALUE)_CONVERTER)$/
 
-/** Common in compose files, and without effect in Kafka 4 too. */
+/** Settings that are common in Compose files but have no effect, here or in Kafka 4. */
 const OBSOLETE = /^(internal\.(key|value)\.converter|zookeeper\.connect$|confluent\.)/
 
 const MONITORING_INTERCEPTOR = 'io.confluent.monitoring.'
@@ -44,7 +46,7 @@ export function completeWorkerSettings({ settings, env, logger }: Omit<StartCont
   return withUsersFile(Object.fromEntries(settings), env)
 }
 
-/** Returns the items that it has removed from a list setting. */
+/** Removes matching items from a list setting, and returns them. */
 function removeItems(settings: Map<string, string>, name: string, isRemoved: (item: string) => boolean): string[] {
   const items = splitList(settings.get(name))
   const kept = items.filter((item) => !isRemoved(item))
@@ -53,7 +55,7 @@ function removeItems(settings: Map<string, string>, name: string, isRemoved: (it
   return items.filter((item) => !kept.includes(item))
 }
 
-/** Kafka's worker finds its file of users in the JAAS file of the JVM. */
+/** Sets `rest.basic.auth.file` from the JVM's JAAS file, which is where Kafka's worker finds its users file. */
 export function withUsersFile(properties: Properties, env: Environment): Properties {
   const path = readSystemProperties(env).get(JAAS_PROPERTY)
   if (!path || !properties['rest.extension.classes'] || properties['rest.basic.auth.file'] !== undefined)

@@ -1,6 +1,6 @@
 import { type Command, Option } from 'commander'
 
-/** The options of a console, wherever it runs. */
+/** The console's options, shared by `ottla console`, `ottla-console` and `--with console`. */
 export interface ConsoleFlags {
   readonly publicUrl?: string
   readonly allowChanges?: boolean
@@ -21,28 +21,37 @@ export interface ConsoleFlags {
 }
 
 const flags = [
-  ['--public-url <url>', 'the address by which browsers reach it, where that has a host name or leads through a proxy'],
-  ['--allow-changes', 'allow changes beyond loopback or with --public-url, where it is read-only by default'],
-  ['--read-only', 'refuse all changes'],
-  ['--shared-login', 'no sign-in: every visitor acts with the login or certificate of the client settings'],
-  ['--mask <fields>', 'fields of messages to hide, separated by commas: FIELD or TOPIC:FIELD, with * in TOPIC'],
-  ['--registry <url>', 'the schema registry'],
-  ['--connect <url>', 'the REST API of Kafka Connect'],
-  ['--history <file>', 'keep the charts in this file over restarts'],
-  ['--tls-certificate <file>', 'speak HTTPS, with this certificate in PEM'],
-  ['--tls-key <file>', 'the key of the certificate, in PEM'],
-  ['--oidc-issuer <url>', 'sign users in at this identity provider; the brokers have to accept its access tokens'],
-  ['--oidc-client-id <id>', 'the id of the console there; OTTLA_CONSOLE_OIDC_CLIENT_SECRET holds its secret, if any'],
-  ['--oidc-scope <scope>', 'the scope to ask for', 'openid'],
-  ['--oidc-parameters <query>', 'more parameters of the sign-in request, such as audience=kafka&prompt=consent'],
+  ['--public-url <url>', 'the URL at which browsers reach the console, if it has a host name or goes through a proxy'],
+  [
+    '--allow-changes',
+    'allow changes on a non-loopback address or with --public-url, where the console is read-only by default',
+  ],
+  ['--read-only', 'reject all changes'],
+  [
+    '--shared-login',
+    'skip sign-in, and let every visitor act with the credentials or certificate in the client settings',
+  ],
+  ['--mask <fields>', 'message fields to hide, separated by commas: FIELD or TOPIC:FIELD, where TOPIC may contain *'],
+  ['--registry <url>', 'the URL of the schema registry'],
+  ['--connect <url>', 'the URL of the Kafka Connect REST API'],
+  ['--history <file>', 'save the chart history in this file, so that it survives restarts'],
+  ['--tls-certificate <file>', 'serve HTTPS with this PEM certificate'],
+  ['--tls-key <file>', "the certificate's private key, in PEM format"],
+  ['--oidc-issuer <url>', 'sign users in with this identity provider; the brokers must accept its access tokens'],
+  [
+    '--oidc-client-id <id>',
+    "the console's client id at the provider; set OTTLA_CONSOLE_OIDC_CLIENT_SECRET if it has a secret",
+  ],
+  ['--oidc-scope <scope>', 'the scope to request', 'openid'],
+  ['--oidc-parameters <query>', 'extra parameters for the sign-in request, such as audience=kafka&prompt=consent'],
 ] as const
 
-/** Each flag also has a variable, which is how a console beside a broker gets it. */
+/** Adds the console's flags. Each also has an environment variable, which is how `--with console` is configured. */
 export function addConsoleFlags(command: Command): Command {
   for (const [flag, description, byDefault] of flags) {
     const option = new Option(flag, description).default(byDefault)
     const variable = `OTTLA_CONSOLE_${option.name().toUpperCase().replaceAll('-', '_')}`
-    // For commander any value turns a switch on, and `ALLOW_CHANGES=false` must not.
+    // Commander treats any value of the variable as true, but `ALLOW_CHANGES=false` must not enable the flag.
     const isOff = option.isBoolean() && /^(|0|false|no|off)$/i.test(process.env[variable] ?? 'unset')
     command.addOption(isOff ? option : option.env(variable))
   }

@@ -11,7 +11,7 @@ import { NodeClock, NodeDisk, NodeRandom } from '@ottla/platform/node'
 import { serdeOptions } from '@ottla/serdes'
 import type { ConsoleFlags } from './console-flags.ts'
 
-/** The bundled page, which the build writes in. */
+/** The bundled web page, which the build inlines here. */
 declare const OTTLA_CONSOLE_FILES: string
 
 type Settings = Readonly<Record<string, string>>
@@ -20,13 +20,13 @@ export interface ConsolePlace {
   readonly listener: Endpoint
   /** Client settings under Kafka's names, with `bootstrap.servers`. */
   readonly settings: Settings
-  /** The mechanisms that the brokers take, where they are known. */
+  /** The SASL mechanisms that the brokers accept, if known. */
   readonly saslMechanisms?: readonly string[]
 }
 
 const PASSWORD_MECHANISMS = ['SCRAM-SHA-512', 'SCRAM-SHA-256', 'PLAIN'] as const
 
-/** Starts a console as flags and client settings say. */
+/** Starts a console with the given flags and client settings. */
 export async function openConsole(place: ConsolePlace, flags: ConsoleFlags): Promise<RunningServer> {
   const { listener, settings } = place
   const logger = createProcessLogger()
@@ -75,7 +75,10 @@ function checkUrls({ publicUrl, registry, connect, oidcIssuer }: ConsoleFlags): 
   }
 }
 
-/** With SASL, users sign in, and a login in the settings only records the history. Visitors share one only by `--shared-login`. */
+/**
+ * Returns the sign-in options. With SASL, each user signs in, and credentials in the settings only record chart
+ * history. Visitors share them only with `--shared-login`.
+ */
 function signInOf({ settings, saslMechanisms }: ConsolePlace, flags: ConsoleFlags): SignInOptions | undefined {
   const { oidcIssuer: issuer, oidcClientId: clientId, oidcScope: scope, sharedLogin } = flags
   const isSasl = /^SASL_/i.test(settings['security.protocol']?.trim() ?? '')
@@ -108,7 +111,10 @@ function clientOptionsOf(settings: Settings, isKept: (name: string) => boolean):
   return settingsByOwner(Object.entries(settings).filter(([name]) => isKept(name) && !isRegistrySetting(name))).client
 }
 
-/** A signed-in user reaches the registry with their own login, and never with one of the settings. */
+/**
+ * Returns a factory for registry clients. A signed-in user's client has that user's credentials, never those from the
+ * settings.
+ */
 function registryOpener(url: string, settings: Settings): ConsoleOptions['openRegistry'] {
   const settingsFor = (credentials: Credentials | undefined) => {
     if (credentials === undefined) return Object.entries(settings)

@@ -9,7 +9,10 @@ import type { StartContext } from '@ottla/app-kit/serve-app'
 import { settingsByOwner } from '@ottla/client'
 import { openConsole } from './open-console.ts'
 
-/** The flags of `ottla console` are settings here. All other settings are for the Kafka client, with or without the prefix `kafka.`. */
+/**
+ * Starts `ottla-console`. It takes the flags of `ottla console` as settings; all other settings go to the Kafka client,
+ * with or without the prefix `kafka.`.
+ */
 export function startConsoleApp({ settings, env, logger, waitForKafka }: StartContext): Promise<RunningServer> {
   const { listen = `${defaultHost(env)}:8080`, ...flags } = takeOptions(settings, {
     listen: 'string',

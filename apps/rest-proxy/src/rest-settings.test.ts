@@ -4,7 +4,7 @@ import { type RestOptions, restSettingsOf } from './rest-settings.ts'
 const settingsOf = (file: Record<string, string>, options: RestOptions = {}) =>
   restSettingsOf(options, new Map(Object.entries(file)), new Map())
 
-it("takes Confluent's file, and names what it does not act on", () => {
+it("reads Confluent's settings file, and lists the settings that it ignores", () => {
   const { server, registry, keystore, ignored } = settingsOf({
     id: 'rest-1',
     'bootstrap.servers': 'SASL_SSL://a:9093,SASL_SSL://b:9093',
@@ -40,7 +40,7 @@ it("takes Confluent's file, and names what it does not act on", () => {
   expect(ignored).toEqual(['id', 'consumer.threads'])
 })
 
-it('lets options go before the file', () => {
+it('lets options override the file', () => {
   const options = { bootstrapServer: 'c:9092', listen: ':0', limit: ['streams=5'] }
   expect(settingsOf({ 'bootstrap.servers': 'a:9092', listeners: 'http://0.0.0.0:8082' }, options).server).toMatchObject(
     {

@@ -24,18 +24,23 @@ type Settings = ReadonlyMap<string, string>
 
 export interface RestSettings {
   readonly server: Omit<RestServerOptions, 'platform' | 'registry' | 'tls'>
-  /** As Confluent's clients have them; without `schema.registry.url` there is no registry. */
+  /**
+   * The registry settings, under the names of Confluent's clients. Without `schema.registry.url` there is no registry.
+   */
   readonly registry: Settings
   /** The `ssl.*` settings of an `https` listener in the file. */
   readonly keystore: Settings | undefined
-  /** Settings of the file that the proxy does not act on. */
+  /** Settings in the file that the proxy ignores. */
   readonly ignored: readonly string[]
 }
 
 const IDLE = 'consumer.instance.timeout.ms'
 const own = ['bootstrap.servers', 'listeners', 'port', 'host.name', 'advertised.listeners', ORIGINS_SETTING, IDLE]
 
-/** Settings that keep callers out of Confluent's proxy, with the values that do not. Ignoring one would let those callers in. */
+/**
+ * Settings that restrict access to Confluent's proxy, each with its unrestricted value. Ignoring one would let in
+ * callers that it excludes.
+ */
 const restrictions: ReadonlyMap<string, string> = new Map([
   ...callerRestrictions,
   ['api.endpoints.allowlist', ''],
@@ -45,7 +50,10 @@ const restrictions: ReadonlyMap<string, string> = new Map([
   ['kafka.rest.resource.extension.class', ''],
 ])
 
-/** Options go before `clientFile`, which is as Java's clients have it, and that before `file`, a `kafka-rest.properties`. */
+/**
+ * Merges the proxy's settings. Options take precedence over `clientFile`, a Java client properties file, and that over
+ * `file`, a `kafka-rest.properties`.
+ */
 export function restSettingsOf(options: RestOptions, file: Settings, clientFile: Settings): RestSettings {
   rejectRestrictions(
     file,
@@ -75,7 +83,7 @@ export function restSettingsOf(options: RestOptions, file: Settings, clientFile:
   return {
     server: {
       listener,
-      // Confluent's file may have the protocol before each address.
+      // Confluent's file may have a protocol prefix on each address.
       client: {
         ...common.client,
         ...ofClient.client,
@@ -133,7 +141,7 @@ function advertisedUrlOf(options: RestOptions, file: Settings, { listener, isHtt
 function limitsOf(texts: readonly string[]): Partial<RestLimits> {
   const entries = texts.map((text) => {
     const [, name = '', digits] = /^(\w+)=([1-9]\d{0,9})$/.exec(text) ?? []
-    // Timers end at 2^31 ms.
+    // Node's timers overflow at 2^31 ms.
     if (Object.hasOwn(defaultLimits, name) && Number(digits) < 2 ** 31 - 60_000) return [name, Number(digits)]
     const names = Object.keys(defaultLimits).join(', ')
     throw new UsageError(`'${text}' is not a valid limit: expected name=number with one of ${names}`)

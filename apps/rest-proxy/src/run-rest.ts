@@ -6,7 +6,7 @@ import { NetworkError } from '@ottla/platform'
 import { openRest } from './open-rest.ts'
 import { type RestOptions, restSettingsOf } from './rest-settings.ts'
 
-/** Runs the proxy until a signal ends it, and then answers what is under way. */
+/** Runs the proxy until it receives a signal, then completes the requests in flight. */
 export async function runRest(options: RestOptions, file: string | undefined): Promise<void> {
   const read = (path: string | undefined) => (path === undefined ? new Map() : readSettingsFile(path).entries)
   const settings = restSettingsOf(options, read(file), read(options.commandConfig))

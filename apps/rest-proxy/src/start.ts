@@ -7,7 +7,10 @@ import { UsageError } from '@ottla/app-kit/user-errors'
 import { openRest } from './open-rest.ts'
 import { restSettingsOf } from './rest-settings.ts'
 
-/** Takes the settings of `kafka-rest.properties`, and the flags of `ottla rest` that this file has no setting for. */
+/**
+ * Starts `ottla-rest-proxy`. It takes the settings of `kafka-rest.properties`, plus settings for the `ottla rest` flags
+ * that have no equivalent there.
+ */
 export function startRestProxy({ settings, env, logger, waitForKafka }: StartContext): Promise<RunningServer> {
   const options = takeOptions(settings, {
     sharedLogin: 'boolean',

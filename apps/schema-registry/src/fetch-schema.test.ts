@@ -16,7 +16,7 @@ afterEach(() => {
   for (const server of servers.splice(0)) server.close()
 })
 
-it('fetches from hosts that are named, and asks no other', async () => {
+it('fetches only from the allowed hosts', async () => {
   const trusted = await serve((_request, response) => response.end('{"type":"string"}'))
   let requestCount = 0
   const other = await serve((_request, response) => {
@@ -29,7 +29,7 @@ it('fetches from hosts that are named, and asks no other', async () => {
   expect(requestCount).toBe(0)
 })
 
-it('follows no redirect, and takes no answer without an end', async () => {
+it('rejects redirects, error responses and oversized responses', async () => {
   let requestCount = 0
   const other = await serve((_request, response) => {
     requestCount++

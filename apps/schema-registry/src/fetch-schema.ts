@@ -1,8 +1,9 @@
 import { fetchText } from './fetch-text.ts'
 
 /**
- * Fetches JSON Schemas from the hosts that the operator has named, `example.com` or `example.com:8443`, and from nowhere else: the
- * address comes from a client that may register schemas, and the registry may reach more than that client does.
+ * Returns a function that fetches JSON Schemas only from the given hosts, such as `example.com` or `example.com:8443`.
+ * The URL comes from a client that registers a schema, and the registry may be able to reach hosts that the client
+ * cannot.
  */
 export function fetchSchemaFrom(hosts: readonly string[]): (address: string) => Promise<string | undefined> {
   const trusted = new Set(hosts.map((host) => host.toLowerCase()))

@@ -1,8 +1,8 @@
-/** An answer beyond this is refused: the registry keeps what it fetches in memory. */
+/** Larger responses are rejected, because the registry keeps fetched documents in memory. */
 const SIZE_MAX = 1024 * 1024
 const TIMEOUT_MS = 5000
 
-/** The text at an address that is trusted, and at no other one that it could lead to. */
+/** Fetches a trusted URL as text. Redirects are rejected, since they could lead to an untrusted host. */
 export async function fetchText(address: string): Promise<string> {
   const response = await fetch(address, { redirect: 'error', signal: AbortSignal.timeout(TIMEOUT_MS) })
   if (!response.ok) throw new Error(`the host answered with ${response.status}`)

@@ -12,7 +12,7 @@ const app: App = {
   ],
   readSettings: (given, env) => mergeSettings(given, readVariables(env, app.prefix), env),
   async run(given) {
-    // Loaded late, because `health` runs every few seconds and needs none of it.
+    // Imported lazily, because the `health` command runs every few seconds and does not need it.
     const [{ serveApp }, { startRegistry }] = await Promise.all([
       import('@ottla/app-kit/serve-app'),
       import('./start.ts'),
@@ -21,7 +21,7 @@ const app: App = {
   },
 }
 
-/** `ottla-schema-registry` */
+/** Entry point of `ottla-schema-registry`. */
 export function main(args: readonly string[]): Promise<void> {
   return runApp(app, args)
 }

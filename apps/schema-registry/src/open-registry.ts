@@ -22,7 +22,7 @@ export interface SchemaRegistryPlace extends TokenOptions {
   readonly tlsCertificate?: string
   readonly tlsKey?: string
   readonly tlsAuthority?: string
-  /** From a key store, in place of the PEM files. */
+  /** A TLS identity from a key store, used instead of the PEM files. */
   readonly tls?: TlsIdentity
   readonly isEligible?: boolean
 }
@@ -39,7 +39,7 @@ export async function openRegistry(
   const secured = { ...(options.tls && { tls: options.tls }), ...securityOf(options), ...tokenLoginOf(options) }
   const { brokerAcls = false, isEligible = true } = options
   if (brokerAcls && secured.usersFile === undefined && secured.tokens === undefined) {
-    throw new UsageError('--broker-acls needs --users or --token-keys, by which users log in')
+    throw new UsageError('--broker-acls needs --users or --token-keys to authenticate users')
   }
   const client = await connect({ ...kafka, logger })
   const registry = await SchemaRegistryServer.start({
@@ -71,7 +71,7 @@ export async function openRegistry(
   }
 }
 
-/** In the words of the command line, where the operator can mend it. */
+/** Converts a startup error that the operator can fix to a message that names the relevant flag or file. */
 function startFailure(cause: unknown, { users }: SchemaRegistryPlace): unknown {
   const told = (message: string) => new InputError(message, { cause })
   if (cause instanceof UsersFileError) return told(`${users}: ${cause.message}`)

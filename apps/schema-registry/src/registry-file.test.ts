@@ -16,7 +16,7 @@ function read(...lines: string[]) {
   return readRegistryFile(path)
 }
 
-it("takes the file of Confluent's registry, with its login to Kafka", () => {
+it("reads Confluent's settings file, including the Kafka credentials", () => {
   const found = read(
     'listeners=http://0.0.0.0:18081',
     'host.name=registry-1.example',
@@ -43,6 +43,6 @@ it("takes the file of Confluent's registry, with its login to Kafka", () => {
   })
 })
 
-it('says which listener it cannot take', () => {
+it('rejects an unsupported listeners value', () => {
   expect(() => read('listeners=http://:8081,https://:8082')).toThrow('is not one address such as http://0.0.0.0:8081')
 })

@@ -4,7 +4,7 @@ import { readSettingsFile } from '@ottla/app-kit/settings-file'
 import { UsageError } from '@ottla/app-kit/user-errors'
 import { type ClientOptions, settingsByOwner } from '@ottla/client'
 
-/** What a `schema-registry.properties` says, under the names of the command's options. */
+/** The settings of a `schema-registry.properties` file, under the names of the command's options. */
 export interface RegistryFile {
   readonly listen?: string
   readonly topic?: string
@@ -12,14 +12,14 @@ export interface RegistryFile {
   readonly advertise?: string
   readonly isEligible?: boolean
   readonly allowOrigin?: readonly string[]
-  /** How the registry reaches Kafka, and logs in there. */
+  /** The options for the registry's Kafka client. */
   readonly client: ClientOptions
-  /** Settings that this registry does not act on. */
+  /** Settings that this registry ignores. */
   readonly ignored: readonly string[]
 }
 
 const FOR_KAFKA = 'kafkastore.'
-/** Settings of the registry itself that begin like those for its client. */
+/** Registry settings that have the `kafkastore.` prefix but are not client settings. */
 const own = new Set(['kafkastore.topic', 'kafkastore.timeout.ms', 'kafkastore.init.timeout.ms'])
 const taken = [
   'listeners',
@@ -34,7 +34,7 @@ export function readRegistryFile(path: string): RegistryFile {
   return parseRegistrySettings(readSettingsFile(path).entries, path)
 }
 
-/** Confluent's settings, as far as this registry has a use for them. `path` is for messages. */
+/** Parses the Confluent settings that this registry supports. `path` is used in error messages. */
 export function parseRegistrySettings(entries: ReadonlyMap<string, string>, path?: string): RegistryFile {
   const forClient = [...entries].filter(([name]) => name.startsWith(FOR_KAFKA) && !own.has(name))
   const renamed = forClient.map(([name, value]) => [name.slice(FOR_KAFKA.length), value] as const)
@@ -55,7 +55,7 @@ export function parseRegistrySettings(entries: ReadonlyMap<string, string>, path
     ...(host !== undefined && { advertise: `${host}:${port}` }),
     ...(eligibility !== undefined && { isEligible: eligibility.trim() !== 'false' }),
     ...(allowOrigin.length > 0 && { allowOrigin }),
-    // Confluent's registry wants the protocol before each address.
+    // Confluent's registry expects a protocol prefix on each address, which the client does not accept.
     client: { ...others, ...(servers !== undefined && { bootstrapServers: servers.replaceAll(/\w+:\/\//g, '') }) },
     ignored: [...named, ...unknown.map(({ name }) => `${FOR_KAFKA}${name}`)],
   }

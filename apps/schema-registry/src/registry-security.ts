@@ -11,7 +11,7 @@ export interface SecurityFiles extends TlsFiles {
 
 const LOOK_EVERY_MS = 5_000
 
-/** What the files say of who may use the registry, and how it is encrypted. */
+/** Reads the users file and the TLS files into server options. */
 export function securityOf(
   files: SecurityFiles,
 ): Pick<SchemaRegistryServerOptions, 'usersFile' | 'tls' | 'authorities'> {
@@ -24,7 +24,7 @@ export function securityOf(
   }
 }
 
-/** Has a changed file count without a restart. Gives a function that ends it. */
+/** Reloads the users file whenever it changes. Returns a function that stops watching. */
 export function watchUsers(
   file: string | undefined,
   { registry, logger }: { readonly registry: SchemaRegistryServer; readonly logger: Logger },
@@ -33,9 +33,9 @@ export function watchUsers(
   const onChange = () => {
     try {
       registry.replaceUsers(readTextFile(file).text)
-      logger.info({ file }, 'the users of the registry are read again')
+      logger.info({ file }, 'reloaded the users file')
     } catch (error) {
-      logger.error({ file, error }, 'the new file of users is not valid; the old one still counts')
+      logger.error({ file, error }, 'the new users file is invalid; keeping the previous users')
     }
   }
   watchFile(file, { interval: LOOK_EVERY_MS, persistent: false }, onChange)

@@ -11,11 +11,11 @@ const noFile: RegistryFile = { client: {}, ignored: [] }
 
 export interface SettingsSource {
   readonly file: string | undefined
-  /** Whether the user has given an option, which goes before the file then. */
+  /** Whether the user gave this option explicitly, in which case it overrides the file. */
   readonly isGiven: (option: string) => boolean
 }
 
-/** Runs a registry until a signal ends it, and then answers what is under way. */
+/** Runs a registry until it receives a signal, then completes the requests in flight. */
 export async function runSchemaRegistry(
   given: ClusterAccess & SchemaRegistryPlace,
   { file, isGiven }: SettingsSource,

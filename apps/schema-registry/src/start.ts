@@ -20,7 +20,10 @@ const restrictions = new Map([
   ['schema.registry.resource.extension.class', ''],
 ])
 
-/** Takes the settings of `schema-registry.properties`, and the flags of `ottla schema-registry start` that this file has no setting for. */
+/**
+ * Starts `ottla-schema-registry`. It takes the settings of `schema-registry.properties`, plus settings for the `ottla
+ * schema-registry start` flags that have no equivalent there.
+ */
 export async function startRegistry({ settings, env, logger, waitForKafka }: StartContext): Promise<RunningServer> {
   const { compatProfile = '8', ...options } = takeOptions(settings, {
     advertise: 'string',

@@ -3,7 +3,7 @@ import { tokenLoginOf } from './token-login.ts'
 
 const others = { tokenIssuer: 'https://id.example', tokenAudience: ['registry'] }
 
-it('wants to know for whom tokens are made, and keys that an attacker cannot change on their way', () => {
+it('requires an audience, and keys from a file, HTTPS or loopback', () => {
   expect(tokenLoginOf({})).toEqual({})
   expect(() => tokenLoginOf({ tokenKeys: 'https://id.example/keys' })).toThrow('--token-audience need each other')
   for (const tokenKeys of ['http://id.example/keys', 'ftp://id.example/keys', 'https:']) {

@@ -1,4 +1,4 @@
-/** The setting in which Kafka's and Confluent's HTTP servers list the web pages that may call them. */
+/** The setting in which Kafka's and Confluent's HTTP servers list their allowed CORS origins. */
 export const ORIGINS_SETTING = 'access.control.allow.origin'
 
 export function parseOrigins(list = ''): string[] {

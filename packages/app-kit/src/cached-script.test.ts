@@ -16,7 +16,7 @@ afterEach(() => {
   rmSync(folder, { recursive: true })
 })
 
-/** Runs a script that answers with this word. */
+/** Runs a script that outputs the given word. */
 async function run(word: string): Promise<string> {
   const path = join(folder, 'script.js')
   writeFileSync(path, `(function (module) { module.exports = { main: async (heard) => heard.push('${word}') } })`)
@@ -30,7 +30,7 @@ function cacheFiles(): string[] {
   return caches.flatMap((cache) => readdirSync(join(folder, cache)).map((name) => join(folder, cache, name)))
 }
 
-it('writes the compiled code once, and takes it for the next run', async () => {
+it('writes the code cache once, and reuses it in the next run', async () => {
   expect(await run('größer')).toBe('größer')
   const [path] = cacheFiles()
   const { ino } = statSync(path!)
@@ -38,7 +38,7 @@ it('writes the compiled code once, and takes it for the next run', async () => {
   expect(statSync(path!).ino).toBe(ino)
 })
 
-it('does not run the code of another script of the same length, and keeps a dozen files at most', async () => {
+it('does not reuse the cache of another script of the same length, and keeps at most 12 files', async () => {
   for (let count = 10; count < 30; count += 1) expect(await run(`v${count}`)).toBe(`v${count}`)
   expect(cacheFiles()).toHaveLength(12)
 })
@@ -52,7 +52,7 @@ it('replaces a corrupt cache', async () => {
   expect(readFileSync(path!).equals(corrupt)).toBe(false)
 })
 
-it('runs without a cache where none can be written, or none is wanted', async () => {
+it('runs without a cache if it is unwritable or disabled', async () => {
   vi.stubEnv('TMPDIR', join(folder, 'script.js'))
   expect(await run('one')).toBe('one')
   vi.stubEnv('TMPDIR', folder)

@@ -8,12 +8,12 @@ import { crc32 } from 'node:zlib'
 import { privateTemporaryFolder } from '@ottla/platform/node'
 
 const CHECKSUM_BYTES = 4
-/** Each build and each version of Node has a file of its own; older ones are removed when a new one is written. */
+/** Each build and Node version has its own cache file. The oldest files are removed when a new one is written. */
 const KEPT_FILES_MAX = 12
 
 /**
- * Calls `main` of a bundle that `build.mjs` has made a function of, and keeps the code that V8 has compiled until then for
- * the next run. Compiling is half of a start, and Node's own cache knows only the top level of modules.
+ * Calls `main` of a `cachedScript` bundle, and saves the code that V8 has compiled by then for the next run.
+ * Compilation is a large part of startup, and Node's own cache covers only the top level of modules.
  */
 export async function runScript(url: URL, ...values: unknown[]): Promise<void> {
   const filename = fileURLToPath(url)
@@ -29,7 +29,9 @@ export async function runScript(url: URL, ...values: unknown[]): Promise<void> {
   }
 }
 
-/** A cache that cannot be read or written only costs time: the program runs on a read-only or full disk too. */
+/**
+ * Runs `use` with the cache directory and ignores its errors, so that the app also runs on a read-only or full disk.
+ */
 function withCacheFolder<T>(use: (folder: string) => T): T | undefined {
   if (process.env.NODE_DISABLE_COMPILE_CACHE !== undefined) return undefined
   try {
@@ -39,7 +41,9 @@ function withCacheFolder<T>(use: (folder: string) => T): T | undefined {
   }
 }
 
-/** V8 trusts the bytes that it is given, and a crash of the machine may have left others. */
+/**
+ * Reads a cache file and verifies its checksum. V8 trusts cached data, and a machine crash may have corrupted the file.
+ */
 function readChecked(path: string): Buffer | undefined {
   const bytes = readFileSync(path)
   const code = bytes.subarray(0, -CHECKSUM_BYTES)

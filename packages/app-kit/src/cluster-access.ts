@@ -2,16 +2,16 @@ import { type Client, type ClientOptions, connect, settingsByOwner } from '@ottl
 import { isRegistrySetting } from './registry-settings.ts'
 import { readSettingsFile } from './settings-file.ts'
 
-/** The options of every command that talks to brokers. */
+/** The connection options of every command that talks to brokers. */
 export interface ClusterAccess {
-  /** `null` where the user has named none. */
+  /** `null` if the user gave no address. */
   readonly bootstrapServer: string | null
   readonly commandConfig?: string
 }
 
 export const LOCAL_BROKER = '127.0.0.1:9092'
 
-/** Runs `work` with a client that is closed afterwards, whatever happened. */
+/** Runs `work` with a client, and always closes the client afterwards. */
 export async function withClient<T>(
   access: ClusterAccess,
   work: (client: Client) => Promise<T>,
@@ -31,9 +31,9 @@ export function clientOptionsOf({ bootstrapServer, commandConfig }: ClusterAcces
   return { 'client.id': 'ottla-cli', logger: false, ...others, bootstrapServers: bootstrapServer ?? servers }
 }
 
-/** The options of a client, from the file of `--command-config`. */
+/** Reads client options from a `--command-config` file, and warns about unknown settings. */
 export function connectionSettings(file: string): ClientOptions & { readonly 'bootstrap.servers'?: string } {
-  // One file often serves clients that have a registry too.
+  // The same file often also holds schema registry settings.
   const entries = [...readSettingsFile(file).entries].filter(([name]) => !isRegistrySetting(name))
   const { client, unknown } = settingsByOwner(entries)
   for (const { name, nearest } of unknown) {

@@ -6,14 +6,17 @@ import { UsageError } from './user-errors.ts'
 /** The settings of an `https` listener that Confluent's HTTP servers have in common. */
 export const KEYSTORE_SETTING = /^ssl\.(keystore\.(location|password|type)|key\.password)$/
 
-/** Settings that keep callers out of Confluent's HTTP servers, each with the value that does not. */
+/** Settings that restrict access to Confluent's HTTP servers, each with its unrestricted value. */
 export const callerRestrictions: ReadonlyMap<string, string> = new Map([
   ['authentication.method', 'none'],
   ['ssl.client.auth', 'false'],
   ['ssl.client.authentication', 'none'],
 ])
 
-/** Ignoring a restriction would let in the callers that it keeps out. `advice` continues the message. */
+/**
+ * Throws if an unsupported access restriction is set, because ignoring it would let in the callers that it excludes.
+ * `advice` completes the message.
+ */
 export function rejectRestrictions(
   settings: ReadonlyMap<string, string>,
   restrictions: ReadonlyMap<string, string>,

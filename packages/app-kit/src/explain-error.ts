@@ -9,19 +9,19 @@ import { InputError, UsageError } from './user-errors.ts'
 /** Next steps for the user, by Kafka error, by network error, or for a failed TLS handshake or login. */
 export type Advice = Partial<Record<ErrorName | NetworkErrorKind | 'tls' | 'login', string>>
 
-/** The command line is wrong, or a file that it names cannot be read. */
+/** Whether the error is a usage error: an invalid command line, or a file argument that cannot be read. */
 export function isWrongUse(error: unknown): error is Error {
   return error instanceof UsageError || error instanceof TextFileError
 }
 
-/** The exit code and the message for an error. Only bugs show their stack. */
+/** Returns the exit code and message for an error. Only unexpected errors include a stack. */
 export function explainError(error: unknown, advice: Advice = {}): { code: number; text: string } {
   const withAdvice = (text: string, way: string | undefined) => (way === undefined ? text : `${text} (${way})`)
   if (isWrongUse(error)) return { code: exitCode.usage, text: error.message }
   if (error instanceof InputError) return { code: exitCode.failed, text: error.message }
   if (error instanceof KafkaError) return { code: exitCode.failed, text: describeKafkaError(error, advice) }
   if (error instanceof ClientError) {
-    // Its message ends with that of the cause.
+    // A `ClientError` message already ends with that of its cause.
     const { cause, message } = error
     const { code } = cause instanceof ConnectionError ? explainError(cause) : { code: exitCode.failed }
     return { code, text: withAdvice(message, cause instanceof KafkaError ? advice[cause.errorName] : undefined) }
@@ -33,7 +33,7 @@ export function explainError(error: unknown, advice: Advice = {}): { code: numbe
     if (!(cause instanceof NetworkError)) {
       return { code, text: withAdvice(message, cause instanceof Error ? cause.message : undefined) }
     }
-    // The message has the address, which the cause would repeat.
+    // Only the cause's kind is added, since its message would repeat the address.
     const way = advice[cause.kind]
     return { code, text: `${message}: ${cause.kind}${way === undefined ? '' : `; ${way}`}` }
   }
@@ -42,7 +42,7 @@ export function explainError(error: unknown, advice: Advice = {}): { code: numbe
 }
 
 function describeKafkaError({ errorName, message }: KafkaError, advice: Advice): string {
-  // Some errors say no more than where they happened: `orders-0`.
+  // Some error messages are only a location, such as `orders-0`, so the error's description is appended.
   const said = message.includes(' ') ? message : `${message}: ${errorText(errorName)}`
   const way = advice[errorName]
   return `${errorName}: ${way === undefined ? said : `${said.replace(/\.$/, '')} (${way})`}`

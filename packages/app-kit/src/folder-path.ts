@@ -4,8 +4,8 @@ import { join, resolve } from 'node:path'
 import { FolderUnusableError } from '@ottla/platform/folder-lock'
 
 /**
- * A data folder as it stands in settings, where no shell has replaced `~` by the home directory. Earlier releases took it
- * for the name of a folder: where there is one, its data may be what is meant.
+ * Expands `~` in a directory from the settings, where no shell has done so. Throws if a directory literally named `~`
+ * exists, since it may hold the intended data.
  */
 export function withHome(folder: string): string {
   if (folder !== '~' && !folder.startsWith('~/')) return folder
@@ -15,7 +15,7 @@ export function withHome(folder: string): string {
   throw new FolderUnusableError(folder, new Error(`it can be ${home} or ${resolve(literal)}; write one of these`))
 }
 
-/** The whole path. */
+/** Returns the absolute path of a directory from the settings. */
 export function folderPath(folder: string): string {
   return folder === '' ? '' : resolve(withHome(folder))
 }

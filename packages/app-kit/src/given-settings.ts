@@ -10,7 +10,7 @@ export interface GivenSettings extends SettingsFile {
   readonly file: string | undefined
 }
 
-/** `--override` takes precedence over the variables, and these over the file. */
+/** Merges an app's settings. `--override` takes precedence over environment variables, and those over the file. */
 export function mergeSettings(
   { file, overrides }: Pick<ServerArguments, 'file' | 'overrides'>,
   variables: ReadonlyMap<string, string>,
@@ -23,12 +23,12 @@ export function mergeSettings(
     ...variables,
     ...overrides,
   ])
-  // An empty value turns off the port that an image has turned on.
+  // An empty value disables the metrics port that an image enables by default.
   if (entries.get(METRICS_SETTING)?.trim() === '') entries.delete(METRICS_SETTING)
   return { ...inFile, entries, file }
 }
 
-/** Sets the settings that are not set yet. */
+/** Adds each default whose setting is not set yet. */
 export function addDefaults(settings: Map<string, string>, defaults: Iterable<readonly [string, string]>): void {
   for (const [name, value] of defaults) if (!settings.has(name)) settings.set(name, value)
 }

@@ -27,7 +27,7 @@ function readClientLogin(path: string): string | undefined {
   }
 }
 
-/** A value for `sasl.jaas.config`. */
+/** Formats a value for `sasl.jaas.config`. */
 export function formatJaasLogin(loginModule: string, options: Iterable<readonly [string, string]>): string {
   const quote = (text: string) => `"${text.replace(/["\\]/g, '\\$&').replaceAll('\n', '\\n')}"`
   const pairs = [...options].map(([name, value]) => `${/^[\w.-]+$/.test(name) ? name : quote(name)}=${quote(value)}`)

@@ -14,7 +14,7 @@ it('takes the root level of log4j unless OTTLA_LOG_LEVEL is set', () => {
   expect(translateJvmVariables({ ...env, OTTLA_LOG_LEVEL: 'debug' }, 'CONNECT_')).toEqual({ OTTLA_LOG_LEVEL: 'debug' })
 })
 
-it('names the ignored variables in one line, without their values', () => {
+it('lists the ignored variables in one line, without their values', () => {
   const lines: string[] = []
   const env = {
     KAFKA_OPTS: '-Dpassword=hunter2',

@@ -19,14 +19,17 @@ const levels: Readonly<Record<string, string>> = {
   OFF: 'silent',
 }
 
-/** The `-Dname=value` options that the environment has for a JVM. */
+/** Returns the `-Dname=value` system properties in the JVM option variables. */
 export function readSystemProperties(env: Environment): Map<string, string> {
   const options = OPTION_VARIABLES.map((variable) => env[variable] ?? '').join(' ')
   const matches = options.matchAll(/(?:^|\s)["']?-D([\w.-]+)=+(?:"([^"]*)"|'([^']*)'|([^\s"']*))/g)
   return new Map([...matches].map(([, name, ...values]) => [name!, values.find((value) => value !== undefined)!]))
 }
 
-/** The variables that do for Ottla what JVM variables do for Kafka. Variables that are already set are not changed. */
+/**
+ * Returns Ottla's equivalents of the JVM variables for the log level and Kerberos. Variables that are already set keep
+ * their values.
+ */
 export function translateJvmVariables(env: Environment, prefix: string): Record<string, string> {
   const level = env.OTTLA_LOG_LEVEL ?? rootLevelOf(env, prefix)
   const kerberos = env.KRB5_CONFIG ?? readSystemProperties(env).get(KERBEROS_PROPERTY)
@@ -37,7 +40,7 @@ function rootLevelOf(env: Environment, prefix: string): string | undefined {
   return levels[env[`${prefix}LOG4J_ROOT_LOGLEVEL`]?.trim().toUpperCase() ?? '']
 }
 
-/** Logs names only, because JVM options can contain passwords. */
+/** Logs the JVM variables that are ignored. Only names are logged, because JVM options can contain passwords. */
 export function reportJvmVariables(env: Environment, prefix: string, logger: Logger): void {
   const properties = [...readSystemProperties(env).keys()]
   const honored = [JAAS_PROPERTY, KERBEROS_PROPERTY, OAUTH_URLS_PROPERTY].filter((name) => properties.includes(name))

@@ -1,7 +1,7 @@
 import type { Endpoint, NetworkErrorKind } from '@ottla/platform'
 import { UsageError } from './user-errors.ts'
 
-/** `host:port` as users write it; an empty host stands for all addresses. Undefined where it is not one. */
+/** Parses `host:port`, where an empty host means all addresses. Returns `undefined` if the string is invalid. */
 export function parseListenAddress(text: string): { host: string; port: number } | undefined {
   const [, inBrackets, plain, digits] = /^(?:\[([^\]]+)\]|([^:[\]]*)):(\d{1,5})$/.exec(text) ?? []
   const port = Number(digits)
@@ -15,12 +15,12 @@ export function parseListenSetting(name: string, text: string): Endpoint {
   throw new UsageError(`${name}=${text}: expected HOST:PORT, or :PORT for all addresses`)
 }
 
-/** `host:port` for a message; `*` stands for all addresses. */
+/** Formats `host:port` for a message, with `*` for all addresses. */
 export function addressOf(host: string, port: number): string {
   return `${host === '' ? '*' : host.includes(':') ? `[${host}]` : host}:${port}`
 }
 
-/** Where a client on this machine reaches a listener. */
+/** Returns the address at which a client on this machine can reach a listener. */
 export function reachableAddressOf({ host, port }: Endpoint): string {
   const isWildcard = host === '' || host === '0.0.0.0' || host === '::'
   return addressOf(isWildcard ? '127.0.0.1' : host, port)
@@ -33,7 +33,7 @@ const listenFailures: Partial<Record<NetworkErrorKind, string>> = {
   denied: 'this user may not listen there',
 }
 
-/** Why an address cannot be listened on. */
+/** Describes why listening on an address failed. */
 export function listenFailureOf({ kind }: { readonly kind: NetworkErrorKind }): string {
   return listenFailures[kind] ?? kind
 }

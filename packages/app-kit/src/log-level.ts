@@ -3,13 +3,13 @@ import { createLogger } from '@ottla/platform/node'
 
 export const logLevels: readonly string[] = ['error', 'warn', 'info', 'debug', 'trace', 'silent']
 
-/** What `OTTLA_LOG_LEVEL` says; `info` where it names no level. */
+/** Returns the level in `OTTLA_LOG_LEVEL`, or `info` if it is unset or invalid. */
 export function logLevel(): LogLevel | 'silent' {
   const asked = process.env.OTTLA_LOG_LEVEL
   return asked !== undefined && logLevels.includes(asked) ? (asked as LogLevel | 'silent') : 'info'
 }
 
-/** Writes plain lines to a terminal, and JSON otherwise. */
+/** Creates a logger that writes plain lines to a terminal, and JSON otherwise. */
 export function createProcessLogger(): Logger {
   return createLogger({ level: logLevel(), format: process.stderr.isTTY ? 'plain' : 'json' })
 }

@@ -9,7 +9,7 @@ afterEach(() => {
   vi.restoreAllMocks()
 })
 
-it('calls once when another process has become the parent, and never for a broker in the background', () => {
+it('calls back once when the parent changes, and never for a broker in the background', () => {
   const parent = vi.spyOn(process, 'ppid', 'get').mockReturnValue(70)
   const onEnd = vi.fn()
   const onBackground = vi.fn()
@@ -30,7 +30,7 @@ it.each([
   'OTTLA_LOG_LEVEL=warn ./node_modules/.bin/ottla broker start',
   'exec node tools/workspace/start.mjs',
   'node apps/cli/bin/ottla.js broker start',
-])('the end of the shell is that of the broker in: %s', (script) => {
+])('ties the broker to its shell in: %s', (script) => {
   expect(isWholeScript(script)).toBe(true)
 })
 
@@ -41,6 +41,6 @@ it.each([
   'ottla broker start > log 2>&1 &',
   './up.sh',
   'concurrently "ottla broker start" vite',
-])('a broker outlives the shell of: %s', (script) => {
+])('lets the broker outlive its shell in: %s', (script) => {
   expect(isWholeScript(script)).toBe(false)
 })

@@ -1,11 +1,11 @@
 const INTERVAL_MS = 200
 
 /**
- * Calls once where the process that started this one has ended, and took its end for ours. npm runs a program in a shell, and
- * passes a signal on to that shell alone, which dies of it and leaves the program behind.
+ * Calls `callback` once if the shell of an npm script exits. npm runs a script in a shell and forwards signals only to
+ * that shell, which dies and would leave this process running.
  *
- * A longer script that starts a broker in the background means it to stay: so only a script that does nothing else
- * counts.
+ * This applies only if the script is a single foreground command. A longer script that starts a broker in the
+ * background intends it to keep running.
  */
 export function whenParentEnds(callback: () => void, env: NodeJS.ProcessEnv = process.env): void {
   if (!isWholeScript(env.npm_lifecycle_script ?? '')) return
@@ -18,7 +18,10 @@ export function whenParentEnds(callback: () => void, env: NodeJS.ProcessEnv = pr
   timer.unref()
 }
 
-/** `ottla broker start`, `'ottla'` as npx has it, `exec node path/to/ottla.js`: one command, in the foreground. */
+/**
+ * Whether an npm script is a single foreground Ottla command, such as `ottla broker start`, npx's `'ottla'` or `exec
+ * node path/to/ottla.js`.
+ */
 export function isWholeScript(script: string): boolean {
   if (/[&;|\n]/.test(script)) return false
   const [first, second] = script

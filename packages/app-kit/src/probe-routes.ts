@@ -2,14 +2,14 @@ import type { FastifyInstance } from '@ottla/http-server'
 import { version } from './version.ts'
 
 export interface Probed {
-  /** In the text format of Prometheus. */
+  /** Returns the metrics in the Prometheus text format. */
   metrics(): Promise<string>
   health(): Promise<{ readonly isReady: boolean; readonly reasons: readonly string[] }>
 }
 
 const PROMETHEUS_TEXT = 'text/plain; version=0.0.4; charset=utf-8'
 
-/** The routes that every app serves on `metrics.listen`. */
+/** Adds the routes that every app serves on `metrics.listen`. */
 export function addProbeRoutes(server: FastifyInstance, probed: Probed): void {
   let scraping: Promise<string> | undefined
   server.get('/metrics', async (_request, reply) => {

@@ -7,7 +7,7 @@ import { InputError } from './user-errors.ts'
 
 const TIMEOUT_MS = 10_000
 
-/** Requests a health route of the server on this machine. Resolves to the body of a good response, and rejects otherwise. */
+/** Requests a health route of the local server. Resolves to the body if the status is 200, and rejects otherwise. */
 export async function probe(metricsListen: string | undefined, check: 'live' | 'ready'): Promise<string> {
   if (metricsListen === undefined) {
     throw new InputError(`health needs ${METRICS_SETTING} or OTTLA_METRICS_LISTEN, with the value that the server has`)

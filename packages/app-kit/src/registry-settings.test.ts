@@ -3,7 +3,7 @@ import { isRegistrySetting, withLoginSources } from './registry-settings.ts'
 
 const of = (settings: Record<string, string>) => withLoginSources(new Map(Object.entries(settings)))
 
-it('says of which kind a login is where the file does not', () => {
+it('infers the credentials source if the file does not set it', () => {
   const basic = { 'basic.auth.user.info': 'ann:a:b' }
   expect(of(basic)).toEqual({ ...basic, 'basic.auth.credentials.source': 'USER_INFO' })
   const token = { 'schema.registry.bearer.auth.token': 't' }
@@ -12,7 +12,7 @@ it('says of which kind a login is where the file does not', () => {
   expect(of(told)).toEqual(told)
 })
 
-it('knows what in a file is not for the brokers', () => {
+it('recognizes registry and serializer settings', () => {
   expect(['schema.registry.url', 'basic.auth.user.info', 'auto.register.schemas'].every(isRegistrySetting)).toBe(true)
   expect(['sasl.jaas.config', 'acks'].some(isRegistrySetting)).toBe(false)
 })

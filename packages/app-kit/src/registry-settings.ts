@@ -1,12 +1,12 @@
 const ofSerializers =
   /^(?:auto\.register\.schemas|use\.latest\.version|latest\.compatibility\.strict|normalize\.schemas|(?:key|value)\.subject\.name\.strategy)$/
 
-/** Settings that a file for Java's clients has for its registry, and no client of Kafka takes. */
+/** Whether a setting in a Java client properties file is for the schema registry rather than the Kafka client. */
 export function isRegistrySetting(name: string): boolean {
   return /^(?:schema\.registry|basic\.auth|bearer\.auth)\./.test(name) || ofSerializers.test(name)
 }
 
-/** The settings with the kind of each login, which Confluent's clients want to be told, and which is clear where there is a login. */
+/** Adds the `*.credentials.source` settings, which Confluent's clients require, if the given credentials imply them. */
 export function withLoginSources(settings: ReadonlyMap<string, string>): Readonly<Record<string, string>> {
   const has = (name: string) => settings.has(name) || settings.has(`schema.registry.${name}`)
   const isClear = (login: string, source: string) => has(login) && !has(source)

@@ -9,15 +9,18 @@ import { version } from './version.ts'
 export interface App {
   readonly command: string
   readonly summary: string
-  /** The prefix of its environment variables. */
+  /** The prefix of the app's environment variables. */
   readonly prefix: string
-  /** Command lines for the help. */
+  /** Example command lines for `--help`. */
   readonly examples: readonly string[]
   readSettings(given: ServerArguments, env: Environment): GivenSettings
   run(given: GivenSettings, env: Environment): Promise<void>
 }
 
-/** The command line of every app. Everything except a start ends the process here, so that it leaves no code cache for a start. */
+/**
+ * Runs an app's command line. Help, version and health checks exit here, so that they do not write a code cache that a
+ * real start would reuse.
+ */
 export async function runApp(app: App, args: readonly string[]): Promise<void> {
   if (args.includes('--help') || args.includes('-h')) return exitWith(process.stdout, formatHelp(app), exitCode.done)
   if (args.includes('--version')) return exitWith(process.stdout, version, exitCode.done)
@@ -35,7 +38,10 @@ export async function runApp(app: App, args: readonly string[]): Promise<void> {
   }
 }
 
-/** As PID 1, a process would ignore a signal that arrives before the app has added its own listener. */
+/**
+ * Exits on a signal that arrives before the app has added its own listener. As PID 1, the process would otherwise
+ * ignore it.
+ */
 function exitOnEarlySignal(): void {
   for (const signal of ['SIGINT', 'SIGTERM'] as const) {
     process.on(signal, () => process.listenerCount(signal) === 1 && process.exit(exitCode.done))

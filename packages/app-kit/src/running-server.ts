@@ -1,9 +1,9 @@
-/** An HTTP server of an app, after its start. */
+/** A running HTTP server of an app. */
 export interface RunningServer {
   readonly url: string
-  /** Resolves with the cause if the server cannot go on. */
+  /** Resolves with the cause if the server fails fatally. */
   readonly failed?: Promise<unknown>
-  /** The server's own metrics, in the text format of Prometheus. */
+  /** Returns the server's own metrics in the Prometheus text format. */
   exposeMetrics?(): Promise<string>
   stop(): Promise<void>
 }

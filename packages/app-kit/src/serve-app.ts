@@ -27,7 +27,7 @@ export interface StartContext {
 
 const BACKOFF = { backoffMs: 250, backoffMaxMs: 5_000 }
 
-/** Runs an HTTP app from its start to the end of the process, with probes and signals. */
+/** Runs an HTTP app until the process exits, with health probes and signal handling. */
 export async function serveApp(
   { command, prefix }: Pick<App, 'command' | 'prefix'>,
   given: GivenSettings,
@@ -104,7 +104,10 @@ export async function retryUntilKafkaIsUp<T>(
   }
 }
 
-/** Wrong settings and rejected logins do not count: waiting would only hide them. */
+/**
+ * Whether an error means that the cluster is not up yet. TLS and authentication failures do not count, since waiting
+ * would only hide them.
+ */
 function isClusterDown(error: unknown): boolean {
   if (error instanceof ConnectionError && (error.kind === 'tls' || error.kind === 'login')) return false
   // The other brokers have not registered yet.

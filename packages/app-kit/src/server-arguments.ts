@@ -4,11 +4,14 @@ import { UsageError } from './user-errors.ts'
 export interface ServerArguments {
   readonly file: string | undefined
   readonly overrides: ReadonlyMap<string, string>
-  /** The values of the other options, in order. A switch has an empty string for each use. */
+  /** The values of the other options, in order. A flag without a value has an empty string for each use. */
   readonly options: ReadonlyMap<string, readonly string[]>
 }
 
-/** `otherOptions` maps each option to the placeholder of its value, or to an empty string if it is a switch. */
+/**
+ * Parses a server's command line. `otherOptions` maps each option to its value's placeholder, or to an empty string if
+ * it takes no value.
+ */
 export function parseServerArguments(
   command: string,
   args: readonly string[],

@@ -33,20 +33,20 @@ describe('readSettingsFile', () => {
     ['UTF-16, big end first', (content) => utf16(content).swap16()],
     ['UTF-16, big end first, with a mark', (content) => utf16(`\ufeff${content}`).swap16()],
     ['Latin-1', (content) => Buffer.from(content, 'latin1')],
-  ])('reads %s, with any line ends', (_encoding, encode) => {
+  ])('reads %s with any line endings', (_encoding, encode) => {
     for (const end of ['\n', '\r\n', '\r']) {
       expect([...read(encode(text.replaceAll('\n', end))).entries]).toEqual(entries)
     }
   })
 
-  it('names the settings that it had to guess, and no comments', () => {
+  it('lists the settings whose encoding was guessed, ignoring comments', () => {
     expect(read(Buffer.from(text, 'latin1')).ambiguous).toEqual(['log.dirs'])
     expect(read(Buffer.from('# ö\nnode.id=1\n', 'latin1')).ambiguous).toEqual([])
     expect(read(text).ambiguous).toEqual([])
   })
 
-  it('refuses what it would have to make up, and says where', () => {
-    // "größe" as DOS has it.
+  it('rejects content that it cannot decode, and names the setting', () => {
+    // "größe" in a DOS code page.
     const dos = Buffer.from([...Buffer.from('log.dirs=/data/gr'), 0x94, 0xe1, ...Buffer.from('e\n')])
     expect(() => read(dos)).toThrow(/neither UTF-8 nor Latin-1, at log\.dirs: save it as UTF-8$/)
     expect(() => read(Buffer.from([0x1f, 0x8b, 8, 0, 0, 0, 0, 0, 0]))).toThrow(/is not a text file/)

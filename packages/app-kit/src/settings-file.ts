@@ -3,22 +3,22 @@ import { readTextFile, TextFileError } from './text-file.ts'
 
 export interface SettingsFile {
   readonly entries: ReadonlyMap<string, string>
-  /** Settings that stand twice in the file. */
+  /** Settings that appear more than once in the file. */
   readonly repeated: readonly string[]
-  /** Settings with characters that another program may have meant otherwise: the file is not UTF-8. */
+  /** Settings with non-ASCII characters in a file that is not UTF-8, which may have been decoded wrongly. */
   readonly ambiguous: readonly string[]
 }
 
-/** A `server.properties`; throws `TextFileError` where it cannot be read. */
+/** Reads a Java properties file. Throws `TextFileError` if it cannot be read or decoded. */
 export function readSettingsFile(path: string): SettingsFile {
   const { text, isLatin1 } = readTextFile(path)
   const { entries, repeated, malformed } = parseProperties(text)
   if (malformed.length > 0) {
-    throw new TextFileError(`${path} has a \\u without four hex digits behind it, at ${malformed.join(', ')}`)
+    throw new TextFileError(`${path} has a \\u without four hex digits after it, at ${malformed.join(', ')}`)
   }
   if (!isLatin1) return { entries, repeated, ambiguous: [] }
   const written = [...entries].map(([name, value]) => ({ name, line: `${name}=${value}` }))
-  // Latin-1 has no letters there; Windows and DOS have, each its own.
+  // Latin-1 has no letters in this range, and Windows and DOS code pages use it differently.
   const foreign = written.filter(({ line }) => /[\x80-\x9f]/.test(line)).map(({ name }) => name)
   if (foreign.length > 0) {
     throw new TextFileError(`${path} is neither UTF-8 nor Latin-1, at ${foreign.join(', ')}: save it as UTF-8`)

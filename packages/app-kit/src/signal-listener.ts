@@ -1,17 +1,23 @@
 import type { EventEmitter } from 'node:events'
 
-/** GNU `timeout` signals the process and then its group, and npm passes on a Ctrl-C that the terminal has sent already. */
+/**
+ * Signals within this window count as one. GNU `timeout` signals the process and then its group, and npm forwards a
+ * Ctrl-C that the terminal has already sent.
+ */
 export const REPEAT_WINDOW_MS = 500
 
 export interface StopSignalOptions {
   readonly onStop: (signal: NodeJS.Signals) => void
-  /** For a second signal after the window. Without it, that signal has its default action and ends the process. */
+  /**
+   * Called for a second signal after the repeat window. If absent, that signal has its default action and ends the
+   * process.
+   */
   readonly onForce?: (signal: NodeJS.Signals) => void
   readonly signals?: readonly NodeJS.Signals[]
   readonly source?: Pick<EventEmitter, 'on' | 'off'>
 }
 
-/** Calls `onStop` at the first signal, and ignores immediate repeats. Returns the function that stops listening. */
+/** Calls `onStop` at the first signal, and ignores immediate repeats. Returns a function that stops listening. */
 export function onStopSignal(options: StopSignalOptions): () => void {
   const { onStop, onForce, signals = ['SIGINT', 'SIGTERM'], source = process } = options
   let state: 'running' | 'repeats' | 'stopping' = 'running'
@@ -27,7 +33,7 @@ export function onStopSignal(options: StopSignalOptions): () => void {
     if (state === 'stopping') onForce?.(signal)
     if (state !== 'running') return
     state = 'repeats'
-    // A busy event loop runs timers before it delivers the signals that came meanwhile.
+    // A busy event loop runs timers before it delivers pending signals, so the window closes one turn later.
     setTimeout(() => setImmediate(endWindow), REPEAT_WINDOW_MS).unref()
     onStop(signal)
   }

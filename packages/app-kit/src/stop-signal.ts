@@ -2,7 +2,8 @@ import { setTimeout } from 'node:timers/promises'
 import { onStopSignal } from './signal-listener.ts'
 
 /**
- * Runs `work` with a signal that Ctrl-C and SIGTERM abort, so that it can end cleanly. A later second one ends the process at once.
+ * Runs `work` with a signal that Ctrl-C or SIGTERM aborts, so that it can finish cleanly. A second signal after the
+ * repeat window ends the process immediately.
  */
 export async function untilStopped<T>(work: (stop: AbortSignal) => Promise<T>): Promise<T> {
   const stop = new AbortController()
@@ -14,7 +15,7 @@ export async function untilStopped<T>(work: (stop: AbortSignal) => Promise<T>): 
   }
 }
 
-/** Resolves after the time, or as soon as `stop` is aborted. */
+/** Resolves after `delayMs`, or as soon as `stop` is aborted. */
 export async function sleepUnlessStopped(delayMs: number, stop: AbortSignal): Promise<void> {
   try {
     await setTimeout(delayMs, undefined, { signal: stop })

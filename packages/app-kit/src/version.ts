@@ -1,4 +1,4 @@
 declare const OTTLA_VERSION: string | undefined
 
-/** Set by the bundler; sources that run unbundled (tests) have none. */
+/** The version that the bundler sets, or `unbuilt` when running from source. */
 export const version: string = typeof OTTLA_VERSION === 'string' ? OTTLA_VERSION : 'unbuilt'

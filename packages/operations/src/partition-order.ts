@@ -1,11 +1,11 @@
 import type { TopicPartition } from '@ottla/client'
 
-/** `orders-0` */
+/** Formats a partition as `orders-0`. */
 export function partitionName({ topic, partition }: TopicPartition): string {
   return `${topic}-${partition}`
 }
 
-/** Compares by UTF-16 code units, as Java and so Kafka's tools do. */
+/** Compares strings by UTF-16 code units, like Java and therefore Kafka's tools. */
 export function compareText(left: string, right: string): number {
   return left < right ? -1 : Number(left > right)
 }

@@ -6,13 +6,13 @@ export interface TopicFilter {
   readonly excludeInternal?: boolean | undefined
 }
 
-/** The topics that pass the filter, sorted by name. */
+/** Returns the topics that match the filter, sorted by name. */
 export async function findTopics(admin: Admin, { pattern, excludeInternal }: TopicFilter): Promise<TopicMetadata[]> {
   const topics = await admin.topics.list()
   return topics.filter(({ name, isInternal }) => (pattern?.test(name) ?? true) && !(isInternal && excludeInternal))
 }
 
-/** The topic of this name, or `undefined` where there is none. */
+/** Returns a topic's metadata, or `undefined` if it does not exist. */
 export function findTopic(client: Client, name: string): Promise<TopicMetadata | undefined> {
   return client.topic(name, { fresh: true }).catch((error: unknown) => {
     if (isUnknownTopic(error)) return undefined
@@ -28,7 +28,7 @@ export function topicPartitions(topics: readonly TopicMetadata[]): TopicPartitio
   return topics.flatMap(({ name, partitions }) => partitions.map(({ partition }) => ({ topic: name, partition })))
 }
 
-/** Adds the offsets of each partition, and the settings that the topic overrides. */
+/** Returns a topic's metadata with the offsets of each partition and its setting overrides. */
 export async function describeTopic(client: Client, topic: TopicMetadata) {
   const [[described], partitions] = await Promise.all([
     client.admin.configs.describe([{ type: 'topic', name: topic.name }]).then(succeeded),
@@ -49,7 +49,10 @@ export async function describeTopic(client: Client, topic: TopicMetadata) {
   }
 }
 
-/** Counts offsets, so compaction and transaction markers make it too high. Partitions without a leader are left out. */
+/**
+ * Estimates a topic's record count from its offsets, which overcounts after compaction and transactions. Partitions
+ * without a leader are skipped.
+ */
 export async function estimateRecords(admin: Admin, topic: TopicMetadata): Promise<number> {
   const led = topicPartitions([{ ...topic, partitions: topic.partitions.filter(({ leader }) => leader >= 0) }])
   const [starts, ends] = await Promise.all([
@@ -59,7 +62,7 @@ export async function estimateRecords(admin: Admin, topic: TopicMetadata): Promi
   return ends.reduce((sum, end, index) => sum + end - starts[index]!, 0)
 }
 
-/** The partitions that have no leader, or fewer replicas in sync than they should. */
+/** Returns the partitions that have no leader or are under-replicated. */
 export function unhealthyPartitions(topics: readonly TopicMetadata[]) {
   return topics.flatMap(({ name: topic, partitions }) =>
     partitions.flatMap(({ partition, leader, replicas, isr }) => {

@@ -1,14 +1,16 @@
 import type { Client, PartitionName } from '@ottla/client'
 import { InputError } from '@ottla/record-io'
 
-/** The producer whose open transaction starts at this offset, as `admin.transactions.abort` takes it. */
+/**
+ * Returns the producer whose open transaction starts at this offset, in the form that `admin.transactions.abort` takes.
+ */
 export async function transactionProducerAt(client: Client, name: PartitionName, startOffset: number) {
   const producers = await client.admin.transactions.producers(name)
   const found = producers.find(({ transactionStartOffset }) => transactionStartOffset === startOffset)
   if (found === undefined) {
     throw new InputError(`no transaction is open in ${name.topic}-${name.partition} that begins at ${startOffset}`)
   }
-  // -1 before the producer's first marker. 0 is the lowest epoch of a coordinator, so it fences none.
+  // The epoch is -1 before the producer's first marker. 0 is the lowest coordinator epoch, so it fences no coordinator.
   return { ...found, coordinatorEpoch: Math.max(0, found.coordinatorEpoch) }
 }
 
@@ -18,7 +20,7 @@ export interface TransactionSearch {
   readonly partition?: number
 }
 
-/** Finds open transactions that no coordinator knows, and whose producer has not written for `idleMs`. */
+/** Finds open transactions that are unknown to their coordinator and whose producer has not written for `idleMs`. */
 export async function findHangingTransactions(
   client: Client,
   { brokerId, topic, partition }: TransactionSearch,

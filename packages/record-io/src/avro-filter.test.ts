@@ -108,14 +108,14 @@ it.each([
       '"on " + value.day + value.note == "on 2023-11-14gift"',
     ],
   ],
-])('finds Avro by %s', async (_name, expressions) => {
+])('matches an Avro record by %s', async (_name, expressions) => {
   const filter = await ScriptFilter.compile(
     `[${expressions.join(',')}].every((result, index) => result || value.missing[index])`,
   )
   expect([filter.matches(avro), filter.firstFailure]).toEqual([true, undefined])
 })
 
-it('leaves records that are not Avro as they are, also after one that is', async () => {
+it('does not adapt non-Avro records, even after an Avro record', async () => {
   const filter = await ScriptFilter.compile('value.note.string === "gift" || value.at > 0')
   expect([filter.matches(avro), filter.matches(plain)]).toEqual([true, false])
 })
@@ -128,7 +128,7 @@ it.each([
   ['"abc"', 'JSON.parse(key) == "abc"'],
   ['9007199254740993', 'key === "9007199254740993"'],
   ['"2023-11-14T22:13:20.000Z"', 'key == 1700000000000 && key > "2023-11"'],
-])('finds the decoded key %s by %s', async (keyJson, expression) => {
+])('matches the decoded key %s with %s', async (keyJson, expression) => {
   const standardJson = () => undefined
   const filter = await ScriptFilter.compile(expression)
   expect(filter.matches({ ...plain, keyJson, avro: { branches: [], standardJson } })).toBe(true)

@@ -1,32 +1,41 @@
 /**
- * Filters see Avro in its readable form. These two adapters let a filter that was written for Avro's JSON encoding find the same
- * records: `value.note.string` names a wrapper that is not there, and `value.at > 1700000000000` compares a time with a number.
+ * Filters see Avro values in their readable form. These two adapters let a filter written for Avro's JSON encoding
+ * match the same records: `value.note.string` refers to a union wrapper that the readable form lacks, and `value.at >
+ * 1700000000000` compares a readable time with a number.
  */
 
-/** The function that `withStoredNumbers` inserts into an expression. */
+/** The name of the function that `withStoredNumbers` inserts into an expression. */
 export const STORED_NUMBER = '$storedNumber'
 
 const STRING = /"(?:[^"\\]|\\.)*"|'(?:[^'\\]|\\.)*'|`(?:[^`\\]|\\.)*`/.source
 const NAME = String.raw`[\p{L}_$][\p{L}\d_$]*`
 const PATH = String.raw`${NAME}(?:\??\.${NAME}|(?:\?\.)?\[(?:${STRING}|\w+)\])`
 const COMPARISON = '(?:[<>]=?|[=!]==?)'
-/** A slash after an operand divides. Anywhere else it starts a regular expression. */
+/**
+ * Matches a regular expression literal. A slash after an operand is a division; anywhere else it starts a regular
+ * expression.
+ */
 const REGEX = String.raw`(?=/)(?<=(?:^|[-+*%=<>!&|?:;,([{]|\breturn)\s*)/(?:[^/\\[]|\\.|\[(?:[^\]\\]|\\.)*\])+/`
 const OPERAND = `(?:${PATH}+|${NAME})`
 const ARITHMETIC = String.raw`\s*[-+*/%][\s(]*`
-/** The other side of a comparison is a calculation, as in `value.end > value.start + 5000`. */
+/**
+ * Matches arithmetic next to an operand or on the other side of its comparison, as in `value.end > value.start + 5000`.
+ */
 const CALCULATION_AFTER = new RegExp(String.raw`^\s*(?:${COMPARISON}[\s(]*${OPERAND})?${ARITHMETIC}[\p{L}\d_$]`, 'u')
 const CALCULATION_BEFORE = new RegExp(
   String.raw`[\p{L}\d_$)\]]${ARITHMETIC}(?:${OPERAND}[\s)]*${COMPARISON}\s*)?$`,
   'u',
 )
-/** A sum that includes a string literal concatenates. */
+/** Matches a `+` chain that includes a string literal, which is concatenation rather than arithmetic. */
 const STRING_AFTER = new RegExp(String.raw`^(?:\s*(?:\+|${COMPARISON})\s*${OPERAND})*\s*\+\s*["'\x60]`, 'u')
 const STRING_BEFORE = new RegExp(String.raw`["'\x60]\s*\+\s*(?:${OPERAND}\s*(?:\+|${COMPARISON})\s*)*$`, 'u')
 
-/** Wraps each member path, `key` or `value` that the expression compares with a number or uses in arithmetic in a call of `STORED_NUMBER`. */
+/**
+ * Rewrites an expression so that each member path, `key` or `value` that is compared with a number or used in
+ * arithmetic goes through `STORED_NUMBER`.
+ */
 export function withStoredNumbers(expression: string): string {
-  // A Date that is turned into a string is meant to be compared with the readable form.
+  // A Date that the expression converts to a string is meant to be compared with the readable form.
   const date = /toISOString|toJSON/.test(expression) ? '' : String.raw`|Date\.|new Date`
   const numberAfter = new RegExp(
     String.raw`^\s*(?:${COMPARISON}[\s(+]*(?:-?\d|timestamp\b${date})|[-*%](?![-=])|[+/]\s*\d)`,
@@ -49,9 +58,9 @@ export function withStoredNumbers(expression: string): string {
 }
 
 /**
- * Runs in the engine, and returns `storedNumber` and `select`. `select(names, texts)` turns the branch names of the next record into
- * members that return the value itself. They are inherited from `Object.prototype`, so strings and numbers have them too and
- * `===` still works.
+ * Source that runs in the script engine and returns `storedNumber` and `select`. `select(names, texts)` makes the next
+ * record's union branch names act as properties that return the value itself. They are defined on `Object.prototype`,
+ * so strings and numbers have them too and `===` still works.
  */
 export const AVRO_ADAPTER = String.raw`(() => {
   "use strict"

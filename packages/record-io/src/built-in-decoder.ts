@@ -5,11 +5,14 @@ import type { PrimitiveType, ShownRecord } from './shown-record.ts'
 export interface BuiltInDecoding {
   readonly keyType?: PrimitiveType | undefined
   readonly valueType?: PrimitiveType | undefined
-  /** Whether the records of `__consumer_offsets`, `__transaction_state` and `__share_group_state` are decoded. */
+  /** Whether to decode the records of `__consumer_offsets`, `__transaction_state` and `__share_group_state`. */
   readonly internalTopics: boolean
 }
 
-/** Adds the JSON of the keys and values that need no registry. Many of them start with a zero byte, so this comes before schemas. */
+/**
+ * Decodes keys and values that need no registry to JSON. It must run before schema decoding, since many of them also
+ * start with a zero byte.
+ */
 export type BuiltInDecoder = (record: ConsumedRecord) => ShownRecord
 
 export async function createBuiltInDecoder({

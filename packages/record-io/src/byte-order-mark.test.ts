@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest'
 import { ByteOrderMark } from './byte-order-mark.ts'
 import { InputError } from './user-errors.ts'
 
-/** What comes out where the bytes come in one by one, and at once. */
+/** Returns the output for these bytes, and checks that it is the same whether they arrive one by one or all at once. */
 function unmarked(...parts: (Buffer | string)[]): Buffer {
   const bytes = Buffer.concat(parts.map((part) => (typeof part === 'string' ? Buffer.from(part, 'latin1') : part)))
   const read = (chunks: readonly Buffer[]) => {
@@ -18,20 +18,20 @@ function unmarked(...parts: (Buffer | string)[]): Buffer {
 const utf16 = (text: string) => Buffer.from(text, 'utf16le')
 
 describe('ByteOrderMark', () => {
-  it('takes the mark away and makes UTF-8 of UTF-16', () => {
+  it('strips the mark and converts UTF-16 to UTF-8', () => {
     expect(unmarked('\xef\xbb\xbf', 'a\n').toString()).toBe('a\n')
     expect(unmarked('\xff\xfe', utf16('né😀\n')).toString()).toBe('né😀\n')
     expect(unmarked('\xfe\xff', utf16('né😀\n').swap16()).toString()).toBe('né😀\n')
   })
 
   it.each(['', 'a', '\xef', '\xef\xbb', '\xef\xbbx', '\xff\xfe', '\xff\xfeab\n', '\xff\xffa\0', 'a\xef\xbb\xbf'])(
-    'leaves %j as it is',
+    'leaves %j unchanged',
     (text) => {
       expect(unmarked(text).toString('latin1')).toBe(text)
     },
   )
 
-  it('says so where marked text is damaged', () => {
+  it('rejects marked text that is not valid UTF-16', () => {
     expect(() => unmarked('\xff\xfe', utf16('a\n'), '\x3d\xd8')).toThrow(InputError)
     expect(() => unmarked('\xff\xfe', utf16('a\n'), '\x3d\xd8')).toThrow('not valid UTF-16LE')
   })

@@ -2,11 +2,11 @@ import { TextDecoder } from 'node:util'
 import { InputError } from './user-errors.ts'
 
 /**
- * Takes the byte-order mark from the beginning of a stream, and makes UTF-8 of text that is marked as UTF-16, as Windows
- * PowerShell writes it. All else passes as it is.
+ * Strips the byte-order mark from a stream, and converts text marked as UTF-16, such as Windows PowerShell's output, to
+ * UTF-8. Other input passes through unchanged.
  */
 export class ByteOrderMark {
-  /** The first bytes, until they tell; then `undefined`. */
+  /** Buffers the first bytes until the encoding is known, then becomes `undefined`. */
   #head: Buffer | undefined = Buffer.alloc(0)
   #decoder: TextDecoder | undefined
 
@@ -26,7 +26,8 @@ export class ByteOrderMark {
     if (head.subarray(0, 3).equals(utf8Mark)) return head.subarray(3)
     const encoding =
       head[0] === 0xff && head[1] === 0xfe ? 'utf-16le' : head[0] === 0xfe && head[1] === 0xff ? 'utf-16be' : ''
-    // Text in UTF-16 has zero bytes, at the end of its first line at the latest. Other bytes only begin like it.
+    // UTF-16 text has a zero byte by the end of its first line. Without one, the data only happens to start like a
+    // mark.
     if (encoding === '' || !head.includes(0)) return head
     this.#decoder = new TextDecoder(encoding, { fatal: true })
     return this.#decoded(head)
@@ -45,7 +46,7 @@ export class ByteOrderMark {
 
 const utf8Mark = Buffer.from([0xef, 0xbb, 0xbf])
 
-/** Whether more bytes are needed to know. */
+/** Whether these bytes could still become a byte-order mark, so that more are needed. */
 function mayBeMark(head: Buffer): boolean {
   if (head.length < 3 && head.equals(utf8Mark.subarray(0, head.length))) return true
   return head.length < 4 && (head[0] === 0xff || head[0] === 0xfe) && (head.length < 2 || (head[0]! ^ head[1]!) === 1)

@@ -14,20 +14,23 @@ export const CSV_COLUMNS = [
   'valueEncoding',
 ]
 
-/** A spreadsheet would run a cell that begins so as a formula. */
+/** Matches a cell that a spreadsheet would evaluate as a formula. */
 const FORMULA = /^\s*[=+\-@]|^[\t\r]/
 
-/** A key or value as a cell, and how the bytes are restored from it. CSV itself has neither null nor bytes. */
+/**
+ * Encodes a key or value as a CSV cell, with the name of the encoding used. CSV itself cannot represent null or binary
+ * data.
+ */
 export function cellOf(bytes: Uint8Array | null): readonly [cell: string, encoding: string] {
   if (bytes === null) return ['', 'null']
   const buffer = bufferOf(bytes)
-  // Hex, because Base64 can begin with + like a formula.
+  // Uses hex, because Base64 can start with `+` like a formula.
   if (!isUtf8(buffer) || buffer.includes(0)) return [buffer.toString('hex'), 'hex']
   const text = buffer.toString()
   return FORMULA.test(text) && !/^-\d+(\.\d+)?$/.test(text) ? [`'${text}`, 'escaped'] : [text, 'text']
 }
 
-/** The reverse of `cellOf`. */
+/** Decodes a cell that `cellOf` wrote. */
 export function bytesOfCell(cell: string, encoding = 'text'): Buffer | null {
   if (encoding === 'null' && cell === '') return null
   if (encoding === 'text' || encoding === '') return Buffer.from(cell)
@@ -39,7 +42,7 @@ export function bytesOfCell(cell: string, encoding = 'text'): Buffer | null {
   )
 }
 
-/** One line by RFC 4180. */
+/** Formats one CSV line according to RFC 4180. */
 export function csvLine(cells: readonly (string | number)[], delimiter: string): string {
   const quoted = (cell: string) => (/[",;\t\r\n]/.test(cell) ? `"${cell.replaceAll('"', '""')}"` : cell)
   return `${cells.map((cell) => quoted(String(cell))).join(delimiter)}\r\n`

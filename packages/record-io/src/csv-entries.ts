@@ -13,7 +13,7 @@ export interface CsvOptions extends RowOptions {
   readonly encoding?: string
 }
 
-/** Hex doubles the largest record that the producer takes. */
+/** About twice the largest record that the producer accepts, since hex doubles the size. */
 const ROW_CHARACTERS_MAX = 500 * 1024 * 1024
 const HEADER_CHARACTERS_MAX = 1024 * 1024
 const DELIMITERS = [',', ';', '\t', '|']
@@ -23,7 +23,7 @@ interface Row {
   readonly line: number
 }
 
-/** The records of a CSV file with a header. */
+/** Yields the records of a CSV file that has a header row. */
 export async function* csvEntries(input: AsyncIterable<Buffer>, options: CsvOptions): AsyncGenerator<Entry[]> {
   let recordOf: ((cells: string[]) => RecordToProduce) | undefined
   for await (const rows of csvRows(texts(input, options.encoding), options.delimiter?.toString())) {
@@ -34,7 +34,7 @@ export async function* csvEntries(input: AsyncIterable<Buffer>, options: CsvOpti
         else entries.push({ record: atLine(line, () => recordOf!(cells)), line })
       }
     } finally {
-      // The rows before a wrong one count, as the lines of `produce` do.
+      // As in `produce`, the rows before an invalid one are still yielded.
       if (entries.length > 0) yield entries
     }
   }
@@ -72,7 +72,7 @@ async function* csvRows(chunks: AsyncGenerator<string>, named: string | undefine
   }
   if (head.slice(0, 100).includes('\0'))
     throw new InputError('the input has zero bytes: it is binary, or needs --encoding utf-16le')
-  // Excel reads and writes the delimiter in a first line of its own.
+  // Excel may declare the delimiter in a `sep=` line before the header.
   const declared = /^"?sep=(.)"?[\r\n]/i.exec(head)?.[1]
   const rows: Row[] = []
   const parser = parse({
@@ -86,7 +86,7 @@ async function* csvRows(chunks: AsyncGenerator<string>, named: string | undefine
       return null
     },
   })
-  // Errors arrive by the callbacks of write and end.
+  // Errors are handled in the callbacks of `write` and `end`.
   parser.on('error', () => undefined)
   async function* feed(text: string | undefined): AsyncGenerator<Row[]> {
     const error = await new Promise<unknown>((done) =>
@@ -100,7 +100,7 @@ async function* csvRows(chunks: AsyncGenerator<string>, named: string | undefine
   yield* feed(undefined)
 }
 
-/** The candidate that the header has most often outside of quotes. */
+/** Detects the delimiter as the candidate that occurs most often in the header, outside quotes. */
 function delimiterOf(head: string): string {
   const header = head
     .replace(/"[^"]*"/g, '_')
@@ -130,7 +130,7 @@ function readerOf(header: readonly string[], options: CsvOptions): (cells: strin
 
 function exportedRecord(cell: (column: string) => string | undefined): RecordToProduce {
   const [key, partition, timestamp] = [cell('key'), cell('partition'), cell('timestamp')]
-  if (partition && !/^\d{1,9}$/.test(partition)) throw new UsageError(`partition '${partition}' is not a whole number`)
+  if (partition && !/^\d{1,9}$/.test(partition)) throw new UsageError(`partition '${partition}' is not an integer`)
   return {
     key: key === undefined ? null : bytesOfCell(key, cell('keyencoding')),
     value: bytesOfCell(cell('value') ?? cell('payload')!, cell('valueencoding')),

@@ -3,18 +3,27 @@ import { bufferOf, type ShownRecord } from './shown-record.ts'
 const textOf = (bytes: Uint8Array | null) => (bytes === null ? null : bufferOf(bytes).toString())
 const hexOf = (bytes: Uint8Array | null) => (bytes === null ? null : bufferOf(bytes).toString('hex'))
 
-/** The JSON encoding of Avro, so that a text search does not depend on how the record is shown. */
+/**
+ * Returns a key or value as text. Avro uses its JSON encoding, so that a text search does not depend on the display
+ * form.
+ */
 const unparsed = (record: ShownRecord, part: 'key' | 'value') =>
   record.avro?.standardJson(part) ?? record[`${part}Json`] ?? textOf(record[part])
 
-/** A decoded string is passed in an array, which tells the engine not to parse it again. */
+/**
+ * Returns a key or value for the engine to parse. A decoded string is wrapped in an array, which tells the engine not
+ * to parse it again.
+ */
 function parsable(record: ShownRecord, part: 'key' | 'value', expression: string): string | null | [string] {
   const json = record[`${part}Json`]
   if (json === undefined) return textOf(record[part])
   return json.startsWith('"') && !EXPECTS_QUOTES[part].test(expression) ? [JSON.parse(json)] : json
 }
 
-/** Matches `key == '"abc"'`, `key.startsWith('"a')` and `JSON.parse(key)`, which are about the JSON text of a string. */
+/**
+ * Matches expressions such as `key == '"abc"'`, `key.startsWith('"a')` and `JSON.parse(key)`, which expect a string's
+ * JSON text with its quotes.
+ */
 function expectsQuotes(name: string): RegExp {
   const variable = String.raw`(?<![\w$.])${name}\b`
   const before = String.raw`${variable}\s*(?:[=!]==?|\??\.startsWith\()\s*(?:['\x60]"|"\\"|JSON\.stringify)`
@@ -24,7 +33,7 @@ function expectsQuotes(name: string): RegExp {
 
 const EXPECTS_QUOTES = { key: expectsQuotes('key'), value: expectsQuotes('value') }
 
-/** What an expression can name. `key` and `value` are parsed in the engine, where they are JSON. */
+/** The variables that a filter expression can use. `key` and `value` are parsed in the engine if they are JSON. */
 const variables: Readonly<Record<string, (record: ShownRecord, expression: string) => unknown>> = {
   key: (record, expression) => parsable(record, 'key', expression),
   value: (record, expression) => parsable(record, 'value', expression),
@@ -41,11 +50,13 @@ const variables: Readonly<Record<string, (record: ShownRecord, expression: strin
 
 export const VARIABLE_NAMES: readonly string[] = Object.keys(variables)
 
-/** What the engine gets of a record. It is plain data, so that it can go to another thread. */
+/**
+ * The parts of a record that the script engine receives. It is plain data, so that it can be sent to another thread.
+ */
 export interface FilterInput extends Pick<ShownRecord, 'topic' | 'partition' | 'offset'> {
-  /** An array with the value of each variable that the expression names. */
+  /** A JSON array with the value of each variable that the expression uses. */
   readonly json: string
-  /** For readable Avro: those of the record's unwrapped branches that the expression mentions. */
+  /** For readable Avro, the record's unwrapped union branches that the expression mentions. */
   readonly avroBranches?: readonly string[] | undefined
 }
 

@@ -5,7 +5,10 @@ import type { FilterInput } from './filter-input.ts'
 import type { FilterLimits, ScriptFilter } from './script-filter.ts'
 import { InputError, UsageError } from './user-errors.ts'
 
-/** Import this module only dynamically: a bundler then gives it a file of its own, which a thread can load. */
+/**
+ * The URL for the worker thread to load. Import this module only dynamically, so that a bundler emits it as a separate
+ * file.
+ */
 export const url = import.meta.url
 
 export interface FilterThreadData {
@@ -19,14 +22,14 @@ export interface FilterFailures {
   readonly firstFailure: string | undefined
 }
 
-/** The thread answers its start, and each list of inputs. It ends after a problem. */
+/** The thread's response to its start and to each list of inputs. The thread exits after reporting a problem. */
 export type FilterAnswer =
   | { readonly verdicts: readonly boolean[]; readonly failures: FilterFailures; readonly tookMs: number }
   | { readonly problem: string; readonly isUsage: boolean }
 
-/** The watchdog is started anew after so long, so that it measures about one record. */
+/** The watchdog restarts after this much work, so that its timeout applies to roughly one record. */
 const SLICE_MS = 20
-/** The engine cannot interrupt its own built-in functions. Node ends them after this time. */
+/** The engine cannot interrupt its own built-in functions, so Node terminates them after this time. */
 const WATCHDOG_MS = 2_000
 
 const nowMs = () => process.uptime() * 1_000

@@ -15,7 +15,7 @@ async function compiled(expression: string, signal?: AbortSignal): Promise<Guard
   return filter
 }
 
-it('gives a verdict for each record, also to calls that overlap, and counts those for which it threw', async () => {
+it('returns a result for each record, also for concurrent calls, and counts the records that threw', async () => {
   const filter = await compiled('offset === 3 ? topic.a.b : offset % 2 === 1')
   const many = Array.from({ length: 5_000 }, (_, index) => ({ ...records[0]!, offset: 10 + index }))
   const [few, all] = await Promise.all([filter.test(records), filter.test(many)])
@@ -24,24 +24,24 @@ it('gives a verdict for each record, also to calls that overlap, and counts thos
   expect(filter.failures).toEqual({ failedCount: 1, firstFailure: expect.stringContaining('t-0 at offset 3') })
 })
 
-it('ends a built-in function that the engine cannot interrupt, and lets others work meanwhile', async () => {
+it('terminates an uninterruptible built-in function without blocking other filters', async () => {
   const [hostile, plain] = await Promise.all([compiled(ENDLESS_BUILT_IN), compiled('true')])
   const failing = hostile.test(records)
   expect(await Promise.race([failing, plain.test(records)])).toEqual([true, true, true])
   await expect(failing).rejects.toThrow('the filter took more than 2000 ms for one record')
 })
 
-it('ends in the middle of a record when its signal is aborted', async () => {
+it('stops in the middle of a record when its signal is aborted', async () => {
   const end = new AbortController()
   const testing = (await compiled('(() => { for (;;); })()', end.signal)).test(records)
   end.abort()
   await expect(testing).rejects.toThrow('aborted')
 })
 
-it('tells a mistake of the user as one', async () => {
+it('reports an unknown variable as a usage error', async () => {
   await expect((await compiled('unknown')).test(records)).rejects.toThrow(UsageError)
 })
 
-it('refuses code that would run while it is compiled', async () => {
+it('rejects code that would run during compilation', async () => {
   await expect(GuardedFilter.compile('1)}); for(;;); ({(1', options)).rejects.toThrow('is not a valid JavaScript')
 })

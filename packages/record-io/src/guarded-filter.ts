@@ -13,19 +13,22 @@ export interface GuardedFilterOptions {
   /** The filter's name in errors. */
   readonly label: string
   readonly clock: Pick<Clock, 'sleep'>
-  /** Closes the filter. */
+  /** Closes the filter when aborted. */
   readonly signal?: AbortSignal | undefined
 }
 
-/** What the thread gets at once: about this much work, judged by the records before, and no more text than this. */
+/**
+ * Limits for one message to the thread: the estimated work, based on earlier records, the record count and the text
+ * size.
+ */
 const PORTION_MS = 50
 const PORTION_RECORDS_MAX = 2_000
 const PORTION_CHARACTERS = 1024 * 1024
-/** A filter that takes longer for each record rests ten times as long as it has worked. */
+/** A filter that takes longer than this per record is throttled: it sleeps ten times as long as it has run. */
 const COSTLY_MS = 2
 const COSTLY_PORTION_MS = 25
 
-/** A `ScriptFilter` for a server. It runs on a thread of its own, so one caller's filter does not hold up the others. */
+/** A `ScriptFilter` for servers. It runs on its own thread, so that one caller's filter does not block the others. */
 export class GuardedFilter {
   failures: FilterFailures = { failedCount: 0, firstFailure: undefined }
   readonly #options: GuardedFilterOptions
@@ -37,10 +40,11 @@ export class GuardedFilter {
   readonly #ended = new AbortController()
   #portionRecords = 16
 
-  /** The caller closes the filter, or aborts its signal. */
+  /** Compiles a filter and starts its thread. The caller must close the filter or abort its signal. */
   static async compile(expression: string, options: GuardedFilterOptions): Promise<GuardedFilter> {
     try {
-      // This only parses. The engine would run code that breaks out of its function while it compiles, without the watchdog.
+      // Only checks the syntax. Code that breaks out of the wrapper function would run in the engine at compile time,
+      // without the watchdog.
       compileFunction(`"use strict"; return (${expression}\n)`)
     } catch (error) {
       throw new UsageError(`${options.label} is not a valid JavaScript expression: ${(error as Error).message}`)
@@ -64,7 +68,7 @@ export class GuardedFilter {
     signal?.addEventListener('abort', () => this.close(), { signal: this.#ended.signal })
   }
 
-  /** For each record whether it matches. Rejects for a filter that exceeds a limit or names an unknown variable. */
+  /** Returns whether each record matches. Rejects if the filter exceeds a limit or uses an unknown variable. */
   test(records: readonly ShownRecord[], signal?: AbortSignal): Promise<boolean[]> {
     return this.#lane.runExclusive(async () => {
       const verdicts: boolean[] = []
@@ -81,9 +85,9 @@ export class GuardedFilter {
     })
   }
 
-  /** Ends the thread, also in the middle of a record. Idempotent. */
+  /** Terminates the thread, even in the middle of a record. Idempotent. */
   close(): void {
-    // An error of the thread goes to the call that waits for it. From here on none waits.
+    // Thread errors normally reject the pending call. After closing there is none, so they are ignored.
     if (!this.#ended.signal.aborted) this.#thread.on('error', () => {})
     this.#ended.abort()
     void this.#thread.terminate()

@@ -12,18 +12,18 @@ function linesOf(text: string, chunkBytes = Number.POSITIVE_INFINITY): string[] 
 }
 
 describe('InputLines', () => {
-  it('ends lines at line feeds, with or without a carriage return, and nowhere else', () => {
+  it('splits lines only at LF or CRLF', () => {
     expect(linesOf('a\r\nb\n\nc\rd\xe2\x80\xa8e\nf')).toEqual(['a', 'b', '', 'c\rd\xe2\x80\xa8e', 'f'])
     expect(linesOf('a\n')).toEqual(['a'])
     expect(linesOf('')).toEqual([])
   })
 
-  it('reads a file of an old Mac, which has carriage returns alone', () => {
+  it('reads a classic Mac OS file whose lines end with CR', () => {
     expect(linesOf('a\rb\r\rc')).toEqual(['a', 'b', '', 'c'])
     expect(linesOf('a\rb\r')).toEqual(['a', 'b'])
   })
 
-  it.each([1, 2, 3, 5])('gives the same lines in chunks of %i bytes', (chunkBytes) => {
+  it.each([1, 2, 3, 5])('returns the same lines for chunks of %i bytes', (chunkBytes) => {
     for (const text of ['a\r\n\r\r\nbcd\n\n\xffefghi\r\nj', 'a\r\rbcdefg\r', '\n', 'abc']) {
       expect(linesOf(text, chunkBytes)).toEqual(linesOf(text))
     }

@@ -1,26 +1,26 @@
 import { InputError } from './user-errors.ts'
 
-/** Longer than any record that a broker takes, and short enough to be held in memory. */
+/** Longer than any record that a broker accepts, but small enough to hold in memory. */
 const LINE_BYTES_MAX = 256 * 1024 * 1024
 const LINE_FEED = 0x0a
 const CARRIAGE_RETURN = 0x0d
 
 /**
- * Lines of a stream of bytes, those of each chunk as soon as it comes. A line ends with `\n` or `\r\n`, and its bytes are
- * given as they are. An input without a single `\n` has lines that end with `\r`, as old programs for the Mac write them.
+ * Splits a byte stream into lines as chunks arrive, without changing their bytes. A line ends with `\n` or `\r\n`. If
+ * the input has no `\n` at all, lines end with `\r`, as in classic Mac OS files.
  */
 export class InputLines {
-  /** What came after the last end of a line, in pieces, so that a long line is joined once. */
+  /** The pieces of the current incomplete line, kept separate so that a long line is joined only once. */
   #rest: Buffer[] = []
   #restBytes = 0
   #hasLineFeed = false
 
-  /** Whether something came after the last end of a line. */
+  /** Whether there is an incomplete line. */
   get hasRest(): boolean {
     return this.#restBytes > 0
   }
 
-  /** The lines that this chunk completes. */
+  /** Returns the lines that this chunk completes. */
   push(chunk: Buffer): Buffer[] {
     const lines: Buffer[] = []
     let start = 0
@@ -39,7 +39,7 @@ export class InputLines {
     return lines
   }
 
-  /** What came last, without an end of its own. */
+  /** Returns the remaining lines at the end of the input. */
   end(): Buffer[] {
     if (this.#restBytes === 0) return []
     const rest = this.#joined(Buffer.alloc(0))

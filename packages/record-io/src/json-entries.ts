@@ -6,14 +6,17 @@ import { recordOfJson, requireObject } from './json-record.ts'
 import { isExport, keyIndexOf, keyOfJson, type RowOptions } from './row-records.ts'
 import { UsageError } from './user-errors.ts'
 
-/** Gives a function that reads the lines of a JSON lines file. The first line tells whether the file is an export. */
+/**
+ * Returns a function that parses each line of a JSON lines file. The first line determines whether the file is an
+ * export.
+ */
 export function jsonLineReader(options: RowOptions): (line: Buffer) => RecordToProduce | undefined {
   let isExported: boolean | undefined
   return (line) => {
     if (isBlank(line)) return undefined
     if (!isUtf8(line)) throw new UsageError('this is not UTF-8; save the file as UTF-8')
     if (isExported) return recordOfJson(line)
-    // One character for each byte, as `membersOf` takes it.
+    // `membersOf` expects one character per byte.
     const text = line.toString('latin1')
     requireObject(text, line)
     const members = membersOf(text)

@@ -13,7 +13,7 @@ const recordOf = (line: string | Buffer) => {
   }
 }
 
-it('takes strings as what they say, and all else as the text that stands there', () => {
+it('unquotes strings, and keeps other values as their exact JSON text', () => {
   expect(recordOf('{"key":10.00,"value":{"n": 9007199254740993, "p":10.00}}')).toEqual({
     key: '10.00',
     value: '{"n": 9007199254740993, "p":10.00}',
@@ -29,7 +29,7 @@ it('takes strings as what they say, and all else as the text that stands there',
   expect(recordOf('{"key":null,"partition":null}')).toEqual({ key: null, value: null, headers: [] })
 })
 
-it('takes headers in each of the forms that there are', () => {
+it('accepts headers in each supported form', () => {
   const headers = [
     ['b', '1'],
     ['1', 'x'],
@@ -41,7 +41,7 @@ it('takes headers in each of the forms that there are', () => {
   expect(recordOf(`{"headers":${list}}`).headers).toEqual(headers)
 })
 
-it('takes a line of kcat -J', () => {
+it('accepts a line of kcat -J', () => {
   const line =
     '{"topic":"k","partition":2,"offset":7,"tstype":"create","ts":1797615194015,"broker":1,' +
     '"headers":["a","1","a",""],"key":null,"payload":"x1"}'
@@ -57,7 +57,7 @@ it('takes a line of kcat -J', () => {
   })
 })
 
-it('takes bytes that are not text in Base64, alone or beside the text that resembles them', () => {
+it('accepts Base64 for binary data, alone or together with the lossy text', () => {
   const bytes = Buffer.from('caf\xe9', 'latin1')
   const base64 = bytes.toString('base64')
   expect(recordOfJson(Buffer.from(`{"valueBase64":"${base64}"}`))!.value).toEqual(bytes)
@@ -80,7 +80,7 @@ it.each([
   ['{"headers":[{"value":"a"}]}', 'one has no key'],
   ['{"valueBase64":"a"}', 'not Base64'],
   ['{"value":"\\ud83d"}', 'value: \\ud83d is half a character'],
-])('refuses %s and says why', (line, why) => {
+])('rejects %s with the reason', (line, why) => {
   expect(() => recordOf(line)).toThrow(UsageError)
   expect(() => recordOf(line)).toThrow(why)
 })

@@ -2,7 +2,7 @@ import type { RecordToProduce } from '@ottla/client'
 import { bytesOfString, elementsOf, HalfCharacterError, type JsonMember, membersOf } from '@ottla/java-compat/raw-json'
 import { UsageError } from './user-errors.ts'
 
-/** Makes the bytes of a key or value from its JSON; throws a `UsageError` where the schema does not take it. */
+/** Encodes a key or value from its JSON. Throws a `UsageError` if it does not match the schema. */
 export type Encode = (json: string) => Uint8Array
 
 export interface Encoders {
@@ -12,12 +12,15 @@ export interface Encoders {
 
 type Header = NonNullable<RecordToProduce['headers']>[number]
 
-/** What `consume -o json` and `kcat -J` say of where a record was, which has no say in where it goes. */
+/**
+ * Fields in the output of `consume -o json` and `kcat -J` that describe a record's origin, and are ignored when
+ * producing.
+ */
 const ofItsFormerPlace: readonly string[] = ['topic', 'offset', 'timestampType', 'tstype', 'broker', 'deliveryCount']
-/** What `consume -o ndjson` decodes beside the bytes. */
+/** The decoded forms that `consume -o ndjson` adds to the raw bytes. */
 const decodedFields: readonly string[] = ['keyJson', 'valueJson']
 
-/** What `consume -o json` and `kcat -J` call the fields that have other names here. */
+/** Maps the field names of `consume -o json` and `kcat -J` to the names used here. */
 const otherNames = new Map([
   ['payload', 'value'],
   ['timestampMs', 'timestamp'],
@@ -25,12 +28,12 @@ const otherNames = new Map([
 ])
 
 /**
- * One record from a JSON object: as a person types it, as `consume -o json` prints it, or as `kcat -J` does. A key or
- * value that is not a string goes as the text that stands there. Throws a `UsageError` that says what is wrong.
- * A control record gives `undefined`: only brokers write those.
+ * Parses a record from a JSON object, either handwritten or printed by `consume -o json` or `kcat -J`. A key or value
+ * that is not a string keeps its exact JSON text. Returns `undefined` for a control record, which only brokers write.
+ * Throws a `UsageError` for invalid input.
  */
 export function recordOfJson(line: Buffer, encoders: Encoders = {}): RecordToProduce | undefined {
-  // One character for each byte, see json-text.ts.
+  // The raw JSON functions expect one character per byte.
   const text = line.toString('latin1')
   requireObject(text, line)
   const { value, valueBase64, key, keyBase64, headers, partition, timestamp, control } = fieldsOf(text, allFields)
@@ -44,7 +47,7 @@ export function recordOfJson(line: Buffer, encoders: Encoders = {}): RecordToPro
   }
 }
 
-/** With a schema, the text that stands there is the value, a string with its quotes. */
+/** Encodes a key or value with a schema. The encoder gets the exact JSON text, including a string's quotes. */
 function encoded(text: string | undefined, encode: Encode): Uint8Array | null {
   return isGiven(text) ? encode(Buffer.from(text, 'latin1').toString()) : null
 }
@@ -52,7 +55,7 @@ function encoded(text: string | undefined, encode: Encode): Uint8Array | null {
 const allFields = ['value', 'valueBase64', 'key', 'keyBase64', 'headers', 'partition', 'timestamp', 'control'] as const
 const headerFields = ['key', 'value', 'valueBase64'] as const
 
-/** The members of an object by name, each as it stands there. */
+/** Returns the raw JSON text of each field of an object, by name. */
 function fieldsOf<Name extends string>(object: string, known: readonly Name[]): Partial<Record<Name, string>> {
   const fields: Partial<Record<Name, string>> = {}
   for (const { name: given, text } of membersOf(object)) {
@@ -69,7 +72,7 @@ function isGiven(text: string | undefined): text is string {
   return text !== undefined && text !== 'null'
 }
 
-/** `text` is the line with one character for each byte. */
+/** Throws unless the line is a JSON object. `text` is the line with one character per byte. */
 export function requireObject(text: string, line: Buffer): void {
   try {
     JSON.parse(text)
@@ -81,7 +84,7 @@ export function requireObject(text: string, line: Buffer): void {
   if (text.trimStart()[0] !== '{') throw new UsageError('this is not a JSON object')
 }
 
-/** The parser's own words, about the text as people read it. */
+/** Returns the JSON parser's error message for the line decoded as UTF-8. */
 function whyNot(text: string): string {
   try {
     JSON.parse(text)
@@ -92,8 +95,8 @@ function whyNot(text: string): string {
 }
 
 /**
- * The bytes of a key or a value. `consume -o json` gives those that are not UTF-8 in Base64 too, beside a text that only
- * resembles them.
+ * Returns the bytes of a key or value. For bytes that are not UTF-8, `consume -o json` prints Base64 in addition to a
+ * lossy text.
  */
 function contentOf(name: string, text: string | undefined, base64: string | undefined): Buffer | null {
   const plain = !isGiven(text) ? null : text[0] === '"' ? unquoted(name, text) : Buffer.from(text, 'latin1')
@@ -120,7 +123,7 @@ function unquoted(name: string, text: string): Buffer {
   }
 }
 
-/** Headers from a cell that holds their JSON. */
+/** Parses headers from a cell that contains their JSON. */
 export function headersOfText(json: string): Header[] {
   try {
     JSON.parse(json)
@@ -130,7 +133,7 @@ export function headersOfText(json: string): Header[] {
   return headersOf(Buffer.from(json.trim()).toString('latin1'))
 }
 
-/** An object, a list of objects with key and value, or names and values in turn. */
+/** Parses headers from an object, a list of `{key, value}` objects, or a list of alternating names and values. */
 function headersOf(text: string): Header[] {
   if (text === 'null') return []
   if (text[0] === '{') return membersOf(text).map(headerOfMember)
@@ -161,9 +164,9 @@ function headerOfObject(object: string): Header {
   return { key: name, value: contentOf(`header ${name}`, value, valueBase64) }
 }
 
-/** `5.0` is one too: some programs write whole numbers so. */
+/** Parses an integer. `5.0` is accepted, since some programs write integers that way. */
 function integerOf(name: string, text: string): number {
   const value = /^[-\d]/.test(text) ? Number(text) : Number.NaN
-  if (!Number.isSafeInteger(value)) throw new UsageError(`${name} is ${text}, not a whole number up to 2^53`)
+  if (!Number.isSafeInteger(value)) throw new UsageError(`${name} is ${text}, not an integer up to 2^53`)
   return value
 }

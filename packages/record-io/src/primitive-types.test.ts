@@ -32,7 +32,7 @@ it.each([
   expect(() => encodePrimitive(text, type)).toThrow(`is not a valid ${type}`)
 })
 
-it('matches a key however its value is spelt', () => {
+it('matches a key regardless of how its value is spelled', () => {
   expect(matchPrimitive('1.50', 'double')(encodePrimitive('1.5', 'double'))).toBe(true)
   const matches = matchPrimitive(UUID.toUpperCase(), 'uuid')
   expect([encodePrimitive(UUID, 'uuid'), Buffer.from(UUID), Buffer.from('other'), null].map(matches)).toEqual([

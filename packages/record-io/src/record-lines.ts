@@ -5,12 +5,15 @@ import { cellOf, csvLine } from './csv-cells.ts'
 import { bufferOf, type JsonTexts, type ShownRecord } from './shown-record.ts'
 import { isoTime } from './utc-time.ts'
 
-/** A line of an export in JSON. What a schema says stands beside the bytes, so that the line can always be produced again. */
+/**
+ * Formats a record as a JSON export line. Decoded JSON is added next to the raw bytes, so that the line can always be
+ * produced again.
+ */
 export function exportLine(record: ShownRecord): string {
   return jsonLine(record, {}, member('keyJson', record.keyJson) + member('valueJson', record.valueJson))
 }
 
-/** A line of an export in CSV, with the cells of `CSV_COLUMNS`. */
+/** Formats a record as a CSV export row with the columns of `CSV_COLUMNS`. */
 export function exportRow(record: ShownRecord, delimiter: string): string {
   const { topic, partition, offset, timestampMs, headers } = record
   const [key, keyEncoding] = cellOf(shownBytes(record.key, record.keyJson))
@@ -19,17 +22,17 @@ export function exportRow(record: ShownRecord, delimiter: string): string {
   return csvLine([...place, key, value, headersJson(headers), keyEncoding, valueEncoding], delimiter)
 }
 
-/** The JSON of a key or value where it has a schema, and its bytes otherwise. */
+/** Returns the decoded JSON of a key or value if there is any, and otherwise its raw bytes. */
 export function shownBytes(bytes: Uint8Array | null, json: string | undefined): Uint8Array | null {
   return json === undefined ? bytes : Buffer.from(json)
 }
 
-/** `COMMIT`, `ABORT` and so on; `undefined` for a record of a producer. */
+/** Returns a control record's type, such as `COMMIT` or `ABORT`, or `undefined` for a data record. */
 export function controlTypeOf({ isControl, key }: ConsumedRecord): string | undefined {
   return isControl ? (controlRecordType(key) ?? 'UNKNOWN') : undefined
 }
 
-/** Decoded JSON goes into the line as it is, so that no number of it changes. */
+/** Formats a record as a line of JSON. Decoded JSON is inserted verbatim, so that its numbers keep their precision. */
 export function jsonLine(record: ConsumedRecord, { keyJson, valueJson }: JsonTexts, more = ''): string {
   const { topic, partition, offset, timestampMs, timestampType, key, value } = record
   const place = `"topic":${JSON.stringify(topic)},"partition":${partition},"offset":${offset}`
@@ -40,12 +43,15 @@ export function jsonLine(record: ConsumedRecord, { keyJson, valueJson }: JsonTex
   return `{${place}${delivery},${time}${content},"headers":${headersJson(record.headers)}${more}${control}}\n`
 }
 
-/** Headers as `consume -o json` prints them and `produce` reads them. */
+/** Formats headers as `consume -o json` prints them and `produce` reads them. */
 export function headersJson(headers: ConsumedRecord['headers']): string {
   return `[${headers.map(({ key, value }) => `{"key":${JSON.stringify(key)}${contentOf('value', value)}}`).join(',')}]`
 }
 
-/** Text has replacement characters for bytes that are not UTF-8. Those come in Base64 too, from which produce restores them. */
+/**
+ * Formats a key or value field. Bytes that are not UTF-8 get an additional Base64 field, from which `produce` restores
+ * them.
+ */
 function contentOf(name: string, bytes: Uint8Array | null, json?: string): string {
   if (json !== undefined || bytes === null) return member(name, json ?? 'null')
   const buffer = bufferOf(bytes)

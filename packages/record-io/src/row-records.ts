@@ -1,14 +1,17 @@
 import type { RecordToProduce } from '@ottla/client'
 import { UsageError } from './user-errors.ts'
 
-/** A record and the line of the input that it came from. */
+/** A record and the number of the input line that it came from. */
 export interface Entry {
   readonly record: RecordToProduce
   readonly line: number
 }
 
 export interface RowOptions {
-  /** `records`: the file is an export. `rows`: each row becomes a JSON value. Without it, the columns tell. */
+  /**
+   * `records` means that the file is an export; `rows` turns each row into a JSON value. By default, it is inferred
+   * from the columns.
+   */
   readonly as?: 'records' | 'rows'
   readonly keyColumn?: string
 }
@@ -23,7 +26,7 @@ export function isExport(columns: readonly string[], { as, keyColumn }: RowOptio
   return has('topic') && has('partition') && has('offset') && (has('value') || has('payload'))
 }
 
-/** Gives a function that makes a record of a row, from the JSON of each cell. */
+/** Returns a function that builds a record from the JSON of a row's cells. */
 export function rowRecords(
   columns: readonly string[],
   { keyColumn }: RowOptions,
@@ -36,7 +39,7 @@ export function rowRecords(
   })
 }
 
-/** -1 without `--key-column`. */
+/** Returns the index of the `--key-column` column, or -1 if that flag is absent. */
 export function keyIndexOf(columns: readonly string[], keyColumn: string | undefined): number {
   if (keyColumn === undefined) return -1
   const exact = columns.indexOf(keyColumn)
@@ -45,13 +48,13 @@ export function keyIndexOf(columns: readonly string[], keyColumn: string | undef
   return index
 }
 
-/** A string is the key without its quotes, and any other JSON is the key as it stands. */
+/** Converts JSON to a key. A string is unquoted, and any other value keeps its JSON text. */
 export function keyOfJson(json: string | undefined): Buffer | null {
   if (json === undefined || json === 'null') return null
   return Buffer.from(json[0] === '"' ? JSON.parse(json) : json)
 }
 
-/** Adds the place to what is wrong with a row. */
+/** Runs `read`, and adds the line number to any `UsageError`. */
 export function atLine<T>(line: number, read: () => T): T {
   try {
     return read()

@@ -13,7 +13,7 @@ const record: ShownRecord = {
   headers: [{ key: 'h', value: null }],
 }
 
-it('gives the parts of a record, and nothing of Node', async () => {
+it("exposes the record's fields but no Node globals", async () => {
   const filter = await ScriptFilter.compile(
     `key === '42' && keyHex === '3432' && value === '{not json\\0é' && headers.h === null && timestamp + offset === 12
      && [typeof process, typeof require, typeof fetch].every((type) => type === 'undefined') // comment`,
@@ -21,7 +21,7 @@ it('gives the parts of a record, and nothing of Node', async () => {
   expect([filter.matches(record), filter.matches({ ...record, offset: 6 })]).toEqual([true, false])
 })
 
-it('sees a value as its schema decodes it', async () => {
+it('sees the value that its schema decodes', async () => {
   expect((await ScriptFilter.compile('value.id === 3')).matches({ ...record, valueJson: '{"id":3}' })).toBe(true)
 })
 
@@ -30,12 +30,12 @@ it.each([
   ['/(a+)+b/.test("a".repeat(60))', 50, 'took more than 50 ms'],
   ['(() => { for (const all = []; ; ) all.push(new Uint8Array(1e6)) })()', 20_000, 'more than 32 MiB of memory'],
   ['(function deeper() { return deeper() + 1 })()', 20_000, 'stack overflow'],
-])('ends %s at a limit', async (expression, timeMs, text) => {
+])('stops %s at a limit', async (expression, timeMs, text) => {
   const filter = await ScriptFilter.compile(expression, { timeMs, memoryBytes: 32 * 1024 * 1024 })
   expect(() => filter.matches(record)).toThrow(text)
 })
 
-it('takes JSON that is nested too deeply as text', async () => {
+it('treats JSON that is nested too deeply as text', async () => {
   const filter = await ScriptFilter.compile('typeof value === "string"')
   expect(filter.matches({ ...record, value: Buffer.from('['.repeat(200_000)) })).toBe(true)
   expect(filter.matches(record)).toBe(true)

@@ -11,7 +11,7 @@ import type { ShownRecord } from './shown-record.ts'
 import { InputError, UsageError } from './user-errors.ts'
 
 export interface FilterLimits {
-  /** Processor time for one record. */
+  /** The CPU time allowed for one record. */
   readonly timeMs: number
   readonly memoryBytes: number
 }
@@ -19,16 +19,16 @@ export interface FilterLimits {
 export const FILTER_LIMITS: FilterLimits = { timeMs: 1_000, memoryBytes: 256 * 1024 * 1024 }
 
 const PAGE_BYTES = 64 * 1024
-/** What the engine's build starts with. */
+/** The initial memory size that the engine's WebAssembly build requires. */
 const INITIAL_PAGES = 256
-/** Small enough that the engine notices endless recursion before Node's own stack is full. */
+/** Small enough that the engine detects infinite recursion before Node's own stack overflows. */
 const STACK_BYTES = 128 * 1024
-/** The engine holds a record several times: as it was passed, as text and parsed. */
+/** The engine holds several copies of a record: as it was passed, as text, and parsed. */
 const COPIES_OF_RECORD = 4
 
 declare const WebAssembly: { Memory: new (limits: { initial: number; maximum: number }) => never }
 
-/** Runs in the engine. Only objects and arrays are parsed, so that the key `42` stays the text that it is. */
+/** Source that runs in the engine. It parses only objects and arrays, so that a key such as `42` stays a string. */
 const COMPILE = `(names, expression, avroExpression) => {
   const compile = (source) => new Function(...names, '${STORED_NUMBER}', '"use strict"; return (' + source + '\\n)')
   const test = compile(expression)
@@ -50,9 +50,14 @@ const COMPILE = `(names, expression, avroExpression) => {
   }
 }`
 
-/** A JavaScript expression about a record, run in QuickJS in WebAssembly: it reaches no file, network or process. */
+/**
+ * A JavaScript predicate on records. It runs in QuickJS in WebAssembly, without access to files, the network or the
+ * process.
+ */
 export class ScriptFilter {
-  /** Records for which the expression threw, as `value.a.b` does where there is no `a`. They do not match. */
+  /**
+   * The number of records for which the expression threw, as `value.a.b` does if there is no `a`. They do not match.
+   */
   failedCount = 0
   firstFailure: string | undefined
   readonly #context: QuickJSContext
@@ -63,9 +68,10 @@ export class ScriptFilter {
   readonly #test: QuickJSHandle
   #started: { readonly cpuMs: number; readonly wallMs: number } | undefined
 
-  /** Throws a `UsageError` for an invalid expression. Errors begin with `label`, the filter's name for the user. */
+  /** Compiles a filter. Throws a `UsageError` for an invalid expression. Error messages start with `label`. */
   static async compile(expression: string, limits = FILTER_LIMITS, label = 'the filter'): Promise<ScriptFilter> {
-    // The size of the WebAssembly memory is the limit: the engine's own accounting misses most allocations in this build.
+    // The WebAssembly memory size enforces the limit, because the engine's own accounting misses most allocations in
+    // this build.
     const wasmMemory = new WebAssembly.Memory({ initial: INITIAL_PAGES, maximum: limits.memoryBytes / PAGE_BYTES })
     const engine = await newQuickJSWASMModuleFromVariant(newVariant(variant as never, { wasmMemory }))
     return new ScriptFilter(engine.newContext(), expression, limits, label)
@@ -89,7 +95,10 @@ export class ScriptFilter {
     this.#test = compiled.value
   }
 
-  /** Throws a `UsageError` where the expression names an unknown variable, and an `InputError` beyond a limit. */
+  /**
+   * Tests a record. Throws a `UsageError` if the expression uses an unknown variable, and an `InputError` if it exceeds
+   * a limit.
+   */
   matches(record: ShownRecord): boolean {
     return this.matchesInput(filterInputOf(record, this.#names, this.#expression))
   }
@@ -112,7 +121,7 @@ export class ScriptFilter {
     if (message === 'interrupted') {
       throw new InputError(`${this.#label} took more than ${this.#limits.timeMs} ms for ${placeOf(record)}`)
     }
-    // Without memory the engine cannot even make an error, and throws null.
+    // When it is out of memory, the engine cannot even create an error, and throws null.
     if (/out of memory|^null$/.test(message)) throw this.#outOfMemory(record)
     if (name === 'InternalError') throw new InputError(`${this.#label} failed for ${placeOf(record)}: ${message}`)
     this.failedCount += 1
@@ -131,8 +140,9 @@ export class ScriptFilter {
   }
 
   /**
-   * The engine asks every few thousand steps. Processor time counts, so that a busy machine or Ctrl-Z does not.
-   * Node tells it only for all threads together, so the time that has passed bounds it.
+   * The interrupt handler, which the engine calls every few thousand steps. It measures CPU time, so that a busy
+   * machine or Ctrl-Z does not count. Node reports CPU time only for all threads together, so it is capped at the
+   * elapsed time.
    */
   #isOverTime(): boolean {
     const [cpuMs, wallMs] = [process.cpuUsage().user / 1_000, process.uptime() * 1_000]

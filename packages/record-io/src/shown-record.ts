@@ -1,6 +1,6 @@
 import type { ConsumedRecord } from '@ottla/client'
 
-/** Key and value as JSON, where a schema says what they are. */
+/** A record's key and value as JSON, if a schema could decode them. */
 export interface JsonTexts {
   readonly keyJson?: string | undefined
   readonly valueJson?: string | undefined
@@ -11,7 +11,7 @@ export interface JsonTexts {
 export interface ReadableAvro {
   /** The union branches that are shown without their wrapper. */
   readonly branches: readonly string[]
-  /** Returns a part in Avro's JSON encoding, or `undefined` if that part is not Avro. */
+  /** Returns the key or value in Avro's JSON encoding, or `undefined` if it is not Avro. */
   standardJson(part: 'key' | 'value'): string | undefined
 }
 
@@ -20,7 +20,7 @@ export const primitiveTypes = ['int', 'long', 'float', 'double', 'uuid'] as cons
 
 export type PrimitiveType = (typeof primitiveTypes)[number]
 
-/** Set for a part whose JSON does not come from a schema. */
+/** The format of a key or value that was decoded without a schema. */
 export interface BuiltInFormats {
   readonly keyFormat?: PrimitiveType | 'json'
   readonly valueFormat?: PrimitiveType | 'json'
@@ -28,12 +28,15 @@ export interface BuiltInFormats {
 
 export type ShownRecord = ConsumedRecord & JsonTexts & BuiltInFormats
 
-/** A view of the same bytes, not a copy. */
+/** Returns a `Buffer` view of the bytes, without copying. */
 export function bufferOf(bytes: Uint8Array): Buffer {
   return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength)
 }
 
-/** Tests the decoded JSON of a part. Avro is tested in both forms, so that a search finds what a user has seen in either. */
+/**
+ * Tests the decoded JSON of a key or value. Avro is tested in both its readable and standard forms, so that a search
+ * matches either.
+ */
 export function someJson(record: JsonTexts, part: 'key' | 'value', test: (json: string) => boolean): boolean {
   const shown = record[`${part}Json`]
   if (shown !== undefined && test(shown)) return true

@@ -1,5 +1,5 @@
-/** What the user asked for is wrong: an option, an expression, a line of input. */
+/** The user's request is invalid, for example an option, an expression or a line of input. */
 export class UsageError extends Error {}
 
-/** What should be worked on cannot be read. */
+/** The data or resource to work on cannot be read or used. */
 export class InputError extends Error {}

@@ -11,12 +11,12 @@ describe('utcTimeMs', () => {
     ['2026-01-02T03:04:05+0200', '2026-01-02T01:04:05.000Z'],
     ['2026-01-02 03:04:05 -05:30', '2026-01-02T08:34:05.000Z'],
     ['2026-01-02T03:04:05.123456789+02', '2026-01-02T01:04:05.123Z'],
-  ])('reads %s, in UTC where it says nothing else', (text, iso) => {
+  ])('parses %s, in UTC unless it has a zone', (text, iso) => {
     expect(new Date(utcTimeMs(text)!).toISOString()).toBe(iso)
   })
 
   it.each(['', 'now', '01/02/2026', '2026-1-2', '2026-13-02T03:04:05', '2026-02-30', '2026-01-02T25:00', '20260102'])(
-    'does not know %j',
+    'returns undefined for %j',
     (text) => {
       expect(utcTimeMs(text)).toBeUndefined()
     },

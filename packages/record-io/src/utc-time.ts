@@ -1,8 +1,8 @@
 const FORM = /^(\d{4}-\d{2}-\d{2})(?:[T ](\d{2}:\d{2}(?::\d{2}(?:\.\d{1,9})?)?) ?(Z|[-+]\d{2}(?::?\d{2})?)?)?$/i
 
 /**
- * Milliseconds since the epoch of a time as ISO 8601 writes it, with `T` or a space before the hours, or of the beginning
- * of a day. It is in UTC where it names no zone, whatever the zone of the machine. `undefined` for any other text.
+ * Parses an ISO 8601 date or time, with `T` or a space before the hour, to milliseconds since the epoch. Without a zone
+ * it is UTC, regardless of the local time zone. Returns `undefined` for any other string.
  */
 export function utcTimeMs(text: string): number | undefined {
   const match = FORM.exec(text)
@@ -10,12 +10,15 @@ export function utcTimeMs(text: string): number | undefined {
   const [, day, time = '00:00', zone = 'Z'] = match
   const offset = zone.replace(/^([-+]\d{2}):?(\d{2})?$/, (_, hours, minutes = '00') => `${hours}:${minutes}`)
   const ms = Date.parse(`${day}T${time}${offset.toUpperCase()}`)
-  // The parser takes February 30 for March 2.
+  // `Date.parse` would read February 30 as March 2.
   const isOfCalendar = !Number.isNaN(ms) && new Date(`${day}T00:00Z`).toISOString().startsWith(day!)
   return isOfCalendar ? ms : undefined
 }
 
-/** Timestamps are whatever a producer wrote: one that no calendar holds stays a number. */
+/**
+ * Formats a timestamp as ISO 8601. Producers can write any value, so one outside the range of `Date` is printed as a
+ * number.
+ */
 export function isoTime(timestampMs: number): string {
   return Math.abs(timestampMs) <= 8.64e15 ? new Date(timestampMs).toISOString() : BigInt(timestampMs).toString()
 }

@@ -1,4 +1,7 @@
-/** The variables that Bitnami's image has besides `KAFKA_CFG_*`. They stand for settings that its start script would write. */
+/**
+ * The variables that Bitnami's image supports in addition to `KAFKA_CFG_*`. Its start script would translate them to
+ * settings.
+ */
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Environment } from '@ottla/app-kit/environment'
@@ -16,7 +19,7 @@ export const BITNAMI_VARIABLE =
 type Settings = Map<string, string>
 type Login = readonly [user: string, password: string]
 
-/** A user to store in the metadata log when it is formatted. */
+/** A SCRAM user to write to the metadata log when it is formatted. */
 export interface ScramUser {
   readonly mechanism: string
   readonly name: string
@@ -40,7 +43,7 @@ export function addBitnamiSecurity(settings: Settings, env: Environment, root: s
     const value = String(parseBoolean('ALLOW_PLAINTEXT_LISTENER', allowsPlaintext))
     addDefaults(settings, [['allow.insecure.listeners', value]])
   }
-  // A broker has no controller listener, but connects to one.
+  // A broker-only node does not listen on the controller listener, but still connects to it.
   const controller = splitList(settings.get('controller.listener.names'))[0]?.toUpperCase() ?? ''
   const protocols = new Map(listenersOf(settings).map(({ name, protocol }) => [name, protocol]))
   protocols.set(controller, protocolMapOf(settings).get(controller) ?? 'PLAINTEXT')
@@ -97,7 +100,10 @@ function readTlsSettings(settings: Settings, env: Environment, root: string): [s
   return entries.filter((entry): entry is [string, string] => Boolean(entry[1]))
 }
 
-/** `role` is set for a listener to which the nodes themselves log in. */
+/**
+ * Adds a listener's JAAS settings and returns its SCRAM users. `role` is set if the nodes themselves authenticate on
+ * this listener.
+ */
 function addLogins(
   settings: Settings,
   env: Environment,

@@ -1,4 +1,4 @@
-/** The environments have the shapes of the examples of apache/kafka, cp-kafka and bitnami/kafka. */
+/** The environments in these tests follow the examples of apache/kafka, cp-kafka and bitnami/kafka. */
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
@@ -26,7 +26,7 @@ function mount(files: Record<string, string>): void {
   }
 }
 
-/** `variables` has a `NAME=value` on each line. */
+/** Plans a broker from an environment with one `NAME=value` per line. */
 function plan(variables: string, overrides: [string, string][] = []) {
   const pairs = [...variables.matchAll(/^ *(\w+)=(.*)$/gm)].map(([, name, value]) => [name, value])
   const env = { OTTLA_CONTAINER: '1', ...Object.fromEntries(pairs) }
@@ -44,7 +44,7 @@ function plan(variables: string, overrides: [string, string][] = []) {
   }
 }
 
-it('runs one node for clients on the host without variables', () => {
+it('runs a single node that serves clients on the host when no variables are set', () => {
   expect(plan('').settings).toMatchObject({
     listeners: 'PLAINTEXT://:9092,CONTROLLER://127.0.0.1:9093',
     'advertised.listeners': 'PLAINTEXT://localhost:9092',
@@ -54,7 +54,7 @@ it('runs one node for clients on the host without variables', () => {
   expect(plan('OTTLA_CONTAINER=').settings.listeners).toBe('PLAINTEXT://127.0.0.1:9092,CONTROLLER://127.0.0.1:9093')
 })
 
-it("takes cp-kafka's single node, beside a Kubernetes Service named kafka", async () => {
+it("accepts cp-kafka's single-node setup, next to a Kubernetes Service named kafka", async () => {
   const { config, unknown, prepare } = plan(`
     KAFKA_BROKER_ID=1
     KAFKA_NODE_ID=1
@@ -143,7 +143,7 @@ const bitnami = `
   KAFKA_CFG_PROCESS_ROLES=controller,broker
   KAFKA_KRAFT_CLUSTER_ID=abcdefghijklmnopqrstuv`
 
-it("takes Bitnami's data directory and certificates", () => {
+it("uses Bitnami's data directory and certificates", () => {
   const certs = 'opt/bitnami/kafka/config/certs'
   mount({ 'bitnami/kafka/.keep': '', [`${certs}/kafka.keystore.jks`]: '', [`${certs}/kafka.truststore.jks`]: '' })
   const { settings, unknown } = plan(`${bitnami}

@@ -27,7 +27,7 @@ For one broker, remove KAFKA_ZOOKEEPER_CONNECT (or KAFKA_CFG_ZOOKEEPER_CONNECT) 
 For several, also set KAFKA_PROCESS_ROLES=broker,controller and KAFKA_CONTROLLER_QUORUM_VOTERS=1@host1:9093,2@host2:9093,3@host3:9093.
 Data from a ZooKeeper cluster must first be migrated to KRaft with Kafka 3.9.`
 
-/** Completes the settings as the start scripts of the Kafka images do. */
+/** Completes the settings with the same defaults as the start scripts of the Kafka Docker images. */
 export function planBroker(given: GivenSettings, { env, logger, root = '/' }: Surroundings): BrokerPlan {
   const settings = new Map(given.entries)
   if (settings.get('zookeeper.connect')?.trim()) throw new UsageError(NO_ZOOKEEPER)
@@ -56,19 +56,25 @@ export function planBroker(given: GivenSettings, { env, logger, root = '/' }: Su
   }
 }
 
-/** A node that names neither its roles nor a quorum runs alone. Others get Kafka's defaults, which replicate internal topics. */
+/**
+ * Returns single-node defaults if neither roles nor a quorum are set. Other nodes keep Kafka's defaults, which
+ * replicate internal topics.
+ */
 function nodeDefaults(settings: Settings, env: Environment): [string, string][] {
   const isAlone = !['process.roles', 'controller.quorum.voters', 'controller.quorum.bootstrap.servers'].some((name) =>
     settings.has(name),
   )
-  // Bitnami's image starts from the server.properties that Kafka ships, which has one replica of everything.
+  // Bitnami's image starts from Kafka's sample server.properties, which sets every replication factor to 1.
   if (isAlone || isBitnami(env)) {
     return singleNodeDefaults(settings).filter(([name]) => isAlone || (name !== 'node.id' && name !== 'process.roles'))
   }
   return [['controller.listener.names', 'CONTROLLER']]
 }
 
-/** As in apache/kafka, `docker run -p 9092:9092` without variables serves clients on the host. */
+/**
+ * Advertises localhost, so that `docker run -p 9092:9092` without variables serves clients on the host, as with
+ * apache/kafka.
+ */
 function addLocalListener(settings: Settings, env: Environment): void {
   const isAlone =
     splitList(settings.get('controller.quorum.voters')).length <= 1 &&
@@ -79,14 +85,16 @@ function addLocalListener(settings: Settings, env: Environment): void {
 function defaultLogDirectory({ file }: GivenSettings, env: Environment, root: string): string | undefined {
   if (isBitnami(env) && existsSync(join(root, 'bitnami'))) return join(root, 'bitnami/kafka/data')
   if (!isContainer(env)) return file === undefined ? resolve('data') : undefined
-  // In a container, the defaults of apache/kafka exist only if a volume is mounted there.
+  // The default directories of apache/kafka exist in this container only if a volume is mounted there.
   const mounted = ['tmp/kraft-combined-logs', 'tmp/kafka-logs'].find((path) => existsSync(join(root, path)))
   return join(root, mounted ?? 'var/lib/kafka/data')
 }
 
 /**
- * `KAFKA_LISTENER_NAME_SASL_SSL_SCRAM_SHA_256_...` is a common way to name the listener `SASL_SSL` and the mechanism `SCRAM-SHA-256`,
- * and Confluent has documented `__` both as `_` and as `-`. These settings secure listeners, so every spelling must take effect.
+ * Normalizes listener and mechanism names in settings that came from environment variables.
+ * `KAFKA_LISTENER_NAME_SASL_SSL_SCRAM_SHA_256_...` commonly means the listener `SASL_SSL` and the mechanism
+ * `SCRAM-SHA-256`, and Confluent has documented `__` as both `_` and `-`. These settings secure listeners, so every
+ * spelling must take effect.
  */
 function fixListenerPrefixes(settings: Settings): void {
   const names = [...listenersOf(settings).map(({ name }) => name), ...protocolMapOf(settings).keys()]

@@ -10,7 +10,7 @@ import { isAnyFormatted, newUuid } from '@ottla/storage/format'
 import type { StorageChoice } from '../run-broker.ts'
 import type { ScramUser } from './bitnami.ts'
 
-/** The default of apache/kafka. Nodes that are given no id must agree on one. */
+/** The default cluster id of the apache/kafka image. A fixed value lets nodes agree when none is configured. */
 export const DEFAULT_CLUSTER_ID = '5L6g3nShT-eMCtK--X86sw'
 
 export interface StorageRequest {
@@ -20,7 +20,10 @@ export interface StorageRequest {
   readonly users: readonly ScramUser[]
 }
 
-/** Chooses the cluster id of a first start. The broker formats its directories itself, unless they need users or voters. */
+/**
+ * Chooses the cluster id for a first start. Formats the directories only if they need SCRAM users or initial voters;
+ * otherwise the broker formats them itself.
+ */
 export async function prepareStorage({ config, platform, env, users }: StorageRequest): Promise<StorageChoice> {
   const given = (env.CLUSTER_ID || env.KAFKA_CLUSTER_ID || env.KAFKA_KRAFT_CLUSTER_ID)?.trim()
   const choice = given ? { clusterId: given } : {}
@@ -65,7 +68,7 @@ export async function prepareStorage({ config, platform, env, users }: StorageRe
 
 const SCRAM_ITERATIONS = 4_096
 
-/** The value of `--add-scram`, with a salted password because that syntax cannot quote every character. */
+/** Formats an `--add-scram` value. It passes a salted password, because that syntax cannot quote every character. */
 function formatScramArgument({ mechanism, name, password }: ScramUser, random: Random): string {
   const bits = mechanism.endsWith('512') ? 512 : 256
   const salt = Buffer.from(random.bytes(24))

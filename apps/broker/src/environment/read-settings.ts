@@ -12,7 +12,10 @@ const excluded = new RegExp(
   [OTHER_VARIABLE, BITNAMI_VARIABLE, SECRET_FILE_VARIABLE].map(({ source }) => source).join('|'),
 )
 
-/** Without a file argument, this reads the `server.properties` that is mounted where an image expects it. `root` is for tests. */
+/**
+ * Reads the settings from the file, the environment and the overrides. Without a file argument, uses a
+ * `server.properties` mounted at one of the Kafka images' paths. `root` is for tests.
+ */
 export function readBrokerSettings(
   { file, overrides }: Pick<ServerArguments, 'file' | 'overrides'>,
   env: Environment,

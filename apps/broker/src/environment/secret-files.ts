@@ -4,7 +4,10 @@ import { readTextFile, TextFileError } from '@ottla/app-kit/text-file'
 
 export const SECRET_FILE_VARIABLE = /^KAFKA_SSL_(KEY|KEYSTORE|TRUSTSTORE)_(FILENAME|CREDENTIALS)$/
 
-/** apache/kafka and cp-kafka name key stores, and files with their passwords, relative to `/etc/kafka/secrets`. */
+/**
+ * Reads the variables with which apache/kafka and cp-kafka name key stores and password files, relative to
+ * `/etc/kafka/secrets`.
+ */
 export function readSecretFiles(env: Environment, root: string): Map<string, string> {
   const settings = new Map<string, string>()
   for (const [variable, name] of Object.entries(env)) {
@@ -17,7 +20,9 @@ export function readSecretFiles(env: Environment, root: string): Map<string, str
   return settings
 }
 
-/** The error leaves out the path: users often put the password itself into such a variable. */
+/**
+ * Reads a secret from a file. The error omits the path, because users often put the password itself in such a variable.
+ */
 export function readSecret(variable: string, path: string): string {
   try {
     return readTextFile(path).text.replace(/[\r\n]+$/, '')

@@ -11,7 +11,9 @@ import { observeProcess } from './process-metrics.ts'
 
 const STARTING: Health = { isReady: false, reasons: ['the node is starting'] }
 
-/** What the process of a broker shows to the outside. It starts before the broker, so that a long recovery can be watched. */
+/**
+ * Exposes a broker process's metrics and health. It starts before the broker, so that a long recovery can be monitored.
+ */
 export class BrokerMonitoring implements Monitored {
   /** Set once the broker has started. */
   broker: Pick<Broker, 'health' | 'syncHealth'> | undefined

@@ -8,13 +8,13 @@ const RESOURCE = { attributes: 1 }
 const KEY_VALUE = { key: 1, value: 2 }
 const ANY_VALUE = { stringValue: 1 }
 
-/** Java's client sends a resource for each metric, and each one grows by the attributes of the broker. */
+/** The Java client sends one resource per metric, and each grows by the attributes that the broker adds. */
 const RESOURCES_MAX = 10_000
 const FIELDS_MAX = 100_000
 
 /**
- * Adds what the broker knows of a client to each resource of its push, in place of attributes with the same names.
- * The metrics themselves are copied unread. Throws for bytes that are not such a message.
+ * Adds the broker's attributes for a client to each resource in its telemetry push, replacing attributes with the same
+ * names. The metrics themselves are copied without parsing. Throws if the bytes are not a valid OTLP message.
  */
 export function withClientAttributes({ metrics, client }: ClientMetricsPush): Uint8Array {
   const fieldsOf = fieldReader()
@@ -38,7 +38,10 @@ export function withClientAttributes({ metrics, client }: ClientMetricsPush): Ui
   return Buffer.concat(rewritten)
 }
 
-/** Returns a function that finds the length-delimited fields of a number. All of its calls share one limit. */
+/**
+ * Returns a function that extracts the length-delimited fields with a given number. All its calls share one limit on
+ * the field count.
+ */
 function fieldReader(): (message: Uint8Array, wanted: number) => Uint8Array[] {
   let count = 0
   return (message, wanted) => {

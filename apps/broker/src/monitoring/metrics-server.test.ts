@@ -17,7 +17,7 @@ afterAll(() => Promise.all([monitoring.stop(), disk.stop()]))
 const ask = (path: string, init?: RequestInit) =>
   fetch(`http://127.0.0.1:${monitoring.listeners[0]!.port}${path}`, init)
 
-it('serves the metrics of the broker with their JMX names, and those of its process', async () => {
+it("serves the broker's metrics with their JMX names, and the process metrics", async () => {
   const response = await ask('/metrics')
   expect(response.headers.get('content-type')).toBe('text/plain; version=0.0.4; charset=utf-8')
   const text = await response.text()
@@ -28,7 +28,7 @@ it('serves the metrics of the broker with their JMX names, and those of its proc
   expect(text).toMatch(/^process_resident_memory_bytes \d+$/m)
 })
 
-it('answers Jolokia by GET, and by POST under any content type', async () => {
+it('serves Jolokia by GET, and by POST with any content type', async () => {
   const mbean = 'kafka.controller:type=KafkaController,name=ActiveBrokerCount'
   expect(await (await ask(`/jolokia/read/${mbean}/Value`)).json()).toMatchObject({ status: 200, value: 1 })
   const posted = await ask('/brokers/1/jolokia/read', {

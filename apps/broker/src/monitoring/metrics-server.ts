@@ -4,13 +4,16 @@ import { jolokiaRequestOf } from '@ottla/broker/jmx'
 import { HttpError, HttpServer, type HttpServerOptions } from '@ottla/http-server'
 import type { Clock, Endpoint, Logger } from '@ottla/platform'
 
-/** One broker, or all brokers of a machine. */
+/** A source of metrics and health: one broker, or all brokers of a node. */
 export interface Monitored {
-  /** In the text format of Prometheus. */
+  /** Returns the metrics in the Prometheus text format. */
   metrics(): Promise<string>
   health(): Promise<Health>
   syncHealth(): Promise<Health>
-  /** Of the broker with this id, or of the first. Undefined where it does not run here. */
+  /**
+   * Handles a Jolokia request for the given broker, by default the first. Returns `undefined` if that broker does not
+   * run here.
+   */
   jolokia(request: unknown, brokerId?: number): Promise<unknown>
 }
 
@@ -25,7 +28,10 @@ type Server = Parameters<HttpServerOptions['routes']>[0]
 
 const JOLOKIA_REQUESTS_MAX = 32
 
-/** Serves `metrics.listen`. Imported only where that is set: the broker starts faster without. */
+/**
+ * Starts the HTTP server for `metrics.listen`. This module is imported only if that is set, so that other brokers start
+ * faster.
+ */
 export function serveMetrics({ address, monitored, clock, logger }: MetricsServerOptions): Promise<HttpServer> {
   const routes = (server: Server) => {
     addProbeRoutes(server, monitored)
@@ -39,7 +45,7 @@ export function serveMetrics({ address, monitored, clock, logger }: MetricsServe
 }
 
 function addJolokia(server: Server, monitored: Monitored): void {
-  // Clients of Jolokia send JSON under several content types.
+  // Jolokia clients send JSON with various content types.
   server.removeAllContentTypeParsers()
   server.addContentTypeParser('*', { parseAs: 'string' }, server.getDefaultJsonParser('error', 'error'))
   let runningCount = 0

@@ -29,7 +29,7 @@ const field = (number: number, ...parts: (string | Buffer)[]) => {
 const attribute = (key: string, value: string) => field(1, field(1, key), field(2, field(1, value)))
 const client = { client_instance_id: 'i', principal: 'User:ann' }
 
-it('sends histograms with a count for each bucket, under the configured headers', async () => {
+it('sends histograms with per-bucket counts and the configured headers', async () => {
   const { registry, posted } = await exporterOf({ metricsIntervalMs: 1, headers: 'authorization=Basic%20YQ==' })
   const sizes = registry.histogram({ name: 'sizes', kind: 'histogram', unit: 'count', labels: [], text: '' })
   for (const value of [1, 4, 5]) sizes.record(value)
@@ -39,7 +39,7 @@ it('sends histograms with a count for each bucket, under the configured headers'
   expect([point.count, point.sum, point.bucketCounts.slice(0, 4)]).toEqual(['3', 10, ['1', '0', '2', '0']])
 })
 
-it('passes on the metrics of a client with the principal that the broker knows', async () => {
+it('forwards client metrics with the principal that the broker authenticated', async () => {
   const { exporter, posted } = await exporterOf({})
   const kept = [attribute('rack', 'a'), field(2, 'the metrics')] as const
   exporter.clientMetrics({
@@ -52,14 +52,14 @@ it('passes on the metrics of a client with the principal that the broker knows',
   expect(() => exporter.clientMetrics({ metrics: Buffer.of(10, 99), client })).toThrow()
 })
 
-it('counts what the collector refuses', async () => {
+it('counts requests that the collector rejects', async () => {
   const { exporter, registry } = await exporterOf({ status: 503 })
   exporter.clientMetrics({ metrics: field(1), client })
   await exporter.stop()
   expect(registry.snapshot()).toMatchObject([{ name: 'kafka_server_otlp_export_failures_total', value: 1 }])
 })
 
-it('refuses a malformed header without showing it', async () => {
+it('rejects a malformed header without revealing it', async () => {
   await expect(exporterOf({ headers: 'a=1,secret' })).rejects.toThrow(
     /^otlp.headers: entry 2 is not a valid NAME=VALUE pair$/,
   )

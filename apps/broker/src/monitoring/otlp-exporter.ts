@@ -18,11 +18,11 @@ const SAMPLES_PER_REQUEST = 5_000
 const SPANS_PER_REQUEST = 512
 const SPAN_LINGER_MS = 1_000
 
-/** Sends the metrics of the broker, those that clients push, and sampled requests to an OpenTelemetry collector. */
+/** Sends broker metrics, client telemetry pushes and sampled requests to an OpenTelemetry collector. */
 export class OtlpExporter implements TelemetrySink {
   readonly #options: OtlpExporterOptions
   readonly #sender: OtlpSender
-  /** Clients have their own limits, so that their pushes cannot crowd out the metrics of the broker. */
+  /** A separate sender with its own limits, so that client pushes cannot crowd out the broker's metrics. */
   readonly #clientSender: OtlpSender
   readonly #resource: object
   readonly #startMs: number
@@ -47,9 +47,12 @@ export class OtlpExporter implements TelemetrySink {
     this.#scheduleMetrics()
   }
 
-  /** Each push is a request of its own: the collector would refuse a whole batch for one client's malformed metrics. */
+  /**
+   * Forwards each push in its own request, because the collector would reject a whole batch for one client's malformed
+   * metrics.
+   */
   clientMetrics({ metrics, client }: ClientMetricsPush): void {
-    // Prometheus tells senders apart by these two attributes alone.
+    // Prometheus distinguishes senders only by these two attributes.
     const service = { 'service.name': 'kafka-client', 'service.instance.id': client.client_instance_id! }
     void this.#clientSender.send('metrics', withClientAttributes({ metrics, client: { ...client, ...service } }))
   }

@@ -15,7 +15,10 @@ export function attributesOf(values: Readonly<Record<string, string | number>>):
   })
 }
 
-/** The name is that of /metrics and has the unit in it. With a unit of its own, Prometheus would add that to the name again. */
+/**
+ * Converts a metric family to OTLP. The name, as in /metrics, already includes the unit; a `unit` field would make
+ * Prometheus append it again.
+ */
 export function metricOf({ definition, samples }: MetricFamily, span: { startMs: number; nowMs: number }): object {
   const head = { name: definition.name, description: definition.text }
   const times = { startTimeUnixNano: nanosOf(span.startMs), timeUnixNano: nanosOf(span.nowMs) }
@@ -32,7 +35,10 @@ export function metricOf({ definition, samples }: MetricFamily, span: { startMs:
   return { ...head, sum: { aggregationTemporality: CUMULATIVE, isMonotonic: true, dataPoints } }
 }
 
-/** Each series has its cumulative buckets, then its sum, then its count. OTLP counts each bucket by itself. */
+/**
+ * Converts Prometheus histogram samples (cumulative buckets, then sum, then count) to OTLP data points, whose buckets
+ * are not cumulative.
+ */
 function histogramPoints(samples: readonly MetricSample[]): object[] {
   const bucketCount = samples.findIndex(({ labels }) => labels.le === undefined)
   const points: object[] = []
@@ -50,7 +56,7 @@ function histogramPoints(samples: readonly MetricSample[]): object[] {
   return points
 }
 
-/** Kafka's requests carry no trace context, so each span is a trace of its own. */
+/** Converts a request to a span. Kafka requests carry no trace context, so each span is its own trace. */
 export function spanOf(request: RequestSummary, endMs: number): object {
   return {
     traceId: randomBytes(16).toString('hex'),

@@ -8,7 +8,10 @@ const TIMEOUT_MS = 10_000
 const STOP_WITHIN_MS = 1_000
 const LOG_INTERVAL_MS = 60_000
 
-/** Posts to a collector. What it does not take is dropped and counted: a slow collector must not cost the broker memory. */
+/**
+ * Posts data to an OTLP collector. Data that cannot be delivered is dropped and counted, so that a slow collector
+ * cannot exhaust the broker's memory.
+ */
 export class OtlpSender {
   readonly #url: string
   readonly #headers: Headers
@@ -26,7 +29,7 @@ export class OtlpSender {
     this.#failures = platform.metrics.counter(processMetrics.exportFailures)
   }
 
-  /** Text is sent as JSON and bytes as Protobuf. Never rejects. */
+  /** Sends a string as JSON, or bytes as Protobuf. Never rejects. */
   async send(signal: 'metrics' | 'traces', body: string | Uint8Array): Promise<void> {
     if (this.#inFlight.size >= IN_FLIGHT_MAX || this.#inFlightBytes >= IN_FLIGHT_BYTES_MAX) {
       this.#fail(signal, 'the collector has not answered earlier requests')
@@ -58,7 +61,7 @@ export class OtlpSender {
   async #post(path: string, body: string | Uint8Array, signal: AbortSignal): Promise<void> {
     const headers = new Headers(this.#headers)
     headers.set('content-type', typeof body === 'string' ? 'application/json' : 'application/x-protobuf')
-    // A redirect would take the headers to a host that the operator did not name.
+    // Following a redirect would send the headers to a host that the operator did not configure.
     const response = await fetch(`${this.#url}/v1/${path}`, {
       method: 'POST',
       headers,
@@ -76,7 +79,7 @@ export class OtlpSender {
   }
 }
 
-/** In the form of OTEL_EXPORTER_OTLP_HEADERS, whose values are percent-encoded. */
+/** Parses headers in the format of OTEL_EXPORTER_OTLP_HEADERS, whose values are percent-encoded. */
 function headersOf(text: string): Headers {
   const headers = new Headers()
   for (const [index, pair] of text.split(',').entries()) {
@@ -85,7 +88,7 @@ function headersOf(text: string): Headers {
     try {
       headers.set(name.trim(), decodeURIComponent(value.trim()))
     } catch {
-      // The error itself would show the value.
+      // The original error is dropped, because it would reveal the header value.
       throw new UsageError(`otlp.headers: entry ${index + 1} is not a valid NAME=VALUE pair`)
     }
   }

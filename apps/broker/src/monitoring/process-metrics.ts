@@ -6,7 +6,7 @@ import type { MetricDefinition, MetricRegistry } from '@ottla/platform'
 /** Linux counts the disk traffic of a process in blocks of this size. */
 const BLOCK_BYTES = 512
 
-/** The metrics of Kafka that are about the process and not the broker in it. */
+/** Registers the Kafka metrics that describe the process rather than the broker. */
 export function observeProcess(registry: MetricRegistry): void {
   const observeTotal = (definition: MetricDefinition, read: () => number) =>
     registry.observeAll(definition, () => [{ labels: {}, value: read() }])

@@ -1,19 +1,19 @@
 import type { RegistryPlace, SchemaIds, SchemaPlace } from '@ottla/broker'
 import type { Platform } from '@ottla/platform'
 
-/** A registry in the process of the broker. */
+/** A schema registry that runs in the broker's process. */
 export interface LocalRegistry {
   readonly url: string
   /** Set if the registry requires a login. */
   readonly readToken?: string | undefined
 }
 
-/** How long producers wait for a registry that does not answer. */
+/** How long a produce request waits for an unresponsive registry. */
 const TIMEOUT_MS = 5_000
 
 /**
- * The schemas that a broker looks up for topics whose records have to carry them. `beside` returns the registry in the same
- * process, once it has started. Nothing is loaded before the first such record.
+ * Looks up schema ids for topics with broker-side schema validation. `beside` returns the registry in the same process
+ * once it has started. The registry client is not loaded until the first record needs it.
  */
 export class BrokerSchemas implements SchemaIds {
   readonly #place: RegistryPlace

@@ -52,7 +52,7 @@ const place = (strategy: SchemaPlace['strategy'] = 'topic'): SchemaPlace => ({
   strategy,
 })
 
-it('asks once, also for many at the same time, and knows it from then on without a promise', async () => {
+it('queries the registry once for concurrent lookups, then returns the cached result synchronously', async () => {
   const orders = place()
   expect(await Promise.all([ids.belongs(7, orders), ids.belongs(7, orders)])).toEqual([true, true])
   nowMs = 1e9
@@ -61,7 +61,7 @@ it('asks once, also for many at the same time, and knows it from then on without
   expect(await ids.belongs(GUID, orders)).toBe(true)
 })
 
-it('asks again a moment later for what did not belong there', async () => {
+it('caches a negative result only briefly', async () => {
   const orders = place()
   expect([await ids.belongs(8, orders), await ids.belongs(9, orders)]).toEqual([false, false])
   expect(ids.belongs(8, orders)).toBe(false)
@@ -70,13 +70,13 @@ it('asks again a moment later for what did not belong there', async () => {
   expect(asked).toEqual(['/schemas/ids/8/subjects', '/schemas/ids/9/subjects', '/schemas/ids/8/subjects'])
 })
 
-it('knows subjects that are named after the record', async () => {
+it('supports subjects that are named after the record', async () => {
   const both = (strategy: SchemaPlace['strategy']) => Promise.all([7, 8].map((id) => ids.belongs(id, place(strategy))))
   expect(await both('record')).toEqual([true, false])
   expect(await both('topic and record')).toEqual([true, false])
 })
 
-it('rejects while no registry answers, warns once, and asks again', async () => {
+it('rejects while the registry is unavailable, warns once, and retries', async () => {
   const orders = place()
   isAway = true
   await expect(ids.belongs(7, orders)).rejects.toThrow('503')

@@ -9,9 +9,9 @@ export interface RegistrySchemaIdsOptions {
   readonly logger: Logger
 }
 
-/** What does not belong to a subject may be registered there a moment later. */
+/** Negative results expire quickly, because the schema may be registered under the subject a moment later. */
 const REFUSAL_TTL_MS = 1_000
-/** Producers can make up any number of ids. */
+/** Bounds the cache, since producers can send arbitrary ids. */
 const ANSWERS_MAX = 10_000
 const REQUESTS_MAX = 16
 const WARN_EVERY_MS = 60_000
@@ -21,11 +21,11 @@ interface Answer {
   readonly untilMs: number
 }
 
-/** The schemas of a registry, for a broker. What has been asked once is known without a promise from then on. */
+/** Checks schema ids against a registry for the broker. Cached results are returned synchronously. */
 export class RegistrySchemaIds implements SchemaIds {
   readonly #options: RegistrySchemaIdsOptions
   readonly #answers = new WeakMap<SchemaPlace, Map<number | string, Answer | Promise<boolean>>>()
-  /** Those that wait while others ask. */
+  /** Lookups that are waiting because `REQUESTS_MAX` requests are in flight. */
   readonly #waiting: (() => void)[] = []
   #requestCount = 0
   #warnedMs = Number.NEGATIVE_INFINITY

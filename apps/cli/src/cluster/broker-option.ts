@@ -4,15 +4,16 @@ import { UsageError } from '../errors/user-errors.ts'
 import { wholeNumber } from '../flags/value-parsers.ts'
 
 export function brokerOption(): Option {
-  return new Option('--broker <id>', 'only this broker; may be given several times').argParser(
+  return new Option('--broker <id>', 'only this broker; can be repeated').argParser(
     (text: string, before: number[] = []) => [...before, ...text.split(',').map(wholeNumber('--broker'))],
   )
 }
 
-/** The ids that `--broker` names, or those of all running brokers. */
+/** Returns the broker ids given with `--broker`, or the ids of all running brokers. */
 export function chosenBrokers(client: Client, named: readonly number[] | undefined): readonly number[] {
   const running = [...client.metadata.brokers.keys()].sort((one, other) => one - other)
   const absent = named?.find((id) => !running.includes(id))
-  if (absent !== undefined) throw new UsageError(`--broker: ${absent} is not running; these are: ${running.join(', ')}`)
+  if (absent !== undefined)
+    throw new UsageError(`--broker: ${absent} is not running; the running brokers are: ${running.join(', ')}`)
   return named === undefined ? running : [...new Set(named)]
 }

@@ -54,7 +54,7 @@ export function unregisterBroker(id: number, options: ClusterOptions & ConfirmOp
     const partitions = (await client.admin.topics.list()).flatMap((topic) => topic.partitions)
     if (client.metadata.brokers.has(id)) throw new InputError(`broker ${id} is running; stop it first`)
     const held = partitions.filter(({ replicas }) => replicas.includes(id)).length
-    const action = `unregister broker ${id}, which is a replica of ${counted(held, 'partition')}`
+    const action = `unregister broker ${id}, which has replicas of ${counted(held, 'partition')}`
     const unregistered = await isConfirmed(options, action, 'refuse')
     if (unregistered) {
       await client.admin.cluster.unregisterBroker(id)

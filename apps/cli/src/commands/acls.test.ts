@@ -46,7 +46,7 @@ afterAll(async () => {
   rmSync(folder, { recursive: true })
 })
 
-/** Standard output of a command that succeeds; the exit code and both streams of one that fails. */
+/** Returns the command's stdout, or its exit code and both streams if it fails. */
 async function run(line: string, where = ['--bootstrap-server', disk.bootstrap]): Promise<string> {
   const texts = ['', '']
   const spies = [process.stdout, process.stderr].map((stream, index) =>
@@ -72,7 +72,7 @@ async function logIn(username: string, password = `${username}-secret`, more = {
   return client
 }
 
-it('writes rules that are enough for a producer and for a consumer, and removes them again', async () => {
+it('adds and removes the ACLs that a producer and a consumer need', async () => {
   const write = async () => (await logIn('ann')).produce('orders', [{ value: 'tea' }])
   await expect(write()).rejects.toMatchObject({ errorName: 'TOPIC_AUTHORIZATION_FAILED' })
   await run('acls producer ann --topic orders')
@@ -106,7 +106,7 @@ describe('a topic that the user may not describe', () => {
 
   beforeAll(() => run('acls allow bo --operation read --group hidden --prefixed'))
 
-  it.each(Object.entries(kinds))('fails the %s consumer until the right is granted', async (kind, create) => {
+  it.each(Object.entries(kinds))('fails the %s consumer until permission is granted', async (kind, create) => {
     const topic = `hidden-${kind}`
     await (await logIn('admin')).produce(topic, [{ value: 'v' }])
     if (kind === 'share') await run(`groups reset-offsets ${topic} --share --topic ${topic} --to-earliest --execute`)
@@ -119,7 +119,7 @@ describe('a topic that the user may not describe', () => {
     expect(await vi.waitFor(poll, 120_000)).toMatchObject([{ offset: 0 }])
   })
 
-  it('lets a member of a group go on with other topics', async () => {
+  it('lets a group member continue with other topics', async () => {
     const admin = await logIn('admin')
     for (const topic of ['open-first', 'open-next']) await admin.produce(topic, [{ value: 'v' }])
     await run('acls allow bo --operation read --topic open- --prefixed')
@@ -136,7 +136,7 @@ describe('a topic that the user may not describe', () => {
     expect(await vi.waitFor(poll, 60_000)).toMatchObject([{ topic: 'open-next' }])
   })
 
-  it('does not fail a waiting consumer for a creation that its client was refused', async () => {
+  it('does not fail a waiting consumer when its client is denied topic creation', async () => {
     await run('acls allow bo --operation read --topic awaited')
     const client = await logIn('bo')
     const polled = client.consumer({ ...reading, topics: 'awaited' }).poll({ timeoutMs: 120_000 })
@@ -153,7 +153,7 @@ describe('a topic that the user may not describe', () => {
   })
 })
 
-it('explains decisions by the rule that makes them', async () => {
+it('explains each decision with the ACL that causes it', async () => {
   await run('acls allow * --operation read --topic logs')
   await run('acls deny cleo --operation all --topic lo --prefixed --host ::1')
   const why = async (line: string) =>
@@ -172,7 +172,7 @@ it('explains decisions by the rule that makes them', async () => {
   expect(JSON.parse(await run('acls list --topic logs -o json'))).toHaveLength(2)
 })
 
-it('prints the lines of kafka-acls, also through a controller that asks for a login', async () => {
+it('prints the output of kafka-acls, also through a controller that requires authentication', async () => {
   const pattern = '`ResourcePattern(resourceType=GROUP, name=desk, patternType=LITERAL)`'
   const entry = '\t(principal=User:eva, host=*, operation=READ, permissionType=ALLOW)\n\n'
   const controller = ['--bootstrap-controller', `127.0.0.1:${disk.broker.controllerListeners[0]!.port}`]
@@ -197,7 +197,7 @@ it('sets the password of a user for both mechanisms, and deletes it', async () =
   await expect(logIn('fay', 'grüße', { mechanism: 'SCRAM-SHA-512' })).rejects.toThrow('invalid credentials')
 })
 
-it('creates a token that logs in, lists it without its HMAC, and expires it by its id', async () => {
+it('creates a token that authenticates, lists it without its HMAC, and expires it by id', async () => {
   const { id, hmac } = JSON.parse(await run('tokens create --renewer bo -o json'))
   const byToken = () => logIn(id, hmac, { mechanism: 'SCRAM-SHA-256', isToken: true })
   await byToken()
@@ -221,11 +221,11 @@ it.each([
   ['users set gil --generate --iterations 10', /^2 .*not from 4096/],
   ['users delete zoe', /^1 .*RESOURCE_NOT_FOUND/],
   ['tokens renew abc', /^1 .*does not exist/],
-])('refuses %s', async (line, expected) => {
+])('rejects %s', async (line, expected) => {
   expect(await run(line)).toMatch(expected)
 })
 
-/** Runs a command as on a terminal whose user types `answer`. */
+/** Runs a command as if on a terminal where the user types `answer`. */
 async function answering(answer: string, line: string): Promise<string> {
   const { isTTY } = process.stderr
   const input = Object.assign(Readable.from([`${answer}\n`]), { isTTY: true })
@@ -239,7 +239,7 @@ async function answering(answer: string, line: string): Promise<string> {
   }
 }
 
-it('shows the rules before it removes them, and keeps them unless the user agrees', async () => {
+it('shows ACLs before removing them, and keeps them unless the user confirms', async () => {
   const rule = { principal: 'User:cy', resourceName: 'mail', operation: 'read', dryRun: false }
   const json = async (line: string) => JSON.parse(await run(`${line} -o json`))
   expect(await json('acls allow cy --operation read --topic mail')).toMatchObject([{ ...rule, action: 'add' }])

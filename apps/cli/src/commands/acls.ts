@@ -7,58 +7,60 @@ import type { AclsOptions } from '../security/run-acls.ts'
 
 type Actions = typeof import('../security/run-acls.ts')
 
-const PRINCIPAL = ['<principal>', 'such as User:ann; a name without a type is a User, and * is every user'] as const
-export const OPERATION = [
-  '--operation <name>',
-  'read, write, describe, all, ...; may be given several times',
-  several,
-] as const
-const PREFIXED = ['--prefixed', 'the names are prefixes'] as const
+const PRINCIPAL = ['<principal>', 'for example User:ann; the type defaults to User, and * matches every user'] as const
+export const OPERATION = ['--operation <name>', 'read, write, describe, all, ...; can be repeated', several] as const
+const PREFIXED = ['--prefixed', 'treat resource names as prefixes'] as const
 
 /** `ottla acls list|allow|deny|producer|consumer|streams|remove|why` */
 export function aclsCommand(): Command {
-  const acls = new Command('acls').description('Show and change who may do what, and explain decisions.')
+  const acls = new Command('acls').description('Manage ACLs and explain authorization decisions.')
   const add = (name: string, description: string) =>
     accessOptions(acls.command(name).description(description)).option(...BY_CONTROLLER)
   const writing = (name: keyof Actions, description: string) =>
     confirmOptions(add(name, description))
       .argument(...PRINCIPAL)
-      .option('--host <address>', 'only from this IP address; may be given several times', several)
-      .option('--remove', 'remove these rules again')
+      .option('--host <address>', 'apply only to clients at this IP address; can be repeated', several)
+      .option('--remove', 'remove these ACLs instead of adding them')
       .addOption(outputOption())
       .action(run(name))
 
-  filterOptions(add('list', 'List rules: all, or those that apply to a resource.'))
+  filterOptions(add('list', 'List all ACLs, or the ACLs that apply to a resource.'))
     .addOption(outputOption())
     .action(run('list'))
   for (const permission of ['allow', 'deny'] as const) {
-    resourceOptions(writing(permission, `Add rules that ${permission} operations on resources.`))
+    resourceOptions(writing(permission, `Add ACLs that ${permission} operations on resources.`))
       .requiredOption(...OPERATION)
       .option(...PREFIXED)
   }
-  writing('producer', 'Add the rules that a producer needs.')
-    .requiredOption('--topic <name>', 'a topic that it writes; may be given several times', several)
-    .option('--transactional-id <id>', 'its transactional id', several)
-    .option('--create', 'it may also create these topics')
+  writing('producer', 'Add the ACLs that a producer needs.')
+    .requiredOption('--topic <name>', 'a topic that the producer writes to; can be repeated', several)
+    .option('--transactional-id <id>', "the producer's transactional id", several)
+    .option('--create', 'also allow creating these topics')
     .option(...PREFIXED)
-  writing('consumer', 'Add the rules that a consumer needs.')
-    .requiredOption('--topic <name>', 'a topic that it reads; may be given several times', several)
-    .option('--group <id>', 'its group', several)
+  writing('consumer', 'Add the ACLs that a consumer needs.')
+    .requiredOption('--topic <name>', 'a topic that the consumer reads; can be repeated', several)
+    .option('--group <id>', "the consumer's group", several)
     .option(...PREFIXED)
-  writing('streams', 'Add the rules that a Streams application needs, with its internal topics and transactions.')
-    .requiredOption('--application-id <id>', 'its application.id')
-    .requiredOption('--input-topic <name>', 'a topic that it reads; may be given several times', several)
-    .option('--output-topic <name>', 'a topic that it writes; may be given several times', several)
-  filterOptions(confirmOptions(add('remove', 'Remove the rules of a principal, or those that name a resource.')))
+  writing('streams', 'Add the ACLs that a Streams application needs, including for internal topics and transactions.')
+    .requiredOption('--application-id <id>', 'the application.id setting')
+    .requiredOption('--input-topic <name>', 'a topic that the application reads; can be repeated', several)
+    .option('--output-topic <name>', 'a topic that the application writes to; can be repeated', several)
+  filterOptions(confirmOptions(add('remove', 'Remove the ACLs of a principal or a resource.')))
     .option(...PREFIXED)
     .addOption(outputOption())
     .action(run('remove'))
-  resourceOptions(add('why', 'Show what a principal may do to a resource, and which rule decides.'))
-    .argument('[principal]', 'by default every principal that has a rule for the resource')
+  resourceOptions(
+    add('why', 'Show which operations a principal may perform on a resource, and which ACL decides each.'),
+  )
+    .argument('[principal]', 'defaults to every principal that has an ACL for the resource')
     .option(...OPERATION)
-    .option('--host <address>', 'the address of the client; by default each that a rule names, and any other', several)
-    .option('--super-users <list>', "super.users of the brokers, which Apache Kafka's do not reveal")
-    .option('--allow-if-no-acl', 'the same for allow.everyone.if.no.acl.found=true')
+    .option(
+      '--host <address>',
+      "the client's address; defaults to each address named in an ACL, plus any other address",
+      several,
+    )
+    .option('--super-users <list>', "the brokers' super.users setting, which Apache Kafka brokers do not expose")
+    .option('--allow-if-no-acl', 'assume allow.everyone.if.no.acl.found=true, which Apache Kafka brokers do not expose')
     .addOption(outputOption())
     .action(run('why'))
   return acls.addHelpText(
@@ -84,7 +86,7 @@ export function resourceOptions(command: Command): Command {
 }
 
 function filterOptions(command: Command): Command {
-  return resourceOptions(command).argument('[principal]', 'only the rules that name this principal')
+  return resourceOptions(command).argument('[principal]', 'only ACLs for this principal')
 }
 
 function run(action: keyof Actions) {

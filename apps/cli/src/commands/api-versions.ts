@@ -18,7 +18,7 @@ interface ApiVersionsOptions extends ClusterAccess {
 /** `ottla api-versions` */
 export function apiVersionsCommand(): Command {
   return accessOptions(new Command('api-versions'))
-    .description('Show which versions of each request the brokers serve. Brokers that agree share a row.')
+    .description('Show the API versions that the brokers support. Brokers with the same versions share a row.')
     .addOption(brokerOption())
     .addOption(outputOption())
     .action((options: ApiVersionsOptions) => withClient(options, (client) => printVersions(client, options)))
@@ -39,7 +39,9 @@ async function printVersions(client: Client, { broker, output }: ApiVersionsOpti
   )
 }
 
-/** A broker that does not answer is reported and sets the exit code; the others are shown. */
+/**
+ * Fetches one broker's API versions. A failure is reported and sets the exit code, but does not hide the other brokers.
+ */
 async function versionsOf(client: Client, id: number) {
   try {
     const connection = await client.connectionTo(id)

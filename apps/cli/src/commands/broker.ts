@@ -2,32 +2,35 @@ import { runScript } from '@ottla/app-kit/cached-script'
 import { Command } from 'commander'
 import { several } from '../flags/value-parsers.ts'
 
-/** `ottla broker start`: here for its help; the launcher goes straight to the broker's own bundle. */
+/** `ottla broker start`. This definition provides the help; the launcher normally loads the broker bundle directly. */
 export function brokerCommand(): Command {
   const broker = new Command('broker').description('Run a broker.')
   broker
     .command('start')
-    .description('Start a broker (and its controller) and run it until it is told to stop.')
-    .argument('[server.properties]', "Kafka's configuration file; without it: 127.0.0.1:9092, data under ./data")
-    .option('--override <name=value>', 'a setting that goes before the file; may be given several times', several)
+    .description('Start a broker and its controller, and run until stopped.')
+    .argument(
+      '[server.properties]',
+      "Kafka's configuration file; without one, the broker listens on 127.0.0.1:9092 and stores data in ./data",
+    )
+    .option('--override <name=value>', 'a setting that takes precedence over the file; can be repeated', several)
     .option(
       '--with <program>',
-      'console, rest, schema-registry or connect, with =host:port if wanted: run it in the process of the broker',
+      "also run console, rest, schema-registry or connect in the broker's process; append =host:port to set its address",
       several,
     )
     .option(
       '--with-config <file>',
-      "login and certificates with which those programs reach the broker, as Java's clients have them",
+      'Java client properties file with the credentials and certificates that the --with servers use to connect to the broker',
     )
     .option(
       '--with-auth',
-      "make callers of the registry and Connect log in as the broker's users, and apply their ACLs",
+      "require clients of the registry and Connect to authenticate as the broker's users, and apply their ACLs",
     )
     .addHelpText(
       'after',
       `
-A data folder that is empty is formatted. SIGTERM and Ctrl-C stop cleanly; a second one stops at once.
-Bad values stop the start, all listed at once; unknown names are one warning.
+An empty log directory is formatted automatically. SIGTERM or Ctrl-C shuts down cleanly; a second signal exits at once.
+Invalid settings prevent startup and are all reported together. Unknown settings cause one warning.
 
 Examples:
   ottla broker start
@@ -45,7 +48,7 @@ Examples:
         if (options.withConfig !== undefined) beside.push('--with-config', options.withConfig)
         if (options.withAuth) beside.push('--with-auth')
         const args = ['broker', 'start', ...(file === undefined ? [] : [file]), ...overrides, ...beside]
-        // This module is a chunk in `dist/ottla`.
+        // The path is relative to `dist/ottla`, where this module is bundled.
         await runScript(new URL('../broker/script.js', import.meta.url), args)
       },
     )

@@ -24,7 +24,7 @@ it('describes the cluster, and does not unregister a running broker', async () =
   expect((await kafka.ottla('cluster', 'unregister', '77')).err).toContain('add --yes')
 })
 
-it('finds partitions without a leader or a replica', () => {
+it('finds partitions that lack a leader or an in-sync replica', () => {
   const partitions = [[1, 2], [1], []].map((isr, partition) => ({
     partition,
     leader: isr[0] ?? -1,
@@ -39,7 +39,7 @@ it('finds partitions without a leader or a replica', () => {
   ])
 })
 
-it('shows the use of disks, largest first', async () => {
+it('shows disk usage, largest first', async () => {
   expect((await kafka.ottla('log-dirs', '--by', 'topic')).out).toMatch(
     /^TOPIC +REPLICAS +SIZE\nlarge +2 +5\.0 KiB\nsmall +1 +69 B\n$/,
   )
@@ -48,7 +48,7 @@ it('shows the use of disks, largest first', async () => {
   expect((await kafka.ottla('log-dirs', '--broker', '77')).err).toContain('77 is not running')
 })
 
-it('shows the versions that a broker serves, a line for each API in ndjson', async () => {
+it('shows the API versions of a broker, one line per API in ndjson', async () => {
   const lines = (await kafka.ottla('api-versions', '-o', 'ndjson')).out.trimEnd().split('\n')
   const served = (await kafka.client.anyConnection()).versionsOf(1)
   expect(JSON.parse(lines[1]!)).toEqual({ key: 1, name: 'Fetch', ...served, brokers: [brokerId] })

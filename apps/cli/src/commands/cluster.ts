@@ -7,16 +7,14 @@ import { confirmOptions } from '../prompts/confirm.ts'
 
 /** `ottla cluster describe|health|unregister` */
 export function clusterCommand(): Command {
-  const cluster = new Command('cluster').description('Show the brokers of a cluster and its health.')
+  const cluster = new Command('cluster').description("Show a cluster's brokers and health.")
   const add = (name: string, description: string, isDefault = false) =>
     accessOptions(cluster.command(name, { isDefault }).description(description)).addOption(outputOption())
 
-  add('describe', 'Show the id of the cluster, and its brokers with their partitions.', true).action(describeCluster)
-  add('health', 'List partitions without a leader or with replicas out of sync; exits with 1 if there are any.').action(
-    checkHealth,
-  )
-  confirmOptions(add('unregister', 'Remove a broker that is gone for good from the cluster.'))
-    .argument('<broker>', 'its id', wholeNumber('the broker'))
+  add('describe', 'Show the cluster id and the brokers with their partition counts.', true).action(describeCluster)
+  add('health', 'List offline and under-replicated partitions; exits with 1 if there are any.').action(checkHealth)
+  confirmOptions(add('unregister', 'Permanently remove a stopped broker from the cluster.'))
+    .argument('<broker>', 'the broker id', wholeNumber('the broker'))
     .action(unregisterBroker)
   return cluster
 }

@@ -9,7 +9,7 @@ beforeAll(async () => {
 })
 afterAll(() => disk.stop())
 
-/** Both streams of a command, after its exit code where that is not 0. */
+/** Returns the command's stdout and stderr, preceded by its exit code if that is not 0. */
 async function run(line: string): Promise<string> {
   const texts: string[] = []
   const spies = [process.stdout, process.stderr].map((stream) =>
@@ -24,7 +24,7 @@ async function run(line: string): Promise<string> {
   }
 }
 
-it('takes a value from the topic, then the broker, then all brokers, then the file', async () => {
+it('resolves a value from the topic, then the broker, then the broker defaults, then the file', async () => {
   const inForce = async () => JSON.parse(await run('configs describe --topic orders retention.ms -o json'))[0]
   const layers = [
     ['--topic orders retention.ms', 'topic'],
@@ -53,7 +53,7 @@ it('sets, explains and deletes quotas', async () => {
   expect(await run('quotas list')).toMatch(/^USER.*\nann +- +- +producer_byte_rate +10485760\n$/)
 })
 
-it('prints the lines of kafka-configs', async () => {
+it('prints the output of kafka-configs', async () => {
   const pair = '--entity-type users --entity-default --entity-type clients --entity-name app'
   await run(`kafka-configs --alter ${pair} --add-config producer_byte_rate=10485760,request_percentage=50`)
   expect(await run(`kafka-configs --describe ${pair}`)).toBe(
@@ -82,6 +82,6 @@ it.each([
   ['quotas set --user ann --ip ::1 producer_byte_rate=1', /^2 .*name one entity/],
   ['quotas delete --user cleo speed', /^1 .*has no quota speed/],
   ['kafka-configs --alter --topic orders --add-config cleanup.policy=compact,delete', /^1 .*entry 2/],
-])('refuses %s', async (line, expected) => {
+])('rejects %s', async (line, expected) => {
   expect(await run(line)).toMatch(expected)
 })

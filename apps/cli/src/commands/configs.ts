@@ -6,50 +6,50 @@ import { YES_OPTION } from '../prompts/confirm.ts'
 
 type Actions = typeof import('../configs/run-configs.ts')
 
-/** Flag and help text. */
+/** Maps each flag to its help text. */
 type Flags = Readonly<Record<string, string>>
 
 export const SETTING_ENTITIES: Flags = {
   '--topic <name>': 'a topic',
   '--broker <id>': 'one broker',
-  '--broker-defaults': 'all brokers that have no value of their own',
-  '--broker-logger <id>': 'the log levels of one broker, until it stops',
+  '--broker-defaults': 'the default for all brokers',
+  '--broker-logger <id>': 'the log levels of one broker; changes last until it restarts',
   '--group <id>': 'a group',
-  '--client-metrics <name>': 'a subscription to the metrics of clients',
+  '--client-metrics <name>': 'a client metrics subscription',
 }
 
 export const QUOTA_ENTITIES: Flags = {
   '--user <name>': 'a user',
-  '--user-defaults': 'each user without a quota of its own',
-  '--client <id>': 'a client id, alone or with a user',
-  '--client-defaults': 'each client id without a quota of its own',
-  '--ip <address>': 'an address',
-  '--ip-defaults': 'each address without a quota of its own',
+  '--user-defaults': 'the default for each user',
+  '--client <id>': 'a client id, alone or combined with a user',
+  '--client-defaults': 'the default for each client id',
+  '--ip <address>': 'an IP address',
+  '--ip-defaults': 'the default for each IP address',
 }
 
-const DRY_RUN = ['--dry-run', 'only check the change'] as const
-export const ALL = ['--all', 'defaults and inherited values too'] as const
+const DRY_RUN = ['--dry-run', 'validate the change without applying it'] as const
+export const ALL = ['--all', 'include default and inherited values'] as const
 
 /** `ottla configs describe|set|delete` */
 export function configsCommand(): Command {
   const configs = new Command('configs').description(
-    'Show and change the settings of brokers, topics, groups and loggers while they run.',
+    'Show and change the dynamic settings of brokers, topics, groups and loggers.',
   )
   const add = (name: string, description: string) =>
     entityOptions(configs.command(name).description(description), SETTING_ENTITIES).option(...BY_CONTROLLER)
 
-  add('describe', 'Show settings and where their values come from. Without an entity: all that were changed.')
-    .argument('[name...]', 'only these settings, changed or not')
+  add('describe', 'Show settings and the source of each value. Without an entity, show all changed settings.')
+    .argument('[name...]', 'only these settings, including unchanged ones')
     .option(...ALL)
     .addOption(outputOption())
     .action(run('describeConfigs'))
-  add('set', 'Change settings; all of them or none.')
+  add('set', 'Change settings atomically.')
     .argument('[name=value...]', 'the new values')
-    .option('--file <file>', 'read them from a properties file, which keeps secrets off the command line')
+    .option('--file <file>', 'read the values from a properties file, which keeps secrets off the command line')
     .option(...DRY_RUN)
     .addOption(outputOption())
     .action(run('setConfigs'))
-  add('delete', 'Remove values, so that the next source counts again.')
+  add('delete', 'Remove settings, so that their inherited or default values apply.')
     .argument('<name...>', 'the settings')
     .option(...YES_OPTION)
     .option(...DRY_RUN)
@@ -68,12 +68,12 @@ Examples:
 /** `ottla quotas list|set|delete|why` */
 export function quotasCommand(): Command {
   const quotas = new Command('quotas').description(
-    'Limit how much users, client ids and addresses may use of each broker.',
+    'Manage the per-broker quotas of users, client ids and IP addresses.',
   )
   const add = (name: string, description: string) =>
     entityOptions(quotas.command(name).description(description), QUOTA_ENTITIES)
 
-  add('list', 'List quotas: all, or those that name an entity.')
+  add('list', 'List all quotas, or the quotas of an entity.')
     .addOption(outputOption())
     .action(async (options: ConfigsOptions) => (await load()).listQuotas(options))
   add('set', 'Set quotas of one entity.')
@@ -85,14 +85,14 @@ export function quotasCommand(): Command {
     .addOption(outputOption())
     .action(run('setQuotas'))
   add('delete', 'Remove quotas of one entity.')
-    .argument('[name...]', 'all of them by default')
+    .argument('[name...]', 'the quotas to remove; defaults to all')
     .option(...YES_OPTION)
     .option(...DRY_RUN)
     .addOption(outputOption())
     .action(run('deleteQuotas'))
   accessOptions(quotas.command('why').description('Show which quotas apply to a client, and which entity sets each.'))
-    .option('--user <name>', 'its user', 'ANONYMOUS')
-    .option('--client <id>', 'its client id')
+    .option('--user <name>', "the client's user", 'ANONYMOUS')
+    .option('--client <id>', 'the client id')
     .addOption(outputOption())
     .action(async (options: ConfigsOptions) => (await load()).explainQuotas(options))
   return quotas.addHelpText(
@@ -105,7 +105,10 @@ Examples:
   )
 }
 
-/** Types and names pair up by their order on the command line, which the parser does not keep by itself. */
+/**
+ * Adds the entity flags and records their order. Entity types and names are paired by position, and the parser does not
+ * preserve it.
+ */
 export function entityOptions(command: Command, flags: Flags): Command {
   const given: EntityFlag[] = []
   for (const [usage, text] of Object.entries(flags)) {

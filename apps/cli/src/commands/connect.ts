@@ -10,12 +10,12 @@ import { askingFirst, confirmOptions } from '../prompts/confirm.ts'
 
 /** `ottla connect`: runs a worker, or manages the connectors of any worker. */
 export function connectCommand(): Command {
-  const connect = new Command('connect').description('Run and manage connectors between topics and other systems.')
+  const connect = new Command('connect').description('Run Connect workers and manage their connectors.')
   workerCommand(connect.command('start')).addHelpText(
     'after',
     `
-The settings are those of Kafka's worker. With offset.storage.file.filename it runs alone, as connect-standalone.
-With group.id it shares its connectors with the other workers of that group, as connect-distributed.
+The settings are the same as for Kafka's worker. With offset.storage.file.filename, the worker runs in standalone mode.
+With group.id, it runs in distributed mode and shares connectors with the other workers in that group.
 
 Examples:
   ottla connect start worker.properties file-source.properties
@@ -24,7 +24,7 @@ Examples:
   mirrorCommand(connect.command('mirror')).addHelpText(
     'after',
     `
-The file is that of Kafka's connect-mirror-maker. Nodes with the same file share the work.
+The file has the format of Kafka's connect-mirror-maker. Nodes started with the same file share the work.
 
 Examples:
   ottla connect mirror mm2.properties
@@ -33,14 +33,14 @@ Examples:
   connect
     .command('new')
     .addOption(outputOption())
-    .description('Create an npm package with a working connector and its checks, to start your own from.')
-    .argument('<package>', 'the name of the package')
+    .description('Create an npm package with a working connector and tests, as a starting point for your own.')
+    .argument('<package>', 'the package name')
     .addOption(
-      new Option('--kind <kind>', 'a sink reads topics, and a source writes them')
+      new Option('--kind <kind>', 'a sink reads from topics; a source writes to them')
         .choices(['sink', 'source'])
         .makeOptionMandatory(),
     )
-    .option('--directory <folder>', 'where it goes; a new folder with its name if left out')
+    .option('--directory <folder>', 'the output directory; defaults to a new directory named after the package')
     .addHelpText('after', '\nExamples:\n  ottla connect new my-sink --kind sink')
     .action(newConnector)
   addManagement(connect)
@@ -59,23 +59,23 @@ export function kafkaMirrorMaker(): Command {
 
 function mirrorCommand(command: Command): Command {
   return command
-    .description('Replicate topics and group offsets between clusters with MirrorMaker 2, until it is told to stop.')
+    .description('Replicate topics and group offsets between clusters with MirrorMaker 2, until stopped.')
     .argument('<mm2.properties>', 'the clusters and the flows between them')
     .option('--clusters <alias...>', 'run only the flows into these clusters')
-    .option('--listen <host:port>', 'serve /metrics and /status there')
+    .option('--listen <host:port>', 'serve /metrics and /status at this address')
     .action(async (file: string, options: MirrorArguments) => {
       const { runMirrorMaker } = await import('ottla-connect/run-mirror-maker')
       await runMirrorMaker(file, options)
     })
 }
 
-/** The worker is loaded only when it runs: the other commands start faster without. */
+/** Defines a command that runs a worker. The worker's code is imported lazily, so that other commands start faster. */
 function workerCommand(command: Command, mode?: WorkerArguments['mode']): Command {
   return accessOptions(command)
-    .description('Run a Connect worker until it is told to stop.')
+    .description('Run a Connect worker until stopped.')
     .argument('<worker.properties>', "the worker's settings")
-    .argument('[connector...]', 'connectors of a standalone worker: a file of settings each, as properties or JSON')
-    .option('--listen <host:port>', 'where the REST API is reached; `listeners` in the file if left out')
+    .argument('[connector...]', 'for a standalone worker, one properties or JSON file per connector')
+    .option('--listen <host:port>', 'the address of the REST API; defaults to `listeners` in the file')
     .action(async (file: string, connectors: string[], options: WorkerArguments) => {
       const { runConnectWorker } = await import('ottla-connect/run-connect-worker')
       await runConnectWorker({ ...options, mode }, file, connectors)
@@ -88,32 +88,34 @@ function addManagement(connect: Command): void {
       .command(name)
       .description(description)
       .addOption(
-        new Option('--url <url>', 'the REST API of a worker').env('OTTLA_CONNECT_URL').default('http://127.0.0.1:8083'),
+        new Option('--url <url>', "the URL of a worker's REST API")
+          .env('OTTLA_CONNECT_URL')
+          .default('http://127.0.0.1:8083'),
       )
-      .addOption(new Option('--user <user:password>', 'for basic authentication').env('OTTLA_CONNECT_USER'))
+      .addOption(new Option('--user <user:password>', 'credentials for basic authentication').env('OTTLA_CONNECT_USER'))
       .addHelpText('after', `\nExamples:\n  ottla connect ${name} ${example}`.trimEnd())
   const named = (name: string, description: string) =>
     add(name, description, 'orders').argument('<name>', 'the connector')
   const withFile = (name: string, description: string) =>
     add(name, description, 'orders.json').argument('<file>', "the connector's settings, as properties or JSON")
   const stateChanges = {
-    pause: 'Pause a connector. Its tasks stay, and move no records.',
+    pause: 'Pause a connector. Its tasks stay assigned but process no records.',
     resume: 'Resume a paused or stopped connector.',
-    stop: 'Stop a connector and end its tasks. Its settings and offsets stay.',
+    stop: 'Stop a connector and shut down its tasks. Its settings and offsets are kept.',
   }
 
   add('list', 'List the connectors with their states.').addOption(outputOption()).action(manage.listConnectors)
-  named('status', 'Show the state of a connector and its tasks, and why they failed.')
+  named('status', 'Show the state of a connector and its tasks, with the cause of any failure.')
     .addOption(outputOption())
     .action(manage.showStatus)
-  named('config', 'Print the settings of a connector, as `create` takes them.')
+  named('config', 'Print the settings of a connector in the format that `create` accepts.')
     .addOption(outputOption())
     .action(manage.showConfig)
   withFile('create', 'Create a connector.')
-    .option('--replace', 'change its settings if it exists')
+    .option('--replace', "update the connector's settings if it already exists")
     .addOption(outputOption())
     .action(manage.createConnector)
-  withFile('validate', 'Check the settings of a connector without creating it.')
+  withFile('validate', 'Validate the settings of a connector without creating it.')
     .addOption(outputOption())
     .action(manage.validateConnector)
   for (const [action, description] of Object.entries(stateChanges)) {
@@ -122,15 +124,15 @@ function addManagement(connect: Command): void {
       .action((name: string, access: ConnectAccess) => manage.setState(action, name, access))
   }
   named('restart', 'Restart a connector and its tasks.')
-    .option('--only-failed', 'restart only what has failed')
+    .option('--only-failed', 'restart only a failed connector and failed tasks')
     .addOption(new Option('--task <number>', 'restart only this task').conflicts('onlyFailed'))
     .addOption(outputOption())
     .action(manage.restartConnector)
-  confirmOptions(named('delete', 'Delete a connector. Its offsets stay.'))
+  confirmOptions(named('delete', 'Delete a connector. Its offsets are kept.'))
     .addOption(outputOption())
     .action(askingFirst((name: string) => `delete the connector ${name}`, manage.deleteConnector))
-  confirmOptions(named('offsets', 'Print the offsets of a connector, or change those of a stopped one.'))
-    .option('--set <file>', 'store the offsets in this file, in the form in which they are printed')
+  confirmOptions(named('offsets', 'Print the offsets of a connector, or change the offsets of a stopped connector.'))
+    .option('--set <file>', 'set the offsets from this file, in the format that this command prints')
     .addOption(new Option('--reset', 'remove all offsets, so that the connector starts over').conflicts('set'))
     .addOption(outputOption())
     .action((name: string, options) => {
@@ -139,7 +141,7 @@ function addManagement(connect: Command): void {
       return askingFirst(describe, manage.manageOffsets)(name, options)
     })
   add('plugins', 'List the connector classes of a worker.')
-    .option('--all', 'converters, transforms and predicates too')
+    .option('--all', 'include converters, transforms and predicates')
     .addOption(outputOption())
     .action(manage.listPlugins)
 }

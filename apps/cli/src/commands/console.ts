@@ -12,14 +12,14 @@ type ConsoleCommandOptions = ClusterAccess & ConsoleFlags & { readonly listen: s
 /** `ottla console`. */
 export function consoleCommand(): Command {
   const command = accessOptions(new Command('console'))
-    .description('Serve the web console for any Kafka cluster, until it is told to stop.')
-    .option('--listen <host:port>', 'where browsers reach it', '127.0.0.1:8080')
+    .description('Serve the web console for any Kafka cluster, until stopped.')
+    .option('--listen <host:port>', 'the address to listen on', '127.0.0.1:8080')
   return addConsoleFlags(command)
     .addHelpText(
       'after',
       `
-Where the brokers have SASL, users sign in with their own name and password, and have their own rights. A login in
---command-config then only records the history of the charts.
+If the brokers use SASL, users sign in with their own name and password and act with their own permissions. The
+credentials in --command-config are then used only to record the history of the charts.
 
 Examples:
   ottla console

@@ -21,7 +21,7 @@ afterAll(() => kafka.stop())
 const offsets = async (...args: string[]) => (await kafka.ottla('consume', 'orders', '-f', '%o', ...args)).out
 
 describe('ottla consume', () => {
-  it('prints the producer, the attributes and the watermarks as rpk names them', async () => {
+  it('prints the producer, attributes and watermarks with the format fields of rpk', async () => {
     await kafka.topic('bills', 1)
     await using producer = kafka.client.producer({ transactionalId: 'till', compressionType: 'gzip' })
     await producer.transaction((transaction) => transaction.send('bills', { value: 'a'.repeat(500) }))
@@ -49,7 +49,7 @@ describe('ottla consume', () => {
     expect(await offsets(...args)).toBe(expected)
   })
 
-  it('prints and finds binary keys and values by their types', async () => {
+  it('prints and searches binary keys and values by type', async () => {
     const value = Buffer.from('4033fd70a3d70a3d', 'hex')
     const keys = ['0020000000000000', '0020000000000001'].map((hex) => Buffer.from(hex, 'hex'))
     await kafka.topic(
@@ -75,7 +75,7 @@ describe('ottla consume', () => {
     expect(await find('c-17')).toMatchObject({ code: 2, err: expect.stringContaining('not a valid long') })
   })
 
-  it('decodes __consumer_offsets with --readable, and otherwise pipes its bytes', async () => {
+  it('decodes __consumer_offsets with --readable, and otherwise writes raw bytes to a pipe', async () => {
     await kafka.client.admin.groups.commit('billing', [{ topic: 'orders', partition: 0, offset: 4 }])
     const read = async (...more: string[]) =>
       (await kafka.ottla('consume', '__consumer_offsets', '-e', '--grep', 'billing', ...more)).out
@@ -86,7 +86,7 @@ describe('ottla consume', () => {
     expect(await read()).toMatch(/^\0/)
   })
 
-  it('reads several topics and patterns, and names the topic in a table then', async () => {
+  it('reads several topics or a pattern, and adds a topic column to the table', async () => {
     const { out } = await kafka.ottla('consume', 'orders', 'orders.eu', '--from', '-1:end', '--headers')
     expect(out.split('\n').sort()).toEqual([
       '',
@@ -100,21 +100,21 @@ describe('ottla consume', () => {
     })
   })
 
-  it('takes up a topic that is created while it follows a pattern', async () => {
+  it('picks up a new topic that matches the pattern while following', async () => {
     await kafka.topic('live.a', 1, [{ value: 'a' }])
     const running = kafka.ottla('consume', '-r', 'live\\..*', '--from', 'earliest', '-n', '2')
     await kafka.topic('live.b', 1, [{ value: 'b' }])
     expect((await running).out.split('\n').sort()).toEqual(['', 'a', 'b'])
   })
 
-  it('says for how many records a filter threw, and why nothing was found', async () => {
+  it('reports how many records made the filter throw, and that nothing matched', async () => {
     const { out, err } = await kafka.ottla('consume', 'orders', '-e', '--filter', 'value.customer.name == "x"')
     expect(out).toBe('')
     expect(err).toContain('6 records read, and none matches')
     expect(err).toContain('threw for 3 records, left out; first orders-0 at offset 1')
   })
 
-  it('warns of a filter that assigns', async () => {
+  it('warns about an assignment in a filter', async () => {
     const told = async (filter: string) => (await kafka.ottla('consume', 'orders', '-e', '--filter', filter)).err
     expect([await told('value.id = 1'), await told('key != "a=b"')]).toEqual([
       '--filter: a single = assigns; == compares\n',
@@ -122,7 +122,7 @@ describe('ottla consume', () => {
     ])
   })
 
-  it('commits for a group exactly what it has printed or left out', async () => {
+  it('commits exactly the records that it printed or filtered out', async () => {
     expect(await offsets('-g', 'audit', '--from', 'earliest', '-n', '2', '--filter', 'offset != 1')).toBe('02')
     expect(await kafka.client.admin.groups.committed('audit')).toMatchObject([{ offset: 3 }])
     expect(await offsets('-g', 'audit', '-e')).toBe('345')
@@ -130,7 +130,7 @@ describe('ottla consume', () => {
     expect((await kafka.client.admin.groups.describe('audit')).members).toEqual([])
   })
 
-  it('shows the markers of transactions, which produce leaves out again', async () => {
+  it('shows transaction markers, which produce skips', async () => {
     await kafka.topic('paid', 1)
     const producer = kafka.client.producer({ transactionalId: 'payer' })
     for (const end of ['abort', 'commit'] as const) {
@@ -159,7 +159,7 @@ describe('ottla consume', () => {
     [['-e', '--filter', 'key =='], 'not a valid JavaScript expression'],
     [['-r', '*'], "'*' is not a valid pattern"],
     [['-p', '3'], 'orders has partitions 0 to 0, not 3'],
-  ])('refuses %j', async (args, text) => {
+  ])('rejects %j', async (args, text) => {
     expect(await kafka.ottla('consume', 'orders', ...args)).toMatchObject({
       code: 2,
       err: expect.stringContaining(text),
@@ -171,7 +171,7 @@ describe('ottla produce', () => {
   const read = async (topic: string, format: string) =>
     (await kafka.ottla('consume', topic, '--from', ':end', '-f', format)).out
 
-  it('restores what consume -o ndjson prints, to the byte', async () => {
+  it('restores the output of consume -o ndjson byte for byte', async () => {
     await kafka.topic('odd', 3, awkwardRecords)
     await kafka.topic('odd2', 3)
     const file = kafka.file('odd.ndjson', (await kafka.ottla('consume', 'odd', '--from', ':end', '-o', 'ndjson')).bytes)
@@ -191,7 +191,7 @@ describe('ottla produce', () => {
     expect(await read('mixed', '%k:%V ')).toBe('a:-1 b:1 c:0 c:2 :8 ')
   })
 
-  it('repeats its input in order, at a limited rate too', async () => {
+  it('repeats its input in order, also when rate-limited', async () => {
     await kafka.ottla(
       'produce',
       'again',

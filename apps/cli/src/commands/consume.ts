@@ -7,19 +7,19 @@ import { runConsume } from '../consume/run-consume.ts'
 import { ofTopics, TOPIC_OPTION } from '../flags/topic-argument.ts'
 import { wholeNumber } from '../flags/value-parsers.ts'
 
-/** `ottla consume TOPIC...`: records of all partitions, or of some, alone or in a group. */
+/** `ottla consume TOPIC...` */
 export function consumeCommand(): Command {
   const consume = new Command('consume')
-    .description('Read records of topics; goes on until it is interrupted, unless told where to end.')
+    .description('Read records from topics. Runs until interrupted, unless an end is given.')
     .argument('[topics...]')
     .option(...TOPIC_OPTION)
-    .option('-r, --regex', 'the topics are regular expressions that match whole names')
+    .option('-r, --regex', 'treat the topics as regular expressions that match the whole name')
   return readOptions(accessOptions(consume), true)
     .addOption(new Option('--from-beginning', "Kafka's name for --from earliest").implies({ from: 'earliest' }))
-    .option('-e, --exit-at-end', 'end where the log ended when reading began')
-    .option('-n, --max <count>', 'end after printing this many records', wholeNumber('--max', 1))
+    .option('-e, --exit-at-end', 'exit at the end offsets that the partitions had when reading began')
+    .option('-n, --max <count>', 'exit after printing this many records', wholeNumber('--max', 1))
     .addOption(
-      new Option('-g, --group <group>', 'read as a member of this group, and commit what was printed').conflicts([
+      new Option('-g, --group <group>', 'read as a member of this group, and commit the printed records').conflicts([
         'partition',
         'until',
         'controlRecords',
@@ -28,14 +28,14 @@ export function consumeCommand(): Command {
     .addOption(
       new Option(
         '--share-group <group>',
-        'read as a queue, in this share group, and accept what was printed',
+        'read as a member of this share group, and accept the printed records',
       ).conflicts([
         ...['group', 'regex', 'partition', 'until', 'controlRecords', 'isolation'],
         ...['key', 'grep', 'filter'],
       ]),
     )
     .addOption(
-      new Option('--acknowledge <type>', 'with --share-group: what becomes of a printed record').choices([
+      new Option('--acknowledge <type>', 'with --share-group: how to acknowledge each printed record').choices([
         'accept',
         'release',
         'reject',
@@ -44,35 +44,37 @@ export function consumeCommand(): Command {
     .addOption(
       new Option(
         '-o, --output <format>',
-        'value: a line for each value; table: with place, time and key; json, yaml: everything, bytes that are not ' +
-          'UTF-8 also in Base64; ndjson: what produce restores to the byte; hex: a dump of the bytes',
+        'value: one value per line; table: adds partition, offset, time and key; json, yaml: all fields, with ' +
+          'Base64 for bytes that are not UTF-8; ndjson: a format that produce restores byte for byte; hex: a hex dump',
       )
         .choices(recordFormats)
         .default('value'),
     )
-    .addOption(new Option('-f, --format <format>', 'print each record by this format, see below').conflicts('output'))
+    .addOption(
+      new Option('-f, --format <format>', 'print each record with this format string; see below').conflicts('output'),
+    )
     .addOption(
       new Option('--headers', 'print a table, with the headers as its last column').implies({ output: 'table' }),
     )
-    .option('--control-records', 'show the markers that commit and abort transactions too')
+    .option('--control-records', 'also show the markers that commit and abort transactions')
     .addOption(
       new Option(
         '--registry <url>',
-        'print keys and values that have a schema in this registry as JSON, in the form of kafka-avro-console-consumer',
+        'decode keys and values with the schemas in this registry, and print them as JSON like kafka-avro-console-consumer',
       ).env('OTTLA_REGISTRY'),
     )
     .addOption(
-      new Option('--key-type <type>', 'decode binary keys of this type; --key then takes such a value').choices(
+      new Option('--key-type <type>', 'decode binary keys as this type; --key then takes a value of this type').choices(
         primitiveTypes,
       ),
     )
-    .addOption(new Option('--value-type <type>', 'decode binary values of this type').choices(primitiveTypes))
+    .addOption(new Option('--value-type <type>', 'decode binary values as this type').choices(primitiveTypes))
     .option(
       '--readable',
-      'show Avro decimals, times and nullable fields as people read them, and decode the records of internal topics; ' +
+      'show Avro decimals, times and nullable fields in human-readable form, and decode records of internal topics; ' +
         'the default on a terminal, with -o value or table',
     )
-    .option('--no-readable', 'print records on a terminal as in a pipe')
+    .option('--no-readable', 'print the same output on a terminal as in a pipe')
     .addHelpText(
       'after',
       `

@@ -9,7 +9,7 @@ beforeAll(async () => {
 })
 afterAll(() => Promise.all([kafka.stop(), other.stop()]))
 
-it('copies to another cluster to the byte, and only what is new when it runs again', async () => {
+it('copies to another cluster byte for byte, and copies only new records on a second run', async () => {
   await kafka.client.admin.createTopic({ name: 'odd', partitions: 3, configs: { 'retention.ms': '-1' } })
   await kafka.client.produce('odd', awkwardRecords)
   const copy = (...args: string[]) => kafka.ottla('copy', 'odd', '--to-bootstrap-server', other.bootstrap, ...args)
@@ -35,10 +35,11 @@ it('copies to another cluster to the byte, and only what is new when it runs aga
   expect((await copy()).err).toBe('8 records copied to odd\n')
 })
 
-it('completes an interrupted write without losing or doubling equal records', async () => {
+it('completes an interrupted write without losing or duplicating identical records', async () => {
   const records = [...'aaaabaa'].map((value) => ({ value, timestampMs: 5 }))
   await kafka.topic('equal', 1, records)
-  // Offset 0 was copied. Of the write of 1 to 4, two records arrived, and another producer wrote in between.
+  // Offset 0 was copied. Two records of the write of offsets 1 to 4 arrived, with another producer's record between
+  // them.
   await kafka.topic('equal2', 1, [records[0]!, records[1]!, { value: 'x' }, records[2]!])
   const source = { client: kafka.client, topic: await kafka.client.topic('equal') }
   await new Checkpoints(source, kafka.client, 'equal2').save([[0, { from: 1, until: 5, targetOffset: 1 }]])
@@ -46,7 +47,7 @@ it('completes an interrupted write without losing or doubling equal records', as
   expect((await kafka.ottla('consume', 'equal2', '--from', ':end', '-f', '%v')).out).toBe('aaxaabaa')
 })
 
-it('goes on after a record that the target refused', async () => {
+it('resumes after the target rejected a record', async () => {
   await kafka.topic('large', 1, [{ value: 'a' }, { value: 'b'.repeat(5_000) }, { value: 'c' }])
   await kafka.client.admin.createTopic({ name: 'small', configs: { 'max.message.bytes': '1000' } })
   expect(await kafka.ottla('copy', 'large', 'small')).toMatchObject({
@@ -57,7 +58,7 @@ it('goes on after a record that the target refused', async () => {
   expect(await kafka.contents('small')).toEqual(await kafka.contents('large'))
 })
 
-it('refuses targets that would lose partitions or double records', async () => {
+it('rejects a target that has too few partitions or would get duplicates', async () => {
   await kafka.topic('wide', 2, [{ value: 'a' }, { value: 'b' }])
   await kafka.topic('narrow', 1)
   await kafka.topic('used', 2, [{ value: 'c' }])

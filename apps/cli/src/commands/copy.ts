@@ -9,23 +9,30 @@ import { compressionOption } from '../produce/write-options.ts'
 export function copyCommand(): Command {
   const copy = new Command('copy')
     .description('Copy the records of a topic with their keys, headers, timestamps and partitions.')
-    .argument('<topic>', 'the source')
-    .argument('[target]', 'created if it is missing; on another cluster it has the same name by default')
+    .argument('<topic>', 'the source topic')
+    .argument('[target]', "the target topic, created if missing; on another cluster it defaults to the source's name")
   accessOptions(copy)
-    .option('--to-bootstrap-server <host:port>', 'the cluster of the target')
-    .option('--to-command-config <file>', 'encryption and login there')
-    .addOption(new Option('--to-profile <name>', 'both, from a profile').conflicts('toCommandConfig'))
+    .option('--to-bootstrap-server <host:port>', 'the brokers of the target cluster')
+    .option('--to-command-config <file>', 'TLS and SASL settings for the target cluster')
+    .addOption(
+      new Option('--to-profile <name>', "take the target cluster's brokers and settings from this profile").conflicts(
+        'toCommandConfig',
+      ),
+    )
   return readOptions(copy)
-    .addOption(new Option('--follow', 'go on with new records until interrupted').conflicts('until'))
-    .option('--append', 'copy into a topic that has other records')
-    .option('--restart', 'forget how far an earlier copy came; what it copied stays, and may be copied again')
+    .addOption(new Option('--follow', 'keep copying new records until interrupted').conflicts('until'))
+    .option('--append', 'allow a target topic that already has other records')
+    .option(
+      '--restart',
+      'discard the progress of an earlier copy; its records stay in the target and may be copied again',
+    )
     .addOption(compressionOption())
-    .option('--dry-run', 'only say what would be done')
+    .option('--dry-run', 'show what would be copied, without copying')
     .addOption(outputOption())
     .addHelpText(
       'after',
       `
-After a break, the same command goes on where it was, and copies no record twice.
+After an interruption, the same command resumes where it stopped and copies no record twice.
 
 Examples:
   ottla copy orders orders-backup

@@ -6,24 +6,31 @@ import { several, wholeNumber } from '../flags/value-parsers.ts'
 import { type OutputFormat, outputOption } from '../output/format.ts'
 import { askingFirst, type ConfirmOptions, confirmOptions } from '../prompts/confirm.ts'
 
-/** `ottla dev up|down|status`: a cluster on a laptop. What runs it is loaded only then. */
+/** `ottla dev up|down|status`, which manages a local development cluster. The implementation is imported lazily. */
 export function devCommand(): Command {
-  const dev = new Command('dev').description('Run a whole cluster on this machine, to develop and to try things out.')
+  const dev = new Command('dev').description('Run a multi-broker cluster on this machine for development.')
   const add = (name: string, description: string) =>
-    dev.command(name).description(description).option('--folder <path>', 'where it lives; ~/.ottla/dev by default')
+    dev
+      .command(name)
+      .description(description)
+      .option('--folder <path>', "the cluster's directory; defaults to ~/.ottla/dev")
 
-  add('up', 'Start a cluster in the background, with the data that it had, and print how to connect.')
-    .option('-n, --brokers <count>', 'how many brokers; 3, or as many as there were', brokerCount)
-    .option('--port <port>', 'of the first broker, the others follow; 9092, or as it was', wholeNumber('--port', 1))
+  add('up', 'Start a cluster in the background, keeping any existing data, and print how to connect.')
+    .option('-n, --brokers <count>', 'the number of brokers; defaults to the previous number, or 3', brokerCount)
+    .option(
+      '--port <port>',
+      "the first broker's port, which the others follow; defaults to the previous port, or 9092",
+      wholeNumber('--port', 1),
+    )
     .option(
       '--with <program>',
-      'also run console, rest, schema-registry or connect, with =host:port if wanted; as before by default, or none',
+      'also run console, rest, schema-registry or connect; append =host:port to set its address; defaults to the previous choice, or none',
       several,
     )
     .addOption(outputOption())
     .action(async (options: UpOptions) => (await import('../dev/run-dev.ts')).up(options))
 
-  confirmOptions(add('down', 'Stop the cluster. Its data stays.'))
+  confirmOptions(add('down', 'Stop the cluster and keep its data.'))
     .option('--delete', 'delete its data as well')
     .addOption(outputOption())
     .action((options: DownOptions & ConfirmOptions) => {
@@ -32,13 +39,13 @@ export function devCommand(): Command {
       return askingFirst(describe, down)(undefined, { ...options, yes: options.yes || !options.delete })
     })
 
-  add('status', 'Show each broker; ends with 1 where one does not run.')
+  add('status', 'Show the state of each broker; exits with 1 if any is not running.')
     .addOption(outputOption())
     .action(async (options: DevOptions & { output: OutputFormat }) =>
       (await import('../dev/run-dev.ts')).status(options),
     )
 
-  add('run', 'Run the cluster that is there in this terminal, until Ctrl-C; `up` does it in the background.').action(
+  add('run', 'Run the existing cluster in the foreground until Ctrl-C. `up` runs it in the background.').action(
     async (options: DevOptions) => (await import('../dev/keep-cluster.ts')).keepCluster(options),
   )
   return dev
@@ -46,6 +53,6 @@ export function devCommand(): Command {
 
 function brokerCount(text: string): number {
   const count = wholeNumber('--brokers', 1)(text)
-  if (count > BROKERS_MAX) throw new UsageError(`--brokers: ${count} are more than the ${BROKERS_MAX} that fit`)
+  if (count > BROKERS_MAX) throw new UsageError(`--brokers: ${count} is more than the maximum of ${BROKERS_MAX}`)
   return count
 }

@@ -10,7 +10,7 @@ afterEach(() => {
   process.exitCode = undefined
 })
 
-/** What the command prints, and its exit code. */
+/** Returns the command's output and exit code. */
 async function dumpLog(...args: string[]): Promise<{ out: string; err: string; code: number }> {
   const texts = { out: '', err: '' }
   for (const [stream, name] of [
@@ -38,7 +38,7 @@ describe('ottla dump-log', () => {
     [[], '00000000000000000000.log', 'baseOffset: 0 ', ' payload: '],
     [['--deep-iteration'], '00000000000000000000.log', '| offset: 0 ', ' payload: '],
     [['--cluster-metadata-decoder'], '00000000000000000000.log', '"TOPIC_RECORD"', 'no such text'],
-  ])('%j shows more or less of records', async (flags, name, shown, hidden) => {
+  ])('%j controls how much of each record is shown', async (flags, name, shown, hidden) => {
     const { out, code } = await dumpLog('--files', `${data}__cluster_metadata-0/${name}`, ...flags)
     expect(out).toContain(shown)
     expect(out).not.toContain(hidden)
@@ -51,11 +51,11 @@ describe('ottla dump-log', () => {
     ['--share-group-state-decoder', '__transaction_state-1', 'Error at offset 0, skipping.'],
     ['--remote-log-metadata-decoder', '__transaction_state-1', 'Error at offset 0, skipping.'],
     ['--print-data-log', '__transaction_state-1', ' payload: '],
-  ])('%s chooses how they are shown', async (flag, folder, shown) => {
+  ])('%s selects the record decoder', async (flag, folder, shown) => {
     expect((await dumpLog('--files', `${data}${folder}/00000000000000000000.log`, flag)).out).toContain(shown)
   })
 
-  it('has the decoders that Kafka brings along', async () => {
+  it("supports Kafka's built-in decoders", async () => {
     const args = ['--files', LOG, '--max-bytes', '400', '--key-decoder-class']
     expect((await dumpLog(...args, 'DefaultDecoder')).out).toContain(' key: YjE= payload: b-1-0')
     expect((await dumpLog(...args, 'org.apache.kafka.tools.api.IntegerDecoder')).out).toContain('2 bytes are too few')
@@ -64,7 +64,7 @@ describe('ottla dump-log', () => {
     expect(code).toBe(2)
   })
 
-  it('takes several files, and says by its exit code that one is damaged', async () => {
+  it('dumps several files, and exits with 1 if one is damaged', async () => {
     const files = `${data}bootstrap.checkpoint,${data}none.log`
     const { out, err, code } = await dumpLog('--files', files, '--files', LOG, '-o', 'json')
     const rows = out
@@ -77,7 +77,7 @@ describe('ottla dump-log', () => {
     expect(code).toBe(1)
   })
 
-  it('wants files', async () => {
+  it('requires --files', async () => {
     expect((await dumpLog()).code).toBe(2)
     expect((await dumpLog('--files', ',')).code).toBe(2)
   })

@@ -3,29 +3,39 @@ import { type DumpFlags, MAX_BYTES_UNLIMITED, STRING_DECODER } from '../dump-log
 import { UsageError } from '../errors/report.ts'
 import { wholeNumber } from '../flags/value-parsers.ts'
 
-/** `ottla dump-log`: what stands in the files of a data folder. Flags and text are those of kafka-dump-log. */
+/** `ottla dump-log`, which has the flags and the text output of kafka-dump-log. */
 export function dumpLogCommand(): Command {
   return new Command('dump-log')
-    .description('Show what stands in the files of a data folder, and what is wrong with them.')
+    .description('Print the contents of log, index and snapshot files, and report corruption.')
     .requiredOption('--files <file,...>', 'files to dump, separated by commas', files)
-    .option('--print-data-log', 'keys and values of records too; any decoder means this')
-    .option('--deep-iteration', 'records too, without keys and values')
-    .option('--skip-record-metadata', 'of records show keys and values only')
-    .option('--verify-index-only', 'check indexes against their logs without printing them')
-    .option('--index-sanity-check', 'only the check of an index that a broker does when it starts')
-    .option('--offsets-decoder', 'records of __consumer_offsets')
-    .option('--transaction-log-decoder', 'records of __transaction_state')
-    .option('--cluster-metadata-decoder', 'records of __cluster_metadata and of its snapshots')
-    .option('--share-group-state-decoder', 'records of __share_group_state')
-    .option('--remote-log-metadata-decoder', 'records of __remote_log_metadata')
-    .option('--key-decoder-class <class>', "one of Kafka's own decoders of keys", STRING_DECODER)
-    .option('--value-decoder-class <class>', "one of Kafka's own decoders of values", STRING_DECODER)
-    .option('--max-bytes <size>', 'read only so much of each log', wholeNumber('--max-bytes'), MAX_BYTES_UNLIMITED)
-    .option('--max-message-size <size>', 'taken and not needed', wholeNumber('--max-message-size'), 5 * 1024 * 1024)
+    .option('--print-data-log', 'also print record keys and values; implied by any decoder')
+    .option('--deep-iteration', 'also print records, without keys and values')
+    .option('--skip-record-metadata', 'print only the key and value of each record')
+    .option('--verify-index-only', 'verify indexes against their logs without printing them')
+    .option('--index-sanity-check', 'run only the index check that a broker runs at startup')
+    .option('--offsets-decoder', 'decode records of __consumer_offsets')
+    .option('--transaction-log-decoder', 'decode records of __transaction_state')
+    .option('--cluster-metadata-decoder', 'decode records of __cluster_metadata and its snapshots')
+    .option('--share-group-state-decoder', 'decode records of __share_group_state')
+    .option('--remote-log-metadata-decoder', 'decode records of __remote_log_metadata')
+    .option('--key-decoder-class <class>', "one of Kafka's built-in decoders, for keys", STRING_DECODER)
+    .option('--value-decoder-class <class>', "one of Kafka's built-in decoders, for values", STRING_DECODER)
+    .option(
+      '--max-bytes <size>',
+      'read at most this many bytes of each log',
+      wholeNumber('--max-bytes'),
+      MAX_BYTES_UNLIMITED,
+    )
+    .option(
+      '--max-message-size <size>',
+      'accepted for compatibility and ignored',
+      wholeNumber('--max-message-size'),
+      5 * 1024 * 1024,
+    )
     .addOption(
       new Option(
         '-o, --output <format>',
-        "text, table: as Kafka's tool prints it; json, ndjson: an object a line; yaml: a document each",
+        "text, table: the output of Kafka's tool; json, ndjson: one object per line; yaml: one document per object",
       )
         .choices(['text', 'table', 'json', 'ndjson', 'yaml'])
         .default('text'),
@@ -33,8 +43,8 @@ export function dumpLogCommand(): Command {
     .addHelpText(
       'after',
       `
-Files are only read, and may be in use. The exit code is 1 where anything is damaged; standard error says what and
-at which byte.
+Files are opened read-only and may be in use by a broker. If a file is damaged, the exit code is 1 and standard error
+reports the problem and its byte position.
 
 Examples:
   ottla dump-log --files data/orders-0/00000000000000000000.log --print-data-log
@@ -42,7 +52,7 @@ Examples:
   ottla dump-log --files data/__cluster_metadata-0/00000000000000000000.log --cluster-metadata-decoder -o json`,
     )
     .action(async (flags: DumpFlags) => {
-      // The form of every record that Kafka writes is a lot to load for the commands that need none of it.
+      // Imported lazily: the schemas of Kafka's internal records are large, and other commands do not need them.
       const { runDumpLog } = await import('../dump-log/run-dump-log.ts')
       await runDumpLog(flags)
     })
@@ -50,6 +60,6 @@ Examples:
 
 function files(text: string, before: readonly string[] = []): string[] {
   const names = text.split(',').filter((name) => name !== '')
-  if (names.length === 0) throw new UsageError('--files: no file is named')
+  if (names.length === 0) throw new UsageError('--files: no file given')
   return [...before, ...names]
 }

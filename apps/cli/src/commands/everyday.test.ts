@@ -15,7 +15,7 @@ beforeAll(async () => {
 afterAll(() => kafka.stop())
 
 describe('live views', () => {
-  it('print updates where there is no terminal', async () => {
+  it('print each update when not on a terminal', async () => {
     const { out } = await kafka.ottla('top', '-n', '2', '--interval', '1ms', '-o', 'ndjson')
     const update = { topics: [{ topic: 'orders', records: 3, writeRate: 0 }], groups: [{ group: 'billing', lag: 2 }] }
     expect(
@@ -30,8 +30,8 @@ describe('live views', () => {
   })
 })
 
-describe('commands that destroy', () => {
-  it('say what they would do in a dry run, and do it without a terminal', async () => {
+describe('destructive commands', () => {
+  it('describe the action in a dry run, and proceed without confirmation when not on a terminal', async () => {
     await kafka.topic('old', 2, [{ value: 'v' }])
     expect((await kafka.ottla('topics', 'delete', 'old', '--dry-run')).err).toBe(
       'would delete old (2 partitions, about 1 record)\n',
@@ -45,7 +45,7 @@ describe('commands that destroy', () => {
   })
 })
 
-it('resets a group to a time before now, and says which time that is', async () => {
+it('resets a group to a relative time, and reports the absolute time', async () => {
   const { out, err } = await kafka.ottla(
     'groups',
     'reset-offsets',
@@ -80,7 +80,7 @@ describe('completion', () => {
     expect(await complete(line)).toEqual(expected)
   })
 
-  it('finds the cluster by the environment too', async () => {
+  it('also takes the bootstrap server from the environment', async () => {
     vi.stubEnv('OTTLA_BOOTSTRAP_SERVER', kafka.bootstrap)
     const ids = await complete('log-dirs --broker ').finally(() => vi.unstubAllEnvs())
     expect(ids).toEqual([...kafka.client.metadata.brokers.keys()].map(String))

@@ -15,7 +15,7 @@ afterAll(() => kafka.stop())
 
 describe('ottla export', () => {
   it.each(['jsonl', 'csv', 'tsv', 'parquet'])(
-    'writes a .%s file that import restores to the byte',
+    'writes a .%s file that import restores byte for byte',
     async (extension) => {
       const file = join(kafka.folder, `odd.${extension}`)
       expect((await kafka.ottla('export', 'odd', file)).err).toContain('7 records exported')
@@ -26,12 +26,12 @@ describe('ottla export', () => {
     },
   )
 
-  it('writes no cell that a spreadsheet would run', async () => {
+  it('escapes cells that a spreadsheet would evaluate as formulas', async () => {
     const { out } = await kafka.ottla('export', 'odd', '-', '--format', 'csv', '--key', '=1+1')
     expect(out.split('\r\n')[1]).toMatch(/^odd,1,1,1970-01-01T00:00:00.004Z,'=1\+1,".*",\[\],escaped,text$/)
   })
 
-  it('keeps an old file unless it is told to replace it and succeeds', async () => {
+  it('replaces an existing file only with --yes and only on success', async () => {
     const file = kafka.file('kept.csv', 'old')
     expect(await kafka.ottla('export', 'odd', file)).toMatchObject({ code: 2, err: expect.stringContaining('--yes') })
     expect((await kafka.ottla('export', 'absent', file, '--yes')).code).toBe(1)
@@ -57,11 +57,11 @@ describe('ottla import', () => {
     ['UTF-16 with tabs', Buffer.from('\ufeffid\tname\r\n007\tZoë, A\r\n', 'utf16le'), []],
     ['a declared delimiter', 'sep=|\rid|name\r007|Zoë, A\r', []],
     ['a named encoding', Buffer.from('id;name\n007;Zoë, A\n', 'latin1'), ['--encoding', 'windows-1252']],
-  ])('makes JSON values of CSV with %s', async (_name, content, args) => {
+  ])('converts CSV with %s to JSON values', async (_name, content, args) => {
     expect(await imported('a.csv', content, '--key-column', 'ID', ...args)).toBe(rows)
   })
 
-  it('keeps JSON lines as they are, and all digits of Parquet', async () => {
+  it('keeps JSON lines unchanged, and Parquet integers at full precision', async () => {
     const line = '{"id": 12345678901234567890, "value": "é"}'
     expect(await imported('a.jsonl', `${line}\r\n\n`, '--key-column', 'value')).toBe(`é ${line}\n`)
     const columnData = [
@@ -84,7 +84,7 @@ describe('ottla import', () => {
     ['a.jsonl', '{"a":1}\n{"a":\n', 'line 2: this is not JSON'],
     ['a.parquet', 'id,name\n1,a\n', 'cannot be read as Parquet'],
     ['a.xlsx', '', '--format says which it is'],
-  ])('writes nothing of %s with %j', async (name, content, text) => {
+  ])('writes nothing from %s containing %j', async (name, content, text) => {
     expect(await imported(name, content)).toContain(text)
   })
 })

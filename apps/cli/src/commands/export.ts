@@ -8,16 +8,16 @@ import { outputOption } from '../output/format.ts'
 /** `ottla export TOPIC FILE` */
 export function exportCommand(): Command {
   const command = new Command('export')
-    .description('Save the records that a topic has now, in a file that import restores to the byte.')
+    .description('Save the current records of a topic to a file that import restores byte for byte.')
     .argument('<topic>')
     .argument('<file>', 'a .jsonl, .csv or .parquet file, or - for standard output')
     .addOption(fileFormatOption())
   return readOptions(accessOptions(command))
     .option(
       '--registry <url>',
-      'decode keys and values by their schemas; CSV and Parquet then have the JSON, not the bytes',
+      'decode keys and values with the schemas in this registry; CSV and Parquet then contain JSON instead of bytes',
     )
-    .option('-y, --yes', 'replace the file without asking')
+    .option('-y, --yes', 'overwrite the file without asking')
     .addOption(outputOption())
     .addHelpText(
       'after',

@@ -9,7 +9,7 @@ beforeAll(async () => {
 })
 afterAll(() => disk.stop())
 
-/** What a command prints and with which code it ends. */
+/** Returns the command's output and exit code. */
 async function run(...args: string[]): Promise<{ out: string; err: string; code: number }> {
   const [printed, told]: string[][] = [[], []]
   const out = vi.spyOn(process.stdout, 'write').mockImplementation((text) => printed!.push(String(text)) > 0)
@@ -27,7 +27,7 @@ async function run(...args: string[]): Promise<{ out: string; err: string; code:
 const change = (...args: string[]) => run(...args, '-b', disk.bootstrap)
 
 describe('ottla features', () => {
-  it('shows levels, releases by their names', async () => {
+  it('shows feature levels, and metadata versions by release name', async () => {
     const { out } = await change('describe')
     const width = (text: string, columns: number) => text.padEnd(columns)
     expect(out.split('\n')).toContainEqual(
@@ -42,7 +42,7 @@ describe('ottla features', () => {
     )
   })
 
-  it('lowers, raises and disables them, or says that it could', async () => {
+  it('downgrades, upgrades and disables features, also in a dry run', async () => {
     const level = async () => {
       const rows: { feature: string; finalizedVersionLevel: string }[] = JSON.parse(
         (await change('describe', '-o', 'json')).out,
@@ -76,7 +76,7 @@ describe('ottla features', () => {
     expect(await level()).toBe('2')
   })
 
-  it('says why nothing was changed, for each that was asked for', async () => {
+  it('reports for each requested feature why nothing was changed', async () => {
     const { out, err, code } = await change('upgrade', '-f', 'foo.version=1', '-f', 'transaction.version=2')
     expect(out).toMatch(
       /^Could not upgrade foo.version to 1. No feature was changed: foo.version .*\nCould not upgrade t/,
@@ -98,11 +98,11 @@ describe('ottla features', () => {
     [['upgrade', '-f', 'foo=1', '-f', 'foo=2']],
     [['upgrade', '-f', 'foo=1', '--release-version', '4.3']],
     [['disable']],
-  ])('refuses %j', async (args) => {
+  ])('rejects %j', async (args) => {
     await expect(change(...args)).rejects.toThrow(UsageError)
   })
 
-  it('knows releases and what levels depend on', async () => {
+  it('shows the levels of a release and the dependencies of a level', async () => {
     expect((await run('version-mapping', '-r', '4.0')).out).toMatch(/^metadata.version=25 \(4.0\)\n/)
     expect(JSON.parse((await run('version-mapping', '-r', '3.9', '-o', 'json')).out)).toMatchObject({
       release: '3.9-IV0',

@@ -12,54 +12,52 @@ import { outputOption } from '../output/format.ts'
 
 const RELEASE = '-r, --release-version <version>'
 
-/** `ottla features describe|upgrade|downgrade|disable|version-mapping|feature-dependencies`: flags and text of kafka-features. */
+/** `ottla features`, which has the subcommands, flags and text output of kafka-features. */
 export function featuresCommand(): Command {
-  const features = new Command('features').description(
-    'Look at the levels of features that a cluster runs at, and change them.',
-  )
+  const features = new Command('features').description('Show and change the feature levels of a cluster.')
   const add = (name: string, description: string) => features.command(name).description(description)
   const change = (name: string, description: string) =>
-    accessOptions(add(name, description)).option('--dry-run', 'only say whether it could be done')
+    accessOptions(add(name, description)).option('--dry-run', 'validate the change without applying it')
 
-  accessOptions(add('describe', 'Show which levels a broker can run at, and which are finalised.'))
-    .option('--node-id <id>', 'ask this broker; any one by default', wholeNumber('--node-id'))
+  accessOptions(add('describe', 'Show the supported and finalized level of each feature.'))
+    .option('--node-id <id>', 'query this broker; defaults to any broker', wholeNumber('--node-id'))
     .addOption(outputOption())
     .action((options: DescribeOptions) => run(({ describe }) => describe(options)))
 
-  change('upgrade', 'Raise levels.')
-    .option('-f, --feature <name=level>', 'may be given several times', several)
-    .option(RELEASE, 'every feature that the cluster knows, to the level of this release')
-    .option('--metadata <version>', 'the former way to name a release for metadata.version alone')
+  change('upgrade', 'Upgrade feature levels.')
+    .option('-f, --feature <name=level>', 'a feature and its new level; can be repeated', several)
+    .option(RELEASE, 'set every feature that the cluster supports to its level in this release')
+    .option('--metadata <version>', 'deprecated: set only metadata.version to this release')
     .addOption(outputOption())
     .action((options: ChangeOptions) => run(({ upgrade }) => upgrade(options)))
 
-  change('downgrade', 'Lower levels.')
-    .option('-f, --feature <name=level>', 'may be given several times', several)
-    .option(RELEASE, 'every feature that the cluster knows, to the level of this release')
-    .option('--metadata <version>', 'the former way to name a release for metadata.version alone')
-    .option('--unsafe', 'even if metadata is lost')
+  change('downgrade', 'Downgrade feature levels.')
+    .option('-f, --feature <name=level>', 'a feature and its new level; can be repeated', several)
+    .option(RELEASE, 'set every feature that the cluster supports to its level in this release')
+    .option('--metadata <version>', 'deprecated: set only metadata.version to this release')
+    .option('--unsafe', 'proceed even if metadata would be lost')
     .addOption(outputOption())
     .action((options: ChangeOptions) => run(({ downgrade }) => downgrade(options)))
 
-  change('disable', 'Lower features to level 0.')
-    .option('-f, --feature <name>', 'may be given several times', several)
-    .option('--unsafe', 'even if metadata is lost')
+  change('disable', 'Set features to level 0.')
+    .option('-f, --feature <name>', 'a feature to disable; can be repeated', several)
+    .option('--unsafe', 'proceed even if metadata would be lost')
     .addOption(outputOption())
     .action((options: ChangeOptions) => run(({ disable }) => disable(options)))
 
-  add('version-mapping', 'List the levels that a cluster of a release begins with.')
-    .option(RELEASE, 'by default the newest')
+  add('version-mapping', 'List the default feature levels of a release.')
+    .option(RELEASE, 'the release; defaults to the latest')
     .addOption(outputOption())
     .action((options: MappingOptions) => run(({ versionMapping }) => versionMapping(options)))
 
-  add('feature-dependencies', 'Say what levels of features need.')
-    .requiredOption('-f, --feature <name=level>', 'may be given several times', several)
+  add('feature-dependencies', 'Show the dependencies of feature levels.')
+    .requiredOption('-f, --feature <name=level>', 'a feature and a level; can be repeated', several)
     .addOption(outputOption())
     .action((options: DependencyOptions) => run(({ dependencies }) => dependencies(options)))
   return features
 }
 
-/** The table of releases is the broker's, and a lot to load for the commands that need none of it. */
+/** Imports the implementation lazily: it needs the broker's table of releases, which is slow to load. */
 async function run(action: (actions: FeatureActions) => Promise<void>): Promise<void> {
   const { runFeatures } = await import('../features/run-features.ts')
   await runFeatures(action)

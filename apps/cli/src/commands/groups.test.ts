@@ -47,13 +47,13 @@ async function run(...args: string[]): Promise<{ out: string; err: string; code:
 
 const json = async (...args: string[]) => JSON.parse((await run(...args, '-o', 'json')).out)
 
-/** The new offsets that a reset says, by partition. */
+/** Runs a reset and returns the new offsets by partition. */
 async function reset(...args: string[]): Promise<Record<number, number>> {
   const rows: { partition: number; newOffset: number }[] = await json('reset-offsets', ...args)
   return Object.fromEntries(rows.map(({ partition, newOffset }) => [partition, newOffset]))
 }
 
-/** A member that has both partitions and stays until it leaves. */
+/** Joins the group as a member that owns both partitions. Returns a function that leaves the group. */
 async function enter(groupId: string): Promise<() => Promise<unknown>> {
   const protocols = [{ name: 'range', metadata: Buffer.from([0, 0, 0, 0, 0, 0, 0, 0, 0, 0]) }]
   const request = { groupId, protocolType: 'consumer', sessionTimeoutMs: 30_000, rebalanceTimeoutMs: 30_000, protocols }
@@ -73,7 +73,7 @@ async function enter(groupId: string): Promise<() => Promise<unknown>> {
 }
 
 describe('ottla groups reset-offsets', () => {
-  it('makes a group, and moves its offsets in every way', async () => {
+  it('creates a group, and resets its offsets with every strategy', async () => {
     const g = ['--group', 'reset']
     const orders = [...g, '--topic', 'orders']
     expect(await reset(...orders, '--to-latest', '--execute')).toEqual({ 0: 7, 1: 0 })
@@ -86,11 +86,11 @@ describe('ottla groups reset-offsets', () => {
     expect(await reset(...orders, '--to-datetime', third)).toEqual({ 0: 2, 1: 0 })
     expect(await reset(...orders, '--by-duration', 'PT1H')).toEqual({ 0: 7, 1: 0 })
     expect(await reset(...orders, '--by-duration', 'P99999D')).toEqual({ 0: 0, 1: 0 })
-    // Only what was executed has changed anything.
+    // Only the resets with --execute changed the offsets.
     expect(await reset(...g, '--all-topics', '--to-current')).toEqual({ 0: 4, 1: 0 })
   })
 
-  it('exports lines that it takes, of one group and of several', async () => {
+  it('exports lines that --from-file accepts, for one group and for several', async () => {
     await run('reset-offsets', '--group', 'file', '--topic', 'orders', '--to-latest', '--execute')
     const one = join(folder, 'one.csv')
     const exported = (await run('reset-offsets', '--group', 'file', '--all-topics', '--to-earliest', '--export')).out
@@ -108,7 +108,7 @@ describe('ottla groups reset-offsets', () => {
     ])
   })
 
-  it('says what it did otherwise than asked, and that nothing was changed', async () => {
+  it('reports an adjusted offset, and that a dry run changed nothing', async () => {
     const { out, err } = await run('reset-offsets', '--group', 'new', '--topic', 'orders:0', '--to-offset', '99')
     expect(out).toBe(
       '\nGROUP           TOPIC           PARTITION  NEW-OFFSET\nnew             orders          0          7\n',
@@ -117,7 +117,7 @@ describe('ottla groups reset-offsets', () => {
     expect(err).toContain('nothing is changed without --execute')
   })
 
-  it('refuses what cannot be', async () => {
+  it('rejects invalid arguments', async () => {
     const fails = (...args: string[]) => expect(run('reset-offsets', ...args)).rejects
     const scope = ['--group', 'x', '--topic', 'orders']
     await fails(...scope).toThrow(UsageError)
@@ -135,7 +135,7 @@ describe('ottla groups reset-offsets', () => {
 })
 
 describe('ottla groups', () => {
-  it('lists and describes a group that has a member, and leaves its offsets alone', async () => {
+  it('lists and describes an active group, and does not change its offsets', async () => {
     await client.admin.groups.commit('live', [{ topic: 'orders', partition: 0, offset: 2 }])
     const leave = await enter('live')
     const [listed] = (await json('list', '--consumer', '--state', 'stable')) as object[]
@@ -165,7 +165,7 @@ describe('ottla groups', () => {
     expect((await run('describe', '--group', 'live')).err).toContain("Consumer group 'live' has no active members.")
   })
 
-  it('takes groups without a flag before their names, too', async () => {
+  it('also accepts groups as positional arguments', async () => {
     for (const group of ['one', 'two', 'three']) {
       await client.admin.groups.commit(group, [{ topic: 'orders', partition: 0, offset: 1 }])
     }
@@ -174,7 +174,7 @@ describe('ottla groups', () => {
     await expect(run('describe')).rejects.toThrow('name groups, or give --all-groups')
   })
 
-  it('deletes offsets and groups, and says what is not there', async () => {
+  it('deletes offsets and groups, and reports missing ones', async () => {
     await client.admin.groups.commit('old', [
       { topic: 'orders', partition: 0, offset: 1 },
       { topic: 'orders', partition: 1, offset: 0 },

@@ -15,10 +15,12 @@ import { askingFirst, confirmOptions } from '../prompts/confirm.ts'
 
 const TOPIC = [
   '--topic <topic[:partitions]>',
-  'a topic, or some of its partitions: orders:0,1; may be given several times',
+  'a topic, optionally with partitions, as in orders:0,1; can be repeated',
 ] as const
 
-/** Groups may be named as with kafka-consumer-groups, by `--group`, or as with our other commands, just so. */
+/**
+ * Wraps an action so that groups can be given with `--group`, as in kafka-consumer-groups, or as positional arguments.
+ */
 function byName<Options extends ChosenGroups>(
   run: (options: Options) => Promise<unknown>,
 ): (named: string[], options: Options) => Promise<void> {
@@ -29,59 +31,66 @@ function byName<Options extends ChosenGroups>(
 
 /** `ottla groups list|describe|reset-offsets|delete|delete-offsets`, with the flags of kafka-consumer-groups and kafka-groups. */
 export function groupsCommand(): Command {
-  const groups = new Command('groups').description('Look at groups, and reset and delete their offsets.')
+  const groups = new Command('groups').description('Inspect groups, and reset or delete their offsets.')
   const add = (name: string, description: string) =>
     accessOptions(groups.command(name).description(description)).addOption(outputOption())
   const many = (command: Command) =>
     command
-      .argument('[groups...]', 'the groups, as with --group')
-      .option('--group <group>', 'may be given several times', several)
-      .option('--all-groups', 'every group that consumers or Streams applications are or were in')
-      .option('--share', 'with --all-groups: every share group instead; with reset-offsets: create a share group')
+      .argument('[groups...]', 'the groups; same as --group')
+      .option('--group <group>', 'a group; can be repeated', several)
+      .option('--all-groups', 'all consumer and Streams groups, including empty ones')
+      .option('--share', 'with --all-groups: select all share groups instead; with reset-offsets: create a share group')
 
   add('list', 'List groups of all types.')
-    .option('--state [states]', 'show states; only groups in these, separated by commas')
+    .option('--state [states]', "show each group's state; with a comma-separated list, only groups in those states")
     .option('--type [types]', 'only groups of these types, separated by commas: classic, consumer, share, streams')
     .option('--protocol <type>', 'only groups of this protocol type')
-    .option('--consumer', 'only what consumers are or were in, by either protocol')
+    .option('--consumer', 'only consumer groups, of either protocol')
     .action(listGroups)
 
-  many(add('describe', 'Show offsets and lag, or members, or states of groups.'))
-    .option('--offsets', 'offsets and lag of each partition; this is the default')
-    .option('--members', 'the members and how many partitions each has')
-    .option('--state', 'coordinator, strategy and state')
-    .option('--verbose', 'show more: leader epochs; assignments; epochs of the group')
+  many(add('describe', 'Show the offsets and lag, the members, or the state of groups.'))
+    .option('--offsets', 'show the offset and lag of each partition (the default)')
+    .option('--members', 'show the members and their partition counts')
+    .option('--state', 'show the coordinator, assignment strategy and state')
+    .option('--verbose', 'also show leader epochs, assignments or group epochs')
     .action(byName(describeGroups))
 
-  liveOptions(add('watch', 'Show live the lag and rates of all groups, or the partitions and members of some.'))
+  liveOptions(add('watch', 'Watch the lag and rates of all groups, or the partitions and members of the given groups.'))
     .argument('[groups...]')
     .action(async (named, options) => (await import('../live/run-live.ts')).watchGroups(named, options))
 
-  many(add('reset-offsets', 'Set offsets of groups without members; without --execute only show which.'))
+  many(add('reset-offsets', 'Reset the offsets of inactive groups. Without --execute, only show the new offsets.'))
     .option(...TOPIC, several)
     .option('--all-topics', 'every partition that the group has an offset for')
-    .option('--to-earliest', 'to the first record')
-    .option('--to-latest', 'to the end')
-    .option('--to-current', 'to where it is; to the end where it has been nowhere')
-    .option('--to-offset <offset>', 'to this offset', wholeNumber('--to-offset'))
-    .option('--shift-by <number>', 'so many records forward, or back below 0', integer('--shift-by'))
+    .option('--to-earliest', 'reset to the earliest offset')
+    .option('--to-latest', 'reset to the latest offset')
+    .option('--to-current', 'keep the committed offset, or use the latest offset if there is none')
+    .option('--to-offset <offset>', 'reset to this offset', wholeNumber('--to-offset'))
+    .option(
+      '--shift-by <number>',
+      'shift the committed offset by this number; negative moves back',
+      integer('--shift-by'),
+    )
     .option(
       '--to-datetime <time>',
-      "to the first record from 2026-01-31T14:00 on, in UTC unless an offset follows; or -2h, or 'yesterday 14:00'",
+      "reset to the first record at or after this time: 2026-01-31T14:00 (UTC unless it has an offset), -2h or 'yesterday 14:00'",
       isoOf,
     )
-    .option('--by-duration <duration>', 'to the first record within the last PnDTnHnMnS')
-    .option('--from-file <file>', 'as lines of topic,partition,offset say, or of group,topic,partition,offset')
-    .option('--dry-run', 'change nothing')
-    .option('--execute', 'set the offsets')
-    .option('--export', 'print lines that --from-file takes')
+    .option('--by-duration <duration>', 'reset to the first record within this duration before now, as PnDTnHnMnS')
+    .option(
+      '--from-file <file>',
+      'read the offsets from lines of topic,partition,offset or group,topic,partition,offset',
+    )
+    .option('--dry-run', 'show the new offsets without applying them')
+    .option('--execute', 'apply the new offsets')
+    .option('--export', 'print the offsets in the format of --from-file')
     .action(byName(resetOffsets))
 
-  confirmOptions(many(add('delete', 'Delete groups without members, with their offsets.'))).action(
+  confirmOptions(many(add('delete', 'Delete inactive groups and their offsets.'))).action(
     byName((options: ChosenGroups) => askingFirst(describeDeletion, deleteGroups)(options, options)),
   )
 
-  confirmOptions(add('delete-offsets', 'Delete offsets of partitions that no member of the group reads.'))
+  confirmOptions(add('delete-offsets', "Delete a group's offsets for partitions that none of its members reads."))
     .requiredOption('--group <group>', 'the group')
     .requiredOption(...TOPIC, several)
     .action((options: DeleteOffsetsOptions) =>
@@ -98,7 +107,10 @@ async function describeDeletion(options: ChosenGroups): Promise<string> {
   return groups.length === 0 ? 'delete no group' : `delete the groups and offsets of ${groups.join(', ')}`
 }
 
-/** A time that depends on the clock or the zone of this machine is shown as what it was taken for. */
+/**
+ * Converts a relative or local time to ISO 8601 and reports the result, since it depends on this machine's clock and
+ * time zone.
+ */
 function isoOf(text: string): string {
   if (utcTimeMs(text) !== undefined) return text
   const ms = timeMs(text)

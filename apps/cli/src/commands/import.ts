@@ -8,25 +8,28 @@ import { writeOptions } from '../produce/write-options.ts'
 /** `ottla import TOPIC FILE` */
 export function importCommand(): Command {
   const command = new Command('import')
-    .description('Write the records of an export to a topic, or each row of any other file as a JSON value.')
-    .argument('<topic>', 'created if it is missing')
+    .description('Write the records of an export to a topic. For any other file, write each row as a JSON value.')
+    .argument('<topic>', 'the target topic, created if missing')
     .argument('<file>', 'a .jsonl, .csv or .parquet file, or - for standard input')
     .addOption(fileFormatOption())
     .addOption(
       new Option(
         '--as <kind>',
-        'records: the columns are key, value, headers, partition and timestamp; rows: each row is a value; by default ' +
-          'records where the file has topic, partition, offset and value',
+        'records: the columns are key, value, headers, partition and timestamp; rows: each row becomes a value; defaults to ' +
+          'records if the file has the columns topic, partition, offset and value',
       ).choices(['records', 'rows']),
     )
-    .option('--key-column <name>', 'the column of a row that is its key')
+    .option('--key-column <name>', 'the column to use as the record key')
     .option(
       '--delimiter <text>',
-      'between the cells of CSV; by default , ; | or tab, as the header has it',
+      'the CSV delimiter; by default , ; | or tab, detected from the header',
       bytes('--delimiter'),
     )
-    .option('--encoding <name>', 'of CSV that is not UTF-8 and has no byte-order mark, such as windows-1252')
-    .option('--dry-run', 'only check the file')
+    .option(
+      '--encoding <name>',
+      'the encoding of a CSV file that is not UTF-8 and has no byte-order mark, such as windows-1252',
+    )
+    .option('--dry-run', 'validate the file without writing records')
   return writeOptions(accessOptions(command))
     .addHelpText(
       'after',

@@ -21,11 +21,14 @@ type Directory = LogDirectory & { readonly broker: number }
 
 /** `ottla log-dirs` */
 export function logDirsCommand(): Command {
-  return accessOptions(new Command('log-dirs').description('Show how much disk brokers, topics and partitions use.'))
+  return accessOptions(new Command('log-dirs').description('Show the disk usage of brokers, topics and partitions.'))
     .addOption(brokerOption())
-    .option('--topic <topic>', 'only this topic; may be given several times', several)
+    .option('--topic <topic>', 'only this topic; can be repeated', several)
     .addOption(
-      new Option('--by <unit>', 'what a row is; topics and partitions come largest first')
+      new Option(
+        '--by <unit>',
+        'print one row per directory, topic or partition; topics and partitions are sorted largest first',
+      )
         .choices(['directory', 'topic', 'partition'])
         .default('directory'),
     )
@@ -37,7 +40,10 @@ export function logDirsCommand(): Command {
     )
 }
 
-/** A broker or directory that fails is reported and sets the exit code; the others are shown. */
+/**
+ * Describes the log directories. A failed broker or directory is reported and sets the exit code, but does not hide the
+ * others.
+ */
 async function directoriesOf(client: Client, { broker, topic }: LogDirsOptions): Promise<Directory[]> {
   const partitions = topic && topicPartitions(await client.admin.topics.metadata(topic))
   const fail = (where: string, error: unknown) => {
@@ -92,7 +98,7 @@ const rowsOf: Record<LogDirsOptions['by'], (directories: readonly Directory[]) =
       .sort(largestFirst),
 }
 
-/** Programs get bytes, and people get units. */
+/** Prints sizes in bytes for machine-readable formats, and with units in a table. */
 function printSized(rows: readonly object[], output: OutputFormat): void {
   printData(rows, output)
   if (output !== 'table') return

@@ -2,18 +2,21 @@ import { Command } from 'commander'
 import type { MetadataShellFlags } from '../metadata-shell/run-metadata-shell.ts'
 import { outputOption } from '../output/format.ts'
 
-/** `ottla metadata-shell`: flags and text of kafka-metadata-shell, which is another name for it. */
+/** `ottla metadata-shell`, which has the flags and output of its alias, kafka-metadata-shell. */
 export function metadataShellCommand(): Command {
   return new Command('metadata-shell')
     .alias('kafka-metadata-shell')
-    .description("Look into a cluster's metadata as into folders.")
-    .requiredOption('-s, --snapshot <path>', 'a snapshot, a segment of the metadata log, or the folder of that log')
+    .description("Browse a cluster's metadata like a file system.")
+    .requiredOption(
+      '-s, --snapshot <path>',
+      "a snapshot, a segment of the metadata log, or the metadata log's directory",
+    )
     .addOption(outputOption())
-    .argument('[command...]', 'ls, cat, find or tree, with paths; without any the shell stays open')
+    .argument('[command...]', 'ls, cat, find or tree, with paths; without a command, the shell is interactive')
     .addHelpText(
       'after',
       `
-Files are only read. The log may be that of a node that runs: its last records may not be committed yet.
+Files are opened read-only. The log may belong to a running node, in which case its last records may be uncommitted.
 
 Examples:
   ottla metadata-shell -s data/__cluster_metadata-0

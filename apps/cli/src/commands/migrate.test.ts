@@ -8,9 +8,9 @@ beforeAll(async () => {
 })
 afterAll(() => disk.stop())
 
-it('ottla migrate check finds nothing in the way of a cluster of Ottla', async () => {
+it('ottla migrate check finds no obstacles in an Ottla cluster', async () => {
   const said: string[] = []
-  // Other tests in this process may have left one.
+  // Other tests in this process may have set an exit code.
   process.exitCode = undefined
   const spies = (['stdout', 'stderr'] as const).map((stream) =>
     vi.spyOn(process[stream], 'write').mockImplementation((text) => said.push(`${stream}: ${text}`) > 0),

@@ -3,12 +3,12 @@ import { accessOptions } from '../connection/cluster-access.ts'
 import type { CheckOptions } from '../migrate/run-check.ts'
 import { outputOption } from '../output/format.ts'
 
-/** `ottla migrate check`: whether a broker of Ottla can take the place of one of Kafka. */
+/** `ottla migrate check`, which checks whether an Ottla broker can replace a Kafka broker. */
 export function migrateCommand(): Command {
-  const migrate = new Command('migrate').description('Move a running cluster of Apache Kafka to Ottla.')
+  const migrate = new Command('migrate').description('Migrate a running Apache Kafka cluster to Ottla.')
   accessOptions(migrate.command('check'))
     .description(
-      'Say whether the next broker can be moved: what the cluster uses that Ottla does not serve, and which replicas are not in sync. Exit code 1 where there is anything.',
+      'Check whether the next broker can be migrated. Reports features in use that Ottla does not support and replicas that are out of sync; exits with 1 if there are any.',
     )
     .addOption(outputOption())
     .action(async (options: CheckOptions) => {

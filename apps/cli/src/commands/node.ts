@@ -2,25 +2,24 @@ import { Command } from 'commander'
 import { several, wholeNumber } from '../flags/value-parsers.ts'
 import type { NodeOptions } from '../node/run-node.ts'
 
-/** `ottla node start`. What runs it is loaded only then. */
+/** `ottla node start`. The implementation is imported lazily. */
 export function nodeCommand(): Command {
-  const node = new Command('node').description('Run several brokers on a machine of many cores.')
+  const node = new Command('node').description('Run several brokers on one multi-core machine.')
   node
     .command('start')
-    .description('Start a broker for each core, as processes of one cluster, and run them until they are told to stop.')
+    .description('Start one broker process per core, all in one cluster, and run until stopped.')
     .argument(
       '[server.properties]',
-      'settings of the first broker, which the others share; as for `ottla broker start`',
+      'settings of the first broker, shared by the others; same format as for `ottla broker start`',
     )
-    .option('--override <name=value>', 'a setting that goes before the file; may be given several times', several)
-    .option('--brokers <count>', 'how many; one for each core by default', wholeNumber('--brokers', 1))
+    .option('--override <name=value>', 'a setting that takes precedence over the file; can be repeated', several)
+    .option('--brokers <count>', 'the number of brokers; defaults to one per core', wholeNumber('--brokers', 1))
     .addHelpText(
       'after',
       `
-The first broker is what the file says. The next have ids 1000 and ports 100 higher each, and folders beside those of the first
-(data, data-1001). Memory is shared out. There is one log, and one address for the metrics of all (metrics.listen).
-
-SIGTERM and Ctrl-C stop all of them. SIGUSR2 restarts one after the other, each once the last is in sync again.`,
+The first broker uses the file as it is. Each further broker adds 1000 to the id and 100 to the ports, and uses sibling
+log directories (data, data-1001). The brokers share the memory, one log output and one metrics address (metrics.listen).
+SIGTERM or Ctrl-C stops all brokers. SIGUSR2 starts a rolling restart that waits for each broker to be in sync again.`,
     )
     .action(async (file: string | undefined, options: NodeOptions) =>
       (await import('../node/run-node.ts')).runNode(file, options),

@@ -12,10 +12,10 @@ let second: DiskBroker
 let client: Client
 let folder: string
 const RECORD_BYTES = 100_000
-/** Ends a test that hangs, and no other. */
+/** Long enough that only a hanging test reaches it. */
 const WAIT_MS = 120_000
 
-/** Two brokers; the first is the controller as well, and has all partitions of `orders`. */
+/** Starts two brokers. The first is also the controller and has all partitions of `orders`. */
 beforeAll(async () => {
   folder = mkdtempSync(join(tmpdir(), 'ottla-partitions-'))
   const controller = `127.0.0.1:${await freePort()}`
@@ -53,12 +53,12 @@ function freePort(): Promise<number> {
   })
 }
 
-/** What a command line prints, and how it ends. */
+/** Returns the command's output and exit code. */
 async function run(...args: string[]): Promise<{ out: string; err: string; code: number }> {
   const texts = { out: '', err: '' }
   const spies = (['out', 'err'] as const).map((name) =>
     vi.spyOn(name === 'out' ? process.stdout : process.stderr, 'write').mockImplementation((text) => {
-      // Node warns of what other tests in this process have left.
+      // Ignores Node's warnings about leftovers from other tests in this process.
       if (!/^\((node:|Use `node)/.test(String(text))) texts[name] += String(text)
       return true
     }),
@@ -92,7 +92,7 @@ async function throttles(): Promise<(string | null)[]> {
 }
 
 describe('ottla partitions', () => {
-  it('tells what would move, moves it under a throttle, and takes that away', async () => {
+  it('shows the plan, executes it with a throttle, and removes the throttle', async () => {
     const planned = await reassign('-o', 'yaml')
     expect(planned.out.match(/bytesToCopy: 100\d{3}\b/g)).toHaveLength(2)
     expect(planned.err).toMatch(
@@ -106,11 +106,11 @@ describe('ottla partitions', () => {
     const held = ['50000000', expect.stringMatching(/^\d:2,\d:2$/)]
     await vi.waitFor(async () => expect(await throttles()).toEqual(held), WAIT_MS)
     await vi.waitFor(async () => expect((await reassign('--verify')).out).toContain('topic orders\n'), WAIT_MS)
-    // Any broker answers, and one of them may hear of it a little later.
+    // The request may go to any broker, and one of them may apply the change slightly later.
     await vi.waitFor(async () => expect(await throttles()).toEqual(before), WAIT_MS)
     expect(await reassign()).toEqual({ out: '', err: 'nothing has to move: the replicas are balanced\n', code: 0 })
 
-    // The line that it began with is the way back.
+    // The assignment that --execute printed first is the rollback plan.
     const wayBack = fileWith(begun.out.split('\n')[2]!)
     expect((await reassign('--execute', '--reassignment-json-file', wayBack)).code).toBe(0)
     await vi.waitFor(async () => {
@@ -119,10 +119,10 @@ describe('ottla partitions', () => {
     }, WAIT_MS)
   })
 
-  it('cancels moves, and refuses others while some are under way', async () => {
+  it('cancels reassignments, and rejects new ones while some are in progress', async () => {
     const plan = fileWith('{"version":1,"partitions":[{"topic":"orders","partition":3,"replicas":[2]}]}')
     const file = ['--reassignment-json-file', plan]
-    // The first answer is let through whatever the throttle: there has to be more.
+    // The first fetch response is never throttled, so the partition needs more data than one response holds.
     const more = Array.from({ length: 12 }, () => ({ partition: 3, value: 'x'.repeat(900_000) }))
     for (const record of more) await client.produce('orders', [record])
     await reassign('--execute', ...file, '--throttle', '1')
@@ -141,7 +141,7 @@ describe('ottla partitions', () => {
     expect((await reassign('--list')).out).toBe('No partition reassignments found.\n')
   })
 
-  it('names what is wrong with a file, and begins nothing', async () => {
+  it('reports what is wrong with a plan file, and starts nothing', async () => {
     const tried = async (content: string | Uint8Array) => {
       const { err, code } = await reassign('--execute', '--reassignment-json-file', fileWith(content))
       expect(code).toBe(1)
@@ -163,7 +163,7 @@ describe('ottla partitions', () => {
     expect((await reassign('--list')).out).toBe('No partition reassignments found.\n')
   })
 
-  it('reads files as Windows saves them, and elects leaders by them', async () => {
+  it('reads an election file saved as UTF-16 on Windows', async () => {
     const path = fileWith(Buffer.from('\ufeff{"partitions":[{"topic":"orders","partition":0}]}', 'utf16le'))
     const tool = ['kafka-leader-election', '--election-type', 'PREFERRED']
     const valid = { out: 'Valid replica already elected for partitions orders-0\n', err: '', code: 0 }
@@ -174,7 +174,7 @@ describe('ottla partitions', () => {
     expect(missing).toMatchObject({ err: '1 replica(s) could not be elected\n', code: 1 })
   })
 
-  it('ends as scripts know it where the command line is wrong', async () => {
+  it("exits with the code of Kafka's tool on a usage error", async () => {
     const tool = 'kafka-reassign-partitions'
     expect(await run(tool)).toMatchObject({
       out: '',

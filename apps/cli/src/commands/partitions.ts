@@ -7,37 +7,40 @@ import type { ElectOptions } from '../partitions/run-elect.ts'
 import type { OwnReassignOptions } from '../partitions/run-reassign.ts'
 import { type ConfirmOptions, confirmOptions, isConfirmed } from '../prompts/confirm.ts'
 
-/** `ottla partitions reassign|elect`: with the flags of kafka-reassign-partitions and kafka-leader-election, and less to say. */
+/**
+ * `ottla partitions reassign|elect`, which take the flags of kafka-reassign-partitions and kafka-leader-election but
+ * require fewer of them.
+ */
 export function partitionsCommand(): Command {
-  const partitions = new Command('partitions').description('Move partitions between brokers, and choose their leaders.')
+  const partitions = new Command('partitions').description('Reassign partitions between brokers, and elect leaders.')
 
   reassignOptions(accessOptions(partitions.command('reassign')))
     .description(
-      'Balance the cluster: spread replicas over racks, machines and brokers, with as few moves as that takes. Only tells ' +
-        'what would move, and how many bytes, until --execute is given.',
+      'Balance replicas across racks, machines and brokers with as few moves as possible. Without --execute, only show ' +
+        'the planned moves and their size.',
     )
-    .option('--topic <topic>', 'only this topic; may be given several times', several)
-    .option('--dry-run', 'change nothing; the default')
+    .option('--topic <topic>', 'only this topic; can be repeated', several)
+    .option('--dry-run', 'show the plan without executing it (the default)')
     .addOption(outputOption())
     .addHelpText(
       'after',
       `
 Examples:
-  ottla partitions reassign                                   what a balanced cluster takes
-  ottla partitions reassign --execute --throttle 50000000     do it, with 50 MB/s between brokers
-  ottla partitions reassign --verify                          how far it is; takes the throttle away at its end
-  ottla partitions reassign --broker-list 1,2 --execute       empty all brokers but these
-  ottla partitions reassign -o json > plan.json               a plan to change, for --reassignment-json-file`,
+  ottla partitions reassign                                   show the moves that would balance the cluster
+  ottla partitions reassign --execute --throttle 50000000     start them, limited to 50 MB/s between brokers
+  ottla partitions reassign --verify                          show progress, and remove the throttle when done
+  ottla partitions reassign --broker-list 1,2 --execute       move all replicas to brokers 1 and 2
+  ottla partitions reassign -o json > plan.json               save a plan to edit, for --reassignment-json-file`,
     )
     .action(async (options: OwnReassignOptions) => (await import('../partitions/run-reassign.ts')).reassign(options))
 
   confirmOptions(electOptions(accessOptions(partitions.command('elect'))))
-    .description('Have partitions led by the first of their replicas again: all of them, where none is named.')
+    .description('Elect the preferred leader of the given partitions, or of all partitions.')
     .addOption(outputOption())
     .action(async (options: ElectOptions & ConfirmOptions) => {
       const isUnclean = options.electionType === 'unclean'
       const action = isUnclean
-        ? 'elect leaders that are out of sync, and lose the records that they lack'
+        ? 'elect out-of-sync leaders and lose the records that they lack'
         : 'elect the preferred leaders'
       if (!(await isConfirmed({ ...options, yes: options.yes || !isUnclean }, action))) return
       await (await import('../partitions/run-elect.ts')).elect(options)
@@ -49,40 +52,52 @@ const TIMEOUT_MS = 10_000
 
 export function reassignOptions(command: Command): Command {
   return command
-    .option('--bootstrap-controller <host:port>', 'with --list: ask these controllers, and no broker')
-    .option('--execute', 'begin the moves')
-    .option('--verify', 'tell how far they are; take the throttles away once all are done')
-    .option('--cancel', 'end moves that are under way: partitions stay where they were')
-    .option('--list', 'list all moves that are under way')
+    .option('--bootstrap-controller <host:port>', 'with --list: connect to these controllers instead of a broker')
+    .option('--execute', 'start the reassignment')
+    .option('--verify', 'show the progress of the reassignment, and remove the throttles once it is complete')
+    .option('--cancel', 'cancel reassignments in progress; partitions keep their previous replicas')
+    .option('--list', 'list all reassignments in progress')
     .option(
       '--reassignment-json-file <file>',
       'the plan: {"version":1,"partitions":[{"topic":"a","partition":0,"replicas":[1,2]}]}',
     )
-    .option('--broker-list <ids>', 'the brokers that are to have the replicas, separated by commas', brokerIds)
-    .option('--disable-rack-aware', 'spread replicas over brokers without regard to racks')
-    .option('--throttle <bytes>', 'copy so many bytes a second between brokers', wholeNumber('--throttle'))
+    .option('--broker-list <ids>', 'the brokers to place the replicas on, separated by commas', brokerIds)
+    .option('--disable-rack-aware', 'ignore racks when placing replicas')
+    .option(
+      '--throttle <bytes>',
+      'limit replication between brokers to this many bytes per second',
+      wholeNumber('--throttle'),
+    )
     .option(
       '--replica-alter-log-dirs-throttle <bytes>',
-      'copy so many bytes a second between folders of a broker',
+      'limit copying between the log directories of a broker to this many bytes per second',
       wholeNumber('--replica-alter-log-dirs-throttle'),
     )
-    .option('--preserve-throttles', 'with --verify and --cancel: leave the throttles')
-    .option('--additional', 'begin moves while others are under way, or change their throttle')
-    .option('--disallow-replication-factor-change', 'refuse a plan that gives a partition more or fewer replicas')
-    .option('--timeout <ms>', 'how long replicas may take to go to their folders', wholeNumber('--timeout'), TIMEOUT_MS)
+    .option('--preserve-throttles', 'with --verify or --cancel: keep the throttles')
+    .option('--additional', 'start a reassignment while others are in progress, or change their throttle')
+    .option('--disallow-replication-factor-change', 'reject a plan that changes the replication factor of a partition')
+    .option(
+      '--timeout <ms>',
+      'how long to wait for moves between log directories to start',
+      wholeNumber('--timeout'),
+      TIMEOUT_MS,
+    )
 }
 
 export function electOptions(command: Command): Command {
   return command
     .option(
       '--election-type <type>',
-      'preferred: the first replica, where it is in sync; unclean: any that is alive, which loses records that it does not have',
+      'preferred: the first replica, if it is in sync; unclean: any live replica, which loses the records that it lacks',
       electionType,
     )
-    .option('--topic <topic>', 'only this topic, with --partition')
+    .option('--topic <topic>', 'only this topic; requires --partition')
     .option('--partition <number>', 'the partition', wholeNumber('--partition'))
-    .option('--all-topic-partitions', 'every partition that needs it')
-    .option('--path-to-json-file <file>', 'those of a file: {"partitions":[{"topic":"a","partition":0}]}')
+    .option('--all-topic-partitions', 'every partition that needs an election')
+    .option(
+      '--path-to-json-file <file>',
+      'read the partitions from a file: {"partitions":[{"topic":"a","partition":0}]}',
+    )
 }
 
 function electionType(text: string): string {

@@ -10,7 +10,7 @@ afterAll(() => kafka.stop())
 
 const json = async (...args: string[]) => JSON.parse((await kafka.ottla('perf', ...args, '-o', 'json')).out)
 
-/** What a tool prints, with `n` for each figure that depends on the time. */
+/** Returns a tool's output with each timing-dependent number replaced by `n`. */
 async function tool(line: string): Promise<string> {
   let out = ''
   const spy = vi.spyOn(process.stdout, 'write').mockImplementation((text) => {
@@ -21,7 +21,7 @@ async function tool(line: string): Promise<string> {
   return out.replace(/[\d.]+(?= ms| \w+\/sec)|(?<== |\t)[\d.]+/g, 'n')
 }
 
-it('counts the records that it really writes and reads', async () => {
+it('counts the records that it actually writes and reads', async () => {
   await kafka.topic('load', 2)
   expect(await json('produce', 'load', '-n', '2500', '--size', '10')).toMatchObject({ records: 2_500, bytes: 25_000 })
   const trips = await json('e2e', 'load', '-n', '5', '--size', '0')
@@ -31,12 +31,12 @@ it('counts the records that it really writes and reads', async () => {
   expect(await json('consume', 'load', '-n', '7')).toMatchObject({ records: 7 })
 })
 
-it('fails when the broker refuses the records', async () => {
+it('fails when the broker rejects the records', async () => {
   await kafka.client.admin.createTopic({ name: 'tiny', configs: { 'max.message.bytes': '100' } })
   expect(await kafka.ottla('perf', 'produce', 'tiny', '-n', '3', '--size', '200')).toMatchObject({ code: 1, out: '' })
 })
 
-it("prints the lines of Kafka's tools", async () => {
+it("prints the output of Kafka's tools", async () => {
   const rest =
     'records sent, n records/sec (n MB/sec), n ms avg latency, n ms max latency, n ms 50th, n ms 95th, n ms 99th, n ms 99.9th.'
   const produced = await tool(

@@ -11,25 +11,24 @@ export function perfCommand(): Command {
   const perf = new Command('perf').description('Measure throughput and latency against a topic.')
   const add = (name: string, description: string, records: string) =>
     accessOptions(perf.command(name).description(description).argument('<topic>'))
-      .option('-n, --records <count>', `end after so many; ${records}`, wholeNumber('--records', 1))
-      .option('--duration <time>', 'end after this time, such as 30s', duration('--duration'))
+      .option('-n, --records <count>', `stop after this many records; ${records}`, wholeNumber('--records', 1))
+      .option('--duration <time>', 'stop after this time, such as 30s', duration('--duration'))
       .addOption(progressOption())
       .addOption(outputOption())
-  const size = () => new Option('--size <bytes>', 'of each value').argParser(wholeNumber('--size')).default(100)
+  const size = () =>
+    new Option('--size <bytes>', 'the size of each value').argParser(wholeNumber('--size')).default(100)
 
-  add('produce', 'Write random records, and measure how many go and how long each takes.', '1000000 without --duration')
+  add('produce', 'Write random records, and measure throughput and latency.', 'defaults to 1000000 without --duration')
     .addOption(size())
     .addOption(rateOption())
     .addOption(acksOption())
     .addOption(compressionOption())
     .action(perfProduce)
-  add('consume', 'Read a topic from its beginning, and measure how many records come.', 'all by default').action(
-    perfConsume,
-  )
+  add('consume', 'Read a topic from the beginning, and measure throughput.', 'defaults to all').action(perfConsume)
   add(
     'e2e',
     'Write one record at a time, and measure how long it takes to reach a consumer.',
-    '1000 without --duration',
+    'defaults to 1000 without --duration',
   )
     .addOption(size())
     .addOption(acksOption().choices(['1', 'all']))

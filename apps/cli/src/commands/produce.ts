@@ -7,62 +7,59 @@ import { runProduce } from '../produce/run-produce.ts'
 import { writeOptions } from '../produce/write-options.ts'
 import { registryOption } from '../schema/registry-option.ts'
 
-/** `ottla produce TOPIC`: records from standard input or a file. */
+/** `ottla produce TOPIC`, which reads records from standard input or a file. */
 export function produceCommand(): Command {
   const produce = accessOptions(
     new Command('produce')
-      .description('Write records to a topic, one for each line of the input.')
+      .description('Write records to a topic, one per input line.')
       .argument('[topic]')
       .option(...TOPIC_OPTION),
   )
     .addOption(
       new Option(
         '--format <format>',
-        'lines: the line is the value; json, ndjson: an object with value and, if wanted, key, headers, partition, timestamp, ' +
-          'or as consume -o ndjson and kcat -J print it',
+        'lines: each line is a value; json, ndjson: an object with value and optional key, headers, partition and timestamp, ' +
+          'or the output of consume -o ndjson or kcat -J',
       )
         .choices(['lines', 'json', 'ndjson'])
         .default('lines'),
     )
     .option(
       '-k, --key-separator <text>',
-      'what stands between key and value in a line; \\t is a tab, \\xHH any byte',
+      'the separator between key and value in a line; \\t is a tab, and \\xHH is any byte',
       bytes('--key-separator'),
     )
     .addOption(
-      new Option('--key <key>', 'the key of every record that has none')
+      new Option('--key <key>', 'the key for records that have none')
         .argParser(bytes('--key'))
         .conflicts('keySeparator'),
     )
     .option('-Z, --tombstone', 'write an empty value as null, which deletes its key from a compacted topic')
-    .option('-p, --partition <number>', 'write to this partition alone', wholeNumber('--partition'))
-    .option('-H, --header <name=value>', 'a header of every record; may be given several times', headers)
+    .option('-p, --partition <number>', 'write only to this partition', wholeNumber('--partition'))
+    .option('-H, --header <name=value>', 'a header to add to every record; can be repeated', headers)
     .option(
       '--value-schema <schema>',
-      'the values are JSON, and written with this schema: a file, which is registered for the topic; a subject, such as ' +
+      'encode JSON values with this schema: a file, which is registered for the topic; a subject, such as ' +
         'orders-value or orders-value:3; or the schema itself',
     )
-    .option('--key-schema <schema>', 'the same for the keys')
-    .option(
-      '--value-message <name>',
-      'the message type of the values, if their schema is Protobuf; the first by default',
-    )
-    .option('--key-message <name>', 'the same for the keys')
+    .option('--key-schema <schema>', 'like --value-schema, for keys')
+    .option('--value-message <name>', 'the Protobuf message type of the values; defaults to the first in the schema')
+    .option('--key-message <name>', 'like --value-message, for keys')
     .addOption(registryOption())
     .option('-f, --file <path>', 'read this file instead of standard input')
     .addOption(
-      new Option('--value <text>', 'write this value instead of reading lines; may be given several times')
+      new Option('--value <text>', 'write this value instead of reading lines; can be repeated')
         .argParser(several)
         .conflicts(['file', 'format', 'keySeparator', 'valueFile']),
     )
     .addOption(
-      new Option('--value-file <paths...>', 'write each of these files whole, as one value').conflicts([
+      new Option('--value-file <paths...>', 'write each of these files as one value').conflicts([
         'file',
         'format',
         'keySeparator',
       ]),
     )
-    .option('--repeat <times>', 'write the whole input so many times, or forever', times)
+    .option('--repeat <times>', 'write the whole input this many times, or forever', times)
   return writeOptions(produce)
     .addHelpText(
       'after',
@@ -79,7 +76,7 @@ Examples:
     .action(ofTopic('produce', runProduce))
 }
 
-/** `name=value`, in the order in which they are given, twice the same name among them: records may have that. */
+/** Parses a `name=value` header and appends it. Order and duplicate names are kept, because records allow both. */
 function headers(text: string, before: readonly { key: string; value: string }[] = []) {
   const separator = text.indexOf('=')
   if (separator < 1) throw new UsageError(`--header: '${text}' is not name=value`)

@@ -29,10 +29,10 @@ it('saves a private profile that commands use by name', async () => {
   expect((await kafka.ottla('profile', 'create', '../here')).code).toBe(2)
 })
 
-it('does not send the login of the current profile to an address that is named', async () => {
+it("does not send the current profile's credentials to an explicitly given address", async () => {
   const login = ['security.protocol=SASL_PLAINTEXT', 'sasl.mechanism=PLAIN', 'sasl.username=a', 'sasl.password=b']
   await kafka.ottla('profile', 'create', 'login', '--use', ...login.flatMap((one) => ['--set', one]))
-  // The broker has no SASL, so a command that logs in fails.
+  // The broker has no SASL, so a command that tries to authenticate fails.
   expect((await kafka.ottla('topics', 'list', '--profile', 'login')).code).toBe(1)
   expect((await kafka.ottla('topics', 'list')).code).toBe(0)
   vi.stubEnv('OTTLA_BOOTSTRAP_SERVER', kafka.bootstrap)
@@ -42,7 +42,7 @@ it('does not send the login of the current profile to an address that is named',
   expect((await runOttla('profile', 'show')).err).toContain('no profile is the current one')
 })
 
-it("takes kcat's settings, and shows no secret", async () => {
+it("imports kcat's settings, and shows no secrets", async () => {
   kafka.file('client.key', 'KEY\nLINES\n')
   const lines = [
     `metadata.broker.list=${kafka.bootstrap}`,
@@ -68,7 +68,7 @@ it("takes kcat's settings, and shows no secret", async () => {
   expect((await runOttla('profile', 'show', 'kcat', '-o', 'json')).out).not.toMatch(/pä|LINES/)
 })
 
-it("takes a profile of rpk's", async () => {
+it('imports an rpk profile', async () => {
   const api = `{ brokers: ["${kafka.bootstrap}"], tls: {}, sasl: { user: app, password: 0123, mechanism: PLAIN } }`
   const file = kafka.file(
     'rpk.yaml',

@@ -6,19 +6,21 @@ import { confirmOptions } from '../prompts/confirm.ts'
 
 /** `ottla profile create|list|show|use|delete` */
 export function profileCommand(): Command {
-  const profile = new Command('profile').description('Save addresses and logins of clusters by name.')
+  const profile = new Command('profile').description(
+    'Save the addresses and credentials of clusters as named profiles.',
+  )
   const add = (name: string, description: string) =>
     profile.command(name).description(description).addOption(outputOption())
 
   add('create', 'Save a profile in a file that only you can read.')
     .argument('<name>')
     .option('-b, --bootstrap-server <host:port>', 'brokers to connect to, separated by commas')
-    .option('--from <file>', "take the settings of a client.properties, of kcat's kcat.conf or of rpk's rpk.yaml")
-    .option('--rpk-profile <name>', 'this profile of the rpk.yaml, and not its current one')
-    .option('--registry <url>', 'the schema registry of the cluster')
-    .option('--set <name=value>', 'a setting of the client; may be given several times', assignments('--set'))
+    .option('--from <file>', 'import the settings from a client.properties, kcat.conf or rpk.yaml file')
+    .option('--rpk-profile <name>', 'import this profile from rpk.yaml instead of its current profile')
+    .option('--registry <url>', "the cluster's schema registry")
+    .option('--set <name=value>', 'a client setting; can be repeated', assignments('--set'))
     .option('--use', 'make it the current profile')
-    .option('-y, --yes', 'replace a profile of that name without asking')
+    .option('-y, --yes', 'overwrite an existing profile without asking')
     .addHelpText(
       'after',
       `
@@ -31,9 +33,9 @@ Examples:
     .action(createProfile)
   add('list', 'List the profiles.').action(listProfiles)
   add('show', 'Show the settings of a profile, without its secrets.')
-    .argument('[profile]', 'the current one by default')
+    .argument('[profile]', 'defaults to the current profile')
     .action(showProfile)
-  add('use', 'Choose the profile for commands that name no address.')
+  add('use', 'Set the profile that commands use when no address is given.')
     .argument('[profile]')
     .option('--none', 'use no profile')
     .action(useProfile)

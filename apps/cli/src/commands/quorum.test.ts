@@ -27,7 +27,7 @@ async function run(...args: string[]): Promise<string> {
   }
 }
 
-/** Settings of a controller whose folder was formatted. */
+/** Formats a controller's log directory and returns the path of its settings file. */
 async function formattedController(): Promise<string> {
   const file = join(folder, 'controller.properties')
   const settings = [
@@ -49,7 +49,7 @@ async function formattedController(): Promise<string> {
 }
 
 describe('ottla quorum', () => {
-  it('describes the quorum, wherever the flags stand that say where to ask', async () => {
+  it('describes the quorum, with the connection flags before or after the subcommand', async () => {
     const status = await run('describe', '--status', '-b', disk.bootstrap)
     expect(status).toMatch(/^ClusterId: +\S{22}\nLeaderId: +1\n/)
     expect(status).toMatch(/CurrentVoters: +\[\{"id": 1, "endpoints": \["CONTROLLER:\/\/127.0.0.1:\d+"\]\}\]\n/)
@@ -60,7 +60,7 @@ describe('ottla quorum', () => {
     expect(await run('--bootstrap-controller', controller, 'describe')).toContain('LeaderId:               1\n')
   })
 
-  it('has flags that belong together', async () => {
+  it('rejects invalid flag combinations', async () => {
     const refused = (...args: string[]) => expect(run(...args, '-b', disk.bootstrap)).rejects
     await refused('describe', '--status', '--replication').toThrow('Only one of --status or --replication')
     await refused('describe', '--human-readable').toThrow('only supported along with --replication')
@@ -68,7 +68,7 @@ describe('ottla quorum', () => {
     await refused('remove-controller', '-i', '9', '-d', 'nonsense').toThrow('is not an id of 22 letters')
   })
 
-  it('adds and removes voters, once the cluster has the feature for it', async () => {
+  it('adds and removes voters only if kraft.version allows it', async () => {
     const file = await formattedController()
     const added = await run('--command-config', file, '-b', disk.bootstrap, 'add-controller', '--dry-run')
     expect(added).toMatch(

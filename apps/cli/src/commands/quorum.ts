@@ -6,35 +6,41 @@ import { askIfAttended, type ConfirmOptions, confirmOptions } from '../prompts/c
 import type { AddOptions, DescribeOptions, QuorumActions, RemoveOptions } from '../quorum/run-quorum.ts'
 
 /**
- * `ottla quorum describe|add-controller|remove-controller`: flags and text of kafka-metadata-quorum. Those that say where to ask may stand
- * before the name of the command as well, as Kafka wants them.
+ * `ottla quorum`, which has the subcommands, flags and output of kafka-metadata-quorum. Connection flags may also come
+ * before the subcommand, as Kafka's tool requires.
  */
 export function quorumCommand(): Command {
   const quorum = accessOptions(new Command('quorum'))
-    .description('Look at the controllers that keep the metadata, and change which of them vote.')
-    .option('--bootstrap-controller <host:port>', 'ask these controllers, separated by commas, and no broker')
+    .description('Inspect the controller quorum, and add or remove voters.')
+    .option(
+      '--bootstrap-controller <host:port>',
+      'connect to these controllers, separated by commas, instead of a broker',
+    )
     .configureHelp({ showGlobalOptions: true })
   const add = (name: string, description: string) =>
     quorum.command(name).description(description).configureHelp({ showGlobalOptions: true })
 
-  add('describe', 'Show who leads and who votes, or how far each node has come.')
-    .option('--status', 'a summary; the default')
-    .option('--replication', 'each node, and how far it is behind')
-    .option('--human-readable', 'with --replication: how long ago instead of timestamps')
+  add('describe', 'Show the leader and voters, or the replication progress of each node.')
+    .option('--status', 'show a summary (the default)')
+    .option('--replication', 'show each node and its lag')
+    .option('--human-readable', 'with --replication: show elapsed times instead of timestamps')
     .addOption(outputOption())
     .action((_: unknown, command: Command) =>
       run(({ describe }) => describe(command.optsWithGlobals<DescribeOptions>())),
     )
 
-  add('add-controller', 'Have a controller vote that follows already.')
-    .option('-c, --config <file>', 'server.properties of that controller; by default --command-config, as in Kafka')
-    .option('--dry-run', 'only say what would be done')
+  add('add-controller', 'Promote a controller that is already an observer to a voter.')
+    .option('-c, --config <file>', "the controller's server.properties; defaults to --command-config, as in Kafka")
+    .option('--dry-run', 'show the change without applying it')
     .addOption(outputOption())
     .action((_: unknown, command: Command) => run((actions) => actions.add(command.optsWithGlobals<AddOptions>())))
 
-  confirmOptions(add('remove-controller', 'Have a controller not vote any more.'))
-    .requiredOption('-i, --controller-id <id>', 'its node.id', wholeNumber('--controller-id'))
-    .requiredOption('-d, --controller-directory-id <id>', 'of the folder with its metadata log; describe shows it')
+  confirmOptions(add('remove-controller', 'Remove a controller from the voters.'))
+    .requiredOption('-i, --controller-id <id>', "the controller's node.id", wholeNumber('--controller-id'))
+    .requiredOption(
+      '-d, --controller-directory-id <id>',
+      "the id of the controller's metadata directory, as shown by describe",
+    )
     .addOption(outputOption())
     .action(async (_: unknown, command: Command) => {
       const options = command.optsWithGlobals<RemoveOptions & ConfirmOptions>()

@@ -3,25 +3,29 @@ import type { RestOptions } from 'ottla-rest-proxy/rest-settings'
 import { accessOptions } from '../connection/cluster-access.ts'
 import { several } from '../flags/value-parsers.ts'
 
-/** `ottla rest`. What runs it is loaded only then: the other commands start faster without. */
+/** `ottla rest`. The implementation is imported lazily, so that other commands start faster. */
 export function restCommand(): Command {
   return accessOptions(new Command('rest'))
     .description("Serve a cluster over HTTP: Confluent's REST API v2 and v3, server-sent events and WebSocket.")
-    .argument('[kafka-rest.properties]', "Confluent's configuration file; options go before it")
-    .option('--listen <host:port>', 'where callers reach it; 127.0.0.1:8082 by default')
-    .option('--advertise <url>', 'its address in links and for consumer instances; by default the one that was called')
+    .argument('[kafka-rest.properties]', "Confluent's configuration file; options take precedence over it")
+    .option('--listen <host:port>', 'the address to listen on; defaults to 127.0.0.1:8082')
+    .option('--advertise <url>', 'the base URL in links and for consumer instances; defaults to the URL of the request')
     .option('--registry <url>', 'the schema registry, for Avro, Protobuf and JSON Schema')
-    .option('--shared-login', 'let requests without credentials act as the login or certificate in the settings')
-    .option('--allow-origin <origin>', 'a web page that may call it, or *; may be given several times', several)
-    .option('--allow-host <name>', 'a host name that it serves; may be given several times', several)
-    .option('--tls-certificate <file>', 'speak HTTPS, with this certificate in PEM; --tls-key has its key')
-    .option('--tls-key <file>', 'the key of the certificate, in PEM')
-    .option('--limit <name=number>', 'change a limit, such as streams=5000; may be given several times', several)
+    .option('--shared-login', 'let requests without credentials use the credentials or certificate in the settings')
+    .option(
+      '--allow-origin <origin>',
+      'an origin that browsers may call the proxy from, or *; can be repeated',
+      several,
+    )
+    .option('--allow-host <name>', 'a host name to accept requests for; can be repeated', several)
+    .option('--tls-certificate <file>', 'serve HTTPS with this PEM certificate; requires --tls-key')
+    .option('--tls-key <file>', "the certificate's private key, in PEM format")
+    .option('--limit <name=number>', 'change a limit, such as streams=5000; can be repeated', several)
     .addHelpText(
       'after',
       `
-If the brokers have SASL, each caller sends its own Kafka login as Basic or Bearer, and the brokers' ACLs apply to it.
-GET /openapi.json describes the routes.
+If the brokers use SASL, each caller sends its own Kafka credentials with Basic or Bearer authentication, and the
+brokers' ACLs apply. GET /openapi.json describes the routes.
 
 Examples:
   ottla rest

@@ -2,50 +2,49 @@ import { Command, Option } from 'commander'
 import type { SchemaRegistryPlace } from 'ottla-schema-registry/run-schema-registry'
 import { accessOptions, type ClusterAccess } from '../connection/cluster-access.ts'
 
-/** `ottla schema-registry start`. What runs it is loaded only then: the other commands start faster without. */
+/** `ottla schema-registry start`. The implementation is imported lazily, so that other commands start faster. */
 export function schemaRegistryCommand(): Command {
   const registry = new Command('schema-registry').description('Run a Schema Registry.')
   accessOptions(registry.command('start'))
-    .description('Start a registry of Avro, JSON and Protobuf schemas and run it until it is told to stop.')
-    .argument('[schema-registry.properties]', "Confluent's configuration file; options go before it")
-    .option('--listen <host:port>', 'where clients reach it', '127.0.0.1:8081')
-    .option('--topic <topic>', 'the compacted topic that holds the schemas; made where there is none', '_schemas')
-    .option('--fetch-schemas-from <host...>', 'hosts that JSON Schemas may refer to by address; none by default')
+    .description('Start a registry for Avro, JSON and Protobuf schemas, and run until stopped.')
+    .argument('[schema-registry.properties]', "Confluent's configuration file; options take precedence over it")
+    .option('--listen <host:port>', 'the address to listen on', '127.0.0.1:8081')
+    .option('--topic <topic>', 'the compacted topic that stores the schemas; created if missing', '_schemas')
     .option(
-      '--group <group>',
-      'the group in which registries of one topic choose the one that writes',
-      'schema-registry',
+      '--fetch-schemas-from <host...>',
+      'hosts from which URL references in JSON Schemas may be fetched; none by default',
     )
-    .option('--advertise <host:port>', 'where the other registries reach this one; by default what --listen says')
+    .option('--group <group>', 'the group in which registries on the same topic elect their leader', 'schema-registry')
+    .option('--advertise <host:port>', 'the address at which other registries reach this one; defaults to --listen')
     .option(
       '--users <file>',
-      'passwords and rights, as the README of packages/schema-registry tells; read again when it changes',
+      'a file of passwords and permissions, described in the README of packages/schema-registry; reloaded when it changes',
     )
-    .option('--broker-acls', "give users the rights on subjects that the brokers' ACLs give them on topics")
+    .option('--broker-acls', "derive permissions on subjects from the brokers' ACLs on topics")
     .option(
       '--token-keys <address>',
-      'keys of an identity provider whose tokens let users in: its JWKS, or a file with it',
+      'accept tokens signed with these keys: the JWKS URL of an identity provider, or a JWKS file',
     )
-    .option('--token-issuer <issuer>', 'who has to have made the tokens')
-    .option('--token-audience <audience...>', 'for whom the tokens have to be made')
-    .option('--token-user-claim <claim>', 'what names the user in a token; sub by default')
+    .option('--token-issuer <issuer>', 'the required issuer of tokens')
+    .option('--token-audience <audience...>', 'the accepted audiences of tokens')
+    .option('--token-user-claim <claim>', 'the token claim that holds the user name; defaults to sub')
     .option(
       '--allow-origin <origin...>',
-      'web pages that may call it, such as https://ui.example, or *; none by default',
+      'origins that browsers may call the registry from, such as https://ui.example, or *; none by default',
     )
-    .option('--tls-certificate <file>', 'speak HTTPS, with this certificate in PEM; --tls-key has its key')
-    .option('--tls-key <file>', 'the key of the certificate, in PEM')
-    .option('--tls-authority <file>', 'whom to trust when other registries are asked, in PEM')
+    .option('--tls-certificate <file>', 'serve HTTPS with this PEM certificate; requires --tls-key')
+    .option('--tls-key <file>', "the certificate's private key, in PEM format")
+    .option('--tls-authority <file>', 'the CA certificates to trust when connecting to other registries, in PEM format')
     .addOption(
-      new Option('--compat-profile <line>', "the line of Confluent's registry whose answers clients get")
+      new Option('--compat-profile <line>', "the major version of Confluent's registry whose responses to match")
         .choices(['7', '8'])
         .default('8'),
     )
     .addHelpText(
       'after',
       `
-Confluent's clients and tools speak to it as they are. Several registries may run on one topic: each answers, and one of them
-writes, which the others pass changes on to.
+Confluent's clients and tools work unchanged. Several registries can share one topic: all of them serve reads, and they
+forward writes to the leader.
 
 Examples:
   ottla schema-registry start

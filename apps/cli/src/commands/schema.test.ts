@@ -70,7 +70,7 @@ const record = (name: string, ...fields: object[]) => ({ type: 'record', name, n
 const id = { name: 'id', type: 'long' }
 const json = async (...args: string[]) => JSON.parse((await run(...args, '-o', 'json')).out)
 
-it('registers a file with those beside it that it refers to, once, and gives it back as a file', async () => {
+it('registers a file and the neighbouring files that it references once, and returns it as a file', async () => {
   save('avro/customer.avsc', record('Customer', { name: 'name', type: 'string' }))
   const order = save('avro/order.avsc', record('Order', id, { name: 'customer', type: 'Customer' }))
   const rows = [
@@ -81,11 +81,11 @@ it('registers a file with those beside it that it refers to, once, and gives it 
   expect(await json('register', 'orders-value', order)).toMatchObject(rows.map((row) => ({ ...row, isNew: false })))
   expect(await json('list', '--prefix', 'orders')).toMatchObject([{ version: 1, references: ['shop.Customer:1'] }])
   const again = save('avro2/order.avsc', (await run('get', 'orders-value')).out)
-  // The other file is not there, but the subject is.
+  // The referenced file is missing, but its subject is registered.
   expect(await json('register', 'orders-value', again)).toMatchObject([{ version: 1, isNew: false }])
 })
 
-it('finds what .proto files import and JSON Schemas refer to', async () => {
+it('resolves .proto imports and JSON Schema references', async () => {
   save('proto/common/money.proto', 'syntax = "proto3"; message Money { int64 cents = 1; }')
   const pay = save(
     'proto/shop/pay.proto',
@@ -101,7 +101,7 @@ it('finds what .proto files import and JSON Schemas refer to', async () => {
   expect(found.at(-1)).toMatchObject({ subject: 'people-value', schemaType: 'JSON' })
 })
 
-it('tells what a schema would break, for whom, and how to mend it, and exits with 1 then', async () => {
+it('reports what an incompatible schema breaks, for whom, and how to fix it, and exits with 1', async () => {
   const first = save('1/orders.avsc', record('Order', id, { name: 'note', type: 'string' }))
   await run('register', 'checked-value', first)
   const total = { name: 'total', type: 'double' }
@@ -120,13 +120,13 @@ it('tells what a schema would break, for whom, and how to mend it, and exits wit
   expect(fine.out).toContain('may follow version 1 (BACKWARD); upgrade consumers before producers:\n')
   expect(fine.out).toContain('consumers with version 1 cannot read new records:\n')
   expect((await run('check', 'checked-value', allowed, '--level', 'FULL')).code).toBe(1)
-  // Nothing was registered by all this.
+  // The checks registered nothing.
   expect(await json('list', 'checked-value')).toHaveLength(1)
   const register = await run('register', 'checked-value', next)
   expect(register).toMatchObject({ code: 1, err: expect.stringContaining('ottla schema check checked-value') })
 })
 
-it('checks and registers a folder, a changed file together with those that refer to it', async () => {
+it('checks and registers a directory, including the files that reference a changed file', async () => {
   save('all/customer.avsc', record('Buyer', { name: 'name', type: 'string' }))
   save('all/sales-value.avsc', record('Sale', id, { name: 'buyer', type: 'Buyer' }))
   const folderOf = (name: string) => ['--folder', join(folder, name)]
@@ -154,7 +154,7 @@ it('shows what changed between files, and between versions', async () => {
   expect((await run('diff', 'diff-value:1', one)).out).toBe(`diff-value:1 and ${one} are the same schema\n`)
 })
 
-it('prints the types of a folder and of subjects as one module, or writes them to a file', async () => {
+it('prints or writes the types of a directory and of subjects as one module', async () => {
   save('t/a/customer.avsc', record('Customer', { name: 'name', type: 'string' }))
   save('t/a/order.avsc', record('Order', id, { name: 'customer', type: 'Customer' }))
   await run('register', 'typed-value', save('typed.json', { type: 'object', properties: { a: { type: 'string' } } }))
@@ -168,7 +168,7 @@ it('prints the types of a folder and of subjects as one module, or writes them t
   expect((await run('types', 'nowhere')).err).toBe('nowhere is neither a file nor a schema of the registry')
 })
 
-it('writes records with schemas, and reads them, byte for byte the same JSON', async () => {
+it('produces and consumes records with schemas, returning identical JSON', async () => {
   const order = save('p/order.avsc', record('Order', id, { name: 'note', type: ['null', 'string'], default: null }))
   const pay = save('p/pay.proto', 'syntax = "proto3"; message Pay { int64 the_cents = 1; repeated string to = 2; }')
   const person = '{"type":"object","properties":{"age":{"type":"integer"}}}'
@@ -186,14 +186,14 @@ it('writes records with schemas, and reads them, byte for byte the same JSON', a
     expect((await ottla(...all)).out).toBe(`${text}\n`)
     const whole = (await ottla(...all, '-o', 'json')).out
     expect(whole).toContain(`"key":"k","value":${text},"headers":[]}`)
-    // What consume prints, produce takes.
+    // produce accepts the output of consume.
     const again = ['--format', 'json', '--key-schema', `records${index}-key`, '--value-schema', `records${index}-value`]
     await ottla('produce', ...topic, '-f', save('lines', whole), ...again)
     expect((await ottla(...all)).out).toBe(`${text}\n${text}\n`)
   }
 })
 
-it('prints readable Avro on request, and filters by it in any case', async () => {
+it('prints readable Avro on request, and always filters on the readable form', async () => {
   const schema = record(
     'Payment',
     { name: 'amount', type: { type: 'bytes', logicalType: 'decimal', precision: 9, scale: 2 } },
@@ -235,7 +235,7 @@ it('writes the Protobuf message type that --value-message names', async () => {
   })
 })
 
-it('tells a person at a terminal how to read values that have schemas', async () => {
+it('suggests --registry on a terminal when values appear to have schemas', async () => {
   await client.produce('binary', [{ value: Buffer.from([0, 0, 0, 0, 1, 2]) }, { value: Buffer.alloc(8) }])
   const told: string[] = []
   const out = vi.spyOn(process.stdout, 'write').mockReturnValue(true)
@@ -249,7 +249,7 @@ it('tells a person at a terminal how to read values that have schemas', async ()
   expect(told).toEqual(['these values seem to have schemas: --registry http://HOST:8081 prints them as JSON\n'])
 })
 
-it('names the line that does not fit its schema, and prints what has none as it is', async () => {
+it('reports the line that does not match its schema, and prints values without a schema unchanged', async () => {
   const topic = ['-b', kafka.bootstrap, 'mixed']
   const order = save('m/order.avsc', record('Order', id))
   const lines = save('lines', '{"id":1}\n\n{"id":"x"}\n')
@@ -265,7 +265,7 @@ it('names the line that does not fit its schema, and prints what has none as it 
   expect(err).toContain('mixed-0: the value at 2 is not what its schema says, and is printed as it is: ')
 })
 
-it('deletes a version, or all, for good if it is told so', async () => {
+it('deletes one version or all versions, permanently with --permanent', async () => {
   await run('register', 'gone-value', save('gone.avsc', '"int"'))
   await run('register', 'gone-value', save('gone.avsc', '"long"'))
   expect((await run('delete', 'gone-value:1')).err).toBe('deleted version 1 of gone-value\n')
@@ -275,7 +275,7 @@ it('deletes a version, or all, for good if it is told so', async () => {
   expect((await run('get', 'gone-value')).code).toBe(1)
 })
 
-it('says what is wrong with a file, a login, an address', async () => {
+it('reports a bad file, bad credentials and a bad address', async () => {
   const { err } = await run('register', 'bad-value', save('bad.avsc', '{\n  "type": record\n}'))
   expect(err).toContain('bad.avsc: line 2, column 11: record is not JSON')
   const lost = await run('register', 'bad-value', save('lost/a.avsc', record('A', { name: 'b', type: 'Nowhere' })))

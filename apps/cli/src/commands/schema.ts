@@ -6,43 +6,54 @@ import { registryOptions } from '../schema/registry-option.ts'
 
 const levels = 'BACKWARD BACKWARD_TRANSITIVE FORWARD FORWARD_TRANSITIVE FULL FULL_TRANSITIVE NONE'.split(' ')
 
-/** `ottla schema register|check|diff|types|get|list|delete`. What does the work is loaded only then: the other commands start faster. */
+/** `ottla schema` and its subcommands. The implementations are imported lazily, so that other commands start faster. */
 export function schemaCommand(): Command {
-  const schema = new Command('schema').description('Register, check, compare and look at schemas in a schema registry.')
+  const schema = new Command('schema').description('Register, check, compare and inspect schemas in a schema registry.')
   const add = (name: string, description: string) => registryOptions(schema.command(name).description(description))
   const ofFiles = (name: string, description: string) =>
     add(name, description)
-      .argument('[subject]', 'such as orders-value, for the values of the topic orders')
-      .argument('[file]', 'an .avsc, .proto or .json; what it refers to is found beside it')
-      .option('--folder <path>', 'instead: all files of a folder, each for the subject that it is named after')
-      .addOption(new Option('--type <type>', 'where the file does not tell').choices(['avro', 'json', 'protobuf']))
+      .argument('[subject]', 'for example orders-value, for the values of the topic orders')
+      .argument('[file]', 'an .avsc, .proto or .json file; referenced schemas are looked up in neighbouring files')
+      .option('--folder <path>', "use all files in this directory instead; each file's name is its subject")
+      .addOption(
+        new Option('--type <type>', 'the schema type, if it cannot be detected from the file').choices([
+          'avro',
+          'json',
+          'protobuf',
+        ]),
+      )
       .option(
         '--reference <name=subject[:version]>',
-        'where the registry has what the schema calls so; may be given several times',
+        'resolve a referenced name to this subject and version; can be repeated',
         assignments('--reference'),
       )
 
-  ofFiles('register', 'Register schemas from files, with those that they refer to.')
-    .option('--normalize', 'take schemas that say the same for the same')
+  ofFiles('register', 'Register schema files and the schemas that they reference.')
+    .option('--normalize', 'treat semantically equivalent schemas as the same schema')
     .addOption(outputOption())
     .addHelpText(
       'after',
       `
 Examples:
   ottla schema register orders-value order.avsc
-  ottla schema register --folder schemas             schemas/orders-value.avsc and all others there`,
+  ottla schema register --folder schemas             registers schemas/orders-value.avsc and the other files there`,
     )
     .action(async (subject, file, options) => {
       await (await import('../schema/register-schema.ts')).registerSchemas(subject, file, options)
     })
 
-  ofFiles('check', 'Say what files would break if they were registered; changes nothing.')
-    .addOption(new Option('--level <level>', 'what to promise, instead of what the registry does').choices(levels))
+  ofFiles('check', 'Check schema files for compatibility without registering them.')
+    .addOption(
+      new Option(
+        '--level <level>',
+        'the compatibility level to check; defaults to the level set in the registry',
+      ).choices(levels),
+    )
     .addOption(outputOption())
     .addHelpText(
       'after',
       `
-Exits with 1 where a schema would break consumers, so that a build can stop there.
+Exits with 1 if a schema is incompatible, so that the check can fail a build.
 
 Examples:
   ottla schema check orders-value order.avsc
@@ -52,9 +63,9 @@ Examples:
       await (await import('../schema/check-schema.ts')).checkSchemas(subject, file, options)
     })
 
-  add('diff', 'Show what changed between two schemas, and whom it breaks.')
-    .argument('<older>', 'a file, or a subject, whose newest version is taken unless another is named: orders-value:3')
-    .argument('<newer>', 'the same')
+  add('diff', 'Show the differences between two schemas, and which consumers they break.')
+    .argument('<older>', 'a file, a subject for its latest version, or a subject and version such as orders-value:3')
+    .argument('<newer>', 'a file or a subject, as for <older>')
     .addOption(outputOption())
     .addHelpText(
       'after',
@@ -67,15 +78,15 @@ Examples:
       await (await import('../schema/diff-schemas.ts')).diffSchemas(older, newer, options)
     })
 
-  add('types', 'Print TypeScript types of schemas, as the serdes of @ottla/serdes give and take the values.')
-    .argument('<schemas...>', 'subjects, files and folders')
+  add('types', 'Generate TypeScript types for the values that the serdes of @ottla/serdes read and write.')
+    .argument('<schemas...>', 'subjects, files and directories')
     .addOption(
       new Option('--longs <type>', 'the type of an Avro long, as in the longs option of the serde')
         .choices(['number', 'bigint'])
         .default('number'),
     )
     .option('--logical-types', 'for a serde with logicalTypes: Avro dates and timestamps are Date, decimals are string')
-    .option('--out <file>', 'write them to this file')
+    .option('--out <file>', 'write the types to this file')
     .addOption(outputOption())
     .addHelpText(
       'after',
@@ -85,11 +96,11 @@ Examples:
       await (await import('../schema/print-types.ts')).printTypes(schemas, options)
     })
 
-  add('get', 'Print a schema, as a file has it.')
-    .argument('[subject[:version]]', 'orders-value for its newest version, or orders-value:3')
-    .option('--id <id>', 'the schema with this id, whatever its subject', wholeNumber('--id', 1))
+  add('get', 'Print a schema in the format of a schema file.')
+    .argument('[subject[:version]]', 'orders-value for the latest version, or orders-value:3')
+    .option('--id <id>', 'get the schema with this id, regardless of subject', wholeNumber('--id', 1))
     .addOption(
-      new Option('-o, --output <format>', 'schema: the schema alone; json, yaml: everything')
+      new Option('-o, --output <format>', 'schema: only the schema; json, yaml: all fields')
         .choices(['schema', 'table', 'json', 'yaml', 'ndjson'])
         .default('schema'),
     )
@@ -98,22 +109,22 @@ Examples:
       await (await import('../schema/show-schemas.ts')).getSchema(subject, options)
     })
 
-  add('list', 'List subjects with their newest versions, or the versions of one.')
+  add('list', 'List subjects with their latest versions, or the versions of one subject.')
     .argument('[subject]')
-    .option('--prefix <text>', 'only subjects that begin so')
+    .option('--prefix <text>', 'only subjects that start with this prefix')
     .addOption(outputOption())
     .action(async (subject, options) => {
       await (await import('../schema/show-schemas.ts')).listSchemas(subject, options)
     })
 
-  confirmOptions(add('delete', 'Delete subjects, or a version. Records that were written with them can still be read.'))
-    .argument('<subjects...>', 'orders-value for all of it, or orders-value:3 for one version')
-    .option('--permanent', 'for good: records that were written with it cannot be read any more')
-    .option('--if-exists', 'succeed where it is not there')
+  confirmOptions(add('delete', 'Soft-delete subjects or versions. Records written with them can still be read.'))
+    .argument('<subjects...>', 'orders-value for all versions, or orders-value:3 for one version')
+    .option('--permanent', 'delete permanently; records written with these schemas can no longer be read')
+    .option('--if-exists', 'succeed if the subject or version does not exist')
     .addOption(outputOption())
     .action(async (subjects: string[], options) => {
       const { deleteSchemas } = await import('../schema/delete-schemas.ts')
-      const describe = () => `delete ${subjects.join(', ')}${options.permanent ? ' for good' : ''}`
+      const describe = () => `delete ${subjects.join(', ')}${options.permanent ? ' permanently' : ''}`
       await askingFirst(describe, deleteSchemas)(subjects, options)
     })
   return schema

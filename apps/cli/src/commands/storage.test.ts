@@ -14,7 +14,7 @@ afterEach(() => {
   rmSync(folder, { recursive: true })
 })
 
-/** What the command prints, and its exit code. */
+/** Returns the command's output and exit code. */
 async function storage(...args: string[]): Promise<{ out: string; err: string; code: number }> {
   const texts = { out: '', err: '' }
   for (const [stream, name] of [
@@ -32,7 +32,7 @@ async function storage(...args: string[]): Promise<{ out: string; err: string; c
 }
 
 describe('ottla storage', () => {
-  it('formats, refuses to format again, and tells what is there', async () => {
+  it('formats a directory, rejects a second format, and describes the result', async () => {
     const config = join(folder, 'server.properties')
     writeFileSync(
       config,
@@ -59,7 +59,7 @@ describe('ottla storage', () => {
     expect(await json(...format, '-g')).toEqual({ ...data, release: '3.9-IV0', formatted: [] })
   })
 
-  it('takes --no-initial-controllers and --initial-controllers for different flags', async () => {
+  it('treats --no-initial-controllers and --initial-controllers as separate flags', async () => {
     const config = join(folder, 'server.properties')
     writeFileSync(
       config,
@@ -71,7 +71,7 @@ describe('ottla storage', () => {
     expect((await storage(...format, '-N')).out).toContain('Formatting metadata directory')
   })
 
-  it('says what cannot be in one line', async () => {
+  it('reports invalid input in one line', async () => {
     expect(await storage('format', '-c', join(folder, 'none'), '-t', 'id')).toMatchObject({ code: 1 })
     const { err, code } = await storage('version-mapping', '-r', '9.9')
     expect(err).toMatch(/^ottla: Unknown metadata\.version '9\.9'\. Supported metadata\.version are: .*\n$/)

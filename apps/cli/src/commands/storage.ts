@@ -7,23 +7,24 @@ type Printing = { output: OutputFormat }
 
 const CONFIG = ['-c, --config <file>', "the node's server.properties"] as const
 
-/** `ottla storage format|info|version-mapping|feature-dependencies|random-uuid`: flags and text of kafka-storage. */
+/** `ottla storage`, which has the subcommands, flags and output of kafka-storage. */
 export function storageCommand(): Command {
-  const storage = new Command('storage').description(
-    "Make a node's log directories ready for its first start, and look at them.",
-  )
+  const storage = new Command('storage').description('Format and inspect the log directories of a node.')
   storage
     .command('format')
     .description('Format the log directories of a node.')
     .requiredOption(...CONFIG)
-    .requiredOption('-t, --cluster-id <id>', 'the cluster; the same for all of its nodes')
-    .option('-g, --ignore-formatted', 'pass over directories that are formatted already')
-    .option('-r, --release-version <version>', 'begin with the features of this release; by default of the newest')
-    .option('-f, --feature <name=level>', 'begin with this level of a feature; may be given several times', several)
-    .option('-S, --add-scram <credential>', 'begin with this credential; may be given several times', several)
-    .option('-s, --standalone', 'a quorum of this node alone, written into its log')
-    .option('-I, --initial-controllers <voters>', 'a quorum of these, written into its log: id@host:port:directory,...')
-    .option('-N, --no-initial-controllers', 'a node that will find its quorum')
+    .requiredOption('-t, --cluster-id <id>', 'the cluster id, which must be the same on all nodes')
+    .option('-g, --ignore-formatted', 'skip directories that are already formatted')
+    .option('-r, --release-version <version>', 'start with the feature levels of this release; defaults to the latest')
+    .option('-f, --feature <name=level>', 'the initial level of a feature; can be repeated', several)
+    .option('-S, --add-scram <credential>', 'an initial SCRAM credential; can be repeated', several)
+    .option('-s, --standalone', 'create a dynamic quorum with this node as the only voter')
+    .option(
+      '-I, --initial-controllers <voters>',
+      'create a dynamic quorum with these voters: id@host:port:directory,...',
+    )
+    .option('-N, --no-initial-controllers', 'format a node that will join an existing dynamic quorum')
     .addHelpText(
       'after',
       `
@@ -35,18 +36,18 @@ Examples:
     .action((options: FormatOptions) => run(({ format }) => format(options)))
   storage
     .command('info')
-    .description('Say which log directories a node has, and what is wrong with them.')
+    .description('Show the log directories of a node, and any problems with them.')
     .requiredOption(...CONFIG)
     .action(({ config, output }: Printing & { config: string }) => run(({ info }) => info(config, output)))
   storage
     .command('version-mapping')
-    .description('List the feature levels that a cluster of a release begins with.')
-    .option('-r, --release-version <version>', 'by default the newest')
+    .description('List the default feature levels of a release.')
+    .option('-r, --release-version <version>', 'the release; defaults to the latest')
     .action((options: Printing & { releaseVersion?: string }) => run(({ versions }) => versions(options)))
   storage
     .command('feature-dependencies')
-    .description('Say what levels of features need.')
-    .requiredOption('-f, --feature <name=level>', 'may be given several times', several)
+    .description('Show the dependencies of feature levels.')
+    .requiredOption('-f, --feature <name=level>', 'a feature and a level; can be repeated', several)
     .action((options: Printing & { feature: string[] }) => run(({ dependencies }) => dependencies(options)))
   storage
     .command('random-uuid')
@@ -56,7 +57,7 @@ Examples:
   return storage
 }
 
-/** What formatting stands on is a lot to load for the commands that need none of it. */
+/** Imports the implementation lazily, so that other commands start faster. */
 async function run(action: (actions: StorageActions) => Promise<void>): Promise<void> {
   const { runStorage } = await import('../storage/storage-actions.ts')
   await runStorage(action)

@@ -20,10 +20,10 @@ export function streamsCommand(): Command {
   const streams = new Command('streams').description('Reset Kafka Streams applications.')
   const reset = streams
     .command('reset')
-    .description('Make a stopped application start over: delete its internal topics and set its input offsets.')
+    .description('Reset a stopped application: delete its internal topics and reset its input offsets.')
     .argument('<application-id>')
     .option('--to <position>', 'earliest, latest, a time such as -2h, or none to commit no offsets', 'earliest')
-    .option('--input-topic <topic>', 'an input topic without committed offsets; may be given several times', several)
+    .option('--input-topic <topic>', 'an input topic without committed offsets; can be repeated', several)
     .option('--force', 'remove crashed instances that are still in the group')
   confirmOptions(accessOptions(reset).addOption(outputOption())).action(resetStreams)
   return streams
@@ -66,6 +66,6 @@ function describeResult({ deletedTopics, offsets }: ResetResult, isDryRun: boole
     ...offsets.map(
       ({ topic, partition, offset }) => `${isDryRun ? 'would set' : 'set'} ${topic}-${partition} to offset ${offset}`,
     ),
-    'Stores without a changelog stay on the instances: call cleanUp() there.',
+    'Stores without a changelog remain on the instances; call cleanUp() on each instance to delete them.',
   ].join('\n')
 }

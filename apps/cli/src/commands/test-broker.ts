@@ -2,26 +2,32 @@ import { Command, Option } from 'commander'
 import { assignments, several, wholeNumber } from '../flags/value-parsers.ts'
 import type { TestBrokerOptions } from '../test-broker/run-test-broker.ts'
 
-/** `ottla test-broker`: what `@ottla/testing` starts, for tests in other languages. */
+/** `ottla test-broker`, which offers the test broker of `@ottla/testing` to tests in other languages. */
 export function testBrokerCommand(): Command {
   return new Command('test-broker')
     .description(
-      'Run a broker in memory on a free port, for the tests of any language. ' +
-        'It prints its address when it is ready, and ends with the process that started it.',
+      'Run an in-memory broker on a free port, for tests in any language. ' +
+        'Prints its address when ready, and exits when its parent process does.',
     )
     .option('--json', 'print the addresses as one line of JSON')
-    .option('--stdin', 'take commands for faults from standard input, and end when it closes')
-    .option('--topic <name[:partitions]>', 'create this topic; may be repeated', several)
-    .option('--set <name=value>', 'a broker setting; may be repeated', assignments('--set'))
+    .option('--stdin', 'read fault-injection commands from standard input, and exit when it closes')
+    .option('--topic <name[:partitions]>', 'create this topic; can be repeated', several)
+    .option('--set <name=value>', 'a broker setting; can be repeated', assignments('--set'))
     .option('--brokers <count>', 'run a cluster of this many brokers', wholeNumber('--brokers', 1))
-    .option('--registry', 'run a schema registry too')
-    .option('--connect', 'run a Connect worker too, with the file connectors')
-    .addOption(new Option('--tls', 'clients need TLS; the JSON has the certificate to trust').implies({ json: true }))
-    .option('--user <name=password>', 'clients must log in, by PLAIN or SCRAM; may be repeated', assignments('--user'))
-    .option('--port <port>', 'the port of the first broker; a free one by default', wholeNumber('--port'))
-    .option('--host <address>', 'the address to listen on; 127.0.0.1 by default')
-    .option('--advertised-host <name>', 'the host that clients are told, such as clients in containers')
-    .option('--directory <path>', 'keep the data in this folder')
+    .option('--registry', 'also run a schema registry')
+    .option('--connect', 'also run a Connect worker with the file connectors')
+    .addOption(
+      new Option('--tls', 'require TLS; the JSON output includes the certificate to trust').implies({ json: true }),
+    )
+    .option(
+      '--user <name=password>',
+      'add a user and require PLAIN or SCRAM authentication; can be repeated',
+      assignments('--user'),
+    )
+    .option('--port <port>', 'the port of the first broker; defaults to a free port', wholeNumber('--port'))
+    .option('--host <address>', 'the address to listen on; defaults to 127.0.0.1')
+    .option('--advertised-host <name>', 'the host to advertise to clients, for example to clients in containers')
+    .option('--directory <path>', 'store the data in this directory')
     .addOption(
       new Option('--log <level>', "print the broker's log to standard error").choices([
         'error',

@@ -9,28 +9,40 @@ const load = () => import('../security/run-tokens.ts')
 /** `ottla tokens create|list|renew|expire` */
 export function tokensCommand(): Command {
   const tokens = new Command('tokens').description(
-    'Manage delegation tokens, with which workers log in for a user without its password.',
+    "Manage delegation tokens, which let a process authenticate as a user without the user's password.",
   )
   const add = (name: string, description: string) => accessOptions(tokens.command(name).description(description))
 
-  add('create', 'Create a token and print it, with the HMAC that is its password.')
-    .option('--owner <principal>', 'the user that it acts as; the caller by default')
-    .option('--renewer <principal>', 'may renew and expire it, too; may be given several times', several)
-    .option('--max-lifetime-ms <ms>', 'it cannot be renewed beyond this', wholeNumber('--max-lifetime-ms', 1))
+  add('create', 'Create a token and print it with its HMAC, which serves as the password.')
+    .option('--owner <principal>', 'the user that the token acts as; defaults to the caller')
+    .option('--renewer <principal>', 'another principal that may renew and expire the token; can be repeated', several)
+    .option(
+      '--max-lifetime-ms <ms>',
+      'the lifetime beyond which the token cannot be renewed',
+      wholeNumber('--max-lifetime-ms', 1),
+    )
     .addOption(outputOption())
     .action(async (options) => (await load()).createToken(options))
   add('list', 'List the tokens that the caller may see, without their HMACs.')
-    .option('--owner <principal>', 'only those of this owner; may be given several times', several)
+    .option('--owner <principal>', 'only tokens of this owner; can be repeated', several)
     .addOption(outputOption())
     .action(async (options) => (await load()).listTokens(options))
-  add('renew', 'Extend the life of a token.')
-    .argument('<id>', 'the token')
-    .option('--period-ms <ms>', "from now on; the broker's own period by default", wholeNumber('--period-ms', 1))
+  add('renew', 'Extend the expiry time of a token.')
+    .argument('<id>', 'the token id')
+    .option(
+      '--period-ms <ms>',
+      "the new validity period, counted from now; defaults to the broker's setting",
+      wholeNumber('--period-ms', 1),
+    )
     .addOption(outputOption())
     .action(async (id, options) => (await load()).renewToken(id, options))
-  confirmOptions(add('expire', 'End a token. Connections that it has opened stay until their session ends.'))
-    .argument('<id>', 'the token')
-    .option('--period-ms <ms>', 'after this time; at once by default', wholeNumber('--period-ms'))
+  confirmOptions(add('expire', 'Expire a token. Connections that used it stay open until their session ends.'))
+    .argument('<id>', 'the token id')
+    .option(
+      '--period-ms <ms>',
+      'expire the token after this period; defaults to immediately',
+      wholeNumber('--period-ms'),
+    )
     .addOption(outputOption())
     .action(async (id, options) => (await load()).expireToken(id, options))
   return tokens.addHelpText(

@@ -6,6 +6,6 @@ import { outputOption } from '../output/format.ts'
 
 /** `ottla top` */
 export function topCommand(): Command {
-  const top = new Command('top').description('Show live how fast topics are written, and how far groups lag.')
+  const top = new Command('top').description('Watch the write rates of topics and the lag of groups.')
   return liveOptions(accessOptions(top)).addOption(outputOption()).action(runTop)
 }

@@ -16,7 +16,7 @@ interface Common extends ClusterAccess {
 
 /** `ottla topics create|list|describe|alter|delete` */
 export function topicsCommand(): Command {
-  const topics = new Command('topics').description('Create, look at, change and delete topics.')
+  const topics = new Command('topics').description('Create, inspect, change and delete topics.')
   const add = (name: string, description: string) => accessOptions(topics.command(name).description(description))
 
   add('create', 'Create a topic.')
@@ -24,40 +24,44 @@ export function topicsCommand(): Command {
     .option(...TOPIC_OPTION)
     .option(
       '-p, --partitions <count>',
-      "partitions; the broker's num.partitions by default",
+      "the number of partitions; defaults to the broker's num.partitions",
       wholeNumber('--partitions', 1),
     )
-    .option('-r, --replication-factor <count>', 'copies of each partition', wholeNumber('--replication-factor', 1))
-    .option('-c, --config <name=value>', 'a setting of the topic; may be given several times', assignments('--config'))
-    .option('--if-not-exists', 'succeed where the topic is there already')
-    .option('--validate-only', 'only say whether it could be created')
+    .option(
+      '-r, --replication-factor <count>',
+      'the number of replicas of each partition',
+      wholeNumber('--replication-factor', 1),
+    )
+    .option('-c, --config <name=value>', 'a topic setting; can be repeated', assignments('--config'))
+    .option('--if-not-exists', 'succeed if the topic already exists')
+    .option('--validate-only', 'validate the request without creating the topic')
     .addOption(outputOption())
     .action(ofTopic('topics create', create))
 
   add('list', 'List the names of all topics.')
-    .option('--exclude-internal', "leave out Kafka's own topics")
+    .option('--exclude-internal', 'omit internal topics')
     .addOption(outputOption())
     .action(list)
 
   add('describe', 'Show partitions, leaders, offsets and the settings that differ from the default.')
-    .argument('[topics...]', 'all of them where none is named')
+    .argument('[topics...]', 'defaults to all topics')
     .option(...TOPIC_OPTION)
     .addOption(outputOption())
     .action(describe)
 
-  add('alter', 'Add partitions, set and unset settings.')
+  add('alter', 'Add partitions to a topic, or change its settings.')
     .argument('[topic]')
     .option(...TOPIC_OPTION)
-    .option('-p, --partitions <count>', 'how many there shall be', wholeNumber('--partitions', 1))
-    .option('-c, --config <name=value>', 'set a setting; may be given several times', assignments('--config'))
-    .option('--delete-config <name>', 'go back to the default; may be given several times', several)
+    .option('-p, --partitions <count>', 'the new total number of partitions', wholeNumber('--partitions', 1))
+    .option('-c, --config <name=value>', 'set a topic setting; can be repeated', assignments('--config'))
+    .option('--delete-config <name>', 'reset a setting to its default; can be repeated', several)
     .addOption(outputOption())
     .action(ofTopic('topics alter', alter))
 
   confirmOptions(add('delete', 'Delete topics with all their records.'))
     .argument('[topics...]')
     .option(...TOPIC_OPTION)
-    .option('--if-exists', 'succeed where a topic is not there')
+    .option('--if-exists', 'succeed if a topic does not exist')
     .addOption(outputOption())
     .action(ofTopics('topics delete', askingFirst(describeRemoval, remove)))
   return topics
@@ -85,7 +89,7 @@ async function create(
       succeeded(await client.admin.topics.create([topic], { validateOnly: validateOnly === true }))
     } catch (error) {
       if (!options.ifNotExists || !isNamed(error, 'TOPIC_ALREADY_EXISTS')) throw error
-      process.stderr.write(`${name} is there already\n`)
+      process.stderr.write(`${name} already exists\n`)
       return printData({ topic: name, created: false }, options.output)
     }
     process.stderr.write(validateOnly ? `${name} could be created\n` : `created ${name}\n`)
@@ -150,12 +154,12 @@ async function alter(
 
 type RemoveOptions = Common & { ifExists?: boolean }
 
-/** With the number of records, which shows a user that a name is not the one that was meant. */
+/** Describes the deletion for the confirmation prompt. The record counts help the user notice a wrong topic name. */
 function describeRemoval(names: string[], options: RemoveOptions): Promise<string> {
   return withClient(options, async (client) => {
     const describeOne = async (name: string) => {
       const topic = await (options.ifExists ? findTopic(client, name) : client.topic(name))
-      if (topic === undefined) return `${name} (not there)`
+      if (topic === undefined) return `${name} (does not exist)`
       const records = await estimateRecords(client.admin, topic)
       return `${name} (${counted(topic.partitions.length, 'partition')}, about ${counted(records, 'record')})`
     }
@@ -175,7 +179,7 @@ async function remove(names: string[], options: RemoveOptions): Promise<void> {
             () => true,
             (error) => (options.ifExists && isUnknownTopic(error) ? false : Promise.reject(error)),
           )
-        process.stderr.write(deleted ? `deleted ${topic}\n` : `${topic} is not there\n`)
+        process.stderr.write(deleted ? `deleted ${topic}\n` : `${topic} does not exist\n`)
         rows.push({ topic, deleted })
       }
     } finally {

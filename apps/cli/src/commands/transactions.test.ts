@@ -10,7 +10,8 @@ const DAY_MS = 86_400_000
 let disk: DiskBroker
 let client: Client
 beforeAll(async () => {
-  // The broker then accepts records of a transaction that no producer began: so hanging ones arise.
+  // Without verification the broker accepts transactional records that the coordinator does not know, which creates
+  // hanging transactions.
   const settings = { 'transaction.partition.verification.enable': 'false' }
   disk = await startDiskBroker({ settings })
   client = await connect({ bootstrapServers: disk.bootstrap })
@@ -21,7 +22,7 @@ afterAll(async () => {
   await disk.stop()
 })
 
-/** What a command prints as JSON. */
+/** Runs a command and parses its JSON output. */
 async function run(...args: string[]): Promise<Record<string, unknown>[]> {
   const printed: string[] = []
   const out = vi.spyOn(process.stdout, 'write').mockImplementation((text) => printed.push(String(text)) > 0)
@@ -35,7 +36,7 @@ async function run(...args: string[]): Promise<Record<string, unknown>[]> {
   return printed.length === 0 ? [] : JSON.parse(printed.join(''))
 }
 
-/** An InitProducerId, once there is a coordinator. */
+/** Waits for a transaction coordinator, then sends InitProducerId. */
 async function begin(transactionalId: string): Promise<{ producerId: number; producerEpoch: number }> {
   await expect(client.admin.transactions.describe(transactionalId)).rejects.toMatchObject({
     errorName: 'TRANSACTIONAL_ID_NOT_FOUND',
@@ -74,13 +75,13 @@ it('lists and describes transactions', async () => {
   ])
 })
 
-it('finds what hangs, and nothing else, and aborts it', async () => {
+it('finds only the hanging transactions, and aborts them', async () => {
   const old = { version: 11, timestampMs: Date.now() - DAY_MS }
   const added = await begin('alive')
   await write('alive', 1, added, { ...old, version: 12 })
   const forgotten = { producerId: 4_711, producerEpoch: 3 }
   await write('nobody', 1, forgotten, old)
-  // The coordinator knows this one, but not that it writes here.
+  // The coordinator knows this producer, but not that it writes to this partition.
   const astray = await begin('astray')
   await write('astray', 1, astray, old)
   const find = () => run('find-hanging', '-o', 'json', '--topic', 'orders', '--partition', '1')
@@ -107,20 +108,20 @@ it('finds what hangs, and nothing else, and aborts it', async () => {
   ])
 })
 
-it('leaves what was aborted out of what readers of committed data see', async () => {
+it('hides aborted records from read_committed consumers', async () => {
   const valuesOf = async (isolation: 'read-committed' | 'read-uncommitted') => {
     let count = 0
     for await (const _ of client.read({ topic: 'orders', partition: 1, from: 1, until: 3, isolation })) count += 1
     return count
   }
-  // The one that is alive still holds readers back: it has to end first.
+  // The ongoing transaction still holds back the last stable offset, so it must end first.
   const [alive] = (await run('describe', '-o', 'json', '--transactional-id', 'alive')) as [{ producerId: number }]
   const named = ['--producer-id', String(alive.producerId), '--producer-epoch', '0', '--coordinator-epoch', '0']
   await run('abort', '--topic', 'orders', '--partition', '1', ...named)
   expect([await valuesOf('read-uncommitted'), await valuesOf('read-committed')]).toEqual([2, 0])
 })
 
-it('says what is not there', async () => {
+it('reports unknown ids and partitions', async () => {
   await expect(run('describe', '--transactional-id', 'nobody')).rejects.toMatchObject({
     errorName: 'TRANSACTIONAL_ID_NOT_FOUND',
   })

@@ -9,19 +9,17 @@ import { type ConfirmOptions, confirmOptions, isConfirmed } from '../prompts/con
 
 interface Common extends ClusterAccess {
   output: OutputFormat
-  /** `kafka-transactions` sets it, for tables in Kafka's layout. */
+  /** Set by `kafka-transactions` to print tables in Kafka's layout. */
   print?: typeof printRows
 }
 
 const MINUTE_MS = 60_000
-/** As long as `transaction.max.timeout.ms` by default. */
+/** The default of `transaction.max.timeout.ms`. */
 const TIMEOUT_MAX_MINUTES = 15
 
 /** `ottla transactions list|describe|describe-producers|abort|find-hanging`, with the flags of Kafka's own tool (KIP-664). */
 export function transactionsCommand(): Command {
-  const transactions = new Command('transactions').description(
-    'Look at transactions, find those that hang, and abort them.',
-  )
+  const transactions = new Command('transactions').description('Inspect transactions, and find and abort hanging ones.')
   const add = (name: string, description: string) => accessOptions(transactions.command(name).description(description))
   const partition = (command: Command) =>
     command
@@ -31,38 +29,40 @@ export function transactionsCommand(): Command {
   add('list', 'List the transactional ids of all coordinators.')
     .option(
       '--duration-filter <ms>',
-      'only those that have been going on for longer; all of them below 0',
+      'only transactions running for longer than this; a negative value lists all',
       milliseconds('--duration-filter'),
     )
-    .option('--transactional-id-pattern <regex>', 'only those whose whole id matches this expression of RE2')
+    .option('--transactional-id-pattern <regex>', 'only ids that fully match this RE2 regular expression')
     .addOption(outputOption())
     .action(list)
 
-  add('describe', 'Show what the coordinator knows of a transactional id.')
+  add('describe', "Show the coordinator's state for a transactional id.")
     .requiredOption('--transactional-id <id>', 'the transactional id')
     .addOption(outputOption())
     .action(describe)
 
-  partition(add('describe-producers', 'Show the producers that a partition remembers.'))
-    .option('--broker-id <id>', 'ask this replica and not the leader', wholeNumber('--broker-id'))
+  partition(add('describe-producers', 'Show the producer state of a partition.'))
+    .option('--broker-id <id>', 'query this replica instead of the leader', wholeNumber('--broker-id'))
     .addOption(outputOption())
     .action(describeProducers)
 
-  confirmOptions(
-    partition(add('abort', 'End a transaction in one partition, past its coordinator: for one that hangs.')),
-  )
-    .option('--start-offset <offset>', 'first offset of the transaction', wholeNumber('--start-offset'))
-    .option('--producer-id <id>', 'instead of --start-offset, with the two epochs', wholeNumber('--producer-id'))
-    .option('--producer-epoch <epoch>', 'epoch of the producer', wholeNumber('--producer-epoch'))
-    .option('--coordinator-epoch <epoch>', 'epoch of the coordinator', wholeNumber('--coordinator-epoch'))
+  confirmOptions(partition(add('abort', 'Abort a hanging transaction in one partition, bypassing its coordinator.')))
+    .option('--start-offset <offset>', 'the first offset of the transaction', wholeNumber('--start-offset'))
+    .option(
+      '--producer-id <id>',
+      'the producer id; use with both epochs instead of --start-offset',
+      wholeNumber('--producer-id'),
+    )
+    .option('--producer-epoch <epoch>', 'the producer epoch', wholeNumber('--producer-epoch'))
+    .option('--coordinator-epoch <epoch>', 'the coordinator epoch', wholeNumber('--coordinator-epoch'))
     .addOption(outputOption())
     .action(abort)
 
-  add('find-hanging', 'Find transactions that are open in a partition and that no coordinator knows.')
+  add('find-hanging', 'Find transactions that are open in a partition but unknown to their coordinator.')
     .option('--broker-id <id>', 'only in partitions of this broker', wholeNumber('--broker-id'))
     .option(
       '--max-transaction-timeout <minutes>',
-      'leave producers alone that have written within this time',
+      'skip producers that have written within this time',
       wholeNumber('--max-transaction-timeout'),
       TIMEOUT_MAX_MINUTES,
     )
@@ -216,7 +216,7 @@ async function findHanging(
   })
 }
 
-/** A duration that may be below 0, for none. */
+/** Returns a parser for a duration in milliseconds. Negative values are allowed and mean no filter. */
 function milliseconds(name: string): (text: string) => number {
   return (text) => (text.startsWith('-') ? -wholeNumber(name)(text.slice(1)) : wholeNumber(name)(text))
 }

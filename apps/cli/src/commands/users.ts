@@ -8,11 +8,11 @@ const load = () => import('../security/run-users.ts')
 
 /** `ottla users list|set|delete` */
 export function usersCommand(): Command {
-  const users = new Command('users').description('Manage the users that log in with SCRAM.')
+  const users = new Command('users').description('Manage SCRAM users.')
   const add = (name: string, description: string) =>
     accessOptions(users.command(name).description(description)).option(
       '--bootstrap-controller <host:port>',
-      'ask the controllers and not a broker',
+      'connect to these controllers instead of a broker',
     )
   const mechanism = (text: string) => new Option('--mechanism <name>', text).choices(['SCRAM-SHA-256', 'SCRAM-SHA-512'])
 
@@ -20,15 +20,15 @@ export function usersCommand(): Command {
     .argument('[name...]', 'only these users')
     .addOption(outputOption())
     .action(async (names, options) => (await load()).listUsers(names, options))
-  add('set', 'Create a user or change its password, which is asked for or read from standard input.')
+  add('set', 'Create a user or change a password. The password is prompted for or read from standard input.')
     .argument('<name>', 'the user')
     .option('--password-file <file>', 'read the password from a file')
-    .addOption(new Option('--generate', 'make a random password and print it').conflicts('passwordFile'))
-    .addOption(mechanism('only for this mechanism; both by default'))
+    .addOption(new Option('--generate', 'generate a random password and print it').conflicts('passwordFile'))
+    .addOption(mechanism('only for this mechanism; defaults to both'))
     .option('--iterations <count>', 'from 4096 to 16384', wholeNumber('--iterations'), 4096)
     .addOption(outputOption())
     .action(async (name, options) => (await load()).setUser(name, options))
-  confirmOptions(add('delete', 'Delete users. Their open connections, delegation tokens and ACLs stay.'))
+  confirmOptions(add('delete', 'Delete users. Their open connections, delegation tokens and ACLs are not affected.'))
     .argument('<name...>', 'the users')
     .addOption(mechanism('only the credential of this mechanism'))
     .addOption(outputOption())

@@ -4,8 +4,9 @@ import type { BrokerConfig, OpenListener } from '@ottla/broker'
 import type { BrokerAccess } from './companion.ts'
 
 /**
- * The way to this broker for its companions: the first listener, or the first with the `security.protocol` of `--with-config`.
- * They never get the login of the broker itself, which would give every caller of theirs the rights of a super user.
+ * Returns the connection settings with which companions reach this broker. They use the first listener, or the first
+ * one whose protocol matches `security.protocol` in `--with-config`. Companions never get the broker's own credentials,
+ * which would make all their callers super users.
  */
 export function brokerAccessOf(
   config: BrokerConfig,
@@ -20,7 +21,7 @@ export function brokerAccessOf(
     throw new UsageError(`--with-config has security.protocol=${wanted}, but the listeners have ${protocols}`)
   }
   const protocol = protocolOf(listener)
-  // A certificate names the host that clients are told.
+  // The TLS certificate is issued for the advertised host.
   const advertised = protocol.endsWith('SSL') && config.advertisedListeners.find(({ name }) => name === listener.name)
   const servers = advertised
     ? addressOf(advertised.host, advertised.port || listener.port)

@@ -18,7 +18,7 @@ afterEach(() => {
 
 const load = (...args: string[]) => loadBrokerConfig(parseBrokerArguments(args))
 
-it('says of a misspelt override which setting may be meant, with a file and without', () => {
+it('suggests the nearest setting for a misspelt override, with or without a file', () => {
   writeFileSync(
     'server.properties',
     'process.roles=broker,controller\nnode.id=1\ncontroller.listener.names=CONTROLLER\nlisteners=PLAINTEXT://localhost:0,CONTROLLER://localhost:0\n',
@@ -32,7 +32,7 @@ it('says of a misspelt override which setting may be meant, with a file and with
   expect(load().parsed.warnings).toEqual([])
 })
 
-it('knows data folders by their whole paths, with the home directory for ~', () => {
+it('resolves log directories to absolute paths, and expands ~', () => {
   const { parsed } = load('--override', 'log.dirs=~/data, other/', '--override=cordoned.log.dirs=other/')
   expect(parsed.config).toMatchObject({
     logDirs: [join(homedir(), 'data'), join(folder, 'other')],
@@ -42,7 +42,7 @@ it('knows data folders by their whole paths, with the home directory for ~', () 
   expect(load('--override', 'log.dirs=').parsed.problems).toEqual([expect.stringContaining('log.dirs=')])
 })
 
-it('runs a schema registry beside the broker where it is asked to', () => {
+it('parses the companions and their addresses from --with', () => {
   const addressOf = (...args: string[]) => parseBrokerArguments(args).companions.get('schema-registry')
   expect(addressOf()).toBeUndefined()
   expect(addressOf('--with', 'schema-registry')).toEqual({ host: '127.0.0.1', port: 8081 })
@@ -56,7 +56,7 @@ it('runs a schema registry beside the broker where it is asked to', () => {
   expect(() => addressOf('--with', 'ksql')).toThrow(/--with takes one of schema-registry, .*connect.*, not "ksql"/)
 })
 
-it('leaves it to the user which folder is meant where one is called ~', () => {
+it('rejects ~ as ambiguous when a directory named ~ exists', () => {
   mkdirSync('~')
   const start = () => load('--override', 'log.dirs=~/data')
   expect(start).toThrow(`it can be ${join(homedir(), 'data')} or ${join(folder, '~/data')}; write one of these`)
@@ -67,7 +67,7 @@ it.each([
   ['PLAINTEXT://127.0.0.1:19092', 19093],
   ['IN://[::1]:9093,OUT://:9092', 9094],
   ['PLAINTEXT://:0', 0],
-])('gives the controller a port beside those of %s', (listeners, port) => {
+])('gives the controller a port next to the ports of %s', (listeners, port) => {
   const protocols = 'listener.security.protocol.map=IN:PLAINTEXT,OUT:PLAINTEXT,PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT'
   const { parsed } = load(
     '--override',

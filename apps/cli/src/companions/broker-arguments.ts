@@ -6,11 +6,11 @@ import { companionKinds } from './companion-list.ts'
 
 /** `broker start [server.properties] [--override name=value]... [--with program[=host:port]]... [--with-config file] [--with-auth]` */
 export interface BrokerArguments extends Pick<ServerArguments, 'file' | 'overrides'> {
-  /** The programs that run in the process of the broker, and where each is to listen. */
+  /** The companions to run in the broker's process, each with its listen address. */
   readonly companions: ReadonlyMap<string, Endpoint>
-  /** A file of client settings with their login and certificates. */
+  /** The path of a client properties file with the companions' credentials and certificates. */
   readonly companionConfig: string | undefined
-  /** Whether the registry and Connect require their callers to log in as users of the broker. */
+  /** Whether the registry and Connect require callers to authenticate as users of the broker. */
   readonly hasCompanionAuth: boolean
 }
 
@@ -29,5 +29,5 @@ export function parseCompanion(text: string): [name: string, listener: Endpoint]
   const listener = parseListenAddress(address ?? '')
   if (companionKinds.has(name) && listener !== undefined) return [name, listener]
   const names = [...companionKinds.keys()].join(', ')
-  throw new UsageError(`--with takes one of ${names}, with =host:port if wanted, not ${JSON.stringify(text)}`)
+  throw new UsageError(`--with takes one of ${names}, optionally followed by =host:port, not ${JSON.stringify(text)}`)
 }

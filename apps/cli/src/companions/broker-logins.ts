@@ -6,19 +6,19 @@ import { KafkaError } from '@ottla/protocol'
 import { loginsOf, passwordMechanisms } from '@ottla/rest-proxy'
 import type { BrokerAccess } from './companion.ts'
 
-/** How long a changed password or a deleted user may go unnoticed. */
+/** How long a verified login is cached, and so how long a changed password or a deleted user may go unnoticed. */
 const VALID_MS = 10_000
 const LOGINS_AT_ONCE = 100
 const LOGIN_WITHIN_MS = 10_000
 
-/** Checks the `Authorization` headers of HTTP requests by logging in at the broker with them. */
+/** Verifies the `Authorization` header of an HTTP request by authenticating to the broker with its credentials. */
 export class BrokerLogins<User> {
   readonly #connection: ClientOptions
   readonly #access: BrokerAccess
   readonly #describe: (client: Client, authorization: string) => User | Promise<User>
   readonly #cache: LoginCache<User | undefined>
 
-  /** `describe` is called with a client that has logged in as the user. Its result is cached with the login. */
+  /** `describe` receives a client that is authenticated as the user. Its result is cached with the login. */
   constructor(
     access: BrokerAccess,
     clock: Clock,
@@ -36,7 +36,10 @@ export class BrokerLogins<User> {
     this.#describe = describe
   }
 
-  /** Resolves to `undefined` if the broker rejects the login, and rejects with an `HttpError` if it cannot be checked. */
+  /**
+   * Resolves to `undefined` if the broker rejects the credentials. Rejects with an `HttpError` if they cannot be
+   * verified.
+   */
   async verify(authorization: string | undefined): Promise<User | undefined> {
     if (authorization === undefined) return undefined
     return this.#cache.verify(authorization, () => this.#logIn(authorization))

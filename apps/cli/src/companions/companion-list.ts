@@ -1,6 +1,6 @@
 import type { CompanionKind } from './companion.ts'
 
-/** What `--with` can run. Each is loaded only when it is asked for. They stop in reverse order. */
+/** The companions that `--with` can run. Each is imported only when requested. They stop in reverse order. */
 export const companionKinds: ReadonlyMap<string, CompanionKind> = new Map<string, CompanionKind>([
   [
     'schema-registry',

@@ -3,19 +3,19 @@ import { Worker } from 'node:worker_threads'
 import type { Logger } from '@ottla/platform'
 import type { Companion } from './companion.ts'
 
-/** The first message of a companion's thread. */
+/** The first message that a companion's thread posts, which reports whether it started. */
 export type StartOutcome = { readonly url: string } | { readonly problem: string }
 
 const STOP_WITHIN_MS = 30_000
 
 /**
- * Runs a companion in a thread, where it can neither block nor crash the broker. `entry` names a bundle in `dist/ottla` that calls
- * `serveInThread`, and `data` becomes its `workerData`.
+ * Runs a companion in a worker thread, where it can neither block nor crash the broker. `entry` names a bundle in
+ * `dist/ottla` that calls `serveInThread`, and `data` becomes its `workerData`.
  */
 export async function startInThread(entry: string, data: unknown, logger: Logger): Promise<Companion> {
   // This file is bundled into `dist/broker/script.js`.
   const thread = new Worker(new URL(`../ottla/${entry}.js`, import.meta.url), { workerData: data })
-  thread.on('error', (error) => logger.error({ thread: entry, error }, 'a program beside the broker failed'))
+  thread.on('error', (error) => logger.error({ thread: entry, error }, 'a companion failed'))
   const exited = new Promise<[StartOutcome]>((resolve) =>
     thread.once('exit', () => resolve([{ problem: 'its thread exited' }])),
   )

@@ -2,19 +2,21 @@ import type { RunningServer } from '@ottla/app-kit/running-server'
 import type { Broker } from '@ottla/broker'
 import type { Endpoint, Platform } from '@ottla/platform'
 
-/** A program that `--with` runs in the process of the broker. */
+/** A server that `--with` runs in the broker's process. */
 export interface Companion extends RunningServer {
-  /** With `--with-auth`, the bearer token with which the broker and the REST proxy read from the registry. */
+  /** With `--with-auth`, the bearer token that the broker and the REST proxy use to read from the registry. */
   readonly readToken?: string | undefined
 }
 
-/** How a companion reaches its broker. */
+/** The settings that a companion needs to connect to its broker. */
 export interface BrokerAccess {
-  /** Settings for a client under Kafka's names: `bootstrap.servers`, `security.protocol`, and those of `--with-config`. */
+  /**
+   * Client settings under Kafka's names: `bootstrap.servers`, `security.protocol`, and the entries of `--with-config`.
+   */
   readonly settings: Readonly<Record<string, string>>
-  /** The mechanisms with which the listener lets clients log in; none without SASL. */
+  /** The SASL mechanisms enabled on the listener; empty without SASL. */
   readonly saslMechanisms: readonly string[]
-  /** The claim of an OAuth token that names the user on that listener. */
+  /** The OAuth token claim that holds the user name on that listener. */
   readonly userClaim: string
 }
 
@@ -22,19 +24,21 @@ export interface CompanionContext {
   readonly listener: Endpoint
   readonly access: BrokerAccess
   readonly platform: Platform
-  /** The first data folder of the broker. */
+  /** The broker's first log directory. */
   readonly dataFolder: string
-  /** With `--with-auth`, the broker that decides what callers may do. */
+  /** With `--with-auth`, the broker whose ACLs authorize callers. */
   readonly authorizer: Pick<Broker, 'permissionsOf'> | undefined
-  /** A companion that is earlier in the list, once it has started; `undefined` if it does not run. */
+  /** Waits for an earlier companion in `companionKinds` to start. Resolves to `undefined` if it was not requested. */
   readonly find: (name: string) => Promise<Companion | undefined>
 }
 
 export interface CompanionKind {
   readonly defaultAddress: string
-  /** What the banner says before its address. */
+  /** The label before the companion's address in the startup banner. */
   readonly label: string
-  /** It logs in as a user of its own, whom `--with-config` names. The others act as their callers. */
+  /**
+   * Whether the companion authenticates as the user in `--with-config`. Otherwise it uses each caller's credentials.
+   */
   readonly hasOwnLogin: boolean
   start(context: CompanionContext): Promise<Companion>
 }

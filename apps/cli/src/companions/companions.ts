@@ -20,16 +20,19 @@ export interface CompanionsOptions {
 const OPEN_WARNING =
   'INSECURE: anyone who can reach this program acts with the permissions of the --with-config user; add --with-auth to require a login'
 
-/** How long a stop waits for programs that are still starting. They may be waiting for a cluster that never becomes ready. */
+/**
+ * How long shutdown waits for companions that are still starting. They may be waiting for a cluster that never becomes
+ * ready.
+ */
 const START_GRACE_MS = 3_000
 
-/** The programs that `--with` names. They start when the broker has, and stop before it. */
+/** The servers requested with `--with`. They start after the broker and stop before it. */
 export class Companions implements Sidecars {
   readonly #options: CompanionsOptions
   readonly #clientSettings: ReadonlyMap<string, string>
   readonly #starting = new Map<string, Promise<Companion | undefined>>()
 
-  /** Reads `--with-config` at once, so that a missing file stops nothing half-way. */
+  /** Reads `--with-config` immediately, so that a missing file fails before anything has started. */
   constructor(options: CompanionsOptions) {
     this.#options = options
     const { hasCompanionAuth, companions } = options.given
@@ -40,7 +43,7 @@ export class Companions implements Sidecars {
   }
 
   startAfter(starting: Promise<Broker | undefined>): void {
-    // The caller reports a broker that cannot start.
+    // The caller reports a failure to start the broker.
     const started = starting.catch(() => undefined)
     for (const name of companionKinds.keys()) {
       const listener = this.#options.given.companions.get(name)
@@ -64,14 +67,14 @@ export class Companions implements Sidecars {
     return this.#starting.get(name)
   }
 
-  /** Resolves when all have started, and rejects with the first failure. */
+  /** Resolves to one banner line per companion once all have started, or rejects with the first failure. */
   bannerLines(): Promise<string[]> {
     const lineOf = async (name: string) =>
       `${companionKinds.get(name)!.label.padEnd(14)}${(await this.find(name))?.url}`
     return Promise.all([...this.#starting.keys()].map(lineOf))
   }
 
-  /** A program that has not started within the grace period is left to end with the process. */
+  /** Stops the companions. Any that is still starting after the grace period ends with the process. */
   async stop(): Promise<void> {
     const graceEnded = setTimeout(START_GRACE_MS, 'starting' as const, { ref: false })
     for (const [program, starting] of [...this.#starting].reverse()) {
@@ -90,7 +93,7 @@ export class Companions implements Sidecars {
     if (broker.listeners.length === 0) throw new UsageError(`--with ${name} needs a node that is a broker`)
     const access = brokerAccessOf(config, broker.listeners, this.#clientSettings)
     const protocol = access.settings['security.protocol']!
-    const hint = '--with-config FILE names its login and certificates, in a file as Java clients have it'
+    const hint = 'use --with-config FILE to give its credentials and certificates in a Java client properties file'
     if (kind.hasOwnLogin && protocol.startsWith('SASL_') && given.companionConfig === undefined) {
       throw new UsageError(`--with ${name} has to log in, because the listener has ${protocol}; ${hint}`)
     }
@@ -114,7 +117,10 @@ export class Companions implements Sidecars {
     }
   }
 
-  /** A companion with a login of its own lends that login to every caller, unless `--with-auth` is given. */
+  /**
+   * Validates `--with-auth` and warns about insecure setups. Without that flag, every caller acts with the companion's
+   * own credentials.
+   */
   #checkAuth(program: string, listener: Endpoint, { settings, saslMechanisms }: BrokerAccess): void {
     const { given, platform } = this.#options
     const protocol = settings['security.protocol']!

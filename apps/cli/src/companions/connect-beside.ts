@@ -5,23 +5,23 @@ import { defaultConverters, defaultGroup } from 'ottla-connect/default-settings'
 import type { BrokerAccess, Companion, CompanionContext } from './companion.ts'
 import { startInThread } from './companion-thread.ts'
 
-/** The data of the thread of `--with connect`. */
+/** The `workerData` of the `--with connect` thread. */
 export interface ConnectBeside {
   readonly properties: Properties
-  /** With `--with-auth`, the way to the broker that checks the logins of callers. */
+  /** With `--with-auth`, the connection to the broker that verifies callers' credentials. */
   readonly authAccess: BrokerAccess | undefined
 }
 
 /** Runs a Connect worker in a thread of the broker's process. */
 export function startConnectBeside({ access, listener, platform, authorizer }: CompanionContext): Promise<Companion> {
-  // As in Kafka, the producers and consumers of connectors do not inherit the login of the worker.
+  // As in Kafka, the producers and consumers of connectors do not inherit the worker's credentials.
   const login = Object.entries(access.settings).filter(([name]) => /^(security|sasl|ssl)\./.test(name))
   const ofClients = ['', 'producer.', 'consumer.'].flatMap((prefix) =>
     login.map(([name, value]) => [prefix + name, value]),
   )
   const properties = {
     ...defaultConverters,
-    // A distributed worker, so that its connectors outlive a restart.
+    // The worker runs in distributed mode, so that its connectors survive a restart.
     ...defaultGroup,
     ...Object.fromEntries(ofClients),
     'bootstrap.servers': access.settings['bootstrap.servers'],

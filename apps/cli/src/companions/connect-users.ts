@@ -5,13 +5,16 @@ import type { Clock } from '@ottla/platform'
 import { BrokerLogins } from './broker-logins.ts'
 import type { BrokerAccess } from './companion.ts'
 
-/** Connectors act with the worker's login, so callers need the permissions that the settings of the cluster need. */
+/**
+ * Authenticates callers of the Connect API as broker users. Connectors act with the worker's credentials, so callers
+ * need DescribeConfigs or AlterConfigs on the cluster.
+ */
 export function authenticateBrokerUsers(access: BrokerAccess, clock: Clock): WorkerOptions['authenticate'] {
   const logins = new BrokerLogins(access, clock, async ({ admin }) => {
     return (await admin.cluster.describe({ includeAuthorizedOperations: true })).authorizedOperations ?? []
   })
   return async ({ method, headers, routeOptions }) => {
-    // Probes have no login, and the response shows nothing about connectors.
+    // Health probes send no credentials, and the response reveals nothing about connectors.
     if (routeOptions.url === '/health') return
     const operations = await logins.verify(headers.authorization)
     if (operations === undefined) {

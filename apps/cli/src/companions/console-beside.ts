@@ -6,11 +6,11 @@ import { startInThread } from './companion-thread.ts'
 
 export interface ConsoleThreadData {
   readonly place: ConsolePlace
-  /** The variables of the environment go before these. */
+  /** Default flags, which environment variables override. */
   readonly defaults: Partial<ConsoleFlags>
 }
 
-/** Runs the console in a thread, so that no search or filter holds up the broker. */
+/** Runs the console in a worker thread, so that searches and filters cannot block the broker. */
 export async function startConsoleBeside(context: CompanionContext): Promise<Companion> {
   const { listener, access, platform, dataFolder, find } = context
   const [registry, connect] = await Promise.all([find('schema-registry'), find('connect')])

@@ -11,7 +11,7 @@ beforeAll(async () => {
 
 afterAll(() => kafka?.stop())
 
-it('keeps schemas in the broker of its own process, and says where an address is taken', async () => {
+it('stores schemas in the broker of the same process, and reports an address that is in use', async () => {
   const { bootstrap, platform } = kafka
   const access = { settings: { 'bootstrap.servers': bootstrap }, saslMechanisms: [], userClaim: 'sub' }
   const startOn = (port: number) =>

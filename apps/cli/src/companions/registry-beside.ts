@@ -5,7 +5,7 @@ import { SchemaRegistryServer } from '@ottla/schema-registry'
 import type { Companion, CompanionContext } from './companion.ts'
 import { createBrokerUsers } from './registry-users.ts'
 
-/** A schema registry in the process of a broker, for development and small installations. */
+/** Starts a schema registry in the broker's process, for development and small installations. */
 export async function startRegistryBeside(context: CompanionContext): Promise<Companion> {
   const { access, listener, platform } = context
   const users = context.authorizer && createBrokerUsers(context, context.authorizer)

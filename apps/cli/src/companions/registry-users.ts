@@ -8,13 +8,13 @@ import type { CompanionContext } from './companion.ts'
 
 export interface BrokerUsers {
   readonly authenticate: NonNullable<SchemaRegistryServerOptions['authenticate']>
-  /** Lets the other parts of this process read every schema. */
+  /** A bearer token that lets other servers in this process read every schema. */
   readonly readToken: string
 }
 
 const readsSchemas: Permissions = (operation, type) => operation === 'DESCRIBE' && type === 'TOPIC'
 
-/** The broker decides who may log in to the registry, and its authorizer what they may do there. */
+/** Authenticates registry callers against the broker, and authorizes them with the broker's ACLs. */
 export function createBrokerUsers(
   { access, platform }: CompanionContext,
   broker: Pick<Broker, 'permissionsOf'>,
@@ -36,7 +36,10 @@ function digestOf(header: string): Buffer {
   return createHash('sha256').update(header).digest()
 }
 
-/** The broker has accepted the header, so a token in it is a JWT with a valid signature. */
+/**
+ * Extracts the user name from an `Authorization` header that the broker has already accepted, so a bearer token is a
+ * JWT with a valid signature.
+ */
 export function parseUsername(authorization: string, userClaim: string): string {
   const credentials = parseAuthorization(authorization)
   if (credentials?.scheme === 'basic') return credentials.username

@@ -2,7 +2,7 @@ import type { Endpoint } from '@ottla/platform'
 import type { BrokerAccess, Companion, CompanionContext } from './companion.ts'
 import { startInThread } from './companion-thread.ts'
 
-/** What the thread of `--with rest` is given. */
+/** The `workerData` of the `--with rest` thread. */
 export interface RestBeside {
   readonly listener: Endpoint
   readonly access: BrokerAccess
@@ -11,7 +11,9 @@ export interface RestBeside {
   readonly readToken: string | undefined
 }
 
-/** Runs the REST proxy in a thread of the broker's process, with the registry that runs there too. */
+/**
+ * Runs the REST proxy in a worker thread of the broker's process, connected to the companion registry if there is one.
+ */
 export async function startRestBeside({ listener, access, platform, find }: CompanionContext): Promise<Companion> {
   const registry = await find('schema-registry')
   const data: RestBeside = { listener, access, registry: registry?.url, readToken: registry?.readToken }

@@ -4,12 +4,15 @@ import { explain } from '../errors/report.ts'
 import type { Companion } from './companion.ts'
 import type { StartOutcome } from './companion-thread.ts'
 
-/** The other side of `startInThread`: reports how the start went, and stops the companion when the broker says so. */
+/**
+ * The thread's counterpart of `startInThread`. Reports the outcome of the start, and stops the companion when the main
+ * thread asks.
+ */
 export function serveInThread(starting: Promise<Companion>): void {
   const report = (outcome: StartOutcome) => parentPort?.postMessage(outcome)
   starting.then(
     (companion) => {
-      // In a thread, `exit` ends the thread alone.
+      // In a worker thread, `process.exit` ends only that thread.
       parentPort?.once('message', () => void companion.stop().then(() => process.exit(exitCode.done)))
       report({ url: companion.url })
     },

@@ -5,15 +5,17 @@ import type { LiveKind } from './live-names.ts'
 import { FILES } from './scripts.ts'
 
 interface Place {
-  /** The command that the words lead to, and those above it. */
+  /** The command being completed, followed by its ancestors. */
   readonly commands: readonly Command[]
-  /** How many of its arguments are given. */
+  /** The number of positional arguments typed so far. */
   readonly argumentCount: number
   /** The option whose value comes next. */
   readonly option: Option | undefined
 }
 
-/** The lines that complete the last of these words: a candidate, and a description after a tab where there is one. */
+/**
+ * Returns the completions of the last word. Each line is a candidate, optionally followed by a tab and a description.
+ */
 export async function candidatesFor(root: Command, words: readonly string[]): Promise<string[]> {
   const before = words.slice(0, -1).map((word) => word.replace(/^(['"])(.*)\1$/, '$2'))
   const word = words.at(-1) ?? ''
@@ -21,7 +23,7 @@ export async function candidatesFor(root: Command, words: readonly string[]): Pr
   const place = placeAfter(root, flag === '' ? before : [...before, flag.slice(0, -1)])
   const lines = await linesAt(place, word)
   if (lines[0] === FILES) return lines
-  // A name with a line break or an escape would add candidates or move the cursor.
+  // Names with control characters are dropped: a line break would add candidates, and an escape would move the cursor.
   return lines.map((line) => flag + line).filter((line) => line.startsWith(word) && !/[^\P{Cc}\t]/u.test(line))
 }
 
@@ -48,11 +50,11 @@ function placeAfter(root: Command, words: readonly string[]): Place {
 }
 
 function optionsOf(commands: readonly Command[]): Option[] {
-  // Those of `ottla` itself do not apply below it.
+  // Options of the root command do not apply to subcommands.
   return (commands.length === 1 ? commands : commands.slice(0, -1)).flatMap((command) => command.options)
 }
 
-/** Keeps the value as it was typed, for the options that name the cluster. */
+/** Stores an option's value as typed, so that completion can connect to the cluster that it names. */
 function remember(commands: readonly Command[], option: Option, value: string): void {
   commands
     .find(({ options }) => options.includes(option))!
@@ -86,7 +88,9 @@ function described(name: string, description: string): string {
 
 type Kind = LiveKind | 'profiles' | 'files'
 
-/** By the name of an option or argument, so that a new command completes without an entry here. */
+/**
+ * Infers the kind of value from the name of an option or argument, so that new commands get completion automatically.
+ */
 function kindOf(name: string, usage: string): Kind | undefined {
   if (/^(topics?|target)$/.test(name)) return 'topics'
   if (/^groups?$/.test(name)) return 'groups'

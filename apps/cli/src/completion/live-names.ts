@@ -11,7 +11,7 @@ const namesOf: Record<LiveKind, (client: Client) => Promise<string[]>> = {
     [...client.metadata.brokers.values()].map(({ id, host, port }) => `${id}\t${host}:${port}`),
 }
 
-/** A user waits at the prompt, so a cluster that is slow gets no second try. */
+/** Short timeouts and no retries, because the user is waiting at the prompt. */
 const hasty = { connectTimeoutMs: 2_000, requestTimeoutMs: 2_000, retryTimeoutMs: 0 }
 
 export function liveNames(kind: LiveKind, access: ClusterAccess): Promise<string[]> {

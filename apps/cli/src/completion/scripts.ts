@@ -1,4 +1,4 @@
-/** The first line of an answer of `ottla completion words` that asks the shell to complete a path. */
+/** The output line with which `ottla completion words` asks the shell to complete a file path. */
 export const FILES = ':files'
 
 /** Each script passes the words up to the cursor to `ottla completion words`, which prints `candidate<TAB>description`. */

@@ -5,7 +5,7 @@ import { type QuorumAccess, withAnyAdmin } from '../connection/controller-access
 import { UsageError } from '../errors/report.ts'
 import type { OutputFormat } from '../output/format.ts'
 
-/** One of the flags that name an entity, without its dashes. */
+/** An entity flag such as `--topic`, without the leading dashes. */
 export interface EntityFlag {
   readonly flag: string
   readonly value: string | undefined
@@ -32,13 +32,15 @@ const QUOTA_TYPES = { users: 'user', clients: 'client-id', ips: 'ip' } as const
 const TYPES = [...Object.keys(RESOURCE_TYPES), ...Object.keys(QUOTA_TYPES)]
 
 export interface EntityPart {
-  /** As `--entity-type` has it. */
+  /** The entity type, spelled as for `--entity-type`. */
   readonly type: string
-  /** `null` is the default entity, and `undefined` all of the type. */
+  /** `null` means the default entity, and `undefined` means all entities of the type. */
   readonly name: string | null | undefined
 }
 
-/** One part, or a user and a client id together; none where no flag was given. */
+/**
+ * Parses the entity flags into one part, or two for a user with a client id. Returns no parts if there are no flags.
+ */
 export function entityOf(flags: readonly EntityFlag[]): EntityPart[] {
   const general = flags.filter(({ flag }) => flag.startsWith('entity-'))
   if (general.length > 0 && general.length < flags.length) {
@@ -48,7 +50,7 @@ export function entityOf(flags: readonly EntityFlag[]): EntityPart[] {
   for (const part of parts) checkPart(part)
   const types = parts.map(({ type }) => type).sort()
   if (parts.length > 1 && types.join() !== 'clients,users')
-    throw new UsageError('name one entity; only a user and a client id go together')
+    throw new UsageError('name one entity; only a user and a client id can be combined')
   return parts
 }
 
@@ -64,7 +66,10 @@ export function resourceOf({ type, name }: EntityPart): ConfigResource {
   return { type: RESOURCE_TYPES[type as keyof typeof RESOURCE_TYPES], name: name ?? '' }
 }
 
-/** Runs `work` by way of the brokers, or of the controllers where the options name them. */
+/**
+ * Runs `work` with an admin client that is connected to the brokers, or to the controllers with
+ * `--bootstrap-controller`.
+ */
 export function withAdmin(options: ConfigsOptions, work: (admin: Admin) => Promise<void>): Promise<void> {
   if (options.bootstrapController === undefined) return withAnyAdmin(options, work)
   const [part] = entityOf(options.entityFlags)
@@ -98,7 +103,10 @@ function checkPart({ type, name }: EntityPart): void {
   if (type === 'ips' && isIP(name) === 0) throw new UsageError(`'${name}' is not a valid IP address`)
 }
 
-/** A controller cannot say which brokers are running, so the check needs a connection to brokers. */
+/**
+ * Checks that a broker resource names a running broker. Skipped with `--bootstrap-controller`, because a controller
+ * cannot report running brokers.
+ */
 export async function checkResource(admin: Admin, resource: ConfigResource, options: ConfigsOptions): Promise<void> {
   if (options.bootstrapController === undefined) await requireRunningBroker(admin, resource)
 }

@@ -24,7 +24,7 @@ import {
   withAdmin,
 } from './entity.ts'
 
-/** What each command of `ottla configs` and `ottla quotas` does. */
+/** The actions of `ottla configs` and `ottla quotas`. */
 
 const DEFAULT_NAME = '<default>'
 
@@ -147,7 +147,7 @@ function resourceText({ type, name }: ConfigResource): string {
   return name === '' ? 'the default of all brokers' : `${type} ${name}`
 }
 
-/** Names only: a value may be a secret. */
+/** Reports a change with setting names only, because values may be secrets. */
 function printChange(changes: SettingChanges, whose: string, { dryRun = false, output }: ConfigsOptions): void {
   const [wanted, done] = [...changes.values()].includes(undefined) ? ['delete', 'deleted'] : ['set', 'set']
   const names = [...changes.keys()]

@@ -10,7 +10,7 @@ export interface ConnectAccess {
 
 const TIMEOUT_MS = 100_000
 
-/** Sends one request to the REST API of a Connect worker of any make, and returns the text of its answer. */
+/** Sends one request to the REST API of an Ottla or Kafka Connect worker, and returns the response body. */
 export async function askConnect(
   { url, user }: ConnectAccess,
   request: `${string} /${string}`,
@@ -30,7 +30,9 @@ export async function askConnect(
   const answer = await http
     .forward(origin, { method, url: pathname.replace(/\/$/, '') + path, headers, body: body ?? '' })
     .catch((cause: Error) => {
-      throw new InputError(`${cause.message} (--url names another worker, ottla connect start starts one)`, { cause })
+      throw new InputError(`${cause.message} (use --url for another worker, or start one with ottla connect start)`, {
+        cause,
+      })
     })
     .finally(() => http.close())
   const text = answer.body.toString()

@@ -106,7 +106,10 @@ export async function deleteConnector(name: string, access: Reporting): Promise<
   printOutcome(`deleted ${name}`, { connector: name, action: 'delete' }, access.output)
 }
 
-/** Offsets pass through as text: parsing would round their 64-bit integers. */
+/**
+ * Prints, sets or resets a connector's offsets. They are passed on as text, because parsing would round 64-bit
+ * integers.
+ */
 export async function manageOffsets(
   name: string,
   options: Reporting & { readonly set?: string; readonly reset?: boolean },
@@ -120,10 +123,10 @@ export async function manageOffsets(
   printOutcome(message, { connector: name, action: options.reset ? 'reset-offsets' : 'set-offsets' }, options.output)
 }
 
-/** The table is the worker's JSON too, since `--set` takes it back. */
+/** Prints the worker's JSON for the table format too, so that `--set` accepts the output. */
 function printOffsets(json: string, format: OutputFormat = 'table'): void {
   if (format === 'yaml') say(render(yaml().parse(json, { intAsBigInt: true }), format))
-  // A line break in JSON is never inside a string.
+  // JSON strings cannot contain raw line breaks, so removing them is safe.
   else say(format === 'ndjson' ? json.replace(/\s*\n\s*/g, '') : json)
 }
 

@@ -17,7 +17,7 @@ afterAll(async () => {
   await disk.stop()
 })
 
-/** What `topics list` says with such a file, or why it cannot. */
+/** Runs `topics list` with these settings as `--command-config`, and returns its output or error. */
 async function listWith(settings: string, ...args: string[]): Promise<string> {
   const file = join(folder, 'client.properties')
   writeFileSync(file, settings)
@@ -43,13 +43,13 @@ it('takes the brokers from the file, unless the command names others', async () 
   expect(await listWith('bootstrap.servers=127.0.0.1:1\n', '-b', disk.bootstrap)).toEqual(columns)
 })
 
-it('names unknown settings, and goes on', async () => {
+it('warns about unknown settings and continues', async () => {
   const said = await listWith(`bootstrap.servers=${disk.bootstrap}\nsasl.mechanisms=PLAIN\nlinger.ms=3\n`)
   expect(said).toContain('client.properties: sasl.mechanisms is not a setting; did you mean sasl.mechanism?\n')
   expect(said).not.toContain('linger.ms')
 })
 
-it('says which setting stands in the way', async () => {
+it('reports which setting prevents the connection', async () => {
   const login = 'sasl.mechanism=PLAIN\nsasl.jaas.config=a.B required username="a" password="b";\n'
   const said = await listWith(`security.protocol=SASL_PLAINTEXT\n${login}`, '-b', disk.bootstrap)
   expect(said).toMatch(/^1: ILLEGAL_SASL_STATE: .* has no logins: set security.protocol=PLAINTEXT.*--command-config/)
@@ -57,7 +57,7 @@ it('says which setting stands in the way', async () => {
   expect(await listWith('', '--command-config', join(folder, 'none'))).toMatch(/^2: .*none cannot be read/)
 })
 
-it('takes a file that has settings for a schema registry too', async () => {
+it('accepts a file that also has schema registry settings', async () => {
   const registry = 'schema.registry.url=http://127.0.0.1:8081\nbasic.auth.user.info=a:b\n'
   expect(await listWith(`bootstrap.servers=${disk.bootstrap}\n${registry}`)).not.toContain('is not a setting')
 })

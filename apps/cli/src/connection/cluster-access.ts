@@ -3,12 +3,15 @@ import { type Command, Option } from 'commander'
 
 export { type ClusterAccess, connectionSettings, LOCAL_BROKER, withClient } from '@ottla/app-kit/cluster-access'
 
-export const BY_CONTROLLER = ['--bootstrap-controller <host:port>', 'ask the controllers and not a broker'] as const
+export const BY_CONTROLLER = [
+  '--bootstrap-controller <host:port>',
+  'connect to these controllers instead of a broker',
+] as const
 
-/** Adds the options that say which cluster is meant, and how to get in. */
+/** Adds the options for the cluster's address and security settings. */
 export function accessOptions(command: Command): Command {
   const server = new Option('-b, --bootstrap-server <host:port>', 'brokers to connect to, separated by commas')
-  const config = new Option('--command-config <file>', "encryption and login, in a file as Java's clients have it")
+  const config = new Option('--command-config <file>', 'a Java client properties file with TLS and SASL settings')
   return command
     .addOption(server.env('OTTLA_BOOTSTRAP_SERVER').default(null, LOCAL_BROKER))
     .addOption(config.env('OTTLA_COMMAND_CONFIG'))

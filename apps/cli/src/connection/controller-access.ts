@@ -15,7 +15,9 @@ export interface Quorum {
   readonly admin: QuorumAdmin
 }
 
-/** Runs `work` with the quorum of a cluster, by way of its brokers or, where the user wants it, of a controller. */
+/**
+ * Runs `work` with a quorum admin that is connected to the brokers, or to a controller with `--bootstrap-controller`.
+ */
 export async function withQuorum(access: QuorumAccess, work: (quorum: Quorum) => Promise<void>): Promise<void> {
   const { bootstrapController, bootstrapServer } = access
   if (bootstrapController === undefined) {
@@ -26,9 +28,7 @@ export async function withQuorum(access: QuorumAccess, work: (quorum: Quorum) =>
     return
   }
   if (bootstrapServer !== null) {
-    throw new UsageError(
-      'quorum: --bootstrap-server and --bootstrap-controller name two ways to one cluster; choose one',
-    )
+    throw new UsageError('quorum: give --bootstrap-server or --bootstrap-controller, not both')
   }
   const { connection, clusterId } = await connectToLeader(bootstrapController, access)
   const admin = new QuorumAdmin({
@@ -43,7 +43,10 @@ export async function withQuorum(access: QuorumAccess, work: (quorum: Quorum) =>
   }
 }
 
-/** Runs `work` with an admin that asks the brokers or, with `--bootstrap-controller`, the controller that leads. */
+/**
+ * Runs `work` with an admin client that is connected to the brokers, or to the active controller with
+ * `--bootstrap-controller`.
+ */
 export async function withAnyAdmin(access: QuorumAccess, work: (admin: Admin) => Promise<void>): Promise<void> {
   if (access.bootstrapController === undefined) return withClient(access, ({ admin }) => work(admin))
   if (access.bootstrapServer !== null)
@@ -57,7 +60,7 @@ export async function withAnyAdmin(access: QuorumAccess, work: (admin: Admin) =>
     connectionTo: async () => connection,
     leaderOf: async () => connection,
     send: (api, request, options) => connection.send(api, request, options),
-    topic: () => Promise.reject(new InputError('a controller knows no leaders of topics; ask a broker')),
+    topic: () => Promise.reject(new InputError('a controller cannot look up partition leaders; connect to a broker')),
     retrying: (attempt) => attempt(),
   })
   try {
@@ -69,7 +72,7 @@ export async function withAnyAdmin(access: QuorumAccess, work: (admin: Admin) =>
 
 const CONTROLLERS = 2
 
-/** The id of the cluster and its controllers, as a controller knows them. */
+/** Fetches the cluster id and the list of controllers from the active controller. */
 export async function controllersOf(addresses: string, access: ClusterAccess) {
   const { connection, clusterId } = await connectToLeader(addresses, access)
   try {
@@ -80,7 +83,10 @@ export async function controllersOf(addresses: string, access: ClusterAccess) {
   }
 }
 
-/** Only the leader knows how far the others are; any controller knows the leader. */
+/**
+ * Connects to the quorum leader, which alone knows the replication progress of the others. Any controller can name the
+ * leader.
+ */
 async function connectToLeader(
   addresses: string,
   { commandConfig }: ClusterAccess,
@@ -106,7 +112,7 @@ async function connectToLeader(
       if (leader?.host === host && leader.port === port) return { connection, clusterId }
       connection.close()
       const refusal = KafkaError.fromCode(errorCode, errorMessage ?? address)
-      if (leader === undefined) throw refusal ?? new InputError(`${address} knows no controller that leads; try again`)
+      if (leader === undefined) throw refusal ?? new InputError(`${address} knows of no active controller; try again`)
       return { connection: await open(leader.host, leader.port), clusterId }
     } catch (error) {
       if (!(error instanceof ConnectionError)) throw error

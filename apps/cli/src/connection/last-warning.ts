@@ -1,8 +1,8 @@
 import type { ClientLogger } from '@ottla/client'
 
-/** A logger for the client that writes nothing and remembers why something was tried again. */
+/** A client logger that writes nothing and remembers the cause of the last retry. */
 export class LastWarning implements ClientLogger {
-  /** Of the last warning that had one. */
+  /** The error of the most recent warning that included one. */
   reason: unknown
 
   error(): void {}

@@ -3,32 +3,36 @@ import { isRetriableError } from '@ottla/client'
 import { explain } from '../errors/report.ts'
 import { tell } from '../output/status-line.ts'
 
-/** For the client of a command that outlasts outages: it tries by itself for so long, and then the outage is told. */
+/**
+ * Client options for commands that retry through outages. The client retries silently for this long before the outage
+ * is reported.
+ */
 export const outlasting = { retryTimeoutMs: 5_000 }
 
-/** Between attempts, for those that fail at once. */
+/** The backoff between attempts, so that immediate failures do not cause a busy loop. */
 const PAUSE_MS = 50
 
 export interface OutageOptions {
-  /** How long to go on trying from the first failure on. */
+  /** How long to keep retrying an operation that fails with this error. */
   readonly limitMs: (error: unknown) => number
   readonly stop?: AbortSignal
 }
 
 /**
- * Outlasts the time that a broker is away, and says so: what failed once it has lasted for as long as the client tries by
- * itself, and when it goes on. One for all that a command does at the same time, so that each outage is told once.
+ * Retries operations while a broker is unavailable. Reports the error once the client's own retries are exhausted, and
+ * reports the recovery. A command shares one instance between its concurrent operations, so that each outage is
+ * reported once.
  */
 export class Outage {
   readonly #options: OutageOptions
-  /** Attempts under way that have failed. */
+  /** The number of operations that have failed and are being retried. */
   #failing = 0
 
   constructor(options: OutageOptions) {
     this.#options = options
   }
 
-  /** Repeats an attempt while it fails with errors that pass; rejects with the last one when the time is up. */
+  /** Repeats `attempt` while it fails with retriable errors. Rejects with the last error at the time limit. */
   async outlast<T>(attempt: () => Promise<T>): Promise<T> {
     const { limitMs, stop } = this.#options
     const startMs = performance.now()
@@ -45,7 +49,7 @@ export class Outage {
     }
   }
 
-  /** To be called for something that fails and is tried again elsewhere, and `end` when it works. */
+  /** Records a failure of an operation that the caller retries itself. Call `end` when it succeeds. */
   begin(error: unknown): void {
     this.#failing += 1
     if (this.#failing === 1) tell(`ottla: ${explain(error).text}\nottla: trying again ...`)

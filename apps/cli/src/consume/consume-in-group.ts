@@ -26,7 +26,7 @@ export interface GroupReading {
   readonly stop: AbortSignal
 }
 
-/** Reads as a member of a group, and commits a record only after it was printed or left out by a filter. */
+/** Reads as a member of a consumer group. A record is committed only after it was printed or filtered out. */
 export async function consumeInGroup(client: Client, options: GroupOptions, reading: GroupReading): Promise<void> {
   const { select, printer, stop } = reading
   let ends: Map<string, number> | undefined
@@ -52,7 +52,7 @@ export async function consumeInGroup(client: Client, options: GroupOptions, read
   const isLagShown = options.progress && canShowStatus()
   const read = async () => {
     while (!stop.aborted && printer.room > 0) {
-      // No more than may be printed: whatever a poll gives is committed.
+      // Polls no more records than may be printed, because every polled record gets committed.
       const records = await consumer.poll({ timeoutMs: POLL_MS, recordsMax: Math.min(printer.room, POLL_RECORDS_MAX) })
       countRecords(progress, records)
       await printer.print(await select(records), printFlushed)
@@ -61,7 +61,8 @@ export async function consumeInGroup(client: Client, options: GroupOptions, read
     }
     if (consumer.assigned.length > 0) await consumer.commit()
   }
-  // A member that ends without leaving keeps its partitions until its session expires.
+  // The consumer must close cleanly: a member that exits without leaving keeps its partitions until its session
+  // expires.
   await outlivingReader(() =>
     withStatus(options.progress ? status : undefined, read).finally(() => consumer.close({ timeoutMs: 0 })),
   )

@@ -15,7 +15,7 @@ export interface ShareOptions {
   readonly acknowledge?: 'accept' | 'release' | 'reject'
 }
 
-/** Refuses flags that a share group cannot follow, before anything connects. */
+/** Rejects flags that do not apply to a share group, before connecting. */
 export function checkShareOptions(options: ShareOptions & { readonly from: string | null }): void {
   const { shareGroup, acknowledge, from } = options
   if (shareGroup === undefined && acknowledge !== undefined) throw new UsageError('--acknowledge needs --share-group')
@@ -39,7 +39,7 @@ export async function consumeShared(
     topics: topics as readonly string[],
     shareAcknowledgementMode: 'explicit',
     allowAutoCreateTopics: false,
-    // A record that is acquired and not printed loses one of its delivery attempts.
+    // Limits acquisition, because a record that is acquired but not printed loses a delivery attempt.
     ...(max !== undefined && { shareAcquireMode: 'record_limit', maxPollRecords: Math.min(max, POLL_RECORDS_MAX) }),
   })
   const progress = new Progress()
@@ -60,7 +60,7 @@ export async function consumeShared(
   await outlivingReader(() => withStatus(options.progress ? status : undefined, read).finally(() => consumer.close()))
 }
 
-/** Whether the group has finished all records of this member's partitions. */
+/** Whether the share group has no lag on any of this member's partitions. */
 async function isDrained(client: Client, groupId: string, { assigned }: ShareConsumer): Promise<boolean> {
   if (assigned.length === 0) return false
   const offsets = await shareOffsets(client, groupId)

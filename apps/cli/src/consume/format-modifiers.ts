@@ -2,7 +2,7 @@ import { isoTime } from '@ottla/record-io'
 import { printable } from '../output/printable.ts'
 import { goLayout, strftimeLayout } from './time-layouts.ts'
 
-/** How `%o{...}` and the other numbers are written, by rpk's names; `undefined` for an unknown name. */
+/** Returns the formatter for one of rpk's number modifiers, as in `%o{hex64}`, or `undefined` for an unknown name. */
 export function numberModifier(name: string): ((number: number) => string | Buffer) | undefined {
   if (name === '' || name === 'ascii') return String
   if (name === 'bool') return (number) => String(number !== 0)
@@ -18,14 +18,20 @@ export function numberModifier(name: string): ((number: number) => string | Buff
   return (number) => (match[1] === 'big' ? Buffer.from(hex(number), 'hex') : Buffer.from(hex(number), 'hex').reverse())
 }
 
-/** What stands between the delimiters of `kind[...]`. As in rpk they may be `()` or `#` too, and may be repeated. */
+/**
+ * Extracts the layout from a `kind[...]` modifier. As in rpk, the delimiters may also be `()` or `#`, and may be
+ * repeated.
+ */
 function layoutOf(kind: string, modifier: string): string | undefined {
   const [, name, opening = '', rest = ''] = /^([a-z]+)(\[+|\(+|#+)(.*)$/s.exec(modifier) ?? []
   const closing = opening.replaceAll('[', ']').replaceAll('(', ')')
   return name === kind && rest.endsWith(closing) ? rest.slice(0, -closing.length) : undefined
 }
 
-/** `%d{iso}`, `%d{strftime[%F %T]}` or `%d{go[2006-01-02]}` in UTC, or as a number. */
+/**
+ * Returns the timestamp formatter for `%d{iso}`, `%d{strftime[%F %T]}` or `%d{go[2006-01-02]}`, all in UTC, or for a
+ * number modifier.
+ */
 export function timeModifier(name: string): ((timestampMs: number) => string | Buffer) | undefined {
   if (name === 'iso') return isoTime
   const [strftime, go] = [layoutOf('strftime', name), layoutOf('go', name)]
@@ -33,7 +39,7 @@ export function timeModifier(name: string): ((timestampMs: number) => string | B
   return go === undefined ? numberModifier(name) : goLayout(go)
 }
 
-/** How `%k{...}` and `%v{...}` are written; `undefined` for an unknown name. */
+/** Returns the formatter for a modifier of `%k{...}` or `%v{...}`, or `undefined` for an unknown name. */
 export function bytesModifier(name: string): ((bytes: Buffer) => string) | undefined {
   if (name === 'hex' || name === 'base64') return (bytes) => bytes.toString(name)
   if (name === 'base64raw') return (bytes) => bytes.toString('base64').replace(/=+$/, '')
@@ -44,7 +50,7 @@ export function bytesModifier(name: string): ((bytes: Buffer) => string) | undef
 
 type Field = readonly [size: number, read: (view: DataView, at: number, isLittle: boolean) => number | bigint | string]
 
-/** The letters of Python's `struct`, which kcat and rpk use too. */
+/** The format characters of Python's `struct` module, which kcat and rpk also use. */
 const fields: Readonly<Record<string, Field>> = {
   b: [1, (view, at) => view.getInt8(at)],
   B: [1, (view, at) => view.getUint8(at)],
@@ -64,7 +70,10 @@ function character(view: DataView, at: number): string {
   return printable(String.fromCharCode(view.getUint8(at)))
 }
 
-/** Numbers with spaces between them. They are big-endian, as Kafka's serializers write them, until `<` says otherwise. */
+/**
+ * Unpacks bytes into space-separated values. Numbers are big-endian, as Kafka's serializers write them, unless the
+ * layout has `<`.
+ */
 function unpacked(bytes: Buffer, layout: string): string {
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length)
   const numbers: (number | bigint | string)[] = []

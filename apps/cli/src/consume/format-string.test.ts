@@ -31,13 +31,13 @@ it.each([
 })
 
 it.each(['%', '% ', '%v{upper}', '%d{strftime[%q]}', '%d{go[3:04]}', '%a', '%a{control-bit;upper}'])(
-  'refuses %j',
+  'rejects %j',
   (format) => {
     expect(() => compileFormat(format)).toThrow('--format')
   },
 )
 
-it('lets no record control a terminal', () => {
+it('escapes control characters on a terminal', () => {
   expect(String(compileFormat('%v\\n', true)([record]))).toBe('\\xff\\xfe\\x1bA\n')
   const text = { ...record, value: Buffer.from('é\n\x1b[2J\x9b') }
   expect(String(printedRecords([text], 'value', { isTerminal: true }))).toBe('é\n\\x1b[2J\\x9b\n')
@@ -52,7 +52,7 @@ it('shows each byte of a binary value in a table', () => {
   ).toMatch(/^\\x00\\.+\\xc8\n$/)
 })
 
-it('dumps bytes', () => {
+it('prints a hex dump', () => {
   expect(String(printedRecords([record], 'hex'))).toMatch(
     /key: null\n.*value: 4 bytes\n {2}00000000 {2}ff fe 1b 41 +\|\.\.\.A\|\n/s,
   )

@@ -8,13 +8,16 @@ import type { ShownRecord } from './record-text.ts'
 type Output = string | Uint8Array
 type Piece = (record: ShownRecord) => Output
 
-/** A percent sign with its letter and modifier, an escape, or plain text. A modifier may hold modifiers: `%h{%v{hex}}`. */
+/**
+ * Matches one token of a format string: a `%` field with an optional modifier, an escape, or plain text. Modifiers can
+ * nest, as in `%h{%v{hex}}`.
+ */
 const TOKEN = /%([a-zA-Z[|\]])(?:\{((?:[^{}]|\{[^{}]*\})*)\})?|%([%{}])|\\(x[0-9a-fA-F]{2}|[ntr0\\])|([^%\\]+|\\)|%/gs
 const escapes: Readonly<Record<string, string>> = { n: '\n', t: '\t', r: '\r', 0: '\0', '\\': '\\' }
 const FIELDS = '%t %p %o %k %K %v %V %s %S %R %h %H %d %T %i %c %e %x %y %a %[ %| %]'
 const ORIGIN_LETTERS = 'exya[|]'
 
-/** Compiles a format as kcat and rpk take it. For a terminal, control characters in records are escaped. */
+/** Compiles a kcat or rpk format string. On a terminal, control characters in records are escaped. */
 export function compileFormat(format: string, isTerminal = false): (records: readonly ShownRecord[]) => Buffer {
   const pieces = piecesOf(format, isTerminal)
   return (records) => {
@@ -24,7 +27,9 @@ export function compileFormat(format: string, isTerminal = false): (records: rea
   }
 }
 
-/** Whether the format has a field of the batch or of the partition, which a record has only as its `origin`. */
+/**
+ * Whether the format uses a batch or partition field, which is available only if records are read with their `origin`.
+ */
 export function needsOrigin(format: string): boolean {
   return [...format.matchAll(TOKEN)].some(
     ([, letter, modifier = '']) =>
@@ -111,7 +116,7 @@ function fieldOf(letter: string, modifier: string, isTerminal: boolean): Piece {
   return fields[letter]()
 }
 
-/** What `%a{NAME}` and `%a{NAME;MODIFIER}` print. */
+/** The record attributes that `%a{NAME}` and `%a{NAME;MODIFIER}` print. */
 const attributes = new Map<string, (record: ShownRecord) => number>([
   ['compression', ({ origin }) => compressionById.indexOf(origin!.compression)],
   ['timestamp-type', ({ timestampType }) => Number(timestampType === 'append')],
@@ -119,7 +124,10 @@ const attributes = new Map<string, (record: ShownRecord) => number>([
   ['control-bit', ({ isControl }) => Number(isControl === true)],
 ])
 
-/** `a=1,b=NULL` as kcat prints them, or a format of its own for each header, in which `%k` and `%v` are the header's. */
+/**
+ * Formats headers as `a=1,b=NULL`, like kcat, or with a custom format in which `%k` and `%v` are the header's key and
+ * value.
+ */
 function headersOf(format: string, isTerminal: boolean): Piece {
   const pieces = piecesOf(format === '' ? '%k=%v' : format, isTerminal)
   const absent = format === '' ? Buffer.from('NULL') : null

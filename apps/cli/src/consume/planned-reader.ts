@@ -9,11 +9,14 @@ import { canShowStatus } from '../output/status-line.ts'
 import { readPartition } from './read-partition.ts'
 import { fractionRead, type PlannedRead, planReads, type RangeOptions } from './read-plan.ts'
 
-/** How long an error may last that a broker answers with. A reader without an end waits for a broker that is away. */
+/** How long to retry a failing read. An unbounded reader retries connection errors forever. */
 const REFUSED_MS_MAX = 30_000
-/** How long all partitions together may keep a broker from answering with a record that has come to one of them. */
+/**
+ * The total fetch wait, divided among all partitions. It bounds how long idle partitions can delay a new record in
+ * another one.
+ */
 const WAIT_MS_MAX = 500
-/** Each partition that is being read holds one answer in memory. */
+/** Limits how many partitions are read at once, since each holds one fetch response in memory. */
 const BOUNDED_READS_MAX = 16
 const REFRESH_MS = 2_000
 
@@ -23,14 +26,17 @@ export interface ReaderOptions {
   readonly includeControl?: boolean
   readonly includeOrigin?: boolean
   readonly stop: AbortSignal
-  /** The partitions that there are now. A reader without an end takes up new ones from their beginning. */
+  /** Lists the current partitions. An unbounded reader starts reading new ones from their beginning. */
   readonly discover?: () => Promise<TopicPartition[]>
 }
 
-/** Gets the records of one answer. Calls for one partition never overlap; those for different ones may. */
+/**
+ * Receives the records of one fetch response. Calls for the same partition never overlap; calls for different
+ * partitions may.
+ */
 export type OnRecords = (records: ConsumedRecord[], read: PlannedRead) => Promise<void>
 
-/** Reads the partitions of a plan side by side, each in order, and knows how far that has come. */
+/** Reads the partitions of a read plan concurrently, each in order, and tracks progress. */
 export class PlannedReader {
   readonly progress = new Progress()
   readonly #client: Client
@@ -52,7 +58,7 @@ export class PlannedReader {
     this.#outage = new Outage({ limitMs, stop: this.#signal })
   }
 
-  /** Resolves when every partition has ended or reading was stopped, and no call of `onRecords` is running. */
+  /** Resolves when all partitions are finished or reading was stopped, and no `onRecords` call is still running. */
   async run(onRecords: OnRecords): Promise<void> {
     if (this.#options.isBounded) {
       const queue = this.#plan.values()
@@ -68,12 +74,12 @@ export class PlannedReader {
     if (this.#failure !== undefined) throw this.#failure.error
   }
 
-  /** Ends reading; `onRecords` is not called again. */
+  /** Stops reading. `onRecords` is not called again. */
   end(): void {
     this.#ended.abort()
   }
 
-  /** A bar for a plan with an end, and the lag otherwise. */
+  /** Returns the status line: a progress bar for a bounded read, otherwise the lag. */
   status(): string {
     if (this.#options.isBounded) return this.progress.text(fractionRead(this.#plan))
     const lag = this.#plan.reduce((sum, { next, latest }) => sum + consumerLag(next, latest), 0)
@@ -98,7 +104,7 @@ export class PlannedReader {
       from,
       ...(until !== undefined && { until }),
       isolation: this.#options.isolation,
-      // The markers of transactions move the position too: without them, the lag would never reach 0.
+      // Transaction markers also advance the position; without them the lag would never reach 0.
       includeControl: true,
       includeOrigin: this.#options.includeOrigin === true,
       signal: this.#signal,
@@ -128,14 +134,14 @@ export class PlannedReader {
         const ends = await this.#client.admin.partitions.offsetsAt(this.#plan, 'latest', isolation)
         for (const [index, latest] of ends.entries()) this.#plan[index]!.latest = latest
       } catch (error) {
-        // The readers of the partitions report an outage, and the next round tries again.
+        // The partition readers already report outages, and the next refresh retries.
         if (!isRetriableError(error)) throw error
       }
     }
   }
 }
 
-/** Adds records and the bytes of their keys and values. */
+/** Adds the records and the size of their keys and values to the progress counters. */
 export function countRecords(progress: Progress, records: readonly ConsumedRecord[]): void {
   progress.records += records.length
   for (const { key, value } of records) progress.bytes += (key?.length ?? 0) + (value?.length ?? 0)

@@ -15,7 +15,7 @@ beforeEach(() => {
 })
 afterEach(() => vi.restoreAllMocks())
 
-/** A client whose readers give one record at a time, and fail where `failures` says so. */
+/** Returns a fake client that yields one record at a time and throws the errors in `failures` at the given offsets. */
 function clientWith(failures: Map<number, Error[]>, range = { earliest: 0, latest: 100 }): Client {
   async function* batches(from: number): AsyncGenerator<ConsumedRecord[]> {
     for (let offset = from; offset < 4; offset += 1) {
@@ -39,26 +39,26 @@ async function offsetsOf(client: Client, limitMs = Number.POSITIVE_INFINITY): Pr
   return offsets
 }
 
-it('goes on behind the last record after an outage, and tells of it once', async () => {
+it('resumes after the last record following an outage, and reports the outage once', async () => {
   const gone = () => new ConnectionError('unreachable', 'cannot connect to b:1')
   expect(await offsetsOf(clientWith(new Map([[2, [gone(), gone(), gone()]]])))).toEqual([0, 1, 2, 3])
   expect(told).toBe('ottla: cannot connect to b:1\nottla: trying again ...\nottla: it works again\n')
 })
 
-it('gives up with the reason when the time is up, and at once after what will not pass', async () => {
+it('throws the last error at the time limit, and a non-retriable error immediately', async () => {
   const gone = new ConnectionError('unreachable', 'cannot connect to b:1')
   await expect(offsetsOf(clientWith(new Map([[2, [gone]]])), -1)).rejects.toBe(gone)
   const denied = new KafkaError('TOPIC_AUTHORIZATION_FAILED')
   await expect(offsetsOf(clientWith(new Map([[2, [denied]]])))).rejects.toBe(denied)
 })
 
-it('goes on behind records that were deleted, and says which', async () => {
+it('skips deleted records and reports their offsets', async () => {
   const outOfRange = new KafkaError('OFFSET_OUT_OF_RANGE')
   expect(await offsetsOf(clientWith(new Map([[1, [outOfRange]]]), { earliest: 3, latest: 4 }))).toEqual([0, 3])
   expect(told).toBe('t-0: records 1 to 2 were deleted before they were read\n')
 })
 
-it('ends where the partition ends before what comes next', async () => {
+it('fails if the partition was truncated below the next offset', async () => {
   const outOfRange = new KafkaError('OFFSET_OUT_OF_RANGE')
   const shorter = clientWith(new Map([[3, [outOfRange]]]), { earliest: 0, latest: 1 })
   await expect(offsetsOf(shorter)).rejects.toThrow('t-0 ends at 1, where 3 comes next')

@@ -5,14 +5,14 @@ import { tell } from '../output/status-line.ts'
 
 export interface ReadPartitionOptions extends Omit<ReadOptions, 'from' | 'until'> {
   readonly from: number
-  /** Ends before this offset; without it reading goes on until it is stopped. */
+  /** The exclusive end offset. Without it, reading continues until stopped. */
   readonly until?: number
   readonly outage: Outage
 }
 
 /**
- * Records of a partition, as many at a time as the broker gives. After an outage it goes on behind the last record that it
- * gave, however long that was.
+ * Yields the records of a partition in the batches that the broker returns. After an outage, resumes after the last
+ * record yielded.
  */
 export async function* readPartition(client: Client, options: ReadPartitionOptions): AsyncGenerator<ConsumedRecord[]> {
   const { outage, from, ...rest } = options
@@ -24,7 +24,7 @@ export async function* readPartition(client: Client, options: ReadPartitionOptio
       try {
         return await batches.next()
       } catch (error) {
-        // One that has failed says that it is done, when it is asked again.
+        // A generator that has thrown reports `done` on the next call, so the read must be reopened.
         batches = open()
         if (!isOutOfRange(error)) throw error
         next = await offsetAfterGap(client, options, next, error)
@@ -42,7 +42,10 @@ function isOutOfRange(error: unknown): boolean {
   return error instanceof KafkaError && error.errorName === 'OFFSET_OUT_OF_RANGE'
 }
 
-/** Where to go on when the next record is gone, which is told. Throws where the partition ends before it. */
+/**
+ * Returns the offset to resume from when the next records were deleted, and reports the gap. Throws if the partition
+ * ends before the next offset.
+ */
 async function offsetAfterGap(
   client: Client,
   { topic, partition }: ReadPartitionOptions,
@@ -51,7 +54,7 @@ async function offsetAfterGap(
 ): Promise<number> {
   const { earliest, latest } = await client.admin.partitions.bounds({ topic, partition })
   if (next > latest) {
-    const text = `${topic}-${partition} ends at ${latest}, where ${next} comes next: it has been cut, or made anew`
+    const text = `${topic}-${partition} ends at ${latest}, before the next offset ${next}: it was truncated or recreated`
     throw new KafkaError('OFFSET_OUT_OF_RANGE', text, { cause })
   }
   tell(`${topic}-${partition}: records ${next} to ${earliest - 1} were deleted before they were read`)

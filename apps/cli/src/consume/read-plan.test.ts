@@ -5,7 +5,7 @@ import { planReads } from './read-plan.ts'
 
 const partition = { topic: 'orders', partition: 0 }
 
-/** Plans to read a partition with the offsets 2 to 7, whose first lookups end with these errors. */
+/** Plans a read of a partition with offsets 2 to 7, where the first offset lookups fail with these errors. */
 function planAfter(...errorNames: ErrorName[]) {
   const offsetsAt = async (_partitions: unknown, at: string) => {
     const errorName = errorNames.shift()
@@ -16,14 +16,14 @@ function planAfter(...errorNames: ErrorName[]) {
   return planReads(client, [partition], { from: 'earliest', until: 'latest' }, 'read-uncommitted')
 }
 
-it('waits for a partition that has no leader yet, and says so', async () => {
+it('waits for a partition that has no leader yet, and reports the wait', async () => {
   const write = vi.spyOn(process.stderr, 'write').mockReturnValue(true)
   onTestFinished(() => write.mockRestore())
   expect(await planAfter('LEADER_NOT_AVAILABLE', 'OFFSET_NOT_AVAILABLE')).toMatchObject([{ from: 2, until: 7 }])
   expect(write.mock.calls.join('')).toContain('trying again')
 })
 
-it('fails at once for an error that does not pass', async () => {
+it('fails immediately on a non-retriable error', async () => {
   await expect(planAfter('TOPIC_AUTHORIZATION_FAILED')).rejects.toMatchObject({
     errorName: 'TOPIC_AUTHORIZATION_FAILED',
   })

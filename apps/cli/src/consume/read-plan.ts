@@ -12,7 +12,7 @@ import {
   requireOffset,
 } from './start-position.ts'
 
-/** The options that say which part of a topic is read. */
+/** The options that select which part of a topic is read. */
 export interface RangeOptions {
   readonly partition?: readonly number[]
   readonly from: string
@@ -20,17 +20,19 @@ export interface RangeOptions {
   readonly isolation: NonNullable<ReadOptions['isolation']>
 }
 
-/** A partition that is read, and how far that has come. */
+/** The offset range to read from one partition, and the current position. */
 export interface PlannedRead extends TopicPartition {
   readonly from: number
-  /** `undefined` where reading goes on with new records. */
+  /** The exclusive end offset, or `undefined` to keep reading new records. */
   readonly until: number | undefined
   next: number
-  /** The end of the partition, as last seen. */
+  /** The partition's end offset when it was last checked. */
   latest: number
 }
 
-/** What `--from` and `--until` say together. With `isBounded`, a range without an end stops at the end of the log. */
+/**
+ * Combines `--from` and `--until` into a range. With `isBounded`, a range without an end stops at the end of the log.
+ */
 export function wantedRange({ from, until }: RangeOptions, isBounded: boolean): PositionRange {
   const range = rangeOf(from)
   if (until !== undefined && range.until !== undefined) {
@@ -45,7 +47,7 @@ export function wantedRange({ from, until }: RangeOptions, isBounded: boolean): 
   return { from: range.from, until: end }
 }
 
-/** One expression that matches whole names, as Kafka's `--include` does. */
+/** Combines patterns into one regular expression that matches whole topic names, like Kafka's `--include`. */
 export function topicPattern(patterns: readonly string[]): RegExp {
   for (const pattern of patterns) {
     try {
@@ -57,13 +59,13 @@ export function topicPattern(patterns: readonly string[]): RegExp {
   return new RegExp(`^(?:${patterns.join('|')})$`)
 }
 
-/** The topics with these names, or those that a pattern matches, internal ones left out. */
+/** Returns the named topics, or the non-internal topics that match a pattern. */
 export async function chosenTopics(client: Client, wanted: readonly string[] | RegExp): Promise<TopicMetadata[]> {
   if (!(wanted instanceof RegExp)) return Promise.all(wanted.map((name) => client.topic(name, { fresh: true })))
   return findTopics(client.admin, { pattern: wanted, excludeInternal: true })
 }
 
-/** The partitions of the topics, or those of them that `--partition` names. */
+/** Returns the topics' partitions, limited to those given with `--partition`. */
 export function chosenPartitions(topics: readonly TopicMetadata[], numbers?: readonly number[]): TopicPartition[] {
   const all = topicPartitions(topics)
   const absent = numbers?.find((number) => !all.some(({ partition }) => partition === number))
@@ -74,10 +76,16 @@ export function chosenPartitions(topics: readonly TopicMetadata[], numbers?: rea
   return all.filter(({ partition }) => numbers?.includes(partition) ?? true)
 }
 
-/** A cluster that has just started, or lost a broker, may need longer for a leader than the client retries by itself. */
+/**
+ * How long to wait for a leader. After a cluster start or a broker failure, an election can take longer than the
+ * client's own retries.
+ */
 const ELECTION_MS_MAX = 30_000
 
-/** Turns positions into offsets. A range ends at the present end of the log at the latest, so that it never waits. */
+/**
+ * Resolves positions to offsets. A bounded range is clamped to the current end of the log, so that reading never waits
+ * for new records.
+ */
 export async function planReads(
   client: Client,
   partitions: readonly TopicPartition[],
@@ -92,7 +100,7 @@ export async function planReads(
   const resolve = async (position: Position): Promise<number[]> => {
     if (typeof position !== 'object' || !('timestampMs' in position))
       return ranges.map((one) => offsetIn(one, position))
-    // -1: no record is that young, and whatever comes next is.
+    // -1 means that no record has such a late timestamp, so the position is the end of the log.
     return (await at(position.timestampMs)).map((offset, index) => (offset < 0 ? latest[index]! : offset))
   }
   if (typeof from === 'object' && 'offset' in from) requireOffsetInEach(ranges, from.offset)
@@ -117,14 +125,14 @@ function requireOffsetInEach(ranges: readonly (PartitionRange & TopicPartition)[
   }
 }
 
-/** The error for a pattern that matches nothing, where reading would end at once. */
+/** Returns the error for a bounded read whose pattern matches no topic. */
 export function noTopicMatches(patterns: readonly string[]): InputError {
   return new InputError(
     `no topic matches ${patterns.join(' or ')}; a pattern has to match the whole name, as orders.* does`,
   )
 }
 
-/** How much of a bounded plan is read, from 0 to 1. */
+/** Returns the fraction of a bounded plan that has been read, from 0 to 1. */
 export function fractionRead(plan: readonly PlannedRead[]): number {
   const total = plan.reduce((sum, { from, until = from }) => sum + Math.max(until - from, 0), 0)
   return total === 0 ? 1 : plan.reduce((sum, { from, next }) => sum + next - from, 0) / total

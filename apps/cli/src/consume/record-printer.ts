@@ -13,10 +13,10 @@ export interface PrintOptions {
 
 const LINE_FEED = 0x0a
 
-/** Turns records into output, until `--max` of them are printed. */
+/** Formats and prints records, up to the `--max` limit. */
 export class RecordPrinter {
   count = 0
-  /** A status line would overwrite output that has no line end yet. */
+  /** Whether the output ends with a line break. If not, a status line would overwrite it. */
   isAtLineStart = true
   readonly #options: PrintOptions
   readonly #render: (records: readonly ShownRecord[]) => Buffer
@@ -51,7 +51,7 @@ export class RecordPrinter {
     await write(bytes)
   }
 
-  /** A user who sees nothing but escapes is told once how to read them. */
+  /** Prints a one-time hint on how to decode values that are binary. */
   #advise(records: readonly ShownRecord[]): void {
     const binary = records.find(
       ({ value, valueJson, isControl }) => !isControl && !valueJson && value && (value.includes(0) || !isUtf8(value)),
@@ -59,7 +59,7 @@ export class RecordPrinter {
     if (!binary?.value) return
     this.#mayAdvise = false
     const { value } = binary
-    // The id of a schema: 0, and a number that is not 0.
+    // Confluent's wire format: a zero byte, followed by a non-zero schema id.
     const hasSchema = value.length > 5 && value[0] === 0 && value.subarray(1, 5).some((byte) => byte !== 0)
     tell(
       hasSchema

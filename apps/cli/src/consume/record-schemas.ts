@@ -4,7 +4,7 @@ import { JsonRecords, type JsonStyle } from '@ottla/serdes/schemas'
 import { tell } from '../output/status-line.ts'
 import type { ShownRecord } from './record-text.ts'
 
-/** Records with their keys and values as JSON, where these have a schema in the registry. */
+/** Decodes record keys and values to JSON if they have a schema in the registry. */
 export class RecordSchemas {
   readonly #json: JsonRecords
   #hasWarned = false
@@ -16,7 +16,7 @@ export class RecordSchemas {
   async read(records: readonly ShownRecord[], avroStyle: JsonStyle): Promise<readonly ShownRecord[]> {
     const read: ShownRecord[] = []
     for (const record of records) {
-      // Most need no promise.
+      // Awaits only when necessary: most schemas are already cached.
       let [keyJson, valueJson] = [
         record.keyJson ?? this.#textOf(record, 'key', avroStyle),
         record.valueJson ?? this.#textOf(record, 'value', avroStyle),
@@ -44,14 +44,17 @@ export class RecordSchemas {
     }
   }
 
-  /** One damaged record does not keep the others from being read. Without a registry, nothing can be. */
+  /**
+   * Warns once about a record that cannot be decoded, so that reading continues. Registry errors are rethrown, since
+   * they affect every record.
+   */
   #warn({ topic, partition, offset }: ConsumedRecord, part: string, error: unknown): undefined {
     if (error instanceof RegistryClientError) throw error
     if (this.#hasWarned) return
     this.#hasWarned = true
     const problem = (error as Error).message
     tell(
-      `${topic}-${partition}: the ${part} at ${offset} is not what its schema says, and is printed as it is: ${problem}`,
+      `${topic}-${partition}: the ${part} at ${offset} does not match its schema and is printed undecoded: ${problem}`,
     )
   }
 }

@@ -7,23 +7,26 @@ import { tell } from '../output/status-line.ts'
 import { bufferOf } from '../output/terminal-text.ts'
 import type { ShownRecord } from './record-text.ts'
 
-/** The options that say which records count, and how they are decoded. */
+/** The options that filter and decode records. */
 export interface SelectionOptions extends ClusterAccess {
   readonly key?: Buffer
   readonly grep?: Buffer
   readonly filter?: string
-  /** Where the schemas of records are. */
+  /** The URL of the schema registry. */
   readonly registry?: string
   readonly keyType?: PrimitiveType
   readonly valueType?: PrimitiveType
-  /** Whether records are decoded for people rather than for programs. */
+  /** Whether to decode records into human-readable form. */
   readonly readable?: boolean
 }
 
-/** Gives the records that match, with their keys and values as JSON where they have schemas. */
+/** Returns the matching records, with keys and values decoded to JSON if they have schemas. */
 export type Select = (records: readonly ConsumedRecord[]) => Promise<readonly ShownRecord[]>
 
-/** Runs `work` with the selection that the options ask for. The registry and the engine are loaded only where needed. */
+/**
+ * Runs `work` with a selector built from the options. The registry client and the script engine are imported only if
+ * needed.
+ */
 export async function withSelection<T>(options: SelectionOptions, work: (select: Select) => Promise<T>): Promise<T> {
   const { key, grep, filter: expression, registry, keyType, valueType, readable = false } = options
   const decode = await createBuiltInDecoder({ keyType, valueType, internalTopics: readable })
@@ -47,7 +50,7 @@ export async function withSelection<T>(options: SelectionOptions, work: (select:
         const records = raw.map(decode)
         if (readable) return chosen(await schemas.read(records, 'readable'))
         if (!isSelective(options)) return schemas.read(records, 'standard')
-        // A search always sees readable Avro, so that it finds the same records on a terminal and in a pipe.
+        // Searches always use the readable Avro form, so that they match the same records on a terminal and in a pipe.
         const searched = await schemas.read(records, 'readable')
         const found = records.flatMap((record, index) => {
           const shown = searched[index]!
@@ -70,7 +73,7 @@ async function compiled(expression: string) {
   return ScriptFilter.compile(expression, FILTER_LIMITS, '--filter')
 }
 
-/** Whether the options leave any records out. */
+/** Whether the options filter out any records. */
 export function isSelective({ key, grep, filter }: SelectionOptions): boolean {
   return key !== undefined || grep !== undefined || filter !== undefined
 }
@@ -87,7 +90,10 @@ function contains(record: ShownRecord, wanted: Buffer): boolean {
   return someJson(record, 'key', isInJson) || someJson(record, 'value', isInJson)
 }
 
-/** `value.id = 7` is valid JavaScript, and true for every record. Functions may assign on purpose. */
+/**
+ * Detects a likely typo such as `value.id = 7`, which is valid JavaScript and matches every record. Expressions with
+ * functions are exempt, since they may assign deliberately.
+ */
 function seemsToAssign(expression: string): boolean {
   const code = expression.replace(/"[^"]*"|'[^']*'|`[^`]*`|\/[^/]*\//g, '')
   return /[^=!<>]=[^=]/.test(code) && !/=>|\bfunction\b/.test(code)

@@ -20,7 +20,7 @@ const record: ConsumedRecord = {
 }
 
 describe('printedRecords', () => {
-  it('prints values byte for byte, and rows that stay rows', () => {
+  it('prints values byte for byte, and escapes line breaks and tabs in table rows', () => {
     const odd = { ...record, value: bytes('\xef\xbb\xbfa\xff\t\n\x1b[2J') }
     expect(printedRecords([odd, { ...record, value: null }], 'value')).toEqual(
       Buffer.from('\xef\xbb\xbfa\xff\t\n\x1b[2J\n\n', 'latin1'),
@@ -31,11 +31,11 @@ describe('printedRecords', () => {
     )
   })
 
-  it('prints a timestamp that no calendar knows as the number that it is', () => {
+  it('prints an out-of-range timestamp as a number', () => {
     expect(printedRecords([{ ...record, timestampMs: 2 ** 63 }], 'table').toString()).toContain('9223372036854775808')
   })
 
-  it('prints whole records with the fields that they have always had', () => {
+  it('prints JSON and YAML records with a stable set of fields', () => {
     expect(printedRecords([record], 'json').toString()).toBe(
       '{"topic":"t","partition":0,"offset":5,"timestampMs":0,"timestampType":"create",' +
         '"key":null,"value":"v","headers":[{"key":"h","value":null}]}\n',
@@ -43,7 +43,7 @@ describe('printedRecords', () => {
     expect(printedRecords([record], 'yaml').toString()).toMatch(/^---\ntopic: t\n/)
   })
 
-  it('prints JSON from which produce makes the same record, to the byte', () => {
+  it('prints JSON from which produce restores the record byte for byte', () => {
     const contents = [
       null,
       bytes(''),

@@ -21,18 +21,18 @@ export const recordFormats = ['value', 'table', 'json', 'ndjson', 'yaml', 'hex']
 export type RecordFormat = (typeof recordFormats)[number]
 
 export interface TextOptions {
-  /** Control characters in values are escaped. */
+  /** Escapes control characters in values. */
   readonly isTerminal?: boolean
-  /** A table begins with the topic. */
+  /** Adds the topic as the first table column. */
   readonly withTopic?: boolean
-  /** A table ends with the headers. */
+  /** Adds the headers as the last table column. */
   readonly withHeaders?: boolean
 }
 
 const LINE_END = Buffer.from('\n')
 const HEX_LINE_BYTES = 16
 
-/** Records as `ottla consume -o` prints them. A value by itself goes out byte for byte, except to a terminal. */
+/** Formats records for `ottla consume -o`. The `value` format writes the bytes unchanged, except on a terminal. */
 export function printedRecords(
   records: readonly ShownRecord[],
   format: RecordFormat,
@@ -71,14 +71,15 @@ function rowOf(record: ShownRecord, { withTopic, withHeaders }: TextOptions): st
 
 function cellOf(bytes: Uint8Array | null, json?: string): string {
   if (bytes === null) return '-'
-  // Text with a bad byte stays readable. Binary data, which has zero bytes, loses none to the replacement character.
+  // Text with an invalid byte is still shown as text. Binary data, detected by a zero byte, is escaped so that no byte
+  // becomes U+FFFD.
   const isBinary = json === undefined && bytes.includes(0) && !isUtf8(bytes)
   return isBinary ? String(forTerminal(bufferOf(bytes))) : printable(json ?? bufferOf(bytes).toString())
 }
 
 function yamlOf(record: ShownRecord): string {
   const whole = JSON.parse(jsonLine(record, record))
-  // JSON.parse has rounded the large numbers of what a schema decoded.
+  // Parses the decoded JSON again, because `JSON.parse` rounded its large integers.
   if (record.keyJson !== undefined) whole.key = yaml().parse(record.keyJson, { intAsBigInt: true })
   if (record.valueJson !== undefined) whole.value = yaml().parse(record.valueJson, { intAsBigInt: true })
   return `---\n${render(whole, 'yaml')}\n`
@@ -95,7 +96,7 @@ function dumpOf(record: ShownRecord): string {
   return `${topic}-${partition} offset ${offset} ${isoTime(timestampMs)}${control}\n${parts.join('')}\n`
 }
 
-/** In the layout of `hexdump -C`. */
+/** Formats bytes like `hexdump -C`. */
 function partDump(name: string, bytes: Uint8Array | null): string {
   if (bytes === null) return `${name}: null\n`
   let text = `${name}: ${counted(bytes.length, 'byte')}\n`

@@ -24,7 +24,7 @@ import { isSelective, type SelectionOptions, withSelection } from './record-sele
 import type { PositionRange } from './start-position.ts'
 
 export interface ConsumeOptions extends Omit<RangeOptions, 'from'>, SelectionOptions, PrintOptions, ShareOptions {
-  /** `null` where the user has named no position. */
+  /** `null` if the user gave no start position. */
   readonly from: string | null
   readonly regex?: boolean
   readonly group?: string
@@ -35,10 +35,11 @@ export interface ConsumeOptions extends Omit<RangeOptions, 'from'>, SelectionOpt
 
 type Settled = ConsumeOptions & RangeOptions
 
-/** `ottla consume`: records of topics, alone or as a member of a group. */
+/** Runs `ottla consume`, with or without a group. */
 export async function runConsume(names: readonly string[], given: ConsumeOptions): Promise<void> {
   checkShareOptions(given)
-  // A range with only an end, or a search that ends, would find nothing behind the last record.
+  // Starts at the earliest offset if only an end is given or a search is bounded; from the latest offset neither would
+  // find anything.
   const looksBack = given.until !== undefined || (given.exitAtEnd && isSelective(given))
   const isForPeople = process.stdout.isTTY === true && /^(value|table)$/.test(given.output)
   const options: Settled = { readable: isForPeople, ...given, from: given.from ?? (looksBack ? 'earliest' : 'latest') }
@@ -66,7 +67,7 @@ export async function runConsume(names: readonly string[], given: ConsumeOptions
       discover: async () => chosenPartitions(await chosenTopics(client, topics), options.partition),
     })
     await printAll(reader, options, reading)
-    // Nothing at all may be right and may be a slip: the user is told what was looked for.
+    // An empty result may be a mistake in the arguments, so the message describes what was searched.
     if (printer.count === 0 && range.until !== undefined) {
       tell(`no records: ${whyNone(names, options, range, reader.progress.records)}`)
     }
@@ -100,7 +101,8 @@ function whyNone(names: readonly string[], options: Settled, range: PositionRang
   const { from, partition } = options
   if (readCount > 0) return `${counted(readCount, 'record')} read, and none matches`
   const where = names.flatMap((topic) => partition?.map((number) => `${topic}-${number}`) ?? [topic]).join(', ')
-  if (range.from === 'latest') return `--from latest begins behind the last one, --from earliest reads all of ${where}`
+  if (range.from === 'latest')
+    return `--from latest starts after the last record; --from earliest reads all of ${where}`
   if (range.until !== 'latest') return `${where} has none in this range`
   return range.from === 'earliest' ? `${where} has none` : `${where} has none from ${from} on`
 }

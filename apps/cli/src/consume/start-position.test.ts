@@ -14,11 +14,11 @@ describe('positionOf', () => {
     ['2026-01-31T12:00:00Z', { timestampMs: nowMs }],
     ['2026-01-31 12:00', { timestampMs: nowMs }],
     ['Sat, 31 Jan 2026 13:00:00 +0100', { timestampMs: nowMs }],
-  ])('reads %s', (text, position) => {
+  ])('parses %s', (text, position) => {
     expect(positionOf(text, nowMs)).toEqual(position)
   })
 
-  it.each(['', '-5x', '1h', '01/02/2026', '1e3', '-'])('refuses %j by the name of the option', (text) => {
+  it.each(['', '-5x', '1h', '01/02/2026', '1e3', '-'])('rejects %j and names the option', (text) => {
     expect(() => positionOf(text, nowMs)).toThrow('--from')
   })
 })
@@ -41,21 +41,21 @@ describe('rangeOf', () => {
     [`@${nowMs / 1_000}:${nowMs + 3_600_000}`, at(12), at(13)],
     ['yesterday 14:00 UTC:today UTC', at(-10), at(0)],
     ['1960-01-01', { timestampMs: 0 }, undefined],
-  ])('reads %s', (text, from, until) => {
+  ])('parses %s', (text, from, until) => {
     expect(rangeOf(text, nowMs)).toEqual({ from, until })
   })
 
-  it('takes yesterday in the zone of the machine', () => {
+  it('interprets yesterday in the local time zone', () => {
     const noon = new Date(2026, 2, 1, 12).getTime()
     expect(rangeOf('yesterday 14:00', noon).from).toEqual({ timestampMs: new Date(2026, 1, 28, 14).getTime() })
   })
 
-  it.each(['1:2:3', '@12', 'yesterday 25:00', '5:1h'])('refuses %j', (text) => {
+  it.each(['1:2:3', '@12', 'yesterday 25:00', '5:1h'])('rejects %j', (text) => {
     expect(() => rangeOf(text, nowMs)).toThrow(`--from: '${text}'`)
   })
 })
 
-it('keeps counted positions within what the partition has', () => {
+it("clamps relative positions to the partition's offset range", () => {
   const positions = ['earliest', 'latest', { last: 3 }, { last: 10 }, { last: 0 }, { first: 1 }, { first: 9 }] as const
   expect(positions.map((one) => offsetIn({ partition: 0, earliest: 5, latest: 9 }, one))).toEqual([5, 9, 6, 5, 9, 6, 9])
 })
@@ -66,14 +66,14 @@ describe('requireOffset', () => {
     { partition: 1, earliest: 3, latest: 3 },
   ]
 
-  it('names the partitions that have no such offset, with what they have', () => {
+  it('lists the partitions that lack the offset, with their ranges', () => {
     expect(() => requireOffset('t', ranges, 4)).toThrow(
       'there is no offset 4: t-0 has 5 to 8, t-1 is empty and goes on at 3',
     )
     expect(() => requireOffset('t', ranges.slice(0, 1), 10)).toThrow('there is no offset 10: t-0 has 5 to 8')
   })
 
-  it('lets a reader begin at the end', () => {
+  it('accepts the end offset as a start position', () => {
     requireOffset('t', ranges.slice(0, 1), 9)
     requireOffset('t', ranges.slice(1), 3)
   })

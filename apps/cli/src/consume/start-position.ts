@@ -2,7 +2,7 @@ import { KafkaError } from '@ottla/protocol'
 import { UsageError } from '../errors/report.ts'
 import { shortDurationMs, timeMs } from '../flags/parse-time.ts'
 
-/** A place in a partition, as `--from` and `--until` name it. */
+/** A position in a partition, as given with `--from` or `--until`. */
 export type Position =
   | 'earliest'
   | 'latest'
@@ -13,17 +13,17 @@ export type Position =
 
 export interface PositionRange {
   readonly from: Position
-  /** Reading ends before it. */
+  /** The exclusive end. */
   readonly until?: Position
 }
 
-/** Ours, kcat's and rpk's. */
+/** Names for the two ends of a log, including those of kcat and rpk. */
 const endNames = new Map<string, Position>([
   ...['earliest', 'start', 'beginning', 'oldest'].map((name) => [name, 'earliest'] as const),
   ...['latest', 'end', 'newest'].map((name) => [name, 'latest'] as const),
 ])
 
-/** One position; throws a `UsageError` that names the option. */
+/** Parses a position. Throws a `UsageError` that names the option. */
 export function positionOf(text: string, nowMs: number = Date.now(), option = '--from'): Position {
   const position = parsePosition(text, nowMs)
   if (position !== undefined) return position
@@ -33,11 +33,13 @@ export function positionOf(text: string, nowMs: number = Date.now(), option = '-
   )
 }
 
-/** A position, or two with a colon between them: `100:200`, `:end`, `@-1h:end`, `@2026-01-31T10:00:30m`. */
+/**
+ * Parses a position, or a range of two separated by a colon: `100:200`, `:end`, `@-1h:end`, `@2026-01-31T10:00:30m`.
+ */
 export function rangeOf(text: string, nowMs: number = Date.now()): PositionRange {
   const whole = parsePosition(text, nowMs)
   if (whole !== undefined) return { from: whole }
-  // Times have colons of their own, so each colon is tried, and the longest first half wins.
+  // Times contain colons too, so every colon is tried as the separator, and the longest valid start wins.
   for (const { index } of [...text.matchAll(/:/g)].reverse()) {
     const [left, right] = [text.slice(0, index), text.slice(index + 1)]
     const from = left === '' || left === '@' ? 'earliest' : parsePosition(left, nowMs)
@@ -49,7 +51,7 @@ export function rangeOf(text: string, nowMs: number = Date.now()): PositionRange
   return { from: positionOf(text, nowMs) }
 }
 
-/** A duration after a time is the length of the range. */
+/** Interprets a duration that follows a start time as the length of the range. */
 function endAfter(from: Position, text: string): Position | undefined {
   const lengthMs = shortDurationMs(text.replace(/^\+/, ''))
   if (lengthMs === undefined || typeof from !== 'object' || !('timestampMs' in from)) return undefined
@@ -64,7 +66,7 @@ function parsePosition(text: string, nowMs: number): Position | undefined {
   if (/^@\d{12,13}$/.test(text)) return { timestampMs: Number(text.slice(1)) }
   const plain = text.replace(/^@/, '')
   const timestampMs = timeMs(plain, nowMs)
-  // To a broker, times below 0 are codes for the ends of the log.
+  // Clamped to 0, because ListOffsets treats negative timestamps as codes for the ends of the log.
   return timestampMs === undefined ? endNames.get(plain) : { timestampMs: Math.max(timestampMs, 0) }
 }
 
@@ -74,7 +76,7 @@ export interface PartitionRange {
   readonly latest: number
 }
 
-/** The offset that a position other than a time means in a partition. */
+/** Resolves a position other than a timestamp to an offset in the partition. */
 export function offsetIn(
   { earliest, latest }: PartitionRange,
   position: Exclude<Position, { readonly timestampMs: number }>,
@@ -86,15 +88,15 @@ export function offsetIn(
 }
 
 /**
- * Fails where a partition has no such offset: a reader would start to wait there, or end at once, as if
- * all were well. The end itself is an offset to begin at, the one that the next record will have.
+ * Throws if the offset is outside any partition's range; otherwise a reader would silently wait or exit. The end offset
+ * itself is a valid start.
  */
 export function requireOffset(topic: string, ranges: readonly PartitionRange[], offset: number): void {
   const outside = ranges.filter(({ earliest, latest }) => offset < earliest || offset > latest)
   if (outside.length === 0) return
   const said = outside.map(({ partition, earliest, latest }) =>
     earliest === latest
-      ? `${topic}-${partition} is empty and goes on at ${latest}`
+      ? `${topic}-${partition} is empty and its next offset is ${latest}`
       : `${topic}-${partition} has ${earliest} to ${latest - 1}`,
   )
   throw new KafkaError('OFFSET_OUT_OF_RANGE', `there is no offset ${offset}: ${said.join(', ')}`)

@@ -2,7 +2,7 @@ import { isoTime } from '@ottla/record-io'
 
 type Field = (time: Date, iso: string) => string
 
-/** Counted from the end of an ISO time, because years differ in length. */
+/** Extracts a field from an ISO time. Positions count from the end, because the year varies in length. */
 const isoPart =
   (from: number, to: number): Field =>
   (_time, iso) =>
@@ -40,7 +40,7 @@ const strftimeFields: Readonly<Record<string, Field>> = {
   '%%': () => '%',
 }
 
-/** Go writes a layout as one example time. Each part stands here as `strftime` has it, a longer one before its prefixes. */
+/** Maps the parts of Go's reference time to `strftime` fields. Longer parts come before their prefixes. */
 const goParts: readonly (readonly [example: string, strftime: string])[] = [
   ['%', '%%'],
   ['2006', '%Y'],
@@ -65,7 +65,7 @@ const goParts: readonly (readonly [example: string, strftime: string])[] = [
   ['PM', '%p'],
 ]
 
-/** Undefined for a layout with an unknown field. */
+/** Compiles a `strftime` layout. Returns `undefined` if it has an unknown field. */
 export function strftimeLayout(layout: string): ((timestampMs: number) => string) | undefined {
   if (layout.match(/%.?/gs)?.some((field) => strftimeFields[field] === undefined)) return undefined
   return (timestampMs) => {
@@ -75,7 +75,10 @@ export function strftimeLayout(layout: string): ((timestampMs: number) => string
   }
 }
 
-/** Undefined for a layout with other digits, such as Go's fields without a leading zero. */
+/**
+ * Compiles a Go time layout. Returns `undefined` if it has unsupported digits, such as Go's fields without a leading
+ * zero.
+ */
 export function goLayout(layout: string): ((timestampMs: number) => string) | undefined {
   let translated = ''
   for (let at = 0; at < layout.length; ) {

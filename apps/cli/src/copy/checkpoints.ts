@@ -3,8 +3,9 @@ import { type Client, succeeded, type TopicMetadata } from '@ottla/client'
 import { KafkaError } from '@ottla/protocol'
 
 /**
- * Written before each write to a partition. Source records before `from` are copied, and those from `until` on are not.
- * Those in between may be: the ones that are lie in the target at `targetOffset` or later.
+ * The copy progress of one partition, saved before each write. Source records before `from` have been copied, and those
+ * at or after `until` have not. Records in between may have been; if so, they are in the target at or after
+ * `targetOffset`.
  */
 export interface Checkpoint {
   readonly from: number
@@ -12,7 +13,10 @@ export interface Checkpoint {
   readonly targetOffset: number
 }
 
-/** Checkpoints are a group's offsets in the target cluster: any machine can go on, and they go when the topic goes. */
+/**
+ * Stores checkpoints as committed group offsets in the target cluster, so that any machine can resume a copy and the
+ * checkpoints are deleted with the topic.
+ */
 export class Checkpoints {
   readonly groupId: string
   readonly #target: Client
@@ -26,7 +30,7 @@ export class Checkpoints {
     this.#topic = topic
   }
 
-  /** By partition. */
+  /** Returns the saved checkpoints by partition. */
   async load(): Promise<Map<number, Checkpoint>> {
     const committed = await this.#target.admin.groups.committed(this.groupId).catch((error: unknown) => {
       if (error instanceof KafkaError && error.errorName === 'GROUP_ID_NOT_FOUND') return []
@@ -53,7 +57,10 @@ export class Checkpoints {
     if (offsets.length > 0) succeeded(await this.#target.admin.groups.setOffsets(this.groupId, offsets))
   }
 
-  /** A checkpoint of a deleted topic may outlive it for a moment, and says nothing about a new one of the same name. */
+  /**
+   * Returns the target's topic id. Checkpoints include it because they can briefly outlive a deleted topic, and must
+   * not apply to a new topic of the same name.
+   */
   async #targetId(): Promise<string> {
     return String((await this.#target.retrying(() => this.#target.topic(this.#topic))).id)
   }

@@ -3,8 +3,8 @@ import type { ConsumedRecord } from '@ottla/client'
 import { headersJson } from '@ottla/record-io'
 
 /**
- * The records of an interrupted write that did not arrive, in their order. Each record of the target stands for at most
- * one of them, so that equal records are neither lost nor doubled. Records of other producers are passed over.
+ * Returns, in order, the records of an interrupted write that did not reach the target. Each target record matches at
+ * most one sent record, so identical records are neither lost nor duplicated. Records from other producers are ignored.
  */
 export async function missingRecords(
   sent: readonly ConsumedRecord[],
@@ -21,7 +21,7 @@ export async function missingRecords(
   for await (const records of arrived) {
     for (const record of records) {
       const equal = waiting.get(digestOf(record)) ?? []
-      // A broker that stamps records has replaced the timestamp.
+      // With LogAppendTime the broker has replaced the timestamp, so it is not compared.
       const index = equal.findIndex(
         (one) => record.timestampType === 'append' || one.timestampMs === record.timestampMs,
       )

@@ -37,7 +37,7 @@ interface Job {
   readonly options: CopyOptions
 }
 
-/** `ottla copy`: a topic into another, of the same cluster or of another one. */
+/** Runs `ottla copy`, which copies a topic within a cluster or to another cluster. */
 export async function runCopy(name: string, to: string | undefined, options: CopyOptions): Promise<void> {
   const copy = async (source: Client, target: Client, select: Select) => {
     const job = { source, target, from: await source.topic(name), to: to ?? name, options }
@@ -52,7 +52,7 @@ export async function runCopy(name: string, to: string | undefined, options: Cop
   )
 }
 
-/** Another cluster gets none of the source's login. */
+/** Returns the connection settings for the target. A different cluster never gets the source's credentials. */
 function targetAccess(options: CopyOptions): ClusterAccess {
   const { toBootstrapServer, toProfile } = options
   const commandConfig = toProfile === undefined ? options.toCommandConfig : existingProfile(toProfile)
@@ -72,7 +72,7 @@ async function copyTopic(job: Job, select: Select): Promise<void> {
   const saved = existing === undefined || options.restart ? new Map<number, Checkpoint>() : await checkpoints.load()
   const plan = wanted.map((read) => resumed(read, saved.get(read.partition)))
   const ends = existing === undefined ? from.partitions.map(() => 0) : await targetEnds(job, existing, saved.size > 0)
-  if (saved.size > 0) tell(`going on where an earlier copy of ${from.name} to ${to} ended; --restart begins anew`)
+  if (saved.size > 0) tell(`resuming an earlier copy of ${from.name} to ${to}; use --restart to start over`)
   if (options.dryRun) return tellPlan(job, plan, existing === undefined)
   if (existing === undefined) await createLike(source, from, target, to)
   const limits = await inspectTarget(target, to)
@@ -95,7 +95,7 @@ async function copyTopic(job: Job, select: Select): Promise<void> {
   printData({ source: from.name, target: to, records: copier.copiedCount, isComplete }, options.output)
 }
 
-/** Gives whether it came to the end. */
+/** Copies the planned ranges. Returns `false` if it was interrupted. */
 function copyPlan(
   { source, options }: Job,
   plan: PlannedRead[],
@@ -116,7 +116,7 @@ function resumed(read: PlannedRead, checkpoint: Checkpoint | undefined): Planned
   return checkpoint === undefined ? read : { ...read, from: checkpoint.until, next: checkpoint.until }
 }
 
-/** The target topic, where it exists and can take the copy. */
+/** Returns the target topic, or `undefined` if it does not exist. Throws if it cannot receive the copy. */
 async function checkedTarget({ source, target, from, to }: Job, plan: readonly PlannedRead[]) {
   const existing = await findTopic(target, to)
   if (existing === undefined) return undefined
@@ -132,11 +132,16 @@ async function checkedTarget({ source, target, from, to }: Job, plan: readonly P
     throw new InputError(`${to} has ${counted(count, 'partition')}, and the copy needs ${needed}; ${advice}`)
   }
   if (count !== from.partitions.length)
-    tell(`${to} has ${counted(count, 'partition')}: new records of a key may go to another one than its copies`)
+    tell(
+      `${to} has ${counted(count, 'partition')}: new records of a key may go to a different partition than the copied ones`,
+    )
   return existing
 }
 
-/** Checkpoints expire as a group's offsets do. Without them, a second copy would silently double every record. */
+/**
+ * Returns the target's end offsets. Rejects a non-empty target without checkpoints: they expire like group offsets, and
+ * a second copy would then silently duplicate every record.
+ */
 async function targetEnds({ target, to, options }: Job, topic: TopicMetadata, isResumed: boolean): Promise<number[]> {
   const partitions = chosenPartitions([topic])
   const [starts, ends] = await Promise.all([

@@ -3,11 +3,11 @@ import { KafkaError } from '@ottla/protocol'
 import { counted } from '../output/amounts.ts'
 import { tell } from '../output/status-line.ts'
 
-/** Settings about the records themselves. Others, such as `min.insync.replicas`, depend on the cluster. */
+/** The topic settings that are copied to a new target. Others, such as `min.insync.replicas`, depend on the cluster. */
 const CARRIED =
   /^(cleanup\.policy|compression\.type|max\.message\.bytes|(delete\.)?retention\.(ms|bytes)|m(in|ax)\.compaction\.lag\.ms)$/
 
-/** Creates a topic with the partitions of the source, and with its own settings for retention, compaction and size. */
+/** Creates a topic with the source's partition count and its overrides for retention, compaction and size. */
 export async function createLike(source: Client, like: TopicMetadata, target: Client, name: string): Promise<void> {
   const carried = (await settingsOf(source, like.name)).flatMap(({ name, value, source: origin }) =>
     origin === 'topic' && CARRIED.test(name) && value !== null ? [[name, value]] : [],
@@ -18,7 +18,9 @@ export async function createLike(source: Client, like: TopicMetadata, target: Cl
   tell(`created ${name} with ${counted(like.partitions.length, 'partition')}`)
 }
 
-/** Gives the target's `max.message.bytes`, and warns where the broker will replace the timestamps of the copies. */
+/**
+ * Returns the target's `max.message.bytes`, and warns if the broker will overwrite the timestamps of copied records.
+ */
 export async function inspectTarget(target: Client, name: string): Promise<{ readonly batchBytesMax: number }> {
   const settings = new Map((await settingsOf(target, name)).map(({ name, value }) => [name, value]))
   if (settings.get('message.timestamp.type') === 'LogAppendTime') {
@@ -27,13 +29,13 @@ export async function inspectTarget(target: Client, name: string): Promise<{ rea
   return { batchBytesMax: Number(settings.get('max.message.bytes') ?? 1024 * 1024) }
 }
 
-/** A user who may read and write a topic need not be allowed to see its settings. */
+/** Returns a topic's settings, or none if the user may read and write the topic but lacks DescribeConfigs. */
 async function settingsOf(client: Client, name: string) {
   try {
     return succeeded(await client.admin.configs.describe([{ type: 'topic', name }]))[0]!.settings
   } catch (error) {
     if (!(error instanceof KafkaError) || error.errorName !== 'TOPIC_AUTHORIZATION_FAILED') throw error
-    tell(`you may not see the settings of ${name}; going on without them`)
+    tell(`not authorized to describe the settings of ${name}; continuing without them`)
     return []
   }
 }

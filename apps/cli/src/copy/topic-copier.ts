@@ -18,12 +18,15 @@ export interface CopierOptions {
   readonly compression: NonNullable<ProducerOptions['compressionType']>
 }
 
-/** Writes records to the same partitions of another topic, so that a copy that was interrupted goes on without doubles. */
+/**
+ * Writes records to the same partitions of another topic, with checkpoints so that an interrupted copy resumes without
+ * duplicates.
+ */
 export class TopicCopier {
   copiedCount = 0
   readonly #options: CopierOptions
   readonly #producer: Producer
-  /** By partition: no copy that is still to come lies before this offset. */
+  /** For each target partition, a lower bound on the offsets that future writes will get. */
   readonly #targetOffsets: number[]
 
   constructor(options: CopierOptions, targetOffsets: readonly number[]) {
@@ -37,7 +40,9 @@ export class TopicCopier {
     })
   }
 
-  /** Completes the write that a checkpoint announced. The checkpoint stays valid if this is interrupted too. */
+  /**
+   * Completes the interrupted write that a checkpoint describes. The checkpoint stays valid if this is interrupted too.
+   */
   async complete({ topic: from, partition }: PlannedRead, checkpoint: Checkpoint): Promise<void> {
     const { source, target, topic, select, isolation } = this.#options
     const start = Math.max(
@@ -58,7 +63,7 @@ export class TopicCopier {
     await this.#send(partition, await missingRecords(sent, tail))
   }
 
-  /** Copies the selected ones of the next records of a partition. */
+  /** Copies the records of one fetch that pass the filters. */
   async copy(records: readonly ConsumedRecord[], { partition }: PlannedRead): Promise<void> {
     const chosen = await this.#options.select(records)
     if (chosen.length === 0) return
@@ -67,7 +72,7 @@ export class TopicCopier {
     await this.#send(partition, chosen)
   }
 
-  /** Records that no write is under way, and where each partition goes on. */
+  /** Saves checkpoints that record each partition's next offset and that no write is in flight. */
   settle(plan: readonly PlannedRead[]): Promise<void> {
     return this.#options.checkpoints.save(
       plan.map(({ partition, next }) => [
@@ -77,7 +82,10 @@ export class TopicCopier {
     )
   }
 
-  /** The records after one that may be too large wait for it, so that they cannot overtake it if it is refused. */
+  /**
+   * Sends records in order. A record that may be too large ends its send, so that later records cannot overtake it if
+   * it is rejected.
+   */
   async #send(partition: number, records: readonly ConsumedRecord[]): Promise<void> {
     let start = 0
     for (const [index, record] of records.entries()) {
@@ -91,7 +99,7 @@ export class TopicCopier {
   async #sendTogether(partition: number, records: readonly ConsumedRecord[]): Promise<void> {
     if (records.length === 0) return
     try {
-      // A consumed record has all that a record to send has, its partition included.
+      // A consumed record has every field that the producer needs, including the partition.
       const last = (await this.#producer.sendInBatches(this.#options.topic, records)).at(-1)!
       this.#targetOffsets[partition] = Math.max(this.#targetOffsets[partition]!, last.offset + last.recordCount)
       this.copiedCount += records.length
@@ -107,7 +115,7 @@ export class TopicCopier {
   }
 }
 
-/** More than a batch takes that holds only this record. */
+/** Returns an upper bound on the size of a batch that holds only this record. */
 function largestSizeOf(record: ConsumedRecord): number {
   return record.headers.reduce(
     (sum, { key, value }) => sum + 3 * key.length + (value?.length ?? 0) + 10,

@@ -13,17 +13,14 @@ const clusterOf = (brokerCount: number): DevCluster => ({
 const configOf = (cluster: DevCluster, id: number) =>
   parseBrokerConfig(parseProperties(propertiesOf(cluster, id, '/data')).entries)
 
-it.each([1, 2, 3, 5])(
-  'gives each of %i brokers settings that it takes without a word, and ports of its own',
-  (count) => {
-    const cluster = clusterOf(count)
-    for (const id of brokerIds(cluster)) expect(configOf(cluster, id)).toMatchObject({ problems: [], warnings: [] })
-    const ports = portsOf(cluster)
-    expect(new Set(ports).size).toBe(ports.length)
-  },
-)
+it.each([1, 2, 3, 5])('gives each of %i brokers valid settings without warnings, and distinct ports', (count) => {
+  const cluster = clusterOf(count)
+  for (const id of brokerIds(cluster)) expect(configOf(cluster, id)).toMatchObject({ problems: [], warnings: [] })
+  const ports = portsOf(cluster)
+  expect(new Set(ports).size).toBe(ports.length)
+})
 
-it('keeps every record on three brokers, and can lose one of them', () => {
+it('uses three replicas and three voters, so that one broker may fail', () => {
   const { config } = configOf(clusterOf(5), 4)
   expect(config).toMatchObject({
     defaultReplicationFactor: 3,
@@ -31,6 +28,6 @@ it('keeps every record on three brokers, and can lose one of them', () => {
     processRoles: ['broker'],
   })
   expect(config?.controllerQuorumVoters.map(({ id }) => id)).toEqual([1, 2, 3])
-  // Of two controllers both would have to run.
+  // A quorum of two would need both controllers running, so two brokers get one controller.
   expect(configOf(clusterOf(2), 1).config?.controllerQuorumVoters).toHaveLength(1)
 })

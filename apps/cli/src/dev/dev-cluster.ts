@@ -1,21 +1,21 @@
-/** A cluster for one laptop: what has to be remembered of it, besides its data. */
+/** The saved description of a local development cluster. */
 export interface DevCluster {
   readonly clusterId: string
   readonly brokerCount: number
-  /** The first brokers are controllers as well. Their number never changes: it is that of the quorum. */
+  /** How many of the first brokers are also controllers. Never changes, because the quorum is static. */
   readonly controllerCount: number
-  /** Of the first broker; the others follow. */
+  /** The first broker's port. The other brokers use consecutive ports. */
   readonly port: number
   /** The values of `--with`. */
   readonly companions?: readonly string[]
 }
 
 const CONTROLLERS_MAX = 3
-/** From a broker's port to that of its controller. */
+/** The distance between a broker's port and its controller's port. */
 const CONTROLLER_PORTS = 100
 export const BROKERS_MAX = CONTROLLER_PORTS
 
-/** Two controllers would be worse than one: both have to run. */
+/** Returns one or three controllers. Two would be less available than one, since a majority needs both. */
 export function controllersFor(brokerCount: number): number {
   return brokerCount < CONTROLLERS_MAX ? 1 : CONTROLLERS_MAX
 }
@@ -39,7 +39,7 @@ export function bootstrapOf(cluster: DevCluster): string {
     .join()
 }
 
-/** The server.properties of one broker. Internal topics and new ones have copies on three, where there are three. */
+/** Renders one broker's server.properties. Topics get three replicas, or one per broker in a smaller cluster. */
 export function propertiesOf(cluster: DevCluster, id: number, dataFolder: string): string {
   const { brokerCount, controllerCount } = cluster
   const isController = id <= controllerCount
@@ -64,7 +64,7 @@ export function propertiesOf(cluster: DevCluster, id: number, dataFolder: string
     'transaction.state.log.min.isr': inSync,
     'share.coordinator.state.topic.replication.factor': copies,
     'share.coordinator.state.topic.min.isr': inSync,
-    // One that is killed is missed after seconds, and may be back as soon.
+    // Short timeouts, so that a killed broker is fenced within seconds and can then register again.
     'broker.session.timeout.ms': 3_000,
     'broker.heartbeat.interval.ms': 500,
   }

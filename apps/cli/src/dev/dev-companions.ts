@@ -15,7 +15,9 @@ export function companionsOf({ companions = [] }: Pick<DevCluster, 'companions'>
   })
 }
 
-/** The servers of `ottla dev up --with`. They run in the process that keeps the brokers, so they outlive a broker that is killed. */
+/**
+ * The servers of `ottla dev up --with`. They run in the supervisor process, so they survive when a broker is killed.
+ */
 export class DevCompanions {
   readonly #running = new Map<string, Companion>()
 

@@ -10,17 +10,19 @@ const STATES = 'brokers.json'
 const LOG = 'log'
 
 /**
- * Where a cluster of `ottla dev` lives:
+ * The directory of an `ottla dev` cluster:
  *
- *   cluster.json                  how many brokers, which ports
- *   brokers.json                  how the brokers are, as of the last change
- *   log                           of all brokers, since the last start
- *   broker-1/server.properties    written at each start
- *   broker-1/data
+ * ```
+ * cluster.json                  the broker count and ports
+ * brokers.json                  the last known state of each broker
+ * log                           the output of all brokers since the last start
+ * broker-1/server.properties    rewritten at each start
+ * broker-1/data
+ * ```
  */
 export class DevFolder {
   readonly path: string
-  /** What names it on a command line; nothing where it is the usual one. */
+  /** The `--folder` flag to show in suggested commands; empty for the default directory. */
   readonly flag: string
 
   constructor(path: string | undefined) {
@@ -32,7 +34,7 @@ export class DevFolder {
     return join(this.path, LOG)
   }
 
-  /** `undefined` where there is none yet. */
+  /** Returns the saved cluster, or `undefined` if there is none yet. */
   readCluster(): DevCluster | undefined {
     const path = join(this.path, CLUSTER)
     if (existsSync(path)) return readJson<DevCluster>(path)
@@ -60,7 +62,7 @@ export class DevFolder {
     return join(this.#brokerFolder(id), 'data')
   }
 
-  /** Writes the settings of a broker, and gives their path. */
+  /** Writes a broker's server.properties and returns its path. */
   writeProperties(cluster: DevCluster, id: number): string {
     mkdirSync(this.#brokerFolder(id), { recursive: true })
     const path = join(this.#brokerFolder(id), 'server.properties')
@@ -68,7 +70,7 @@ export class DevFolder {
     return path
   }
 
-  /** The cluster with all its data, and nothing else that may be in the folder. */
+  /** Deletes the cluster and its data, leaving any other files in the directory. */
   delete(cluster: DevCluster): void {
     for (const id of brokerIds(cluster)) rmSync(this.#brokerFolder(id), { recursive: true, force: true })
     for (const name of [STATES, LOG, CLUSTER]) rmSync(join(this.path, name), { force: true })
@@ -79,7 +81,7 @@ export class DevFolder {
   }
 }
 
-/** What a first start that has failed may have left. */
+/** The files that a failed first start may leave behind. */
 const OURS = /^(\.lock.*|log|brokers\.json|.*\.new)$/
 
 function readJson<T>(path: string): T {
@@ -90,7 +92,7 @@ function readJson<T>(path: string): T {
   }
 }
 
-/** Another command that reads the file meanwhile finds the old or the new one. */
+/** Writes the file atomically, so that a concurrent command reads either the old or the new content. */
 function writeJson(path: string, value: unknown): void {
   writeFileSync(`${path}.new`, `${JSON.stringify(value, null, 2)}\n`)
   renameSync(`${path}.new`, path)

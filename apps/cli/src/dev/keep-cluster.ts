@@ -10,12 +10,12 @@ import { brokerIds, type DevCluster } from './dev-cluster.ts'
 import { DevCompanions } from './dev-companions.ts'
 import { DevFolder } from './dev-folder.ts'
 
-/** How the start went, for `ottla dev up`. */
+/** The message with which the supervisor reports the outcome of its start to `ottla dev up`. */
 export interface FromCluster {
   readonly failure?: string
 }
 
-/** `ottla dev run`: keeps the brokers of a cluster running until a signal ends it. */
+/** Runs `ottla dev run`, which supervises the cluster's brokers until it receives a signal. */
 export async function keepCluster({ folder: path }: { readonly folder?: string }): Promise<void> {
   const folder = new DevFolder(path)
   const cluster = folder.readCluster()
@@ -66,7 +66,7 @@ export async function keepCluster({ folder: path }: { readonly folder?: string }
 }
 
 function tell(message: FromCluster): void {
-  // A terminal that was closed meanwhile takes nothing with it.
+  // Send errors are ignored, so that closing the terminal of `dev up` does not stop the cluster.
   if (process.connected) process.send?.(message, undefined, undefined, () => {})
 }
 

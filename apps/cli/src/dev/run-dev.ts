@@ -28,7 +28,7 @@ export interface DownOptions extends DevOptions {
   readonly output?: OutputFormat
 }
 
-/** `ottla dev up`: starts a cluster that goes on without this terminal, with the data that it had. */
+/** Runs `ottla dev up`, which starts the cluster as a detached process and keeps any existing data. */
 export async function up(options: UpOptions): Promise<void> {
   const folder = new DevFolder(options.folder)
   const known = folder.readCluster()
@@ -39,7 +39,9 @@ export async function up(options: UpOptions): Promise<void> {
         .map(({ name, url }) => name + url)
         .join()
     if (urlsOf(chooseCompanions(known, options)) !== urlsOf(known.companions)) {
-      throw new InputError('the cluster runs with other programs: stop it with ottla dev down before you change --with')
+      throw new InputError(
+        'the cluster is running with different companions: stop it with ottla dev down before you change --with',
+      )
     }
     printConnection('the cluster runs already', known, folder, options.output)
     return
@@ -53,7 +55,7 @@ export async function up(options: UpOptions): Promise<void> {
   printConnection(brokerCount === 1 ? '1 broker runs' : `${brokerCount} brokers run`, cluster, folder, options.output)
 }
 
-/** `ottla dev down`: stops the cluster; its data stays. */
+/** Runs `ottla dev down`, which stops the cluster and keeps its data unless `--delete` is given. */
 export async function down({ delete: isDeleting = false, ...options }: DownOptions) {
   const folder = new DevFolder(options.folder)
   const cluster = folder.readCluster()
@@ -71,7 +73,7 @@ export async function down({ delete: isDeleting = false, ...options }: DownOptio
   if (isDeleted) folder.delete(cluster)
   const ofData = isDeleted
     ? `deleted its data in ${folder.path}`
-    : `its data stays in ${folder.path}; ottla dev up goes on with it`
+    : `its data stays in ${folder.path}; ottla dev up starts it again`
   const lines = [pid === undefined ? 'no cluster runs' : 'the cluster has stopped', ...(cluster ? [ofData] : [])]
   printOutcome(
     lines.join('\n'),
@@ -80,7 +82,7 @@ export async function down({ delete: isDeleting = false, ...options }: DownOptio
   )
 }
 
-/** `ottla dev status`: each broker. Ends with 1 where one does not run. */
+/** Runs `ottla dev status`. Sets the exit code to 1 if a broker is not running. */
 export function status({ output, ...options }: DevOptions & { readonly output: OutputFormat }): void {
   const folder = new DevFolder(options.folder)
   const cluster = folder.readCluster()
@@ -88,7 +90,7 @@ export function status({ output, ...options }: DevOptions & { readonly output: O
   const rows = folder.readStates().map(({ id, bootstrap, pid, state, restartCount }) => ({
     broker: id,
     address: bootstrap ?? null,
-    // What kept it may have been killed, and could not write down any more how it ended.
+    // Without a supervisor the saved state is stale: it may have been killed before it could record the shutdown.
     state: isKept ? state : 'stopped',
     pid: isKept ? (pid ?? null) : null,
     restarts: restartCount,
@@ -97,7 +99,9 @@ export function status({ output, ...options }: DevOptions & { readonly output: O
   if (cluster === undefined) process.stderr.write('there is no cluster yet: ottla dev up makes one\n')
   else if (!isKept) process.stderr.write('the cluster does not run: ottla dev up starts it with its data\n')
   else if (rows.some(({ state }) => state === 'failed')) {
-    process.stderr.write(`a broker has ended too often: ${folder.log} says why; ottla dev down and up start it again\n`)
+    process.stderr.write(
+      `a broker has exited too often: see ${folder.log}; restart with ottla dev down and ottla dev up\n`,
+    )
   }
   if (!isKept || rows.some(({ state }) => state !== 'running')) process.exitCode = 1
 }
@@ -147,7 +151,7 @@ function chooseCompanions(known: DevCluster | undefined, options: UpOptions): re
 const DEFAULT_BROKERS = 3
 const DEFAULT_PORT = 9092
 
-/** The one that is there, perhaps with more brokers or on other ports. */
+/** Returns the cluster to start: a new one, or the existing one with any added brokers or changed ports. */
 function nextCluster(known: DevCluster | undefined, { brokers, port }: UpOptions): DevCluster {
   if (known === undefined) {
     const brokerCount = brokers ?? DEFAULT_BROKERS
@@ -156,13 +160,16 @@ function nextCluster(known: DevCluster | undefined, { brokers, port }: UpOptions
   }
   if (brokers !== undefined && brokers < known.brokerCount) {
     throw new InputError(
-      `the cluster has data on ${known.brokerCount} brokers and cannot do with ${brokers}: ottla dev down --delete ends it for good`,
+      `the cluster has data on ${known.brokerCount} brokers and cannot shrink to ${brokers}: ottla dev down --delete deletes it`,
     )
   }
   return { ...known, brokerCount: brokers ?? known.brokerCount, port: port ?? known.port }
 }
 
-/** Brokers whose keeper was killed stop by themselves, and have their ports and folders until then. */
+/**
+ * Waits for the brokers of an earlier run to exit. If their supervisor was killed they stop by themselves, but hold
+ * their ports and directories until then.
+ */
 async function untilGone(folder: DevFolder): Promise<void> {
   const ids = folder.readStates().map(({ id }) => id)
   const isGone = () => ids.every((id) => FolderLock.holder(folder.dataOf(id)) === undefined)
@@ -203,7 +210,7 @@ function isFree(port: number): Promise<boolean> {
   })
 }
 
-/** Starts what keeps the cluster, and waits until all brokers serve. */
+/** Spawns the supervisor process and waits until all brokers are serving. */
 async function launch(folder: DevFolder): Promise<void> {
   mkdirSync(folder.path, { recursive: true })
   const log = openSync(folder.log, 'w')

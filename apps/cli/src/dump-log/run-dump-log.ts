@@ -25,7 +25,7 @@ const formats: Record<DumpFlags['output'], DumpFormat> = {
   yaml: (row) => `---\n${yaml().stringify(row)}`,
 }
 
-/** `ottla dump-log`, once its flags are read. */
+/** Runs `ottla dump-log`. */
 export async function runDumpLog(flags: DumpFlags): Promise<void> {
   const decoder = decoderOf(flags)
   const maxBytes = flags.maxBytes < MAX_BYTES_UNLIMITED ? flags.maxBytes : undefined
@@ -38,7 +38,7 @@ export async function runDumpLog(flags: DumpFlags): Promise<void> {
   if (output.damageCount > 0) process.exitCode = exitCode.failed
 }
 
-/** The first that is asked for, in the order in which Kafka's tool looks. */
+/** Returns the first requested decoder, in the order that Kafka's tool checks them. */
 function decoderOf(flags: DumpFlags): RecordDecoder | undefined {
   if (flags.offsetsDecoder) return offsetsDecoder
   if (flags.transactionLogDecoder) return transactionLogDecoder

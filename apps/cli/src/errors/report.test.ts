@@ -5,7 +5,7 @@ import { describe, expect, it } from 'vitest'
 import { explain, UsageError } from './report.ts'
 
 describe('explain', () => {
-  it('gives each kind of failure its exit code and its own words', () => {
+  it('maps each kind of failure to an exit code and a message', () => {
     expect(explain(new UsageError('bad option'))).toEqual({ code: 2, text: 'bad option' })
     const unreachable = new ConnectionError('unreachable', 'cannot connect', { cause: new Error('refused') })
     expect(explain(unreachable)).toEqual({ code: 3, text: 'cannot connect (refused)' })
@@ -19,7 +19,7 @@ describe('explain', () => {
     })
   })
 
-  it('says what happened and the way out where an error has no more than a place', () => {
+  it('adds a description and advice when an error names only a partition or an address', () => {
     expect(explain(new KafkaError('KAFKA_STORAGE_ERROR', 'orders-0')).text).toBe(
       'KAFKA_STORAGE_ERROR: orders-0: The disk failed while the log was read or written ' +
         '(the log of the broker names the folder; a full disk needs space)',

@@ -6,20 +6,22 @@ import { InputError, UsageError } from './user-errors.ts'
 
 export { InputError, isWrongUse, UsageError }
 
-/** Says on stderr what failed, in one line per cause, and sets the exit code. Bugs keep their stack. */
+/** Prints an error to stderr, one line per cause, and sets the exit code. Unexpected errors include their stack. */
 export function reportAndExit(error: unknown): void {
   const { code, text } = explain(error)
   if (text !== undefined) process.stderr.write(`ottla: ${maskUrlPasswords(text)}\n`)
   process.exitCode = code
 }
 
-/** The exit code and the words for an error; no words where the parser has said them already. */
+/**
+ * Returns the exit code and message for an error. There is no message if the argument parser has already printed one.
+ */
 export function explain(error: unknown): { code: number; text?: string } {
   if (error instanceof CommanderError) return { code: error.exitCode === 0 ? exitCode.done : exitCode.usage }
   return explainError(error, advice)
 }
 
-/** Where the settings go that the client's own words name. */
+/** Advice for client errors that mention security settings. */
 const ACCESS_FILE = '--command-config names a file with such settings'
 
 const advice: Advice = {

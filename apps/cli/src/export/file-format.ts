@@ -10,7 +10,7 @@ const byExtension = new Map<string, FileFormat>([
 ])
 
 export function fileFormatOption(): Option {
-  return new Option('--format <format>', "by default what the file's name says").choices([
+  return new Option('--format <format>', 'the file format; by default inferred from the file extension').choices([
     'ndjson',
     'jsonl',
     'csv',
@@ -18,7 +18,10 @@ export function fileFormatOption(): Option {
   ])
 }
 
-/** The format that `--format` or the extension names. `-` is standard input or output, and JSON lines by default. */
+/**
+ * Returns the format from `--format` or the file extension. `-` means standard input or output, and defaults to JSON
+ * lines.
+ */
 export function fileFormatOf(path: string, named: string | undefined): FileFormat {
   const format = byExtension.get(named ?? (path === '-' ? 'ndjson' : path.split('.').at(-1)!.toLowerCase()))
   if (format !== undefined) return format

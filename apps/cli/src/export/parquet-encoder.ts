@@ -2,7 +2,7 @@ import { headersJson, shownBytes } from '@ottla/record-io'
 import { ByteWriter, ParquetWriter } from 'hyparquet-writer'
 import type { ShownRecord } from '../consume/record-text.ts'
 
-/** The records of a row group wait in memory. */
+/** Limits memory use, since a row group is buffered until it is full. */
 const ROW_GROUP_BYTES = 16 * 1024 * 1024
 const ROW_BYTES = 100
 
@@ -12,7 +12,7 @@ const text = { type: 'BYTE_ARRAY', converted_type: 'UTF8', repetition_type: 'REQ
 const bytes = { type: 'BYTE_ARRAY', repetition_type: 'OPTIONAL' } as const
 const long = { type: 'INT64', repetition_type: 'REQUIRED' } as const
 
-/** Copied, since a view would keep the whole answer of the broker in memory until the row group is full. */
+/** Copies bytes, because a view would keep the whole fetch response in memory until the row group is written. */
 const copied = (view: Uint8Array | null) => view && new Uint8Array(view)
 
 const columns: readonly (readonly [Element, (record: ShownRecord) => unknown])[] = [
@@ -25,7 +25,7 @@ const columns: readonly (readonly [Element, (record: ShownRecord) => unknown])[]
   [{ name: 'headers', ...text }, ({ headers }) => headersJson(headers)],
 ]
 
-/** Records as Parquet with Snappy, a row group at a time. */
+/** Encodes records as Snappy-compressed Parquet, one row group at a time. */
 export function parquetEncoder() {
   const output = new ByteWriter()
   const schema = [{ name: 'record', num_children: columns.length }, ...columns.map(([element]) => element)]
@@ -34,7 +34,7 @@ export function parquetEncoder() {
   let waitingBytes = 0
   const flush = (isLast: boolean): Uint8Array => {
     const columnData = columns.map(([{ name }], index) => ({ name, data: cells[index]! }))
-    // Both calls are synchronous with a writer in memory.
+    // Both calls complete synchronously, because the writer is in memory.
     if (waitingBytes > 0) void writer.write({ columnData, rowGroupSize: cells[0]!.length })
     if (isLast) void writer.finish()
     const written = output.getBytes().slice()

@@ -2,7 +2,7 @@ import { CSV_COLUMNS, csvLine, exportRow, type ShownRecord } from '@ottla/record
 import { printedRecords } from '../consume/record-text.ts'
 import type { FileFormat } from './file-format.ts'
 
-/** Turns records into the next bytes of a file. */
+/** Encodes records incrementally as the contents of a file. */
 export interface RecordEncoder {
   add(records: readonly ShownRecord[]): Uint8Array
   end(): Uint8Array

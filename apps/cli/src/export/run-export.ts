@@ -23,7 +23,7 @@ export interface ExportOptions extends RangeOptions, SelectionOptions, ConfirmOp
 
 type Write = (bytes: Uint8Array) => void | Promise<void>
 
-/** `ottla export`: the records of a topic into a file, which appears only when it is complete. */
+/** Runs `ottla export`. The output file appears only once it is complete. */
 export async function runExport(topic: string, path: string, options: ExportOptions): Promise<void> {
   const format = fileFormatOf(path, options.format)
   const range = wantedRange(options, true)
@@ -65,7 +65,9 @@ async function confirmReplacing(path: string, options: ConfirmOptions): Promise<
   await isConfirmed(options, `replace ${path}`, 'refuse')
 }
 
-/** Writes beside the file and renames at the end, so that a failure leaves neither half a file nor a damaged old one. */
+/**
+ * Writes to a temporary file and renames it at the end, so that a failure leaves no partial file and keeps the old one.
+ */
 async function writeWhole(path: string, fill: (write: Write) => Promise<void>): Promise<void> {
   const draft = `${path}.${process.pid}.part`
   const file = onFile(path, () => openSync(draft, 'wx'))

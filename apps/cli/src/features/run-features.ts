@@ -50,7 +50,7 @@ const actions = {
 
 export type FeatureActions = typeof actions
 
-/** An error that the user can fix is printed in one line; any other keeps its stack. */
+/** Runs a features action. A `FeatureError` is printed in one line; other errors keep their stack. */
 export async function runFeatures(action: (actions: FeatureActions) => Promise<void>): Promise<void> {
   try {
     await action(actions)
@@ -89,7 +89,9 @@ function describedLine(row: Record<string, string | number | null>): string {
   return `${columns.map(([title, value, width]) => `${title}: ${String(value).padEnd(width)}`).join('')}\n`
 }
 
-/** Levels of `metadata.version` go by the names of releases; one that is newer than this program, by its number. */
+/**
+ * Formats a level. `metadata.version` levels are shown by release name, or by number if they are newer than this CLI.
+ */
 function levelText(feature: string, level: number): string {
   if (feature !== METADATA_VERSION) return String(level)
   try {
@@ -145,7 +147,7 @@ function changeLine(
   return `${isDryRun ? 'Can' : 'Could'} not ${verb} ${feature}${to}. ${error.message}\n`
 }
 
-/** The levels that the command line names, or the release that does. */
+/** Returns the feature levels given on the command line, or the release that determines them. */
 function levelsOf(operation: Operation, options: ChangeOptions): Map<string, number> | Release {
   const { feature: asked = [], releaseVersion, metadata } = options
   if (releaseVersion !== undefined) {
@@ -175,7 +177,10 @@ function featureLevel(text: string): [string, number] {
   return [text.slice(0, separator).trim(), Number(level)]
 }
 
-/** Of a release, the features that the cluster knows: the others would make the whole change fail. */
+/**
+ * Returns a release's levels for the features that the cluster supports. An unsupported feature would fail the whole
+ * update.
+ */
 async function levelsAt(admin: Admin, release: Release): Promise<Map<string, number>> {
   const { features } = await admin.features.describe()
   const isKnown = (name: string) =>

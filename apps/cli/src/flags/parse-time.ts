@@ -2,14 +2,14 @@ import { utcTimeMs } from '@ottla/record-io'
 
 const unitMs: Readonly<Record<string, number>> = { ms: 1, s: 1_000, m: 60_000, h: 3_600_000, d: 86_400_000 }
 
-/** Milliseconds of `90s`, `1.5h` or `1h30m`; `undefined` for any other text. */
+/** Parses a duration such as `90s`, `1.5h` or `1h30m` to milliseconds. Returns `undefined` for any other string. */
 export function shortDurationMs(text: string): number | undefined {
   if (!/^(\d+(\.\d+)?(ms|[smhd]))+$/.test(text)) return undefined
   const parts = [...text.matchAll(/([\d.]+)([a-z]+)/g)]
   return parts.reduce((sum, [, amount, unit]) => sum + Number(amount) * unitMs[unit!]!, 0)
 }
 
-/** Milliseconds since the epoch of an ISO time, `-1h`, `now`, `yesterday 14:00`, or what `date` prints. */
+/** Parses an ISO time, `-1h`, `now`, `yesterday 14:00` or the output of `date` to milliseconds since the epoch. */
 export function timeMs(text: string, nowMs: number = Date.now()): number | undefined {
   if (text === 'now') return nowMs
   const agoMs = text[0] === '-' ? shortDurationMs(text.slice(1)) : undefined
@@ -17,7 +17,7 @@ export function timeMs(text: string, nowMs: number = Date.now()): number | undef
   return utcTimeMs(text) ?? recentDayMs(text, nowMs) ?? zonedTimeMs(text)
 }
 
-/** `today` and `yesterday` are days of this machine's time zone, unless UTC follows. */
+/** Parses `today` and `yesterday`, in the local time zone unless `Z` or `UTC` follows. */
 function recentDayMs(text: string, nowMs: number): number | undefined {
   const match = /^(today|yesterday)(?:[ T]([01]?\d|2[0-3]):([0-5]\d)(?::([0-5]\d))?)?( ?(?:Z|UTC))?$/i.exec(text)
   if (match === null) return undefined
@@ -29,7 +29,7 @@ function recentDayMs(text: string, nowMs: number): number | undefined {
   return new Date(now.getFullYear(), now.getMonth(), now.getDate() - back, ...time).getTime()
 }
 
-/** Other forms that name month and zone. */
+/** Parses other date formats, if they name both the month and the time zone. */
 function zonedTimeMs(text: string): number | undefined {
   const isClear = /\b(jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec).*(GMT|UTC|[-+]\d{2}:?\d{2})( \(.*\)| \d{4})?$/i
   const ms = isClear.test(text) ? Date.parse(text) : Number.NaN

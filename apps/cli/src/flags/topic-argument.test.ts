@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import { ofTopic, ofTopics } from './topic-argument.ts'
 
-it('takes topics by themselves, by --topic, or by both', async () => {
+it('accepts topics as arguments, with --topic, or both', async () => {
   const taken: unknown[] = []
   const one = ofTopic('topics create', async (topic) => void taken.push(topic))
   await one('orders', {})
@@ -10,7 +10,7 @@ it('takes topics by themselves, by --topic, or by both', async () => {
   expect(taken).toEqual(['orders', 'orders', ['a', 'b', 'c']])
 })
 
-it('says what is missing, or too much', async () => {
+it('rejects a missing topic and too many topics', async () => {
   const one = ofTopic('topics create', async () => expect.unreachable())
   await expect(one(undefined, {})).rejects.toThrow('the name of a topic is missing: ottla topics create orders')
   await expect(one('a', { topic: ['b'] })).rejects.toThrow('topics create takes one topic, not 2')

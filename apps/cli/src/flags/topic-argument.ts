@@ -5,10 +5,14 @@ interface Named {
   readonly topic?: readonly string[]
 }
 
-/** A topic may be named as with Kafka's tools, by `--topic`, or as with our other commands, by itself. */
-export const TOPIC_OPTION = ['--topic <topic>', 'another way to name it, as with the tools of Kafka', several] as const
+/** Lets a topic be given with `--topic`, as in Kafka's tools, instead of as a positional argument. */
+export const TOPIC_OPTION = [
+  '--topic <topic>',
+  "an alternative to the topic argument, as in Kafka's tools",
+  several,
+] as const
 
-/** An action for one topic, however it is named. */
+/** Wraps an action that needs exactly one topic, given as an argument or with `--topic`. */
 export function ofTopic<Options>(
   command: string,
   run: (topic: string, options: Options) => Promise<void>,
@@ -19,7 +23,7 @@ export function ofTopic<Options>(
   })
 }
 
-/** An action for at least one topic. */
+/** Wraps an action that needs at least one topic, given as arguments or with `--topic`. */
 export function ofTopics<Options>(
   command: string,
   run: (topics: string[], options: Options) => Promise<void>,

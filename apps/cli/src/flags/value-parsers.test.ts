@@ -3,7 +3,7 @@ import { UsageError } from '../errors/report.ts'
 import { assignments, several, wholeNumber } from './value-parsers.ts'
 
 describe('wholeNumber', () => {
-  it('takes digits and refuses everything else by name', () => {
+  it('accepts only digits, and names the option in errors', () => {
     const parse = wholeNumber('--partitions', 1)
     expect(parse('12')).toBe(12)
     for (const text of ['0', '-1', '1.5', '1e3', '', 'x', '99999999999999999999']) {
@@ -14,7 +14,7 @@ describe('wholeNumber', () => {
 })
 
 describe('assignments', () => {
-  it('splits at the first equals sign and collects', () => {
+  it('splits at the first equals sign and collects the pairs', () => {
     const parse = assignments('--config')
     expect(parse('b=c=d', parse('a='))).toEqual({ a: '', b: 'c=d' })
     expect(() => parse('=x')).toThrow('name=value')
@@ -24,7 +24,7 @@ describe('assignments', () => {
 })
 
 describe('several', () => {
-  it('collects in order', () => {
+  it('collects values in order', () => {
     expect(several('b', several('a'))).toEqual(['a', 'b'])
   })
 })

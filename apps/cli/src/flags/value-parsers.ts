@@ -1,29 +1,29 @@
 import { UsageError } from '../errors/user-errors.ts'
 import { shortDurationMs } from './parse-time.ts'
 
-/** An option's parser for a whole number of at least `minimum`. */
+/** Returns an option parser for an integer of at least `minimum`. */
 export function wholeNumber(name: string, minimum = 0): (text: string) => number {
   return (text) => {
     const value = Number(text)
     if (!/^\d+$/.test(text) || !Number.isSafeInteger(value) || value < minimum) {
-      throw new UsageError(`${name}: '${text}' is not a whole number of at least ${minimum}`)
+      throw new UsageError(`${name}: '${text}' is not an integer of at least ${minimum}`)
     }
     return value
   }
 }
 
-/** An option's parser for a whole number that may be below 0. */
+/** Returns an option parser for an integer that may be negative. */
 export function integer(name: string): (text: string) => number {
   return (text) => {
     const value = Number(text)
     if (!/^[-+]?\d+$/.test(text) || !Number.isSafeInteger(value)) {
-      throw new UsageError(`${name}: '${text}' is not a whole number`)
+      throw new UsageError(`${name}: '${text}' is not an integer`)
     }
     return value
   }
 }
 
-/** An option's parser for a number above 0, whole or not. */
+/** Returns an option parser for a positive decimal number. */
 export function positiveNumber(name: string): (text: string) => number {
   return (text) => {
     if (!/^\d{1,12}(\.\d{1,3})?$/.test(text) || Number(text) === 0) {
@@ -33,10 +33,10 @@ export function positiveNumber(name: string): (text: string) => number {
   }
 }
 
-/** More than this overflows a timer. */
+/** A longer delay would overflow Node's timers. */
 const DURATION_MS_MAX = 24 * 86_400_000
 
-/** An option's parser for `30s`, `500ms` or `1h30m`, or a number of seconds. Gives milliseconds. */
+/** Returns an option parser that converts `30s`, `500ms`, `1h30m` or a number of seconds to milliseconds. */
 export function duration(name: string): (text: string) => number {
   return (text) => {
     const ms = shortDurationMs(/^[\d.]+$/.test(text) ? `${text}s` : text)
@@ -47,7 +47,7 @@ export function duration(name: string): (text: string) => number {
   }
 }
 
-/** An option's parser that collects `name=value` pairs from several uses. */
+/** Returns a parser that collects the `name=value` pairs of a repeatable option. */
 export function assignments(name: string): (text: string, before?: Record<string, string>) => Record<string, string> {
   return (text, before = {}) => {
     const separator = text.indexOf('=')
@@ -58,12 +58,12 @@ export function assignments(name: string): (text: string, before?: Record<string
   }
 }
 
-/** An option's parser that collects the values of several uses. */
+/** Collects the values of a repeatable option. */
 export function several(text: string, before: readonly string[] = []): string[] {
   return [...before, text]
 }
 
-/** An option's parser for bytes: text, with `\t` for a tab, `\xHH` for any byte and `\\` for a backslash. */
+/** Returns an option parser that converts a string to bytes, with the escapes `\t`, `\xHH` and `\\`. */
 export function bytes(name: string): (text: string) => Buffer {
   return (text) => {
     if (text === '') throw new UsageError(`${name} is empty`)

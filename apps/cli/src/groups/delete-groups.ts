@@ -8,7 +8,7 @@ import { kafkaTable } from './group-table.ts'
 import { topicScope } from './reset-arguments.ts'
 import { type ChosenGroups, type Common, chosenGroups } from './select-groups.ts'
 
-/** `ottla groups delete`: each group by itself. */
+/** Runs `ottla groups delete`. Each group succeeds or fails independently. */
 export async function deleteGroups(options: ChosenGroups): Promise<void> {
   await withClient(options, async (client) => {
     const groupIds = await chosenGroups(client, 'delete', options)
@@ -48,7 +48,8 @@ export async function deleteOffsets(options: DeleteOffsetsOptions): Promise<void
 
 async function deleteShareOffsets(client: Client, { group, topic }: DeleteOffsetsOptions): Promise<OffsetDeletion[]> {
   const partial = topic.find((text) => topicScope(text).partitions.length > 0)
-  if (partial !== undefined) throw new UsageError(`--topic ${partial}: a share group forgets only whole topics`)
+  if (partial !== undefined)
+    throw new UsageError(`--topic ${partial}: the offsets of a share group can be deleted only for whole topics`)
   return (await client.admin.groups.share.deleteOffsets(group, topic)).map((one) => ({ ...one, partition: null }))
 }
 

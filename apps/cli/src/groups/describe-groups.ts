@@ -15,7 +15,7 @@ export interface DescribeOptions extends ChosenGroups {
   readonly verbose?: boolean
 }
 
-/** `ottla groups describe`: offsets and lag, or the members, or the state of groups. */
+/** Runs `ottla groups describe`, which shows the offsets and lag, the members, or the state of groups. */
 export async function describeGroups(options: DescribeOptions): Promise<void> {
   const { members = false, state = false, offsets = false, verbose = false, output } = options
   if ([members, state, offsets].filter(Boolean).length > 1) {
@@ -42,7 +42,7 @@ export async function describeGroups(options: DescribeOptions): Promise<void> {
   })
 }
 
-/** The table of a group of any type, with what the user should know about it. */
+/** Returns the table for a group of any type, and a notice about its state if one applies. */
 async function tableOfGroup(client: Client, groupId: string, view: Parameters<typeof groupTables>[2]) {
   const share = await findShareGroup(client, groupId)
   if (share !== undefined) return shareTable(client, share, view)
@@ -53,7 +53,7 @@ async function tableOfGroup(client: Client, groupId: string, view: Parameters<ty
   return { ...(await groupTables(client, [group], view))[0]!, notice: noticeOf(group) }
 }
 
-/** One table for each group: of its members, of its state, or else of its offsets. */
+/** Returns one table per group, showing its members, its state or, by default, its offsets. */
 export async function groupTables(
   client: Client,
   groups: readonly GroupDescription[],
@@ -100,7 +100,7 @@ interface MemberRow {
   readonly currentAssignment: string
   readonly targetEpoch: number | null
   readonly targetAssignment: string | null
-  /** While a group changes its protocol: whether this member has. */
+  /** While a group migrates from the classic protocol, whether this member already uses the consumer protocol. */
   readonly upgraded: boolean | null
 }
 
@@ -120,7 +120,10 @@ function memberRows(group: GroupDescription): MemberRow[] {
   }))
 }
 
-/** Static members, and those that have not changed their protocol yet, are the exception and have columns only then. */
+/**
+ * Builds the member table. The columns for static members and for classic-protocol members appear only if there are
+ * any.
+ */
 function memberTable(group: GroupDescription, isVerbose: boolean) {
   const rows = memberRows(group)
   const isAnyStatic = rows.some(({ groupInstanceId }) => groupInstanceId !== null)

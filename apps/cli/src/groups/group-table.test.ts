@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import { assignmentText, kafkaTable } from './group-table.ts'
 
-it('is as wide as its widest cell, and says - for what is not there', () => {
+it('widens a column to its widest cell, and prints - for missing values', () => {
   const columns = [
     { title: 'GROUP', width: 8, cell: ({ group }: { group: string; lag: number | null }) => group },
     { title: 'LAG', width: 0, cell: ({ lag }: { group: string; lag: number | null }) => lag },
@@ -14,7 +14,7 @@ it('is as wide as its widest cell, and says - for what is not there', () => {
   expect(kafkaTable(columns, [])).toBe('GROUP    LAG\n')
 })
 
-it('puts the partitions of a topic together', () => {
+it('groups partitions by topic', () => {
   const parts = [
     { topic: 'b', partition: 2 },
     { topic: 'a', partition: 10 },

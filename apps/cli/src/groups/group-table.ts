@@ -7,7 +7,7 @@ export interface Column<Row> {
   readonly cell: (row: Row) => string | number | null | undefined
 }
 
-/** The column of one field of the rows. */
+/** Defines a column that shows one field of each row. */
 export function column<Row extends Record<Name, string | number | null | undefined>, Name extends string>(
   title: string,
   width: number,
@@ -16,7 +16,10 @@ export function column<Row extends Record<Name, string | number | null | undefin
   return { title, width, cell: (row) => row[name] }
 }
 
-/** A table as Kafka's own tools print it: columns of a least width, one blank between them, `-` for what is not there. */
+/**
+ * Formats a table like Kafka's tools: columns have a minimum width and one space between them, and missing values are
+ * `-`.
+ */
 export function kafkaTable<Row>(
   columns: readonly Column<Row>[],
   rows: readonly Row[],
@@ -34,13 +37,13 @@ function textOf(value: string | number | null | undefined): string {
   return value === null || value === undefined || value === '' ? '-' : String(value)
 }
 
-/** Partitions as Kafka's tools write them: `orders:0,1, payments:2`. */
+/** Formats partitions like Kafka's tools: `orders:0,1, payments:2`. */
 export function assignmentText(partitions: readonly { readonly topic: string; readonly partition: number }[]): string {
   const topics = [...groupByTopic(sortPartitions(partitions))]
   return topics.map(([topic, own]) => `${topic}:${own.map(({ partition }) => partition).join(',')}`).join(', ')
 }
 
-/** Rows as data, and as text. */
+/** Returns the rows as data, together with a function that formats them as a table. */
 export function tableOf<Row>(rows: readonly Row[], columns: readonly Column<Row>[]) {
   return { rows: rows as readonly object[], text: (style?: { isPadded: boolean }) => kafkaTable(columns, rows, style) }
 }

@@ -7,14 +7,14 @@ import { type Column, kafkaTable } from './group-table.ts'
 import type { Common } from './select-groups.ts'
 
 export interface ListOptions extends Common {
-  /** `true` without a value: show it, whichever it is. */
+  /** `true` if the flag has no value, which shows the state without filtering by it. */
   readonly state?: string | true
   readonly type?: string | true
   readonly protocol?: string
   readonly consumer?: boolean
 }
 
-/** As Kafka spells them; groups are asked for in any spelling. */
+/** The group states in Kafka's spelling. User input is matched case-insensitively. */
 export const STATES = [
   'Unknown',
   'PreparingRebalance',
@@ -28,7 +28,7 @@ export const STATES = [
 ]
 export const TYPES = ['Classic', 'Consumer', 'Share', 'Streams']
 
-/** `ottla groups list`: what kafka-groups shows, with states where they are asked for. */
+/** Runs `ottla groups list`, which prints the columns of kafka-groups, plus the state on request. */
 export async function listGroups(options: ListOptions): Promise<void> {
   const states = namesIn('--state', options.state, STATES)
   const types = namesIn('--type', options.type, TYPES)

@@ -8,24 +8,24 @@ describe('durationMs', () => {
     ['P2DT3H4M5.25S', 183_845_250],
     ['-PT1S', -1_000],
     ['pt0s', 0],
-  ])('reads %s', (text, ms) => {
+  ])('parses %s', (text, ms) => {
     expect(durationMs(text)).toBe(ms)
   })
 
-  it.each(['', 'P', 'PT', 'P1', '1D', 'P1DT', 'PT1D', 'P1Y', 'xx', 'PT.5S'])('refuses %j', (text) => {
+  it.each(['', 'P', 'PT', 'P1', '1D', 'P1DT', 'PT1D', 'P1Y', 'xx', 'PT.5S'])('rejects %j', (text) => {
     expect(() => durationMs(text)).toThrow('--by-duration')
   })
 })
 
 describe('datetimeMs', () => {
-  it('is in UTC, and refuses what is not a time by the name of its option', () => {
+  it('parses a time as UTC, and names the option for an invalid time', () => {
     expect(datetimeMs('2026-01-02T03:04:05')).toBe(Date.UTC(2026, 0, 2, 3, 4, 5))
     expect(() => datetimeMs('now')).toThrow('--to-datetime')
   })
 })
 
 describe('topicScope', () => {
-  it('is a topic, or some of its partitions', () => {
+  it('parses a topic with optional partitions', () => {
     expect(topicScope('orders')).toEqual({ topic: 'orders', partitions: [] })
     expect(topicScope('orders:0,12')).toEqual({ topic: 'orders', partitions: [0, 12] })
     for (const text of ['orders:', ':1', 'orders:a', 'orders:1,', 'orders:-1']) {
@@ -35,14 +35,14 @@ describe('topicScope', () => {
 })
 
 describe('offsetLines', () => {
-  it('reads lines with and without a group', () => {
+  it('parses lines with and without a group', () => {
     expect(offsetLines('orders,0,7\r\ng,"orders",1,9\n\n', 'f.csv')).toEqual([
       { group: undefined, topic: 'orders', partition: 0, offset: 7 },
       { group: 'g', topic: 'orders', partition: 1, offset: 9 },
     ])
   })
 
-  it('says which line is wrong', () => {
+  it('reports the number of an invalid line', () => {
     expect(() => offsetLines('orders,0,7\norders,1\n', 'f.csv')).toThrow("f.csv, line 2: 'orders,1'")
     expect(() => offsetLines('orders,0,-7', 'f.csv')).toThrow('line 1')
     expect(() => offsetLines('g,orders,x,7', 'f.csv')).toThrow('line 1')

@@ -3,21 +3,21 @@ import type { TopicScope } from '@ottla/operations'
 import { utcTimeMs } from '@ottla/record-io'
 import { UsageError } from '../errors/report.ts'
 
-/** An ISO 8601 duration of days, hours, minutes and seconds: `P1DT12H`, `PT0.5S`. */
+/** Parses an ISO 8601 duration of days, hours, minutes and seconds, such as `P1DT12H` or `PT0.5S`. */
 export function durationMs(text: string): number {
   const ms = parseDurationMs(text)
   if (ms === undefined) throw new UsageError(`--by-duration: '${text}' is not a duration of the form PnDTnHnMnS`)
   return ms
 }
 
-/** Milliseconds since the epoch of `YYYY-MM-DDThh:mm:ss.sss`; UTC where no offset follows. */
+/** Parses `YYYY-MM-DDThh:mm:ss.sss` to milliseconds since the epoch. The time is UTC unless it has an offset. */
 export function datetimeMs(text: string): number {
   const ms = utcTimeMs(text)
   if (ms === undefined) throw new UsageError(`--to-datetime: '${text}' is not of the form YYYY-MM-DDThh:mm:ss.sss`)
   return ms
 }
 
-/** `orders`, or `orders:0,1` for some of its partitions. */
+/** Parses a topic with optional partitions: `orders` or `orders:0,1`. */
 export function topicScope(text: string): TopicScope {
   const separator = text.lastIndexOf(':')
   if (separator < 0) return { topic: text, partitions: [] }
@@ -29,14 +29,14 @@ export function topicScope(text: string): TopicScope {
 }
 
 export interface OffsetLine {
-  /** `undefined` where the file is of one group. */
+  /** `undefined` if the line has no group column. */
   readonly group: string | undefined
   readonly topic: string
   readonly partition: number
   readonly offset: number
 }
 
-/** Lines of `topic,partition,offset`, or of `group,topic,partition,offset`. */
+/** Parses lines of `topic,partition,offset` or `group,topic,partition,offset`. */
 export function offsetLines(text: string, name: string): OffsetLine[] {
   const lines: OffsetLine[] = []
   for (const [index, line] of text.split(/\r?\n/).entries()) {

@@ -33,10 +33,10 @@ export interface ResetOptions extends ChosenGroups {
   readonly export?: boolean
 }
 
-/** What decides the new offsets. */
+/** The options that determine the new offsets. */
 export type PlanOptions = Omit<ResetOptions, keyof ChosenGroups> & GroupKind
 
-/** `ottla groups reset-offsets`: says which offsets groups would get, and with `--execute` gives them. */
+/** Runs `ottla groups reset-offsets`, which prints the new offsets and applies them only with `--execute`. */
 export async function resetOffsets(options: ResetOptions): Promise<void> {
   const { dryRun = false, execute = false, output } = options
   if (dryRun && execute) throw new UsageError('groups reset-offsets: give one of --dry-run and --execute')
@@ -115,7 +115,7 @@ function textOf(path: string): string {
   }
 }
 
-/** Members would go on where they are, and overwrite what is set. */
+/** Throws if the group has members, because they would keep their positions and overwrite the new offsets. */
 async function refuseActive(client: Client, groupId: string, kind: GroupKind): Promise<void> {
   const state = await activeState(client, groupId, kind)
   if (state === undefined) return

@@ -11,11 +11,11 @@ export interface Common extends ClusterAccess {
 export interface ChosenGroups extends Common {
   readonly group?: readonly string[]
   readonly allGroups?: boolean
-  /** The groups are share groups: all of them, or new ones that a reset creates. */
+  /** Selects share groups: all of them with `allGroups`, or the new group that a reset creates. */
   readonly share?: boolean
 }
 
-/** The groups that the command line names, or all that there are. */
+/** Returns the groups given on the command line, or all groups with `--all-groups`. */
 export async function chosenGroups(
   client: Client,
   command: string,
@@ -25,7 +25,7 @@ export async function chosenGroups(
   if (allGroups === named.length > 0) throw new UsageError(`groups ${command}: name groups, or give --all-groups`)
   if (!allGroups) return [...new Set(named)]
   if (options.share) return (await groupsOfType(client.admin, 'Share')).map(({ groupId }) => groupId)
-  // Only what consumers share partitions in: nothing is known of the offsets of other groups.
+  // Only consumer and Streams groups: the offsets of other protocol types, such as Connect, cannot be interpreted.
   const groups = await client.admin.groups.list()
   const consumers = groups.filter(({ protocolType }) => ['consumer', 'streams', ''].includes(protocolType))
   return consumers.map(({ groupId }) => groupId).sort()

@@ -18,7 +18,7 @@ const create = (group: string, name = 'jobs') =>
   groups('reset-offsets', group, '--share', '--topic', name, '--to-earliest', '--execute')
 const consume = (group: string, ...args: string[]) => kafka.ottla('consume', 'jobs', '--share-group', group, ...args)
 
-it('creates a share group, works it off with every verdict, moves it and deletes it', async () => {
+it('creates a share group, consumes with each acknowledgement type, resets it and deletes it', async () => {
   await create('workers')
   expect(await groups('list', '--type', 'share')).toMatchObject([{ group: 'workers', type: 'Share', state: 'Empty' }])
   expect((await consume('workers', '-n', '1')).out).toBe('a\n')
@@ -41,7 +41,7 @@ it('creates a share group, works it off with every verdict, moves it and deletes
   expect(await groups('delete', '--all-groups', '--share', '--yes')).toEqual([{ group: 'workers', error: null }])
 })
 
-it('shows the members of a share group while they share a partition, and refuses to move it', async () => {
+it('shows the members that share a partition, and rejects a reset while they are active', async () => {
   const numbers = topic('numbers', { value: json<number>() })
   await kafka.topic(
     'numbers',
@@ -58,7 +58,7 @@ it('shows the members of a share group while they share a partition, and refuses
     workers.map(({ memberId }) => memberId).sort(),
   )
   expect(await groups('describe', 'adders', '--state')).toMatchObject([{ state: 'Stable', members: 3 }])
-  // The last share is finished first, which leaves the start offset at 0.
+  // The records with the highest offsets are acknowledged first, so the start offset stays at 0.
   await workers[shares.findIndex((records) => records.at(-1)!.offset === 59)]!.commit()
   expect(await groups('watch', 'adders', '--count', '1', '--interval', '1ms')).toMatchObject({
     groups: [{ group: 'adders', members: 3, lag: 40, partitions: [{ offset: 0 }] }],
@@ -73,6 +73,6 @@ it.each([
   [['--share-group', 'g', '--from', 'earliest'], 'reset-offsets GROUP --share'],
   [['--share-group', 'g', '--grep', 'a'], 'cannot be used with'],
   [['--acknowledge', 'reject'], 'needs --share-group'],
-])('refuses consume %j', async (args, text) => {
+])('rejects consume %j', async (args, text) => {
   expect(await kafka.ottla('consume', 'jobs', ...args)).toMatchObject({ code: 2, err: expect.stringContaining(text) })
 })

@@ -2,7 +2,7 @@ import type { Client } from '@ottla/client'
 import { comparePartitions, type ShareGroup, shareOffsets } from '@ottla/operations'
 import { assignmentText, column, coordinatorText, tableOf } from './group-table.ts'
 
-/** The table of a share group, with the columns of `kafka-share-groups`: its members, its state, or else its offsets. */
+/** Returns a share group's members, state or, by default, offsets, with the columns of `kafka-share-groups`. */
 export async function shareTable(
   client: Client,
   group: ShareGroup,

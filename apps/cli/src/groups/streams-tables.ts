@@ -2,7 +2,7 @@ import type { StreamsTasks } from '@ottla/client'
 import type { StreamsGroup } from '@ottla/operations'
 import { type Column, column, tableOf } from './group-table.ts'
 
-/** The members and their tasks, with the columns of `kafka-streams-groups`. */
+/** Returns a Streams group's members and their tasks, with the columns of `kafka-streams-groups`. */
 export function streamsMemberTable(group: StreamsGroup, isVerbose: boolean) {
   const rows = group.members.map((member) => ({
     group: group.groupId,
@@ -31,7 +31,7 @@ export function streamsMemberTable(group: StreamsGroup, isVerbose: boolean) {
   ])
 }
 
-/** `ACTIVE: 0:[0,1]; 1:[0]; STANDBY: 1:[1]; ` */
+/** Formats tasks as `ACTIVE: 0:[0,1]; 1:[0]; STANDBY: 1:[1]; `. */
 function tasksText(tasks: StreamsTasks, prefix: string): string {
   const roles = (['active', 'standby', 'warmup'] as const).filter((role) => tasks[role].length > 0)
   const texts = roles.map((role) => {

@@ -2,12 +2,12 @@ import { bigintFromBytes, formatPlainDecimal } from '@ottla/java-compat/decimal'
 import { type FileMetaData, parquetSchema } from 'hyparquet'
 import { InputError } from '../errors/user-errors.ts'
 
-/** A floating-point number holds so many decimal digits. */
+/** The number of decimal digits that a double represents exactly. */
 const EXACT_DIGITS = 15
 
 /**
- * Makes the decimal columns read as their unscaled integers, because the library would round them to floating-point
- * numbers. Gives their scales by name.
+ * Changes the metadata so that decimal columns are read as unscaled integers, because the Parquet library would round
+ * them to doubles. Returns each column's scale by name.
  */
 export function takeDecimals(metadata: FileMetaData): Map<string, number> {
   const columns = new Set(parquetSchema(metadata).children.map(({ element }) => element))
@@ -28,7 +28,7 @@ export function takeDecimals(metadata: FileMetaData): Map<string, number> {
   return scales
 }
 
-/** The JSON of an unscaled integer, which is a number or big-endian bytes. */
+/** Formats a decimal as JSON from its unscaled value, which is an integer or big-endian bytes. */
 export function decimalOf(cell: unknown, scale: number): string {
   if (cell === null || cell === undefined) return 'null'
   return formatPlainDecimal(cell instanceof Uint8Array ? bigintFromBytes(cell) : BigInt(cell as number | bigint), scale)

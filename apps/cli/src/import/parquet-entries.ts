@@ -15,7 +15,7 @@ const compressors = {
   ZSTD: (page: Uint8Array, size: number) => decompressSync('zstd', page, { limitBytes: size }),
 }
 
-/** Times keep all their digits, which a `Date` would cut. */
+/** Timestamps keep their sub-millisecond digits, which a `Date` would lose. */
 const parsers = {
   timestampFromMilliseconds: (time: bigint) => new Time(time * 1_000_000n),
   timestampFromMicroseconds: (time: bigint) => new Time(time * 1_000n),
@@ -42,7 +42,10 @@ class Time {
 
 type Row = Record<string, unknown>
 
-/** The records of a Parquet file, with one row group in memory at a time. `onProgress` hears how much of it is read. */
+/**
+ * Yields the records of a Parquet file, holding one row group in memory at a time. `onProgress` receives the fraction
+ * read.
+ */
 export async function* parquetEntries(
   path: string,
   options: RowOptions,
@@ -76,7 +79,7 @@ export async function* parquetEntries(
   }
 }
 
-/** Longs keep all their digits, and bytes become Base64. */
+/** Formats a cell as JSON. Longs keep all their digits, and bytes become Base64. */
 function jsonOf(cell: unknown): string {
   if (cell === undefined || cell === null) return 'null'
   if (typeof cell === 'bigint') return String(cell)
@@ -109,6 +112,6 @@ function bytesOf(cell: unknown): Uint8Array | null {
 }
 
 function wholeOf(name: string, cell: unknown): number {
-  if (!Number.isSafeInteger(Number(cell))) throw new UsageError(`${name} is ${cell}, not a whole number up to 2^53`)
+  if (!Number.isSafeInteger(Number(cell))) throw new UsageError(`${name} is ${cell}, not an integer up to 2^53`)
   return Number(cell)
 }

@@ -22,10 +22,12 @@ export interface ImportOptions extends WriteOptions, CsvOptions {
   readonly dryRun?: boolean
 }
 
-/** A partition beyond this is a mistake in the file, and no topic is created for it. */
+/** A larger partition number is treated as an error in the file, and no topic is created for it. */
 const PARTITIONS_MAX = 10_000
 
-/** `ottla import`: a file into a topic. The whole file is checked first, so that a wrong row leaves no half import. */
+/**
+ * Runs `ottla import`. A regular file is validated completely first, so that a bad row does not leave a partial import.
+ */
 export async function runImport(topic: string, path: string, options: ImportOptions): Promise<void> {
   const file = new ImportedFile(path, fileFormatOf(path, options.format), options)
   const checked = options.dryRun || file.canBeReadTwice ? await check(file, options) : undefined
@@ -54,7 +56,7 @@ class ImportedFile {
     this.#options = options
   }
 
-  /** How much of it is read. */
+  /** The fraction of the file that has been read. */
   get fraction(): number {
     return this.#fraction()
   }
@@ -95,7 +97,10 @@ class ImportedFile {
   }
 }
 
-/** Reads the whole file without writing. Gives its records and the partitions that they need, 0 where they name none. */
+/**
+ * Reads the whole file without producing. Returns the record count and the number of partitions needed, which is 0 if
+ * no record names one.
+ */
 function check(file: ImportedFile, options: ImportOptions): Promise<{ records: number; partitions: number }> {
   const progress = new Progress()
   let partitions = 0

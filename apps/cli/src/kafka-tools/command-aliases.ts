@@ -3,13 +3,16 @@ import { UsageError } from '../errors/report.ts'
 import { commandTool, splitAccess } from './runner/command-tool.ts'
 import { KAFKA_VERSION, type ToolMain } from './runner/tool-main.ts'
 
-/** Tools whose flags and output are those of a command of `ottla` already. They differ in name, help and exit codes. */
+/**
+ * Renames an `ottla` command to a Kafka tool. The tools in this file share their flags and output with such a command,
+ * and differ only in name, help and exit codes.
+ */
 
 function named(name: string, build: () => Command): () => Command {
   return () => build().name(name)
 }
 
-/** `ottla`'s own commands have a default address. Kafka's tools have none. */
+/** Requires an address, because Kafka's tools, unlike `ottla` commands, have no default. */
 function checkAddress(command: Command): void {
   const { bootstrapServer, bootstrapController } = command.optsWithGlobals()
   if (!bootstrapServer && !bootstrapController)
@@ -40,7 +43,7 @@ export async function metadataQuorum(): Promise<ToolMain> {
   const build = () =>
     quorumCommand().hook('preAction', (_tool, action) => {
       checkAddress(action)
-      // Kafka's tool never asks.
+      // Kafka's tool never asks for confirmation.
       action.setOptionValue('yes', true)
       const { status, replication } = action.opts()
       if (action.name() === 'describe' && !status && !replication)
@@ -56,7 +59,7 @@ export async function features(): Promise<ToolMain> {
     for (const command of tool.commands.filter(({ options }) =>
       options.some(({ long }) => long === '--bootstrap-server'),
     )) {
-      command.option('--bootstrap-controller <host:port>', 'ask these controllers, and no broker')
+      command.option('--bootstrap-controller <host:port>', 'connect to these controllers instead of a broker')
       command.hook('preAction', () => checkAddress(command))
     }
     return tool

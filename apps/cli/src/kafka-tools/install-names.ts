@@ -14,7 +14,10 @@ import { InputError } from '../errors/report.ts'
 import { type OutputFormat, printOutcome } from '../output/format.ts'
 import { availableTools } from './tool-list.ts'
 
-/** Links each tool's name, with and without `.sh`, to the program. It changes nothing if another program's file is in the way. */
+/**
+ * Links each tool name, with and without `.sh`, to the CLI. Changes nothing if any name is taken by another program's
+ * file.
+ */
 export async function installKafkaNames(
   folder: string,
   program: string,
@@ -46,7 +49,7 @@ export async function installKafkaNames(
   printOutcome(`Installed ${tools.length} tools in ${folder}. Put that folder on your PATH.`, { folder, tools }, output)
 }
 
-/** A link to another installation of Ottla is ours to replace. */
+/** Whether the path is another program's file. A link to another Ottla installation may be replaced. */
 function isForeign(path: string): boolean {
   const status = lstatSync(path, { throwIfNoEntry: false })
   return status !== undefined && !(status.isSymbolicLink() && basename(readlinkSync(path)) === 'ottla.js')

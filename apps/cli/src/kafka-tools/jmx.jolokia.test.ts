@@ -16,7 +16,7 @@ beforeAll(async () => {
 })
 afterAll(() => Promise.all([monitoring.stop(), disk.stop()]))
 
-it('is read by kafka-jmx, at the URL of a JVM or at its own', async () => {
+it('is read by kafka-jmx through a JMX service URL or an HTTP URL', async () => {
   const { port } = monitoring.listeners[0]!
   const jmx = (url: string, line: string) =>
     captured(() => runTool(['kafka-jmx', '--jmx-url', url, ...line.split(' ')]))

@@ -16,20 +16,20 @@ interface Places {
 }
 
 const COLUMNS = 'pluginName firstAlias secondAlias pluginVersion pluginType isLoadable hasManifest pluginLocation'
-/** Kafka's exit code for a place that cannot be read. */
+/** Kafka's exit code for a plugin path that cannot be read. */
 const UNREADABLE = 3
 
 export const main = commandTool(() => {
   const tool = new Command('connect-plugin-path').description(
-    'Show which Connect plug-ins a worker would load from a folder.',
+    'Show which Connect plug-ins a worker would load from a directory.',
   )
   const add = (name: string, description: string) =>
     tool
       .command(name)
       .description(description)
       .option('--plugin-location <path>', 'one package or JavaScript file', several)
-      .option('--plugin-path <paths>', 'folders of those, separated by commas', several)
-      .option('--worker-config <file>', "a worker's settings, for its plugin.path", several)
+      .option('--plugin-path <paths>', 'directories of packages or JavaScript files, separated by commas', several)
+      .option('--worker-config <file>', 'a worker properties file, whose plugin.path is used', several)
   add('list', 'Load the plug-ins and list them.').action(list)
   add('sync-manifests', 'Load the plug-ins. JavaScript modules need no manifests, so nothing is written.')
     .option('--dry-run', 'has no effect')
@@ -52,7 +52,10 @@ async function syncManifests(places: Places): Promise<void> {
   print('Scanning for plugins...', 'No changes required.')
 }
 
-/** Reports what does not load, such as a jar. Undefined where a place does not exist. */
+/**
+ * Searches for plug-ins and warns about files that fail to load, such as JARs. Returns `undefined` if a path does not
+ * exist.
+ */
 async function search({ pluginLocation = [], pluginPath = [], workerConfig = [] }: Places) {
   if (pluginLocation.length + pluginPath.length + workerConfig.length === 0) {
     throw new UsageError('give --plugin-location, --plugin-path or --worker-config')

@@ -22,7 +22,7 @@ import { print } from '../output/print-text.ts'
 import { flagTool, warn } from './runner/flag-tool.ts'
 import { KAFKA_VERSION, type ToolMain } from './runner/tool-main.ts'
 
-/** What `kafka-server-start` leaves for `kafka-server-stop`, in a file named after its process id. */
+/** The details that `kafka-server-start` saves for `kafka-server-stop`, in a file named after the process id. */
 type Started = Pick<BrokerConfig, 'nodeId' | 'processRoles' | 'metadataLogDir'>
 
 const startedFolder = () => privateTemporaryFolder('ottla-servers')
@@ -36,13 +36,13 @@ export const serverStart: ToolMain = async (args) => {
     process.exitCode = 1
   } else if (isDaemon) await startDaemon(rest)
   else {
-    // This module is a chunk, one folder below the bundles.
+    // The path is relative to the chunk directory, one level below the bundles.
     const bundle = new URL('../broker/script.js', import.meta.url)
     await runScript(bundle, rest, { unformatted: 'refuse', usageCode: 1, onLocked: noteStart } satisfies StartOptions)
   }
 }
 
-/** The output goes to `$LOG_DIR/kafkaServer.out`, by default under `./logs`. */
+/** Starts the server as a detached process. Its output goes to `$LOG_DIR/kafkaServer.out`, by default in `./logs`. */
 async function startDaemon(args: readonly string[]): Promise<void> {
   const folder = process.env.LOG_DIR ?? 'logs'
   mkdirSync(folder, { recursive: true })
@@ -66,8 +66,8 @@ function noteStart({ nodeId, processRoles, metadataLogDir }: Started): void {
 }
 
 export const serverStop = flagTool({
-  about: "Stop the servers that this user has started with Ottla's kafka-server-start. It does not wait for them.",
-  flags: { 'node-id <id>': 'only this node', 'process-role <roles>': 'only nodes whose process.roles is this' },
+  about: "Signal the servers that this user started with Ottla's kafka-server-start to stop, without waiting for them.",
+  flags: { 'node-id <id>': 'only this node', 'process-role <roles>': 'only nodes with this process.roles value' },
   needsFlags: false,
   async run(flags) {
     const [nodeId, roles] = [flags.integer('node-id'), flags.text('process-role')]
@@ -80,7 +80,7 @@ export const serverStop = flagTool({
           nodeId === undefined
             ? (roles ?? started.processRoles.join()) === started.processRoles.join()
             : nodeId === started.nodeId
-        // The lock tells the server from a later process with the same id.
+        // The directory lock distinguishes the server from a later process that reuses its pid.
         return isWanted && FolderLock.holder(started.metadataLogDir) === Number(pid)
       })
     if (running.length === 0) throw new InputError('No kafka server to stop')

@@ -62,7 +62,7 @@ test('kafka-topics creates, describes, alters and deletes', async () => {
   expect((await tool('kafka-topics --list --topic a')).out).toBe('\n')
 })
 
-test('the console tools keep keys, headers, tombstones and bytes', async () => {
+test('the console tools preserve keys, headers, tombstones and binary values', async () => {
   const reading = ['parse.key=true', 'parse.headers=true', 'null.marker=-']
     .map((one) => `--reader-property ${one}`)
     .join(' ')
@@ -89,7 +89,7 @@ test('the console tools keep keys, headers, tombstones and bytes', async () => {
   ])
 })
 
-test('a record that is refused fails the console producer only with --sync', async () => {
+test('a rejected record fails the console producer only with --sync', async () => {
   for (const [flag, code] of [
     ['', 0],
     [' --sync', 1],
@@ -102,7 +102,7 @@ test('a record that is refused fails the console producer only with --sync', asy
   }
 })
 
-test('a group commits what was printed, and its offsets can be shown and reset', async () => {
+test('a group commits the printed records, and its offsets can be described and reset', async () => {
   await kafka.topic('orders').produce('a', 'b', 'c')
   expect(
     (await tool('kafka-console-consumer --topic orders --group billing --from-beginning --max-messages 2')).out,
@@ -133,7 +133,7 @@ test('the Streams reset deletes only the internal topics of its application', as
   expect(await kafka.group('app').offsets()).toMatchObject([{ topic: 'app-input', committed: 0 }])
 })
 
-test('a line end that is split between two chunks counts once', async () => {
+test('a CRLF that is split across two chunks counts as one line break', async () => {
   const values: string[] = []
   for await (const lines of linesOf(
     Readable.from(['a\r', '\nb', 'c\r', '\n', '\nd'].map((text) => Buffer.from(text))),
@@ -143,7 +143,7 @@ test('a line end that is split between two chunks counts once', async () => {
   expect(values).toEqual(['a', 'bc', '', 'd'])
 })
 
-test('a tool that is missing says why', async () => {
+test('an unavailable tool explains why', async () => {
   expect(toolList.size).toBe(43)
   expect(await tool('kafka-run-class')).toMatchObject({ code: 1, err: expect.stringContaining('Java class') })
 })
@@ -163,7 +163,7 @@ test("install-kafka-names replaces its own links, and no other program's files",
   expect(lstatSync(join(bin, 'kafka-topics')).isSymbolicLink()).toBe(true)
 })
 
-test('connect-plugin-path lists what loads, and names what does not', async () => {
+test('connect-plugin-path lists the plug-ins that load, and reports those that fail', async () => {
   const plugins = mkdtempSync(join(folder, 'plugins-'))
   const sink = "{ kind: 'sink', className: 'shop.MailSinkConnector', version: '1.2', config: {}, startTask() {} }"
   writeFileSync(join(plugins, 'mail.mjs'), `export const sink = ${sink}`)

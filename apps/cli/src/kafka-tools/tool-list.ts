@@ -1,10 +1,10 @@
 import type { ToolMain } from './runner/tool-main.ts'
 
-/** A script in Apache Kafka's `bin` folder. */
+/** A script in Apache Kafka's `bin` directory. */
 export interface ListedTool {
-  /** For the reference page: what is covered, or why the tool is missing. */
+  /** The note on the reference page: what is supported, or why the tool is unavailable. */
   readonly note: string
-  /** Absent for a tool that the program does not have. */
+  /** Absent if Ottla does not implement the tool. */
   readonly load?: () => Promise<ToolMain>
 }
 
@@ -12,7 +12,7 @@ const ALL = 'All flags.'
 const mainOf = (module: () => Promise<{ main: ToolMain }>) => async () => (await module()).main
 const aliases = () => import('./command-aliases.ts')
 
-/** All 43 of Apache Kafka 4.3.1. A run loads only the one that it needs. */
+/** All 43 tools of Apache Kafka 4.3.1. Each is imported only when it runs. */
 export const toolList: ReadonlyMap<string, ListedTool> = new Map<string, ListedTool>([
   [
     'connect-distributed',
@@ -28,7 +28,7 @@ export const toolList: ReadonlyMap<string, ListedTool> = new Map<string, ListedT
   [
     'connect-plugin-path',
     {
-      note: 'Lists JavaScript plug-ins, and names what does not load. `sync-manifests` has nothing to write.',
+      note: 'Lists JavaScript plug-ins, and reports files that fail to load. `sync-manifests` writes nothing, since modules need no manifests.',
       load: mainOf(() => import('./plugin-path.ts')),
     },
   ],
@@ -74,7 +74,7 @@ export const toolList: ReadonlyMap<string, ListedTool> = new Map<string, ListedT
   [
     'kafka-consumer-groups',
     {
-      note: 'All flags. `--from-file` refuses a line without an offset, which Kafka reads as 0.',
+      note: 'All flags. `--from-file` rejects a line without an offset, which Kafka reads as 0.',
       load: mainOf(() => import('./groups/consumer-groups.ts')),
     },
   ],
@@ -140,7 +140,7 @@ export const toolList: ReadonlyMap<string, ListedTool> = new Map<string, ListedT
   [
     'kafka-reassign-partitions',
     {
-      note: 'Generates, executes, verifies, lists and cancels moves.',
+      note: 'Generates, executes, verifies, lists and cancels reassignments.',
       load: async () => (await import('./topics/partitions.ts')).reassignPartitions,
     },
   ],
@@ -155,7 +155,7 @@ export const toolList: ReadonlyMap<string, ListedTool> = new Map<string, ListedT
   [
     'kafka-server-start',
     {
-      note: 'With `-daemon` and `--override`. As in Kafka, it refuses folders that are not formatted.',
+      note: 'Supports `-daemon` and `--override`. As in Kafka, it rejects unformatted log directories.',
       load: async () => (await import('./server-process.ts')).serverStart,
     },
   ],
@@ -169,7 +169,7 @@ export const toolList: ReadonlyMap<string, ListedTool> = new Map<string, ListedT
   [
     'kafka-share-consumer-perf-test',
     {
-      note: 'All flags. `--threads` are consumers in one thread, and `--print-metrics` has fewer metrics than Java.',
+      note: 'All flags. `--threads` sets the number of consumers, which share one thread. `--print-metrics` has fewer metrics than Java.',
       load: mainOf(() => import('./load/share-consumer-perf.ts')),
     },
   ],
@@ -194,10 +194,15 @@ export const toolList: ReadonlyMap<string, ListedTool> = new Map<string, ListedT
     { note: ALL, load: async () => (await import('./load/verifiable-clients.ts')).verifiableProducer },
   ],
   ['kafka-verifiable-share-consumer', { note: ALL, load: mainOf(() => import('./load/verifiable-share-consumer.ts')) }],
-  ['trogdor', { note: "It is the fault framework of Kafka's own tests. `@ottla/testing` injects faults." }],
+  [
+    'trogdor',
+    { note: "It is the fault injection framework for Kafka's own tests. Use `@ottla/testing` to inject faults." },
+  ],
 ])
 
-/** Runs one of Kafka's tools, or says why it is missing. Resolves to false if Kafka has no tool of this name. */
+/**
+ * Runs one of Kafka's tools, or reports why it is unavailable. Resolves to false if Kafka has no tool with this name.
+ */
 export async function runTool([name = '', ...args]: readonly string[]): Promise<boolean> {
   const tool = toolList.get(name.replace(/\.sh$/, ''))
   if (tool === undefined) return false
@@ -208,7 +213,7 @@ export async function runTool([name = '', ...args]: readonly string[]): Promise<
   return true
 }
 
-/** The names of the tools that the program has. */
+/** Returns the names of the tools that Ottla implements. */
 export function availableTools(): string[] {
   return [...toolList].filter(([, { load }]) => load !== undefined).map(([name]) => name)
 }

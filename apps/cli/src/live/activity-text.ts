@@ -6,11 +6,11 @@ const LEVELS = '▁▂▃▄▅▆▇█'
 const HISTORY_LENGTH = 12
 const NAME_WIDTH_MAX = 48
 
-/** The last values of each topic and group, drawn as a small graph. */
+/** Keeps the recent values of each topic or group and draws them as a sparkline. */
 export class Trends {
   #values = new Map<string, number[]>()
 
-  /** Names that are not among these are forgotten. */
+  /** Appends the latest values, and drops the history of names that are absent. */
   record(latest: readonly (readonly [name: string, value: number | null])[]): void {
     const extended = (name: string, value: number | null) => [
       ...(this.#values.get(name) ?? []),
@@ -64,7 +64,7 @@ function outlookOf({ lag, readRate, catchUpSeconds }: GroupActivity): string {
   return readRate === 0 ? 'no commits' : 'not gaining'
 }
 
-/** A heading that begins with `>` is that of a column of numbers. */
+/** Aligns rows in columns. A heading that starts with `>` marks a right-aligned column. */
 function aligned(headings: readonly string[], rows: readonly (readonly string[])[]): string[] {
   const shorten = (text: string) =>
     text.length > NAME_WIDTH_MAX ? `${text.slice(0, 30)}…${text.slice(31 - NAME_WIDTH_MAX)}` : text

@@ -11,7 +11,7 @@ const topic = {
 } as unknown as TopicMetadata
 const member = { clientId: 'app', host: '/h', assignment: [{ topic: 't', partition: 1 }] } as unknown as GroupMember
 
-/** Partition 1 has a member, and neither a leader nor a committed offset. */
+/** Returns a sample in which partition 1 is assigned to a member but has no leader and no committed offset. */
 function sample(atMs: number, end: number, offset: number): ClusterSample {
   const groups = [
     { group: 'g\x1b[2J', state: 'Stable', members: [member], offsets: [{ topic: 't', partition: 0, offset }] },
@@ -37,7 +37,7 @@ it('derives rates, lag and the time to catch up from two samples', () => {
   expect(groupLines(groups, new Trends())[1]).toBe('g\\x1b[2J  Stable        1  600      40  20s to go')
 })
 
-it('has no rate from one sample, and none below 0 after a reset', () => {
+it('reports no rate from a single sample, and no negative rate after a reset', () => {
   const now = sample(10_000, 1_000, 0)
   expect(groupActivity(now, now)).toMatchObject([{ readRate: null, catchUpSeconds: null }])
   expect(groupActivity(now, sample(0, 1_000, 900))).toMatchObject([{ readRate: 0, catchUpSeconds: null }])

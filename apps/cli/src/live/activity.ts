@@ -2,11 +2,11 @@ import { comparePartitions, partitionName } from '@ottla/operations'
 import { consumerLag } from '@ottla/protocol'
 import type { ClusterSample, GroupSample } from './cluster-sample.ts'
 
-/** Rates are records in a second, and `null` until there are two samples. */
+/** The activity of one topic. Rates are in records per second, and `null` until there are two samples. */
 export interface TopicActivity {
   readonly topic: string
   readonly partitions: number
-  /** Offsets between start and end: more than the records where compaction or transactions leave gaps. */
+  /** The end offset minus the start offset. Overcounts records if compaction or transactions left gaps. */
   readonly records: number
   readonly writeRate: number | null
 }
@@ -30,12 +30,12 @@ export interface GroupActivity {
   readonly lag: number | null
   readonly writeRate: number | null
   readonly readRate: number | null
-  /** At the present rates; `null` where the lag is not shrinking. */
+  /** The time until the lag reaches 0 at the current rates, or `null` if it is not shrinking. */
   readonly catchUpSeconds: number | null
   readonly partitions: readonly PartitionActivity[]
 }
 
-/** The busiest topics first. */
+/** Returns the activity of each topic, highest write rate first. */
 export function topicActivity(now: ClusterSample, before: ClusterSample): TopicActivity[] {
   const rows = now.topics
     .filter(({ isInternal }) => !isInternal)
@@ -50,7 +50,7 @@ export function topicActivity(now: ClusterSample, before: ClusterSample): TopicA
   return rows.sort((one, other) => (other.writeRate ?? 0) - (one.writeRate ?? 0))
 }
 
-/** The groups with the largest lag first. */
+/** Returns the activity of each group, largest lag first. */
 export function groupActivity(now: ClusterSample, before: ClusterSample): GroupActivity[] {
   const earlier = new Map(before.groups.map((one) => [one.group, one]))
   const rows = now.groups.map((sample) => {
@@ -105,7 +105,7 @@ function partitionActivity(
   return rows.sort(comparePartitions)
 }
 
-/** By partition: where the group would be if it finished records in order. */
+/** Returns the group's position in each partition. For a share group, this is the end offset minus the lag. */
 function progressOf(group: GroupSample | undefined, { ends }: ClusterSample): Map<string, number> {
   const entries = group?.offsets.map(({ offset, lag, ...partition }) => {
     const end = ends.get(partitionName(partition))
@@ -114,7 +114,7 @@ function progressOf(group: GroupSample | undefined, { ends }: ClusterSample): Ma
   return new Map(entries)
 }
 
-/** Never below 0: an offset goes back when a group is reset or a topic is created again. */
+/** Subtracts two offsets, clamping at 0 because an offset decreases when a group is reset or a topic is recreated. */
 function difference(later: number | undefined, earlier: number | undefined): number | null {
   return later === undefined || earlier === undefined ? null : Math.max(later - earlier, 0)
 }

@@ -4,14 +4,17 @@ import { KafkaError } from '@ottla/protocol'
 
 export interface GroupSample {
   readonly group: string
-  /** The name of an error where the group could not be described. */
+  /** The group state, or an error name if the group could not be described. */
   readonly state: string
   readonly members: readonly Pick<GroupMember, 'clientId' | 'host' | 'assignment'>[]
-  /** A share group tells its lag, because it finishes records out of order. */
+  /** Share groups also report their lag, because they complete records out of order. */
   readonly offsets: readonly (TopicPartition & { readonly offset: number; readonly lag?: number | undefined })[]
 }
 
-/** What a cluster looks like at one moment. Maps are by `topic-partition`, and lack partitions without a leader. */
+/**
+ * A snapshot of a cluster's offsets and groups. Maps are keyed by `topic-partition` and omit partitions without a
+ * leader.
+ */
 export interface ClusterSample {
   readonly atMs: number
   readonly brokers: number
@@ -22,13 +25,16 @@ export interface ClusterSample {
   readonly groups: readonly GroupSample[]
 }
 
-/** Asks for these groups, or for all that consumers are or were in. With `isWhole`, for all topics, and not only theirs. */
+/**
+ * Samples the named groups, or all consumer, streams and share groups. Fetches the offsets of their topics, or of all
+ * topics with `isWhole`.
+ */
 export async function sampleCluster(
   client: Client,
   named: readonly string[],
   isWhole: boolean,
 ): Promise<ClusterSample> {
-  // Committed offsets come before the ends of the logs, so that no lag is below 0.
+  // Committed offsets are fetched before log end offsets, so that lag is never negative.
   const [groups, topics] = await Promise.all([sampleGroups(client, named), client.admin.topics.list()])
   const read = new Set(
     groups.flatMap(({ offsets, members }) =>

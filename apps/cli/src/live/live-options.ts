@@ -1,11 +1,13 @@
 import { type Command, Option } from 'commander'
 import { duration, wholeNumber } from '../flags/value-parsers.ts'
 
-/** Adds the options of the views that are drawn again and again. */
+/** Adds the options shared by the live views. */
 export function liveOptions(command: Command): Command {
   return command
     .addOption(
-      new Option('--interval <time>', 'between updates').argParser(duration('--interval')).default(2_000, '2s'),
+      new Option('--interval <time>', 'the time between updates')
+        .argParser(duration('--interval'))
+        .default(2_000, '2s'),
     )
-    .option('-n, --count <count>', 'print so many updates one below the other, and end', wholeNumber('--count', 1))
+    .option('-n, --count <count>', 'print this many updates in sequence, then exit', wholeNumber('--count', 1))
 }

@@ -20,7 +20,10 @@ export interface LiveOptions extends ClusterAccess {
   readonly output: OutputFormat
 }
 
-/** Consumers commit every five seconds by default. Over a shorter time, their rate would jump between 0 and too much. */
+/**
+ * Consumers commit every five seconds by default, so over a shorter window their rate would alternate between 0 and
+ * spikes.
+ */
 const RATE_WINDOW_MS = 15_000
 
 interface Frame {
@@ -29,10 +32,10 @@ interface Frame {
   readonly data: object
 }
 
-/** Makes a frame from the newest sample and an older one. `height` is that of the screen. */
+/** Renders a frame from the newest sample and an older one. `height` is the screen height in lines. */
 type View = (now: ClusterSample, before: ClusterSample, height: number) => Frame
 
-/** `ottla top`: the busiest topics, and the groups that lag most. */
+/** Runs `ottla top`, which shows the busiest topics and the groups with the most lag. */
 export function runTop(options: LiveOptions): Promise<void> {
   const [rates, lags] = [new Trends(), new Trends()]
   return runLive(
@@ -42,7 +45,7 @@ export function runTop(options: LiveOptions): Promise<void> {
       const [topics, groups] = [topicActivity(now, before), groupActivity(now, before)]
       rates.record(topics.map(({ topic, writeRate }) => [topic, writeRate]))
       lags.record(groups.map(({ group, lag }) => [group, lag]))
-      // The topics leave the groups half of the screen, if they need it.
+      // Up to half of the screen is reserved for the groups.
       const room = Math.max(height - 5 - Math.min(groups.length, Math.floor(height / 2) - 2), 1)
       const more = topics.length > room ? [`and ${counted(topics.length - room, 'quieter topic')}`] : []
       const health =
@@ -61,7 +64,7 @@ export function runTop(options: LiveOptions): Promise<void> {
   )
 }
 
-/** `ottla groups watch`: all groups in a line each, or the named ones with their partitions. */
+/** Runs `ottla groups watch`, which shows one line per group, plus the partitions of any named groups. */
 export function watchGroups(named: readonly string[], options: LiveOptions): Promise<void> {
   const lags = new Trends()
   return runLive(
@@ -120,7 +123,7 @@ async function showFrames(
     } else {
       while (recent.length > 1 && sample.atMs - recent[0]!.atMs > RATE_WINDOW_MS) recent.shift()
       recent.push(sample)
-      // Printed frames wait for the second sample, so that each has rates.
+      // Printed output skips the first sample, so that every frame has rates.
       if (screen === undefined && recent.length === 1) continue
       const { title, lines, data } = view(sample, recent[0]!, screen?.height ?? Number.POSITIVE_INFINITY)
       if (screen !== undefined) screen.show(`${clock}  ${title}`, lines)
@@ -131,7 +134,7 @@ async function showFrames(
   }
 }
 
-/** A sample after each interval, or the error of a cluster that is away for now. */
+/** Yields a sample after each interval, or a retriable error while the cluster is unavailable. */
 async function* samplesOf(sample: () => Promise<ClusterSample>, intervalMs: number, end: AbortSignal) {
   while (!end.aborted) {
     const taken = await sample().catch((error: Error) => (isRetriableError(error) ? error : Promise.reject(error)))

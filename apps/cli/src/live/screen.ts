@@ -1,8 +1,8 @@
-/** Another screen than the shell's, without a cursor. Long lines are cut and do not wrap. */
+/** Switches to the alternate screen, hides the cursor and disables line wrapping. */
 const ENTER = '\x1b[?1049h\x1b[?25l\x1b[?7l'
 const LEAVE = '\x1b[?7h\x1b[?25h\x1b[?1049l'
 
-/** The whole terminal, for a view that is drawn again and again. The first line stays while the others scroll. */
+/** A full-screen terminal view. The title line stays fixed while the other lines scroll. */
 export class Screen {
   readonly #closed = new AbortController()
   #title = ''
@@ -16,7 +16,7 @@ export class Screen {
     if (process.stdin.isTTY) process.stdin.setRawMode(true).on('data', this.#onKeys).resume()
   }
 
-  /** Aborted when the user has left. */
+  /** Aborted when the user quits. */
   get closed(): AbortSignal {
     return this.#closed.signal
   }
@@ -43,7 +43,7 @@ export class Screen {
   readonly #onKeys = (bytes: Buffer): void => {
     const page = this.height
     const moves: Record<string, number> = { j: 1, '[B': 1, k: -1, '[A': -1, ' ': page, '[6~': page, '[5~': -page }
-    // In raw mode Ctrl-C is a byte, and no signal.
+    // In raw mode, Ctrl-C arrives as a byte instead of a signal.
     if (bytes.includes('q') || bytes.includes(3)) this.close()
     for (const [key] of String(bytes).matchAll(/\[[AB]|\[[56]~|[jk ]/g)) this.#top += moves[key]!
     this.#draw()

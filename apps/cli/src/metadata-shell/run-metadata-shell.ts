@@ -10,7 +10,7 @@ export interface MetadataShellFlags {
   readonly output: OutputFormat
 }
 
-/** `ottla metadata-shell`: one command, or, without any, as many as the user types. */
+/** Runs `ottla metadata-shell`: one command if given, otherwise an interactive session. */
 export async function runMetadataShell(
   { snapshot, output }: MetadataShellFlags,
   words: readonly string[],
@@ -45,13 +45,13 @@ async function converse(shell: MetadataShell, read: ReturnType<typeof metadataRe
       completer: (line: string) => [shell.completions(line), line],
     }),
   })
-  if (isTerminal) terminal.out("The metadata as folders and files. 'help' says what can be done with them.")
+  if (isTerminal) terminal.out("Browse the metadata as directories and files. Type 'help' for the commands.")
   lines.prompt()
   for await (const line of lines) {
     const words = splitWords(line)
     if (words.length > 0) {
       shell.history.push(line.trim())
-      // The log of a node that runs goes on meanwhile.
+      // Rereads the log before each command, because a running node keeps appending to it.
       shell.root = await read()
       shell.run(words, terminal, true)
     }
@@ -59,6 +59,6 @@ async function converse(shell: MetadataShell, read: ReturnType<typeof metadataRe
     lines.prompt()
   }
   lines.close()
-  // At a terminal the user has seen what went wrong.
+  // An interactive user has already seen any errors, so they do not affect the exit code.
   if (isTerminal) process.exitCode = exitCode.done
 }

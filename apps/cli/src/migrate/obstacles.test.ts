@@ -7,7 +7,7 @@ const levels = new Map([
   ['share.version', 1],
 ])
 
-/** A cluster by what its brokers answer. */
+/** Returns a fake admin client for a cluster with these properties. */
 function cluster({
   features = [['metadata.version', 30]],
   tiered = [],
@@ -54,12 +54,12 @@ function cluster({
 const found = async (options: Parameters<typeof cluster>[0]) =>
   (await obstaclesOf(cluster(options), levels)).map(({ what, name }) => `${what} ${name}`)
 
-describe('what stands in the way of a move', () => {
-  it('is nothing where the cluster keeps to what is served', async () => {
+describe('migration obstacles', () => {
+  it('finds none if the cluster uses only supported features', async () => {
     expect(await found({ features: [['share.version', 1]], broker: { listeners: 'PLAINTEXT://:9092' } })).toEqual([])
   })
 
-  it('is named: topics, levels, and Java classes of the security settings', async () => {
+  it('reports tiered topics, feature levels, and Java classes in security settings', async () => {
     expect(await found({ tiered: ['archive'] })).toEqual(['tiered topic archive'])
     expect(
       await found({

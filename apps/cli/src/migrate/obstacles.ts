@@ -1,14 +1,17 @@
 import { refusedSettings } from '@ottla/broker/format'
 import { type Admin, type ConfigResource, succeeded } from '@ottla/client'
 
-/** Something that a cluster uses and brokers of Ottla do not serve, or why it cannot do without one of its brokers now. */
+/**
+ * A reason not to migrate a broker: a feature in use that Ottla does not support, or a partition that cannot spare a
+ * broker now.
+ */
 export interface Obstacle {
   readonly what: string
   readonly name: string
   readonly why: string
 }
 
-/** What is asked of a cluster. */
+/** The admin operations that the check needs. */
 export interface AskedAdmin {
   readonly features: Pick<Admin['features'], 'describe'>
   readonly topics: Pick<Admin['topics'], 'list' | 'describe'>
@@ -16,7 +19,10 @@ export interface AskedAdmin {
   readonly cluster: Pick<Admin['cluster'], 'describe'>
 }
 
-/** `levels`: by the name of each feature, the highest level that a broker of Ottla can run at. */
+/**
+ * Returns all obstacles to migrating the next broker. `levels` maps each feature to the highest level that Ottla
+ * supports.
+ */
 export async function obstaclesOf(admin: AskedAdmin, levels: ReadonlyMap<string, number>): Promise<Obstacle[]> {
   return [
     ...(await tooNewFeatures(admin, levels)),
@@ -31,7 +37,9 @@ async function tooNewFeatures(admin: AskedAdmin, levels: ReadonlyMap<string, num
   return features.flatMap(({ name, finalized = 0 }) => {
     const highest = levels.get(name) ?? 0
     if (finalized <= highest) return []
-    return [{ what: 'feature', name, why: `the cluster runs at level ${finalized}, and Ottla knows ${highest}` }]
+    return [
+      { what: 'feature', name, why: `the cluster runs at level ${finalized}, and Ottla supports up to ${highest}` },
+    ]
   })
 }
 
@@ -48,7 +56,7 @@ async function tieredTopics(admin: AskedAdmin): Promise<Obstacle[]> {
     }))
 }
 
-/** Settings that would stop the start of a broker of Ottla, such as a Java class for authorization or logins. */
+/** Finds settings that would prevent an Ottla broker from starting, such as a Java authorizer or login class. */
 async function refusedByBrokers(admin: AskedAdmin): Promise<Obstacle[]> {
   const { brokers } = await admin.cluster.describe()
   const resources = brokers.map(({ id }): ConfigResource => ({ type: 'broker', name: `${id}` }))
@@ -68,7 +76,7 @@ async function missingReplicas(admin: AskedAdmin): Promise<Obstacle[]> {
     partitions.flatMap(({ partition, replicas, isr }) => {
       if (isr.length === replicas.length) return []
       const missing = replicas.filter((id) => !isr.includes(id)).join(' and ')
-      const why = `broker ${missing} does not have all of it; wait for that before another broker stops`
+      const why = `broker ${missing} is not in sync; wait for it to catch up before stopping another broker`
       return [{ what: 'partition', name: `${topic}-${partition}`, why }]
     }),
   )

@@ -3,20 +3,20 @@ import { createInterface } from 'node:readline'
 import type { Logger, LogLevel } from '@ottla/platform'
 import { type BrokerFacts, type FromBroker, LINKED, type Question } from 'ottla-broker/node-link'
 
-/** One of the processes of a node. */
+/** One broker process of a node. */
 export interface Member {
   readonly id: number
-  /** Stops after the others, which need it for a clean stop. */
+  /** Controllers stop last, because the other brokers need them for a controlled shutdown. */
   readonly isController: boolean
-  /** Behind `broker start`. */
+  /** The arguments after `broker start`. */
   readonly args: readonly string[]
-  /** For Node itself. */
+  /** Flags for the Node.js process. */
   readonly nodeFlags?: readonly string[]
 }
 
 export interface RunningMember {
   readonly pid: number
-  /** Rejects with what the process has said last, where it ends before it is ready. */
+  /** Resolves when the broker is ready. Rejects with its last output if it exits before that. */
   readonly ready: Promise<BrokerFacts>
   readonly ended: Promise<Ending>
   stop(): void
@@ -24,9 +24,9 @@ export interface RunningMember {
 }
 
 export interface Ending {
-  /** Exit code or signal. */
+  /** The exit code or signal. */
   readonly how: number | string
-  /** The last that it said beside its log. */
+  /** The last lines on standard error that were not log entries. */
   readonly words: string
 }
 
@@ -34,15 +34,15 @@ export class BrokerEndedError extends Error {}
 
 const METRICS_TIMEOUT_MS = 5_000
 
-/** Starts a broker as a process whose log lines go into that of the node. */
+/** Spawns a broker process and forwards its log lines to the node's logger. */
 export function launchBroker(program: string, member: Member, logger: Logger): RunningMember {
   const child = spawn(process.execPath, [...(member.nodeFlags ?? []), program, 'broker', 'start', ...member.args], {
-    // A Ctrl-C is for the node, which stops the brokers in order.
+    // Detached, so that Ctrl-C reaches only the supervisor, which stops the brokers in order.
     detached: true,
     env: { ...process.env, [LINKED]: '1' },
     stdio: ['ignore', 'ignore', 'pipe', 'ipc'],
   })
-  // The broker decides what it logs, and its levels change while it runs.
+  // Forwards every level: the broker filters its own log, and its levels can change at runtime.
   const log = (logger.withLevel?.('trace') ?? logger).child({ brokerId: member.id })
   const words: string[] = []
   createInterface({ input: child.stderr! }).on('line', (line) => {
@@ -62,7 +62,10 @@ export function launchBroker(program: string, member: Member, logger: Logger): R
 
 const WORDS_MAX = 20
 
-/** Whether it was a line of the log; it gets the time of the node, which is the same to a millisecond or so. */
+/**
+ * Forwards a JSON log line to `logger`, with the supervisor's timestamp. Returns `false` if the line is not a log
+ * entry.
+ */
 function relog(logger: Logger, line: string): boolean {
   if (!line.startsWith('{"level":')) return false
   try {
@@ -77,7 +80,7 @@ function relog(logger: Logger, line: string): boolean {
 function endOf(child: ChildProcess, words: readonly string[]): Promise<Ending> {
   return new Promise((resolve) => {
     child.once('error', (error) => resolve({ how: 'error', words: error.message }))
-    // Not `exit`: what it has said may still be on its way.
+    // Waits for `close` rather than `exit`, since the last output may not have been read yet.
     child.once('close', (code, signal) => resolve({ how: code ?? signal ?? 'unknown', words: words.join('\n') }))
   })
 }
@@ -96,7 +99,10 @@ async function readyOf(child: ChildProcess, ended: Promise<Ending>): Promise<Bro
 
 let questionCount = 0
 
-/** Nothing from a process that has ended, or does not answer in time. */
+/**
+ * Requests metrics or health from a broker process. Resolves to an empty string if it has exited or does not respond in
+ * time.
+ */
 function metricsOf(child: ChildProcess, asked: Question): Promise<string> {
   const question = ++questionCount
   return new Promise((resolve) => {

@@ -4,7 +4,7 @@ import { expect, it } from 'vitest'
 import type { Ending, Member, RunningMember } from './broker-process.ts'
 import { BrokerProcesses, ENDS_WITHIN_MS } from './broker-processes.ts'
 
-/** Processes that do as the test says. */
+/** Fake broker processes that the test controls. */
 class Stage {
   readonly world = new World('processes')
   readonly heard: string[] = []
@@ -54,7 +54,7 @@ const members: Member[] = [
   { id: 2, isController: false, args: [] },
 ]
 
-it('starts a process again that has died, each time later, and leaves it alone in the end', async () => {
+it('restarts a crashed process with growing backoff, and eventually gives up', async () => {
   const stage = new Stage()
   await stage.world.run(async () => {
     await stage.processes.start(members)
@@ -72,7 +72,7 @@ it('starts a process again that has died, each time later, and leaves it alone i
   })
 })
 
-it('goes on for ever with one that dies now and then', async () => {
+it('keeps restarting a process that crashes only occasionally', async () => {
   const stage = new Stage()
   await stage.world.run(async () => {
     await stage.processes.start(members)
@@ -84,7 +84,7 @@ it('goes on for ever with one that dies now and then', async () => {
   })
 })
 
-it('stops controllers after the others, and starts nothing any more', async () => {
+it('stops controllers last, and restarts nothing after stopping', async () => {
   const stage = new Stage()
   await stage.world.run(async () => {
     await stage.processes.start(members)
@@ -97,7 +97,7 @@ it('stops controllers after the others, and starts nothing any more', async () =
   })
 })
 
-it('restarts one after the other, each once the last is back, and stops at one that does not start', async () => {
+it('restarts one broker at a time, and stops at a broker that fails to start', async () => {
   const stage = new Stage()
   await stage.world.run(async () => {
     await stage.processes.start(members)
@@ -110,7 +110,7 @@ it('restarts one after the other, each once the last is back, and stops at one t
   })
 })
 
-it('says which broker did not start, and why', async () => {
+it('reports which broker did not start, and why', async () => {
   const stage = new Stage()
   stage.isBroken = true
   await stage.world.run(async () => {

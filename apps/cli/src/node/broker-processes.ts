@@ -6,19 +6,19 @@ export interface BrokerProcessesOptions {
   readonly clock: Clock
   readonly logger: Logger
   readonly launch: (member: Member) => RunningMember
-  /** Whenever a state has changed. */
+  /** Called whenever the state of a broker changes. */
   readonly onChange?: (states: readonly MemberState[]) => void
-  /** Not one is left that runs or will be started again. */
+  /** Called when no broker is running or waiting to be restarted. */
   readonly onAllFailed?: () => void
 }
 
 export interface MemberState {
   readonly id: number
   readonly pid: number | undefined
-  /** `failed`: it has ended too often, and is left alone. */
+  /** `failed` means that the process exited too often and is no longer restarted. */
   readonly state: 'starting' | 'running' | 'stopping' | 'stopped' | 'failed'
   readonly bootstrap: string | undefined
-  /** How often it was started again after an end that the node did not ask for. */
+  /** The number of restarts after unexpected exits. */
   readonly restartCount: number
 }
 
@@ -29,12 +29,14 @@ export class MemberStartError extends Error {
   }
 }
 
-/** So many ends within this time, and a process is not started again. */
+/** A process that exits this many times within `ENDS_WITHIN_MS` is not restarted. */
 const ENDS_MAX = 5
 export const ENDS_WITHIN_MS = 600_000
 const FIRST_PAUSE_MS = 1_000
 
-/** Keeps the processes of a node running: one that dies is started again, with pauses that grow, and not for ever. */
+/**
+ * Supervises the broker processes of a node. A process that dies is restarted with exponential backoff, up to a limit.
+ */
 export class BrokerProcesses {
   readonly #options: BrokerProcessesOptions
   readonly #entries = new Map<number, Entry>()
@@ -54,7 +56,9 @@ export class BrokerProcesses {
     }))
   }
 
-  /** Starts these as well, and resolves when they are ready. Rejects with a `MemberStartError` where one ends before. */
+  /**
+   * Starts additional brokers and resolves when they are ready. Rejects with a `MemberStartError` if one exits first.
+   */
   async start(members: readonly Member[]): Promise<BrokerFacts[]> {
     const entries = members.map((member) => {
       const entry: Entry = { member, state: 'starting', endedMs: [], restartCount: 0 }
@@ -64,7 +68,7 @@ export class BrokerProcesses {
     return Promise.all(entries.map((entry) => this.#launch(entry)))
   }
 
-  /** Stops and starts one after the other; `isBack` says when the next may follow. */
+  /** Performs a rolling restart. The next broker restarts once `isBack` resolves for the previous one. */
   async restartInTurn(isBack: (id: number) => Promise<void>): Promise<void> {
     const { logger } = this.#options
     for (const entry of this.#inOrderOfStop()) {
@@ -79,23 +83,26 @@ export class BrokerProcesses {
     logger.info({}, 'all brokers were restarted')
   }
 
-  /** Stops them all: the brokers first, which hand over what they lead, then those that are controllers as well. */
+  /**
+   * Stops all processes: first the plain brokers, which hand over their leaderships, then those that are also
+   * controllers.
+   */
   async stop(): Promise<void> {
     this.#isStopping = true
     const entries = [...this.#entries.values()]
     await Promise.all(entries.filter(({ member }) => !member.isController).map((entry) => this.#stop(entry)))
-    // At once: one that is left alone would wait for the others to take over.
+    // The controllers stop together, since the last one would otherwise wait for the others to take over.
     await Promise.all(entries.map((entry) => this.#stop(entry)))
   }
 
-  /** Of each process that runs, by its id. */
+  /** Returns the metrics of each running process, by broker id. */
   async metrics(): Promise<Map<number, string>> {
     const running = [...this.#entries.values()].filter(({ state }) => state === 'running')
     const texts = await Promise.all(running.map(({ running }) => running!.metrics()))
     return new Map(running.map(({ member }, index) => [member.id, texts[index]!]))
   }
 
-  /** Undefined where that process does not run or does not answer. */
+  /** Queries one broker process. Returns `undefined` if it is not running or does not respond. */
   async ask(id: number, question: Question): Promise<unknown> {
     const entry = this.#entries.get(id)
     const text = entry?.state === 'running' ? await entry.running!.metrics(question) : ''
@@ -153,20 +160,20 @@ export class BrokerProcesses {
     const fields = { brokerId: entry.member.id, ...ending }
     const nowMs = clock.monotonicMs()
     entry.endedMs = [...entry.endedMs.filter((ms) => ms > nowMs - ENDS_WITHIN_MS), nowMs]
-    // The first start of all is watched by the caller of `start`.
+    // A failed first start is not retried; the caller of `start` handles it.
     if (!wasReady || entry.endedMs.length >= ENDS_MAX) {
       this.#change(entry, 'failed')
-      logger.error(fields, wasReady ? 'a broker has ended too often, and is left alone' : 'a broker did not start')
+      logger.error(fields, wasReady ? 'a broker exited too often and will not be restarted' : 'a broker did not start')
       return
     }
     const pauseMs = backoffAfter(entry.endedMs.length, { backoffMs: FIRST_PAUSE_MS, backoffMaxMs: ENDS_WITHIN_MS })
-    logger.error({ ...fields, pauseMs }, 'a broker has ended, and is started again')
+    logger.error({ ...fields, pauseMs }, 'a broker exited and will be restarted')
     this.#change(entry, 'starting')
     const again = () => {
       if (this.#isStopping || entry.state !== 'starting' || entry.running !== undefined) return
       entry.restartCount += 1
       this.#launch(entry).catch((error: unknown) => {
-        // Its end is told, and counted, like the one before.
+        // The exit handler already logs and counts a failed restart.
         if (!(error instanceof MemberStartError)) throw error
       })
     }
@@ -184,9 +191,9 @@ interface Entry {
   readonly member: Member
   state: MemberState['state']
   running?: RunningMember | undefined
-  /** Of the latest start that came to its end. */
+  /** The details reported by the most recent successful start. */
   facts?: BrokerFacts
-  /** Ends that the node did not ask for. */
+  /** The times of recent unexpected exits. */
   endedMs: number[]
   restartCount: number
 }

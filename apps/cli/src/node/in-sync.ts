@@ -2,7 +2,7 @@ import { connect } from '@ottla/client'
 
 const POLL_MS = 500
 
-/** Waits until a broker is in sync with the leaders of all partitions that it has. Rejects when the time is up. */
+/** Waits until a broker is in the ISR of all its partitions. Rejects after the timeout. */
 export async function untilInSync(brokerId: number, bootstrapServers: string, timeoutMs: number): Promise<void> {
   const client = await connect({
     'client.id': 'ottla-node',

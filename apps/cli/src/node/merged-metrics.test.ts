@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import { mergeMetrics } from './merged-metrics.ts'
 
-it('has each family once, and says whose each sample is', () => {
+it('emits each metric family once, and labels each sample with its broker', () => {
   const textOf = (value: number) =>
     `# HELP bytes_in Bytes.\n# TYPE bytes_in counter\nbytes_in{topic="a b{"} ${value}\n\n# HELP up Up.\n# TYPE up gauge\nup ${value}\n`
   const both = new Map([

@@ -1,6 +1,6 @@
 /**
- * The metrics of several processes as one text for Prometheus. A family stands in it once, as the format wants it, and each sample says
- * whose it is by the label `broker`.
+ * Merges the Prometheus metrics of several processes. Each family appears once, as the format requires, and each sample
+ * gets a `broker` label.
  */
 export function mergeMetrics(texts: ReadonlyMap<number, string>): string {
   const families = new Map<string, Family>()
@@ -19,12 +19,15 @@ export function mergeMetrics(texts: ReadonlyMap<number, string>): string {
 }
 
 interface Family {
-  /** HELP and TYPE */
+  /** The HELP and TYPE lines. */
   readonly head: string[]
   readonly samples: string[]
 }
 
-/** `name{a="b"} 1` -> `name{broker="1001",a="b"} 1`; a name has neither braces nor blanks. */
+/**
+ * Adds the broker label: `name{a="b"} 1` becomes `name{broker="1001",a="b"} 1`. Metric names contain no braces or
+ * spaces.
+ */
 function labelled(sample: string, id: number): string {
   const end = sample.search(/[{ ]/)
   const [name, rest] = [sample.slice(0, end), sample.slice(end)]

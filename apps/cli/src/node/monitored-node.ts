@@ -3,7 +3,10 @@ import type { Monitored } from 'ottla-broker/metrics-server'
 import type { BrokerProcesses } from './broker-processes.ts'
 import { mergeMetrics } from './merged-metrics.ts'
 
-/** The brokers of one machine behind one address. The node is ready when all of them are. */
+/**
+ * Combines the metrics and health of a node's brokers for one monitoring address. The node is ready when all brokers
+ * are.
+ */
 export function monitoredNode(processes: BrokerProcesses, isStarted: () => boolean): Monitored {
   async function askAll(subject: 'health' | 'syncHealth'): Promise<Health> {
     if (!isStarted()) return { isReady: false, reasons: ['the node is starting'] }

@@ -24,10 +24,10 @@ export interface NodeOptions {
   readonly brokers?: number
 }
 
-/** For how long a restarted broker may take to catch up before the next one follows. */
+/** How long a rolling restart waits for a restarted broker to catch up. */
 const IN_SYNC_MS = 600_000
 
-/** `ottla node start`: several brokers of one cluster, until a signal ends them all. */
+/** Runs `ottla node start`, which supervises several brokers of one cluster until it receives a signal. */
 export async function runNode(file: string | undefined, { override = [], brokers }: NodeOptions): Promise<void> {
   const args = [...(file === undefined ? [] : [file]), ...override.flatMap((text) => ['--override', text])]
   const config = configOf(args)
@@ -59,7 +59,7 @@ export async function runNode(file: string | undefined, { override = [], brokers
       logger.info({ signal }, 'stopping')
       end(exitCode.done)
     },
-    // The brokers finish their stop without this process.
+    // The brokers complete their shutdown without the supervisor.
     onForce: () => process.exit(exitCode.failed),
   })
   restartOnSignal(processes, logger)
@@ -81,7 +81,7 @@ export async function runNode(file: string | undefined, { override = [], brokers
   }
 }
 
-/** Where the file says that the metrics of a broker are, there are those of all. */
+/** Serves the combined metrics of all brokers at the `metrics.listen` address. */
 async function serveMetrics({ metricsListen: address }: BrokerConfig, monitored: Monitored, logger: Logger) {
   if (address === undefined) return undefined
   const { serveMetrics } = await import('ottla-broker/metrics-server')
@@ -98,7 +98,7 @@ function configOf(args: readonly string[]): BrokerConfig {
 }
 
 function sharesOf(config: BrokerConfig, count: number): Share[] {
-  // A container may have less than the machine; 0, or more than all, where it has no limit.
+  // A container may have less memory than the machine. Without a limit, the value is 0 or exceeds the total.
   const limit = process.constrainedMemory()
   const memoryBytes = limit > 0 ? Math.min(limit, totalmem()) : totalmem()
   try {
@@ -111,15 +111,18 @@ function sharesOf(config: BrokerConfig, count: number): Share[] {
   }
 }
 
-/** What stands beside a mounted disk is on another one. */
+/** Rejects a log directory that is a mount point, because its sibling directories would be on a different disk. */
 function refuseMountPoint(folder: string): void {
   if (!existsSync(folder) || statSync(folder).dev === statSync(dirname(folder)).dev) return
   throw new ShareError(
-    `log.dirs=${folder} is a disk by itself, and the other brokers need folders beside it: use a folder on that disk, such as ${folder}/ottla`,
+    `log.dirs=${folder} is a mount point, and the other brokers need directories next to it: use a directory on that disk, such as ${folder}/ottla`,
   )
 }
 
-/** The first broker may be the whole cluster, which has no id before it has begun. */
+/**
+ * Formats and starts all brokers. In a new cluster the first broker starts alone, because the others need the cluster
+ * id that it generates.
+ */
 async function startAll(
   processes: BrokerProcesses,
   shares: readonly Share[],
@@ -146,7 +149,7 @@ function memberOf({ id, overrides, heapMb }: Share, config: BrokerConfig, args: 
   }
 }
 
-/** What Node takes by itself on a machine with much memory. */
+/** Node's default heap limit on a machine with plenty of memory. */
 const HEAP_MB_MAX = 4096
 
 async function format({ logDirs, metadataLogDir }: BrokerConfig, nodeId: number, clusterId: string): Promise<void> {
@@ -154,7 +157,7 @@ async function format({ logDirs, metadataLogDir }: BrokerConfig, nodeId: number,
   const directories = [...new Set([metadataLogDir, ...logDirs])].map((folder) => folderOf(folder, nodeId))
   if (await isAnyFormatted(disk, directories)) return
   const random = new NodeRandom()
-  // A broker takes the features from the cluster that it joins.
+  // A joining broker gets its feature levels from the cluster.
   const features = new Map<string, number>()
   await formatCluster({
     disk,
@@ -168,12 +171,12 @@ async function format({ logDirs, metadataLogDir }: BrokerConfig, nodeId: number,
   })
 }
 
-/** SIGUSR2 restarts the brokers one after the other, with the program and the settings as they are then. */
+/** Performs a rolling restart on SIGUSR2. The new processes load the current code and settings. */
 function restartOnSignal(processes: BrokerProcesses, logger: Logger): void {
   let isRestarting = false
   process.on('SIGUSR2', () => {
     if (isRestarting) {
-      logger.warn({}, 'the brokers are being restarted already')
+      logger.warn({}, 'a rolling restart is already in progress')
       return
     }
     isRestarting = true
@@ -184,7 +187,7 @@ function restartOnSignal(processes: BrokerProcesses, logger: Logger): void {
     processes
       .restartInTurn(isBack)
       .catch((error: unknown) =>
-        logger.error({ error }, 'the restart has stopped; the other brokers run on as they were'),
+        logger.error({ error }, 'the rolling restart failed; the remaining brokers keep running'),
       )
       .finally(() => {
         isRestarting = false

@@ -16,7 +16,7 @@ const share = (settings: Readonly<Record<string, string>>, count = 3, memoryByte
   shareOut({ config: configOf(settings), count, memoryBytes })
 
 describe('shareOut', () => {
-  it('leaves the first broker as it was, and gives the others ids, ports and folders of their own', () => {
+  it("keeps the first broker's settings, and gives the others their own ids, ports and directories", () => {
     const [first, second, third] = share({ 'log.dirs': '/a,/b/x' })
     expect(first).toMatchObject({ id: 1 })
     expect([...first!.overrides.keys()].filter((name) => !/size|bytes/.test(name))).toEqual([])
@@ -30,7 +30,7 @@ describe('shareOut', () => {
     expect(third!.overrides.get('listeners')).toBe('PLAINTEXT://127.0.0.1:9292')
   })
 
-  it('gives settings that a broker takes', () => {
+  it('produces valid broker settings', () => {
     const advertised = {
       listeners: 'PLAINTEXT://:9092,CONTROLLER://:9093',
       'advertised.listeners': 'PLAINTEXT://kafka.example:443',
@@ -41,12 +41,12 @@ describe('shareOut', () => {
     expect(config.controllerQuorumBootstrapServers).toEqual([{ host: '127.0.0.1', port: 9093 }])
   })
 
-  it('has them use the controllers that the file names', () => {
+  it('keeps the controllers from the settings file', () => {
     const [, second] = share({ 'controller.quorum.voters': '1@a:9093,2@b:9093' })
     expect(second!.overrides.has('controller.quorum.bootstrap.servers')).toBe(false)
   })
 
-  it('shares out memory', () => {
+  it('divides memory among the brokers', () => {
     const [only] = share({}, 1)
     const [first, second] = share({}, 4)
     expect(only!.heapMb).toBe(first!.heapMb * 4 + (only!.heapMb % 4))
@@ -54,7 +54,7 @@ describe('shareOut', () => {
     expect(() => share({}, 8, GB)).toThrow('8 brokers do not fit into 1024 MB of memory: --brokers 3 do')
   })
 
-  it('names what cannot be shared out', () => {
+  it('rejects settings that cannot be divided, with the reason', () => {
     const refused = (settings: Readonly<Record<string, string>>, text: string) =>
       expect(() => share(settings)).toThrow(new ShareError(text))
     const listeners = 'CONTROLLER://:9093,PLAINTEXT://:9092,OTHER://:9192'

@@ -1,16 +1,16 @@
 import { reachableAddressOf } from '@ottla/app-kit/listen-address'
 import { type BrokerConfig, formatListener, type ListenerAddress } from '@ottla/broker'
 
-/** What the processes of a node have in common, and how many there are. */
+/** The settings and resources to divide among the brokers of a node. */
 export interface Shares {
-  /** The settings of the first process: what the operator has written. */
+  /** The first broker's settings, as the operator wrote them. */
   readonly config: BrokerConfig
   readonly count: number
-  /** How much memory all of them may have. */
+  /** The memory available to all brokers together. */
   readonly memoryBytes: number
 }
 
-/** Settings of one process that go before those of the file. */
+/** One broker's id, heap size, and the settings that override the file. */
 export interface Share {
   readonly id: number
   readonly overrides: ReadonlyMap<string, string>
@@ -19,19 +19,22 @@ export interface Share {
 
 export class ShareError extends Error {}
 
-/** Broker 1 of a node is followed by 1001, 2001, ...: other nodes need not know how many there are. */
+/**
+ * The distance between the broker ids of a node. Node 1 has 1, 1001, 2001 and so on, so nodes need not coordinate their
+ * broker counts.
+ */
 export const ID_STEP = 1_000
 const PORT_STEP = 100
 const PORT_MAX = 65_535
-/** Below it a broker would collect garbage more than anything else. */
+/** With a smaller heap, a broker would spend most of its time on garbage collection. */
 const HEAP_MB_MIN = 128
-/** The rest is for buffers, which are not on the heap, and for the system's cache of files. */
+/** The fraction of memory used for heaps. The rest is for off-heap buffers and the page cache. */
 const HEAP_SHARE = 0.4
 const MB = 1024 * 1024
 
 /**
- * Shares a node out to several brokers. The first is what the file says, with the folders and ports that it always had. The others are
- * brokers alone, have ids and ports at fixed distances, and a folder beside each of the first: `data` and `data-1001`.
+ * Divides a node among several brokers. The first keeps the directories and ports from the file. The others have only
+ * the broker role, ids and ports at fixed distances, and sibling log directories such as `data-1001` next to `data`.
  */
 export function shareOut({ config, count, memoryBytes }: Shares): Share[] {
   const { nodeId, processRoles } = config
@@ -40,14 +43,14 @@ export function shareOut({ config, count, memoryBytes }: Shares): Share[] {
   }
   if (nodeId >= ID_STEP) {
     throw new ShareError(
-      `node.id=${nodeId}: a node of several brokers has an id below ${ID_STEP}, and they have others above`,
+      `node.id=${nodeId}: a node with several brokers needs an id below ${ID_STEP}, because higher ids are used for its other brokers`,
     )
   }
   const heapMb = Math.floor((memoryBytes * HEAP_SHARE) / count / MB)
   if (heapMb < HEAP_MB_MIN) {
     const fitting = Math.max(1, Math.floor((memoryBytes * HEAP_SHARE) / HEAP_MB_MIN / MB))
     throw new ShareError(
-      `${count} brokers do not fit into ${Math.floor(memoryBytes / MB)} MB of memory: --brokers ${fitting} do`,
+      `${count} brokers do not fit into ${Math.floor(memoryBytes / MB)} MB of memory: use --brokers ${fitting}`,
     )
   }
   const common = memoryOverrides(config, count)
@@ -60,7 +63,7 @@ export function shareOut({ config, count, memoryBytes }: Shares): Share[] {
   return shares
 }
 
-/** What the file gives to compaction and to requests is for all of them together. */
+/** Divides the memory limits for compaction and queued requests among the brokers. */
 function memoryOverrides(
   { logCleanerDedupeBufferSize, queuedMaxRequestBytes, socketRequestMaxBytes }: BrokerConfig,
   count: number,
@@ -106,16 +109,16 @@ export function folderOf(folder: string, id: number): string {
   return `${folder}-${id}`
 }
 
-/** The first process is the whole quorum: the others find it on this machine. */
+/** Returns the local address of the first process's controller, for a node in which it is the entire quorum. */
 function ownController({ listeners, controllerListenerNames }: BrokerConfig): string {
   const found = listeners.find(({ name }) => controllerListenerNames.includes(name))
   if (found === undefined || found.port === 0) {
-    throw new ShareError('the controller has to listen on a port of its own choice, where the other brokers find it')
+    throw new ShareError('the controller needs a fixed port, so that the other brokers can find it')
   }
   return reachableAddressOf(found)
 }
 
-/** Two listeners of the file may be as far apart as two brokers are. */
+/** Rejects port collisions, which occur if two listeners in the file are a multiple of `PORT_STEP` apart. */
 function refuseSharedPorts(config: BrokerConfig, count: number): void {
   const taken = new Map<number, string>()
   const take = (port: number, name: string) => {

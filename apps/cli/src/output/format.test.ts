@@ -5,7 +5,7 @@ import { loadYaml } from './lazy-yaml.ts'
 beforeAll(loadYaml)
 
 describe('tableOf', () => {
-  it('prints bare columns with headings in words, lists with commas, nothing as a dash', () => {
+  it('prints borderless columns, headings as words, lists with commas and missing values as a dash', () => {
     const rows = [
       { topic: 'orders', replicationFactor: 3, isr: [1, 2, 3] },
       { topic: 'a', replicationFactor: null, isr: [] },
@@ -17,7 +17,7 @@ describe('tableOf', () => {
 })
 
 describe('render', () => {
-  it('gives JSON and YAML of the whole value', () => {
+  it('renders the whole value as JSON and YAML', () => {
     expect(JSON.parse(render({ a: [1] }, 'json'))).toEqual({ a: [1] })
     expect(render({ a: [1] }, 'yaml')).toBe('a:\n  - 1')
   })

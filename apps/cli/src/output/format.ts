@@ -5,14 +5,14 @@ import { printable } from './printable.ts'
 
 export type OutputFormat = 'table' | 'json' | 'yaml' | 'ndjson'
 
-/** `-o`: a table for people, JSON and YAML for programs. */
+/** Creates the `-o` option, which selects a table or a machine-readable format. */
 export function outputOption(): Option {
-  return new Option('-o, --output <format>', 'how to print')
+  return new Option('-o, --output <format>', 'the output format')
     .choices(['table', 'json', 'yaml', 'ndjson'])
     .default('table')
 }
 
-/** Prints rows that all have the same fields. `columns` are the table's; JSON and YAML get the rows whole. */
+/** Prints rows with identical fields. A table shows only `columns`; JSON and YAML include all fields. */
 export function printRows<Row extends object>(
   rows: readonly Row[],
   columns: readonly (keyof Row & string)[],
@@ -22,19 +22,22 @@ export function printRows<Row extends object>(
   else printData(rows, format)
 }
 
-/** Prints a result for programs. With `table` it prints nothing: the command tells people in its own words. */
+/**
+ * Prints a result in a machine-readable format. With `table` it prints nothing, because the command prints its own
+ * message.
+ */
 export function printData(value: unknown, format: OutputFormat): void {
   const text = format === 'table' ? '' : render(value, format)
   if (text !== '') process.stdout.write(`${text}\n`)
 }
 
-/** Prints what a command has done: a sentence for people, or data for programs. */
+/** Prints a command's outcome: a sentence for the `table` format, otherwise the data. */
 export function printOutcome(sentence: string, data: unknown, format: OutputFormat = 'table'): void {
   if (format === 'table') process.stdout.write(`${sentence}\n`)
   else printData(data, format)
 }
 
-/** One value without a line break at the end. `ndjson` has a line for each element of a list. */
+/** Renders a value without a trailing newline. `ndjson` renders one line per array element. */
 export function render(value: unknown, format: Exclude<OutputFormat, 'table'>): string {
   if (format === 'ndjson')
     return [value]
@@ -56,7 +59,10 @@ function paddedLines(cells: readonly string[][]): string[] {
   return cells.map((row) => row.map((cell, column) => cell.padEnd(widths[column]!)).join('  '))
 }
 
-/** Other characters may be two columns wide or none. The library knows which, and takes much longer. */
+/**
+ * Lays out a table with non-ASCII characters, which may be zero or two columns wide. The library handles that, but is
+ * much slower.
+ */
 function measuredLines([head, ...rows]: readonly string[][]): string[] {
   const bare = {
     top: '',
@@ -77,7 +83,7 @@ function measuredLines([head, ...rows]: readonly string[][]): string[] {
   return table.toString().split('\n')
 }
 
-/** `replicationFactor` -> `REPLICATION FACTOR` */
+/** Converts `replicationFactor` to `REPLICATION FACTOR`. */
 function headingOf(column: string): string {
   return column.replace(/([A-Z])/g, ' $1').toUpperCase()
 }

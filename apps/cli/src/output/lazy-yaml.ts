@@ -1,6 +1,9 @@
 let library: typeof import('./yaml-library.ts') | undefined
 
-/** Has to be called before YAML is printed. The library is a seventh of what a command loads, so most runs go without. */
+/**
+ * Loads the YAML library; call this before printing YAML. It is loaded lazily because it is a large part of a command's
+ * code.
+ */
 export async function loadYaml(): Promise<void> {
   library ??= await import('./yaml-library.ts')
 }

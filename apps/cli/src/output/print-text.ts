@@ -1,9 +1,9 @@
 import { once } from 'node:events'
 
-/** One for all that wait at the same time: each listener of their own would be one too many for a topic of many partitions. */
+/** A `drain` promise shared by all waiting writers. One listener per partition would exceed Node's listener limit. */
 let drained: Promise<unknown> | undefined
 
-/** Writes to standard output and waits while its reader is slower than we are, so that nothing piles up. */
+/** Writes to standard output and waits for `drain`, so that a slow reader applies backpressure. */
 export async function printText(text: string | Uint8Array): Promise<void> {
   if (text.length === 0 || process.stdout.write(text)) return
   drained ??= once(process.stdout, 'drain').finally(() => {
@@ -12,21 +12,26 @@ export async function printText(text: string | Uint8Array): Promise<void> {
   await drained
 }
 
-/** Resolves when the text has left the process, for callers that record what they have printed. */
+/**
+ * Writes to standard output and resolves once the data is flushed, for callers that commit the records they printed.
+ */
 export function printFlushed(text: string | Uint8Array): Promise<void> {
   return new Promise((resolve, reject) => {
     process.stdout.write(text, (error) => (error ? reject(error) : resolve()))
   })
 }
 
-/** A reader that has seen enough (`| head`) closes the pipe; that is not a failure. */
+/**
+ * Handles an error on standard output. EPIPE exits normally, since a reader such as `head` closes the pipe when it has
+ * enough.
+ */
 export function endWithReader(error: NodeJS.ErrnoException): void {
   if (error.code === 'EPIPE') process.exit()
   process.stderr.write(`ottla: standard output cannot be written: ${error.message}\n`)
   process.exit(1)
 }
 
-/** Runs work that has to clean up when the pipe closes. Its `printFlushed` rejects then, and the process goes on. */
+/** Runs work that must clean up if the pipe closes. On EPIPE, `printFlushed` rejects instead of the process exiting. */
 export async function outlivingReader(work: () => Promise<void>): Promise<void> {
   const ignore = () => undefined
   const wasWatched = process.stdout.listeners('error').includes(endWithReader)

@@ -10,7 +10,7 @@ interface Sample {
   readonly fraction: number
 }
 
-/** Counts records and bytes, and describes the rate of the last seconds for a status line. */
+/** Counts records and bytes, and formats their recent rates for the status line. */
 export class Progress {
   records = 0
   bytes = 0
@@ -20,7 +20,7 @@ export class Progress {
     this.#samples = [{ atMs: nowMs, records: 0, bytes: 0, fraction: 0 }]
   }
 
-  /** With the fraction of the work that is done, the text has a bar and the time that is left. */
+  /** Returns the status text. If `fraction` is given, it includes a progress bar and the remaining time. */
   text(fraction?: number, nowMs = performance.now()): string {
     const now = { atMs: nowMs, records: this.records, bytes: this.bytes, fraction: Math.min(fraction ?? 0, 1) }
     while (this.#samples.length > 1 && nowMs - this.#samples[0]!.atMs > RATE_WINDOW_MS) this.#samples.shift()

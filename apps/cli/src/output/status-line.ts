@@ -17,14 +17,14 @@ export function tell(text: string): void {
   process.stderr.write(`${text}\n`)
 }
 
-/** Whether standard error is a terminal that no other program of a pipeline writes to. */
+/** Whether standard error is a terminal and standard output is not piped to another program that may write to it. */
 export function canShowStatus(): boolean {
   if (!process.stderr.isTTY || process.env.TERM === 'dumb') return false
   const output = fstatSync(1)
   return !output.isFIFO() && !output.isSocket()
 }
 
-/** Keeps one line on the terminal up to date while `work` runs. `text` gives `undefined` while none should be shown. */
+/** Keeps a status line updated while `work` runs. `text` returns `undefined` when no line should be shown. */
 export async function withStatus<T>(text: (() => string | undefined) | undefined, work: () => Promise<T>): Promise<T> {
   if (text === undefined || !canShowStatus()) return work()
   const timer = setInterval(() => {

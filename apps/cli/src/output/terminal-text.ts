@@ -1,7 +1,10 @@
 import { isUtf8 } from 'node:buffer'
 import { escaped } from './printable.ts'
 
-/** Bytes that a terminal shows and does not obey. Lines and tabs stay; binary data become `\xHH`. */
+/**
+ * Escapes bytes so that a terminal displays rather than interprets them. Text keeps its newlines and tabs; binary data
+ * becomes `\xHH`.
+ */
 export function forTerminal(bytes: Buffer): Buffer {
   if (isUtf8(bytes)) return Buffer.from(bytes.toString().replace(/[^\P{Cc}\n\t]/gu, escaped))
   return Buffer.from(bytes.toString('latin1').replace(/[^ -~]/g, escaped))

@@ -1,2 +1,2 @@
-// The library is CommonJS, and a bundle gives its names only to a static import.
+// The library is CommonJS, and in a bundle its named exports are available only through a static import.
 export { parse, stringify } from 'yaml'

@@ -12,13 +12,16 @@ import { clearThrottles } from './verify-moves.ts'
 
 export interface CancelOptions {
   readonly preserveThrottles?: boolean
-  /** For how long it is tried to keep replicas in their folders. */
+  /** How long to retry moving replicas back to their log directories, in milliseconds. */
   readonly timeout: number
-  /** What ends the last line where no folder changes: kafka-reassign-partitions has nothing there. */
+  /** The terminator of the last line if no log directory changes. kafka-reassign-partitions prints no newline there. */
   readonly lineEnd: '' | '\n'
 }
 
-/** Ends moves of a plan, or all: partitions keep the replicas that they had, and the copies that were begun are deleted. */
+/**
+ * Cancels the reassignments of a plan, or all reassignments. Partitions keep their previous replicas, and partial
+ * copies are deleted.
+ */
 export async function cancelMoves(
   client: Client,
   plan: readonly PlannedPartition[] | undefined,
@@ -31,7 +34,7 @@ export async function cancelMoves(
   const ended = await client.admin.partitions.move(
     underWay.map(({ topic, partition }) => ({ topic, partition, replicas: undefined })),
   )
-  // One that has come to its end meanwhile needs no cancelling.
+  // A reassignment that has completed in the meantime is not an error.
   const refused = ended.filter(({ error }) => error !== undefined && error.errorName !== 'NO_REASSIGNMENT_IN_PROGRESS')
   if (refused.length > 0) {
     const lines = refused.map((one) => `${partitionName(one)}: ${explain(one.error).text}`)

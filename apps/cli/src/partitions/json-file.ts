@@ -2,7 +2,7 @@ import { readTextFile, TextFileError } from '@ottla/app-kit/text-file'
 import type { DecodedText } from '@ottla/platform'
 import { InputError } from '../errors/report.ts'
 
-/** What a JSON file holds, with or without a byte-order mark; says which file it is that cannot be read, and why. */
+/** Parses a JSON file, with or without a byte-order mark. Errors name the file and the cause. */
 export function readJsonFile(path: string): unknown {
   const { text, isLatin1 } = readFile(path)
   if (isLatin1) throw new InputError(`${path} is neither UTF-8 nor UTF-16: save it as UTF-8`)
@@ -23,7 +23,7 @@ function readFile(path: string): DecodedText {
   }
 }
 
-/** The list `name` of an object in a file. */
+/** Returns the array of objects under the key `name`, or throws an error that names the file. */
 export function listIn(path: string, value: unknown, name: string): Record<string, unknown>[] {
   const list = (value as Record<string, unknown> | null)?.[name]
   if (!Array.isArray(list)) throw new InputError(`${path} has no list "${name}"`)
@@ -32,7 +32,7 @@ export function listIn(path: string, value: unknown, name: string): Record<strin
   return list
 }
 
-/** The partition that an object in a file names. */
+/** Returns the topic and partition of a JSON entry, or throws an error that names the file. */
 export function partitionIn(path: string, item: Record<string, unknown>): { topic: string; partition: number } {
   const { topic, partition } = item
   if (typeof topic !== 'string' || !isWholeNumber(partition)) {
@@ -45,7 +45,7 @@ export function isWholeNumber(value: unknown): value is number {
   return Number.isSafeInteger(value) && (value as number) >= 0
 }
 
-/** Partitions as people and Kafka's tools write them, each only once in a file. */
+/** Throws if a file lists a partition more than once. */
 export function refuseRepeated(path: string, partitions: readonly { topic: string; partition: number }[]): void {
   const names = partitions.map(({ topic, partition }) => `${topic}-${partition}`)
   const repeated = new Set(names.filter((name, index) => names.indexOf(name) !== index))

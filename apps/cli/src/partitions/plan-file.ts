@@ -2,7 +2,7 @@ import { ANY_DIRECTORY, type PlannedPartition } from '@ottla/operations'
 import { InputError } from '../errors/report.ts'
 import { isWholeNumber, listIn, partitionIn, readJsonFile, refuseRepeated } from './json-file.ts'
 
-/** One line of JSON that Kafka's tool and this one read. */
+/** Formats a plan as one line of JSON, in the format of Kafka's tool. */
 export function planText(partitions: readonly PlannedPartition[]): string {
   const entries = partitions.map(({ topic, partition, replicas, logDirs }) => ({
     topic,
@@ -21,7 +21,7 @@ export function readPlan(path: string): PlannedPartition[] {
   return plan
 }
 
-/** The topics of a `--topics-to-move-json-file`. */
+/** Reads the topics from a `--topics-to-move-json-file`. */
 export function readTopics(path: string): string[] {
   const topics = listIn(path, versioned(path), 'topics').map(({ topic }) => {
     if (typeof topic !== 'string') throw new InputError(`${path}: each of "topics" needs a "topic"`)

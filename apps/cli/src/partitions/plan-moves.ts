@@ -14,11 +14,11 @@ import { type OutputFormat, printRows } from '../output/format.ts'
 import { planText } from './plan-file.ts'
 
 export interface PlanOptions extends BalanceOptions {
-  /** All topics by default. */
+  /** Defaults to all topics. */
   readonly topics?: readonly string[] | undefined
 }
 
-/** What has to change for the cluster, or some topics, to be balanced; nothing where they are. */
+/** Returns the reassignments that balance the cluster or the given topics. Empty if they are already balanced. */
 export async function planMoves(client: Client, options: PlanOptions): Promise<PlannedPartition[]> {
   const live = await liveBrokerIds(client.admin)
   const unknown = (options.brokerIds ?? []).filter((id) => !live.includes(id))
@@ -34,17 +34,23 @@ export async function planMoves(client: Client, options: PlanOptions): Promise<P
   return after.filter(({ replicas }, index) => replicas.join() !== before[index]!.replicas.join())
 }
 
-/** A broker that is only starting again would lose all that it has, and get as much anew. */
+/**
+ * Throws if a broker with replicas is down. If it is merely restarting, balancing would move all its data away and
+ * later back.
+ */
 function refuseMissing(partitions: readonly PlannedPartition[], live: readonly number[]): void {
   const missing = new Set(partitions.flatMap(({ replicas }) => replicas.filter((id) => !live.includes(id))))
   if (missing.size === 0) return
   throw new InputError(
-    `${listed('broker', [...missing])} does not run and has replicas: start it, or name the brokers that are to have ` +
-      'them by --broker-list',
+    `${listed('broker', [...missing])} does not run and has replicas: start it, or choose the target brokers ` +
+      'with --broker-list',
   )
 }
 
-/** The two plans that `kafka-reassign-partitions --generate` prints. Brokers that are not there are left out, as Kafka does. */
+/**
+ * Prints the current and proposed assignments for `kafka-reassign-partitions --generate`. As in Kafka, absent brokers
+ * are ignored.
+ */
 export async function printPlans(client: Client, options: PlanOptions & { readonly topics: readonly string[] }) {
   const before = await topicAssignment(client, options.topics)
   const after = await balanceAssignment(client, before, options)
@@ -52,7 +58,7 @@ export async function printPlans(client: Client, options: PlanOptions & { readon
   process.stdout.write(`Proposed partition reassignment configuration\n${planText(after)}\n`)
 }
 
-/** Tells what a plan would do, and changes nothing. */
+/** Prints what a plan would do, without changing anything. */
 export async function previewMoves(client: Client, plan: readonly PlannedPartition[], format: OutputFormat) {
   if (format === 'json') {
     process.stdout.write(`${planText(plan)}\n`)

@@ -15,7 +15,7 @@ export interface ElectOptions extends ClusterAccess {
   readonly output?: OutputFormat
 }
 
-/** `ottla partitions elect`: the preferred leaders of all partitions, where nothing else is said. */
+/** Runs `ottla partitions elect`, which defaults to a preferred election for all partitions. */
 export async function elect(options: ElectOptions): Promise<void> {
   const { electionType = 'preferred', topic, partition, allTopicPartitions, pathToJsonFile } = options
   if ([topic, allTopicPartitions, pathToJsonFile].filter((scope) => scope !== undefined).length > 1) {

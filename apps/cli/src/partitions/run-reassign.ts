@@ -30,7 +30,7 @@ export interface ReassignOptions extends ClusterAccess {
   readonly timeout: number
 }
 
-/** Those, and what `ottla partitions reassign` has besides. */
+/** The flags of `ottla partitions reassign`, which extend those of Kafka's tool. */
 export interface OwnReassignOptions extends ReassignOptions {
   readonly topic?: readonly string[]
   readonly dryRun?: boolean
@@ -41,7 +41,7 @@ const actions = ['generate', 'execute', 'verify', 'cancel', 'list'] as const
 
 type Flag = Exclude<keyof ReassignOptions, keyof ClusterAccess | (typeof actions)[number]>
 
-/** What each action needs, and what else it takes. */
+/** The required and optional flags of each action. */
 const flags: Readonly<Record<(typeof actions)[number], { needs: readonly Flag[]; takes: readonly Flag[] }>> = {
   generate: { needs: ['topicsToMoveJsonFile', 'brokerList'], takes: ['disableRackAware'] },
   execute: {
@@ -53,7 +53,7 @@ const flags: Readonly<Record<(typeof actions)[number], { needs: readonly Flag[];
   list: { needs: [], takes: ['bootstrapController'] },
 }
 
-/** As kafka-reassign-partitions does it: one action, by a file. */
+/** Runs kafka-reassign-partitions, which takes exactly one action and reads its input from a file. */
 export async function reassignAsKafka(options: ReassignOptions): Promise<void> {
   const chosen = actions.filter((action) => options[action])
   const [action] = chosen
@@ -85,7 +85,10 @@ export async function reassignAsKafka(options: ReassignOptions): Promise<void> {
   })
 }
 
-/** `ottla partitions reassign`: makes the plan itself where no file has one, and only tells it without an action. */
+/**
+ * Runs `ottla partitions reassign`. It computes a plan unless a file is given, and only prints the plan unless an
+ * action is given.
+ */
 export async function reassign(options: OwnReassignOptions): Promise<void> {
   const chosen = (['dryRun', 'execute', 'verify', 'cancel', 'list'] as const).filter((action) => options[action])
   if (chosen.length > 1) throw new UsageError(`give only one of ${chosen.map(flagOf).join(', ')}`)
@@ -115,7 +118,7 @@ function refuseOthers(options: ReassignOptions, action: keyof typeof flags, allo
   if (odd !== undefined) throw new UsageError(`${flagOf(odd)} does not go with ${flagOf(action)}`)
 }
 
-/** `dryRun` -> `--dry-run` */
+/** Converts `dryRun` to `--dry-run`. */
 function flagOf(name: string): string {
   return `--${name.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`)}`
 }

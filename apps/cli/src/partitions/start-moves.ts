@@ -16,16 +16,16 @@ import { explain, InputError } from '../errors/report.ts'
 import { planText } from './plan-file.ts'
 
 export interface StartOptions {
-  /** Beside moves that are under way. */
+  /** Allows starting while other reassignments are in progress. */
   readonly additional?: boolean
   readonly throttle?: number
   readonly replicaAlterLogDirsThrottle?: number
-  /** For how long replicas are waited for that are to go to a certain folder. */
+  /** How long to wait for new replicas to exist so that they can be placed in a log directory, in milliseconds. */
   readonly timeout: number
   readonly disallowReplicationFactorChange?: boolean
 }
 
-/** Begins what a plan says, after it has printed the plan for the way back. */
+/** Prints the rollback plan, then starts the reassignments. */
 export async function startMoves(client: Client, given: readonly PlannedPartition[], options: StartOptions) {
   const plan = sortPartitions(given)
   const underWay = await client.admin.partitions.moves()
@@ -81,7 +81,10 @@ async function setThrottles(
 
 const RETRY_MS = 100
 
-/** A replica that is new to its broker can go to a folder only when it has begun to be there. */
+/**
+ * Moves replicas between log directories. Retries replicas that are new to a broker, since they cannot be moved until
+ * they exist there.
+ */
 export async function moveFolders(client: Client, places: readonly ReplicaPlace[], timeoutMs: number): Promise<void> {
   const deadline = client.clock.monotonicMs() + timeoutMs
   let open = places

@@ -13,7 +13,7 @@ import {
 } from '@ottla/operations'
 import { listed } from '../output/amounts.ts'
 
-/** Says how far a plan is, or all that is being moved. Takes the throttles away once nothing is. */
+/** Prints the status of a plan, or of all reassignments in progress. Removes the throttles once none is in progress. */
 export async function verifyMoves(
   client: Client,
   plan: readonly PlannedPartition[] | undefined,
@@ -31,7 +31,9 @@ export async function verifyMoves(
   )
 }
 
-/** Of all brokers: where replicas came from is not known any more. */
+/**
+ * Removes the throttles from all brokers, because the source brokers of a finished reassignment are no longer known.
+ */
 export async function clearThrottles(client: Client, named: readonly string[] | undefined): Promise<void> {
   const brokers = (await liveBrokerIds(client.admin)).sort((a, b) => a - b)
   process.stdout.write(`Clearing broker-level throttles on ${listed('broker', brokers)}\n`)

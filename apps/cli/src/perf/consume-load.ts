@@ -3,20 +3,20 @@ import type { Progress } from '../output/progress.ts'
 
 export interface ConsumeLoad {
   readonly records: number
-  /** Reading ends when no record has come for so long. */
+  /** Reading stops if no record arrives for this long. */
   readonly idleMs: number
   readonly progress: Progress
   readonly stop: AbortSignal
   readonly onBatch?: () => void
 }
 
-/** Reads and counts records until there are enough. Gives the time at which the last one came. */
+/** Reads and counts records up to the limit. Returns the time at which the last one arrived. */
 export async function consumeLoad(
   consumer: Consumer,
   { records, idleMs, progress, stop, onBatch }: ConsumeLoad,
 ): Promise<number> {
   let end = () => {}
-  // Closing ends the loop.
+  // Closing the consumer ends the read loop.
   const closing = new Promise<void>((resolve) => {
     end = resolve
   }).then(() => consumer.close())

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import { Latencies } from './latencies.ts'
 
-it('gives percentiles within one percent, and the exact average and maximum', () => {
+it('reports percentiles within one percent, and the exact average and maximum', () => {
   const latencies = new Latencies()
   for (let ms = 1; ms <= 1_000; ms += 1) latencies.add(ms, 3)
   const { averageMs, maxMs, p50Ms, p95Ms, p99Ms, p999Ms } = latencies.summary()

@@ -5,19 +5,19 @@ import type { Payloads } from './payloads.ts'
 
 const SLICE_BYTES = 64 * 1024
 const SLICE_RECORDS = 1_000
-/** Enough to keep a broker busy; more would only wait in the producer, and count as latency. */
+/** Enough slices in flight to keep a broker busy. More would only queue in the producer and inflate the latency. */
 const SLICES_UNDER_WAY = 32
 
 export interface ProduceLoad {
   readonly topic: string
   readonly records: number
   readonly payloads: Payloads
-  /** Records in a second; as many as possible without it. */
+  /** Records per second. Unlimited if absent. */
   readonly rate?: number | undefined
-  /** The length of each transaction, for a transactional producer. */
+  /** The duration of each transaction, for a transactional producer. */
   readonly transactionMs?: number | undefined
   readonly stop: AbortSignal
-  /** Hears of records that the broker has acknowledged. */
+  /** Called for records that the broker has acknowledged. */
   readonly onWritten: (slice: WrittenSlice) => void
 }
 
@@ -29,7 +29,7 @@ export interface WrittenSlice {
   readonly latencyMs: number
 }
 
-/** Sends records until there are enough or `stop` is aborted. Rejects with the first error. */
+/** Sends records until the limit is reached or `stop` is aborted. Rejects with the first error. */
 export async function produceLoad(producer: Producer, load: ProduceLoad): Promise<void> {
   const { records, rate, transactionMs, stop } = load
   const pacer = rate === undefined ? undefined : new Pacer(rate)

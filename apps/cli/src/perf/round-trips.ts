@@ -15,7 +15,7 @@ export interface RoundTrips {
   readonly onTrip: (index: number, latencyMs: number) => void
 }
 
-/** Sends one record at a time, and measures how long it takes until a consumer has it. */
+/** Sends one record at a time and measures how long it takes to reach a consumer. */
 export async function measureRoundTrips(client: Client, trips: RoundTrips): Promise<Latencies> {
   const { topic, records, stop } = trips
   const partitions = chosenPartitions([await new WrittenTopic(client, topic).metadata()])
@@ -29,7 +29,7 @@ export async function measureRoundTrips(client: Client, trips: RoundTrips): Prom
     const record = trips.nextRecord()
     const startMs = performance.now()
     const { partition, offset } = await producer.send(topic, record)
-    // Records of other producers are passed over.
+    // Skips records from other producers.
     for (let isHere = false; !isHere; ) {
       if (stop.aborted) return latencies
       if (performance.now() - startMs > ARRIVAL_MS_MAX) {

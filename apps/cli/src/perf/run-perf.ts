@@ -61,7 +61,7 @@ export function perfProduce(topic: string, options: PerfOptions): Promise<void> 
   })
 }
 
-/** `ottla perf consume`: what the topic has, from its beginning, without a group. */
+/** Runs `ottla perf consume`, which reads a topic from the beginning without a group. */
 export function perfConsume(topic: string, options: PerfOptions): Promise<void> {
   return withClient(options, async (client) => {
     const { consumer, available } = await consumerFromStart(client, topic)
@@ -69,7 +69,8 @@ export function perfConsume(topic: string, options: PerfOptions): Promise<void> 
     await measure(options, records, async (progress, stop) => {
       const endMs = await consumeLoad(consumer, { records, idleMs: IDLE_MS, progress, stop })
       if (progress.records < records && !stop.aborted) {
-        // Compaction and transactions leave fewer records than offsets. A broker that is away leaves a lag.
+        // Compaction and transactions leave fewer records than offsets, and an unavailable broker also ends the read
+        // early.
         tell(`no more records came for ${IDLE_MS / 1_000} seconds, after ${progress.records} of at most ${records}`)
         if (progress.records === 0) process.exitCode = exitCode.failed
       }
@@ -111,7 +112,7 @@ function recordsOf({ records, duration }: PerfOptions, usual: number): number {
 
 type Work = (progress: Progress, stop: AbortSignal) => Promise<{ latencies?: Latencies; endMs?: number }>
 
-/** Runs the work until it ends, its time is up or Ctrl-C is pressed, and prints the result. */
+/** Runs `work` until it finishes, the duration elapses or Ctrl-C is pressed, and prints the result. */
 async function measure(
   { duration, output, progress: hasStatus }: PerfOptions,
   records: number,

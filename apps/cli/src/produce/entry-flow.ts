@@ -6,12 +6,12 @@ export type Entries = AsyncIterable<readonly Entry[]>
 
 /** `--repeat` keeps the input in memory. */
 const REPEATED_BYTES_MAX = 256 * 1024 * 1024
-/** About what a record takes in memory beside its key and value. */
+/** The approximate memory overhead of a record, excluding its key and value. */
 const ENTRY_BYTES = 200
-/** A short input is repeated several times in one go, so that it fills batches. */
+/** A short input is repeated several times per chunk, so that batches fill up. */
 const REPEATED_TOGETHER = 1_000
 
-/** The whole input, `times` times over. */
+/** Yields the whole input `times` times. */
 export async function* repeated(source: Entries, times: number, stop: AbortSignal): Entries {
   const kept: Entry[] = []
   let bytes = 0
@@ -31,7 +31,10 @@ export async function* repeated(source: Entries, times: number, stop: AbortSigna
   }
 }
 
-/** The same entries, no more than `rate` in a second. `onLeft` gets those that were waiting when `stop` came. */
+/**
+ * Limits the entries to `rate` per second. If `stop` is aborted, `onLeft` receives the first entry that was not
+ * yielded.
+ */
 export async function* paced(
   source: Entries,
   rate: number,
@@ -49,7 +52,7 @@ export async function* paced(
   }
 }
 
-/** The same entries without their partitions, so that their keys decide. */
+/** Removes the partition from each entry, so that the producer partitions by key. */
 export async function* repartitioned(source: Entries): Entries {
   for await (const entries of source) {
     yield entries.map(({ record: { partition: _, ...record }, line }) => ({ record, line }))

@@ -5,10 +5,10 @@ import { UsageError } from '../errors/report.ts'
 import { tell } from '../output/status-line.ts'
 import type { Entry } from './record-writer.ts'
 
-/** How long reading goes on after it was told to stop: what is in a pipe by then has left its writer, and counts. */
+/** How long to keep reading after a stop signal, so that data already written to the pipe is not lost. */
 const LAST_BYTES_MS = 100
 
-/** The records of an input, those of each chunk as soon as it comes, until a user stops it or writing has failed. */
+/** Yields the records of each input chunk as it arrives, until the input ends, the user stops it or a write fails. */
 export async function* inputEntries(
   input: Readable,
   recordOf: (line: Buffer, number: number) => RecordToProduce | undefined,
@@ -26,7 +26,7 @@ export async function* inputEntries(
         const record = recordOf(line, number)
         if (record !== undefined) entries.push({ record, line: number })
       } catch (error) {
-        // The lines before it are good.
+        // The lines before the invalid one are still produced.
         yield entries
         throw error instanceof UsageError ? new UsageError(`line ${number}: ${error.message}`, { cause: error }) : error
       }
@@ -37,11 +37,11 @@ export async function* inputEntries(
   if (!end.aborted || input.readableEnded) {
     yield* entriesOf([...lines.push(mark.end()), ...lines.end()])
   } else if (lines.hasRest && !failed.aborted) {
-    tell(`line ${number + 1} had no end yet and is left out`)
+    tell(`line ${number + 1} is incomplete and was skipped`)
   }
 }
 
-/** The chunks of an input, until it ends or is stopped. */
+/** Yields the chunks of an input until it ends or is stopped. */
 export async function* chunksOf(input: Readable, stop: AbortSignal): AsyncGenerator<Buffer> {
   const end = () => setTimeout(() => input.destroy(), LAST_BYTES_MS)
   stop.addEventListener('abort', end, { once: true })

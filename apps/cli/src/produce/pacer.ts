@@ -1,12 +1,14 @@
 import { sleepUnlessStopped } from '@ottla/app-kit/stop-signal'
 
-/** How much unused time may be made up for. Without a bound, a pause in the input would be followed by a burst. */
+/**
+ * The most lost time that the pacer catches up on. Without a limit, a pause in the input would be followed by a burst.
+ */
 const CATCH_UP_MS = 100
 const SLICE_MS = 10
 
-/** Spreads records over time so that no more than `rate` of them go in a second. */
+/** Spreads records over time, at no more than `rate` per second. */
 export class Pacer {
-  /** How many records should go together. */
+  /** The number of records to send together. */
   readonly sliceSize: number
   readonly #rate: number
   #dueMs: number | undefined
@@ -16,7 +18,7 @@ export class Pacer {
     this.sliceSize = Math.max(1, Math.floor((rate * SLICE_MS) / 1_000))
   }
 
-  /** How long `count` records that are ready at `nowMs` have to wait. They count as sent then. */
+  /** Returns how long `count` records that are ready at `nowMs` must wait, and counts them as sent. */
   delayMs(count: number, nowMs: number): number {
     const isAfterPause = this.#dueMs === undefined || nowMs - this.#dueMs > CATCH_UP_MS
     const dueMs = isAfterPause ? nowMs : this.#dueMs!
@@ -24,7 +26,7 @@ export class Pacer {
     return Math.max(dueMs - nowMs, 0)
   }
 
-  /** Resolves when `count` records may go, or at once when `stop` is aborted. */
+  /** Resolves when `count` records may be sent, or immediately when `stop` is aborted. */
   async wait(count: number, stop: AbortSignal): Promise<void> {
     const delayMs = this.delayMs(count, performance.now())
     if (delayMs > 0) await sleepUnlessStopped(delayMs, stop)

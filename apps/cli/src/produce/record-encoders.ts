@@ -8,7 +8,7 @@ import { findVersion, placeOf, type SchemaVersion } from '../schema/registered-s
 import { isRefusedWith } from '../schema/registry-access.ts'
 import { SchemaFiles } from '../schema/schema-file.ts'
 
-/** The schemas of keys and of values, each as the user names it: a file, a subject with or without a version, or the schema itself. */
+/** The key and value schemas as the user gave them: a file, a subject with an optional version, or the schema text. */
 export interface NamedSchemas {
   readonly keySchema?: string
   readonly valueSchema?: string
@@ -17,7 +17,10 @@ export interface NamedSchemas {
   readonly valueMessage?: string
 }
 
-/** A text without quotes is taken where the schema wants one: not every key is typed as JSON. */
+/**
+ * Encodes JSON with a schema. Input that is not valid JSON is retried as a string, since keys are often typed without
+ * quotes.
+ */
 function encode(json: string, write: Encode, part: 'key' | 'value'): Uint8Array {
   try {
     return write(json)
@@ -27,14 +30,17 @@ function encode(json: string, write: Encode, part: 'key' | 'value'): Uint8Array 
       try {
         return write(JSON.stringify(json))
       } catch {
-        // What is wrong with the JSON says more.
+        // The original JSON error is more useful.
       }
     }
     throw new UsageError(`the ${part} does not fit its schema: ${error.message}`, { cause: error })
   }
 }
 
-/** A schema from a file is registered for the topic, as Confluent's console producers do it. */
+/**
+ * Creates the key and value encoders. A schema from a file is registered for the topic, as Confluent's console
+ * producers do.
+ */
 export async function encodersFor(topic: string, registry: RegistryClient, named: NamedSchemas): Promise<Encoders> {
   const encoders: { key?: Encode; value?: Encode } = {}
   for (const part of ['key', 'value'] as const) {

@@ -3,12 +3,12 @@ import { recordOfLine } from './record-of-line.ts'
 
 const bytes = (text: string) => Buffer.from(text, 'latin1')
 
-it('takes a line as the value, byte for byte, an empty one too', () => {
+it('uses a line as the value byte for byte, even if it is empty', () => {
   expect(recordOfLine(bytes('a:\xff\r'), { format: 'lines' })).toEqual({ headers: [], value: bytes('a:\xff\r') })
   expect(recordOfLine(bytes(''), { format: 'lines' })?.value).toEqual(bytes(''))
 })
 
-it('splits a line at the first separator, and passes over an empty one', () => {
+it('splits a line at the first separator, and skips an empty line', () => {
   const options = { format: 'lines', keySeparator: bytes('\t'), partition: 2 } as const
   expect(recordOfLine(bytes('a\tb\tc'), options)).toEqual({
     headers: [],
@@ -21,7 +21,7 @@ it('splits a line at the first separator, and passes over an empty one', () => {
   expect(() => recordOfLine(bytes('abc'), options)).toThrow('there is no "\\t" between key and value')
 })
 
-it('has the options of the command line go before what an object says, and their headers first', () => {
+it('lets command-line options override a JSON record, and puts their headers first', () => {
   const header = [{ key: 'all', value: 'y' }]
   const line = bytes('{"value":"v","partition":1,"headers":{"h":"x"}}')
   expect(recordOfLine(line, { format: 'json', header, partition: 3 })).toMatchObject({

@@ -5,19 +5,19 @@ import { UsageError } from '../errors/report.ts'
 
 export interface LineOptions {
   readonly format: 'lines' | 'json' | 'ndjson'
-  /** The key of every record that has none of its own. */
+  /** The key for records that have none. */
   readonly key?: Buffer
-  /** An empty value is null. */
+  /** Writes an empty value as null. */
   readonly tombstone?: boolean
   readonly keySeparator?: Buffer
   readonly partition?: number
-  /** Where keys or values are JSON that a schema takes. */
+  /** Encoders for keys or values that are given as JSON and written with a schema. */
   readonly encoders?: Encoders
-  /** Headers that every record gets, before its own. */
+  /** Headers to add to every record, before the record's own. */
   readonly header?: readonly { readonly key: string; readonly value: string }[]
 }
 
-/** The record that a line of the input stands for; `undefined` for an empty line where that cannot be one. */
+/** Parses an input line into a record. Returns `undefined` for a blank line in a format where it cannot be a value. */
 export function recordOfLine(line: Buffer, options: LineOptions): RecordToProduce | undefined {
   const { format, keySeparator, partition, header = [], encoders = {} } = options
   if (format !== 'lines') {
@@ -37,7 +37,7 @@ export function recordOfLine(line: Buffer, options: LineOptions): RecordToProduc
   return recordOfValue(line.subarray(position + keySeparator.length), options, line.subarray(0, position))
 }
 
-/** The record with this value, and with the key, headers and partition that the options give. */
+/** Builds a record from a value and the key, headers and partition in the options. */
 export function recordOfValue(value: Buffer, options: LineOptions, key = options.key): RecordToProduce {
   const { partition, tombstone, header = [], encoders = {} } = options
   return {

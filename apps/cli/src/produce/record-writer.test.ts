@@ -5,7 +5,7 @@ import { LastWarning } from '../connection/last-warning.ts'
 import { Outage } from '../connection/outage.ts'
 import { RecordWriter } from './record-writer.ts'
 
-/** A writer to a topic of two partitions whose broker refuses some values, and what the broker took. */
+/** Returns a writer to a fake two-partition topic that rejects some values, and the batches that it accepted. */
 function writerTo({ refused = [], batchSize = 1_000 }: { refused?: string[]; batchSize?: number }) {
   const taken: string[][] = []
   const send = async (_topic: string, records: readonly RecordToProduce[]) => {
@@ -33,7 +33,7 @@ function writerTo({ refused = [], batchSize = 1_000 }: { refused?: string[]; bat
 const entries = (values: readonly string[], firstLine = 1) =>
   values.map((value, index) => ({ record: { value }, line: firstLine + index }))
 
-it('hands records on in order, so many together as it may', async () => {
+it('sends records in order, in groups of up to the batch size', async () => {
   const { writer, taken } = writerTo({ batchSize: 2 })
   await writer.write(entries(['a', 'b', 'c']))
   await writer.write(entries(['d'], 4))
@@ -42,7 +42,7 @@ it('hands records on in order, so many together as it may', async () => {
   expect([writer.writtenCount, writer.waitingLines]).toEqual([4, []])
 })
 
-it('names the line that the broker refuses, knows which others it took, and sends no more', async () => {
+it('reports the rejected line, tracks which others were written, and sends no more', async () => {
   const { writer, taken } = writerTo({ refused: ['much'] })
   await writer.write(entries(['a', 'much', 'b']))
   await expect(writer.flush()).rejects.toThrow('line 2 has 4 bytes, more than max.message.bytes of t allows')
@@ -52,7 +52,7 @@ it('names the line that the broker refuses, knows which others it took, and send
   expect([writer.writtenCount, writer.waitingLines]).toEqual([2, [2, 4, 5]])
 })
 
-it('writes what comes before a record whose partition is not there', async () => {
+it('writes the records before one whose partition does not exist', async () => {
   const { writer, taken } = writerTo({})
   await writer.write([...entries(['a']), { record: { value: 'b', partition: 2 }, line: 2 }, ...entries(['c'], 3)])
   await expect(writer.flush()).rejects.toThrow('line 2: t has partitions 0 to 1, not 2')

@@ -12,25 +12,24 @@ export type { Entry }
 export interface WriterOptions {
   readonly acks: '0' | '1' | 'all'
   readonly compression: NonNullable<ProducerOptions['compressionType']>
-  /** Records that are handed to the producer together. */
+  /** The number of records passed to the producer in one call. */
   readonly batchSize: number
   readonly outage: Outage
-  /** What the client has heard when it tries again. */
+  /** Holds the reason for the client's most recent retry. */
   readonly warnings: LastWarning
 }
 
-/** The bytes of records that may be on their way. */
+/** The maximum size of the records in flight. */
 const UNDERWAY_BYTES_MAX = 16 * 1024 * 1024
-/** Counted for each record, so that empty ones cannot pile up without bound. */
+/** Added to each record's size, so that empty records cannot accumulate without bound. */
 const RECORD_OVERHEAD_BYTES = 100
-/** More than any broker takes as one record: it is the broker that refuses a record, and says so. */
+/** Larger than any broker accepts, so that an oversized record is rejected by the broker, with the broker's error. */
 export const RECORD_BYTES_MAX = 256 * 1024 * 1024
-/** After so long without an acknowledgement the reason is told. */
+/** After this long without an acknowledgement, the cause is reported. */
 const SILENCE_MS = 5_000
 
 /**
- * Writes records to one topic in the order in which they come. None of them waits for more to come, and none is sent after
- * one has failed.
+ * Writes records to one topic in input order. Records are sent without lingering, and nothing is sent after a failure.
  */
 export class RecordWriter {
   writtenCount = 0
@@ -40,10 +39,10 @@ export class RecordWriter {
   readonly #producer: Producer
   readonly #options: WriterOptions
   readonly #failed = new AbortController()
-  /** What was handed to the producer and has not settled. */
+  /** The sends in flight. */
   readonly #sends = new Map<readonly Entry[], Promise<void>>()
   #underwayBytes = 0
-  /** What will not be written any more. */
+  /** Entries that failed or were never sent. */
   readonly #left: Entry[] = []
   #silence: NodeJS.Timeout | undefined
   #isSilent = false
@@ -67,13 +66,13 @@ export class RecordWriter {
     return this.#failed.signal
   }
 
-  /** The lines that have come and are not known to be written, in order. */
+  /** The sorted numbers of the lines that were read but are not known to be written. */
   get waitingLines(): number[] {
     const entries = [...this.#sends.keys(), this.#left].flat()
     return entries.map(({ line }) => line).sort((one, other) => one - other)
   }
 
-  /** Resolves when there is room for more. */
+  /** Sends the entries, and resolves when there is room for more. */
   async write(entries: readonly Entry[]): Promise<void> {
     const { count, problem } = await this.#sendable(entries)
     let next = 0
@@ -87,19 +86,19 @@ export class RecordWriter {
     if (problem !== undefined) this.#failed.abort(problem)
   }
 
-  /** Resolves when all has been written; rejects with the reason where that is not possible. */
+  /** Resolves when all records are written, or rejects with the first failure. */
   async flush(): Promise<void> {
     await Promise.all(this.#sends.values())
     this.failed.throwIfAborted()
   }
 
-  /** How many of these can be sent, from the first on, and what is wrong with the next. */
+  /** Returns how many leading entries can be sent, and the problem with the next one. */
   async #sendable(entries: readonly Entry[]): Promise<{ readonly count: number; readonly problem?: unknown }> {
     try {
       let partitionCount = await this.#partitionCount()
       const isOutside = ({ record }: Entry) => (record.partition ?? 0) >= partitionCount
       if (entries.some(isOutside)) {
-        // There may be more by now.
+        // Partitions may have been added since the metadata was fetched.
         this.#client.metadata.forget(this.#name)
         partitionCount = await this.#partitionCount()
       }
@@ -163,7 +162,7 @@ export class RecordWriter {
   }
 }
 
-/** The bytes of key and value. */
+/** Returns the combined size of the key and value. */
 export function sizeOf({ key, value }: RecordToProduce): number {
   return (key?.length ?? 0) + (value?.length ?? 0)
 }

@@ -11,14 +11,14 @@ import { type LineOptions, recordOfLine, recordOfValue } from './record-of-line.
 import { type EntrySource, type Signals, type WriteOptions, writeEntries } from './write-entries.ts'
 
 export interface RunOptions extends WriteOptions, LineOptions, NamedSchemas {
-  /** `null` where the user has named none. */
+  /** `null` if the user gave no registry. */
   readonly registry: string | null
   readonly file?: string
   readonly valueFile?: readonly string[]
   readonly value?: readonly string[]
 }
 
-/** `ottla produce`: the lines of the input as records, each as soon as it is there. */
+/** Runs `ottla produce`, which sends each input line as a record as soon as it arrives. */
 export async function runProduce(topic: string, given: RunOptions): Promise<void> {
   const options = await withEncoders(topic, given)
   const hasValues = options.value !== undefined || options.valueFile !== undefined
@@ -31,7 +31,7 @@ export async function runProduce(topic: string, given: RunOptions): Promise<void
 async function linesOf(options: RunOptions): Promise<EntrySource> {
   let isUtf8SoFar = true
   const recordOf = (line: Buffer, number: number) => {
-    // Lines of text may be anything, but JSON in another encoding is more often a mistake than meant.
+    // Plain lines may hold any bytes, but JSON that is not UTF-8 is usually a mistake.
     if (options.format !== 'lines' && isUtf8SoFar && !isUtf8(line)) {
       isUtf8SoFar = false
       tell(`line ${number} is not UTF-8: its bytes are written as they are`)
@@ -47,7 +47,7 @@ async function linesOf(options: RunOptions): Promise<EntrySource> {
   }
 }
 
-/** One record for each `--value`, or for each file of `--value-file` with all its bytes. */
+/** Yields one record per `--value`, or one per `--value-file` with the file's whole content. */
 async function* givenValues(options: RunOptions, { stop, failed }: Signals): Entries {
   const read = (path: string) =>
     readFile(path).catch((error: Error) => {
@@ -60,7 +60,10 @@ async function* givenValues(options: RunOptions, { stop, failed }: Signals): Ent
   }
 }
 
-/** What writes with schemas is loaded only where it is wanted, and has all that it needs before the first line. */
+/**
+ * Adds schema encoders to the options. The schema code is imported only if needed, and schemas are fetched before the
+ * first line is read.
+ */
 async function withEncoders(topic: string, options: RunOptions): Promise<RunOptions> {
   for (const part of ['key', 'value'] as const) {
     if (options[`${part}Message`] !== undefined && options[`${part}Schema`] === undefined) {
@@ -75,7 +78,7 @@ async function withEncoders(topic: string, options: RunOptions): Promise<RunOpti
   return { ...options, encoders: await withRegistry(options, (registry) => encodersFor(topic, registry, options)) }
 }
 
-/** A stream of the file, once it is known that there is one that can be read. */
+/** Opens a file as a stream, and rejects if it cannot be read. */
 export async function openFile(path: string): Promise<ReadStream> {
   const stream = createReadStream(path)
   try {

@@ -22,22 +22,22 @@ export interface WriteOptions extends ClusterAccess, Pick<WriterOptions, 'acks' 
 
 export interface Signals {
   readonly stop: AbortSignal
-  /** A record could not be written. */
+  /** Aborted when a record could not be written. */
   readonly failed: AbortSignal
 }
 
 export interface EntrySource {
   readonly entries: (signals: Signals, client: Client) => Entries
-  /** How much of the input is read, where its size is known. */
+  /** Returns the fraction of the input that has been read. Absent if the size is unknown. */
   readonly fraction?: () => number
 }
 
-/** As long as the producer itself goes on trying. */
+/** Matches the producer's default `delivery.timeout.ms`. */
 const OUTAGE_MS_MAX = 120_000
-/** How long the last records may take after a signal before that is told. */
+/** How long after a stop signal to wait before reporting that records are still in flight. */
 const STOP_NOTICE_MS = 1_000
 
-/** Writes the records of a source to a topic, and says how far that came. Gives whether a signal stopped it. */
+/** Writes a source's records to a topic and reports the count. Returns whether a signal stopped it. */
 export function writeEntries(topic: string, options: WriteOptions, source: EntrySource): Promise<boolean> {
   const warnings = new LastWarning()
   const write = async (client: Client) => {
@@ -54,7 +54,7 @@ export function writeEntries(topic: string, options: WriteOptions, source: Entry
         return stop.aborted
       })
     } finally {
-      // Also before an error is told: to go on from there one has to know how far this came.
+      // The count is also printed on failure, since the user needs it to resume.
       tell(`${counted(writer.writtenCount, 'record')} written to ${topic}${notWritten(writer)}`)
       printData({ topic, records: writer.writtenCount }, options.output)
     }
@@ -78,22 +78,22 @@ async function writeAll(writer: RecordWriter, source: Entries, progress: Progres
       for (const { record } of entries) progress.bytes += sizeOf(record)
     }
   } finally {
-    // Also where a line cannot be read: those before it count.
+    // Also flushes after an invalid line, so that the lines before it are written.
     await writer.flush().finally(endNotice)
   }
 }
 
-/** More would only fill the screen. */
+/** The maximum number of line ranges to list in a message. */
 const RANGES_MAX = 10
 
-/** A user who wants to leave is told what that waits for. Gives a function that ends this. */
+/** After a stop signal, reports how many records are still in flight. Returns a function that cancels the notice. */
 function noticeWhenStopped(writer: RecordWriter, stop: AbortSignal): () => void {
   let timer: NodeJS.Timeout | undefined
   const notify = () => {
     const { writtenCount, waitingLines } = writer
     const waiting = waitingLines.length
     if (waiting === 0) return
-    tell(`${counted(writtenCount, 'record')} written, ${waiting} not yet; Ctrl-C again leaves without`)
+    tell(`${counted(writtenCount, 'record')} written, ${waiting} not yet; press Ctrl-C again to exit without them`)
   }
   const onStop = () => {
     timer = setTimeout(notify, STOP_NOTICE_MS)
@@ -105,7 +105,7 @@ function noticeWhenStopped(writer: RecordWriter, stop: AbortSignal): () => void 
   }
 }
 
-/** Which lines of those that were read are missing, for a user who wants to send them again. */
+/** Formats the lines that were read but not written, so that the user can resend them. */
 function notWritten({ waitingLines: lines }: RecordWriter): string {
   if (lines.length === 0) return ''
   const ranges: { first: number; last: number }[] = []

@@ -3,24 +3,29 @@ import { progressOption } from '../consume/read-options.ts'
 import { positiveNumber, wholeNumber } from '../flags/value-parsers.ts'
 import { outputOption } from '../output/format.ts'
 
-/** Adds the options that say how records are written. `produce` and `import` share them. */
+/** Adds the producer options shared by `produce` and `import`. */
 export function writeOptions(command: Command): Command {
   return command
     .addOption(
-      new Option('--repartition', 'ignore the partitions in the input, and place records by their keys').conflicts(
+      new Option('--repartition', 'ignore the partitions in the input, and partition records by key').conflicts(
         'partition',
       ),
     )
     .addOption(acksOption())
     .addOption(compressionOption())
     .addOption(rateOption())
-    .option('--batch-size <count>', 'records handed to the producer together', wholeNumber('--batch-size', 1), 1000)
+    .option(
+      '--batch-size <count>',
+      'the number of records passed to the producer at once',
+      wholeNumber('--batch-size', 1),
+      1000,
+    )
     .addOption(progressOption())
     .addOption(outputOption())
 }
 
 export function acksOption(): Option {
-  return new Option('--acks <acks>', 'who must have a record before it counts')
+  return new Option('--acks <acks>', 'the acknowledgements required for a write')
     .choices(['0', '1', 'all'])
     .default('all')
 }
@@ -30,5 +35,5 @@ export function compressionOption(): Option {
 }
 
 export function rateOption(): Option {
-  return new Option('--rate <count>', 'at most so many records in a second').argParser(positiveNumber('--rate'))
+  return new Option('--rate <count>', 'send at most this many records per second').argParser(positiveNumber('--rate'))
 }

@@ -4,8 +4,8 @@ import { KafkaError } from '@ottla/protocol'
 import { tell } from '../output/status-line.ts'
 
 /**
- * The topic that records go to. A broker makes one that is not there, unless its settings forbid it. That is told, because
- * it may be a misspelt name.
+ * The topic to produce to. If it does not exist, the broker creates it when its settings allow. The creation is
+ * reported, because the name may be a typo.
  */
 export class WrittenTopic {
   readonly #client: Client
@@ -17,7 +17,7 @@ export class WrittenTopic {
     this.#name = name
   }
 
-  /** Its metadata, from the broker where the client has none. */
+  /** Returns the topic's metadata, fetching it if it is not cached. */
   async metadata(): Promise<TopicMetadata> {
     const known = await this.#existing()
     const topic = known ?? (await this.#made())
@@ -39,13 +39,13 @@ export class WrittenTopic {
     const make = () => this.#client.topic(name, { allowAutoTopicCreation: true })
     const topic = await this.#client.retrying(make).catch((cause: unknown) => {
       if (!isUnknownTopic(cause)) throw cause
-      const text = `there is no topic ${name}, and the broker makes none by itself; ottla topics create ${name} does`
+      const text = `there is no topic ${name}, and the broker does not create topics automatically; use ottla topics create ${name}`
       throw new KafkaError('UNKNOWN_TOPIC_OR_PARTITION', text, { cause })
     })
     const count = topic.partitions.length
     if (this.#id === undefined || this.#id !== topic.id) {
       const partitions = count === 1 ? 'one partition' : `${count} partitions`
-      tell(`there was no topic ${name}: it has been made, with ${partitions}`)
+      tell(`there was no topic ${name}: it was created with ${partitions}`)
     }
     return topic
   }

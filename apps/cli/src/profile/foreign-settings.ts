@@ -6,7 +6,9 @@ import { UsageError } from '../errors/user-errors.ts'
 
 export type Settings = Map<string, string>
 
-/** The settings of a `client.properties`, of kcat's or of rpk's configuration, under the names of Java's clients. */
+/**
+ * Reads a `client.properties`, kcat or rpk configuration file, and returns its settings under the Java client's names.
+ */
 export function foreignSettings(path: string, rpkProfile?: string): Settings {
   const { text } = readTextFile(path)
   const isRpk = /\.ya?ml$/i.test(path) || /^(profiles|rpk|kafka_api):\s*$/m.test(text)
@@ -22,14 +24,14 @@ function isKcat(text: string): boolean {
   return /^\s*(sasl\.(username|password|mechanisms)|metadata\.broker\.list|ssl\.(ca|key)\.location)\s*=/m.test(text)
 }
 
-/** Unlike a file of Java's, it has no escapes: a backslash in a password is a backslash. */
+/** Parses a kcat file. Unlike Java properties it has no escapes, so a backslash in a password is literal. */
 function ofKcat(text: string): Settings {
   return new Map(
     [...text.matchAll(/^[ \t]*([\w.]+)[ \t]*=[ \t]*(.*?)[ \t]*$/gm)].map(([, name, value]) => [name!, value!]),
   )
 }
 
-/** librdkafka's names for what Java's clients call otherwise. */
+/** Maps librdkafka setting names to their Java client equivalents. */
 const javaNames = new Map([
   ['metadata.broker.list', 'bootstrap.servers'],
   ['sasl.mechanisms', 'sasl.mechanism'],
@@ -41,13 +43,16 @@ const javaNames = new Map([
   ['sasl.oauthbearer.client.secret', 'sasl.oauthbearer.client.credentials.client.secret'],
 ])
 
-/** Java's clients take a certificate and its key from one file, or as two texts. */
+/**
+ * File settings whose content is inlined, because Java clients take a certificate and key either from one file or as
+ * two PEM strings.
+ */
 const inlined = new Map([
   ['ssl.certificate.location', 'ssl.keystore.certificate.chain'],
   ['ssl.key.location', 'ssl.keystore.key'],
 ])
 
-/** Also makes paths absolute, since a profile is used from any folder. */
+/** Converts settings to the Java client's names. Paths become absolute, since a profile is used from any directory. */
 export function inJavaNames(given: Settings, folder: string): Settings {
   const settings: Settings = new Map()
   for (const [name, value] of given) {
@@ -120,11 +125,12 @@ function ofRpk(path: string, text: string, wanted: string | undefined): Settings
   return new Map(Object.entries(settings).flatMap(([name, value]) => (value ? [[name, String(value)]] : [])))
 }
 
-/** Of an `rpk.yaml` with profiles, of what `rpk profile print` prints, or of a `redpanda.yaml`. */
+/** Extracts a profile from an `rpk.yaml`, the output of `rpk profile print`, or a `redpanda.yaml`. */
 function rpkProfileOf(path: string, text: string, wanted: string | undefined): RpkProfile {
   let file: RpkProfile & { current_profile?: string; profiles?: RpkProfile[]; rpk?: RpkProfile }
   try {
-    // Every scalar stays text: a password may look like a number. The parser's own message would quote the secret line.
+    // Scalars stay strings, since a password may look like a number. Pretty errors are off, since they could quote a
+    // line with a secret.
     file = parse(text, { schema: 'failsafe', prettyErrors: false }) ?? {}
   } catch (error) {
     throw new UsageError(`${path} is not valid YAML: ${(error as Error).message}`)

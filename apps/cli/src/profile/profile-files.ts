@@ -9,7 +9,7 @@ function profilesFolder(): string {
   return join(process.env.XDG_CONFIG_HOME || join(homedir(), '.config'), 'ottla', 'profiles')
 }
 
-/** Where a profile is kept. It is a file as `--command-config` takes it. */
+/** Returns the path of a profile's file, which has the format of `--command-config`. */
 export function profilePath(name: string): string {
   if (!/^\w[\w.-]{0,99}$/.test(name)) {
     throw new UsageError(`'${name}' is not a valid name for a profile: use letters, digits, '.', '_' and '-'`)
@@ -17,7 +17,7 @@ export function profilePath(name: string): string {
   return join(profilesFolder(), `${name}${EXTENSION}`)
 }
 
-/** The path of a profile that exists; throws with the names of those that do otherwise. */
+/** Returns the path of an existing profile, or throws an error that lists the available ones. */
 export function existingProfile(name: string): string {
   const path = profilePath(name)
   if (existsSync(path)) return path
@@ -31,7 +31,7 @@ export function profileNames(): string[] {
   return files.flatMap((file) => (file.endsWith(EXTENSION) ? [file.slice(0, -EXTENSION.length)] : [])).sort()
 }
 
-/** The profile that `ottla profile use` has chosen. */
+/** Returns the profile selected with `ottla profile use`. */
 export function currentProfile(): string | undefined {
   const path = join(profilesFolder(), 'current')
   return (existsSync(path) && readFileSync(path, 'utf8').trim()) || undefined
@@ -43,7 +43,7 @@ export function setCurrentProfile(name: string | undefined): void {
   else writePrivately(path, `${name}\n`)
 }
 
-/** Replaces a file in one step, with one that only its owner can read. */
+/** Atomically replaces a file with one that only its owner can read. */
 export function writePrivately(path: string, text: string): void {
   const draft = `${path}.${process.pid}.tmp`
   try {

@@ -2,20 +2,21 @@ import { type Command, Option } from 'commander'
 import { UsageError } from '../errors/user-errors.ts'
 import { currentProfile, existingProfile } from './profile-files.ts'
 
-/** Gives `--profile` to every command that takes `--command-config`. A profile is such a file. */
+/** Adds `--profile` to every command that takes `--command-config`, since a profile is such a file. */
 export function addProfileOption(command: Command): void {
-  // Servers take their settings from their own files, and Kafka's tools have Kafka's flags.
+  // Servers read their own settings files, and Kafka's tools accept only Kafka's flags.
   if (command.name() === 'start' || command.name().startsWith('kafka-')) return
   if (hasOption(command, 'commandConfig')) {
-    const option = new Option('--profile <name>', 'address and login, as ottla profile has saved them')
+    const option = new Option('--profile <name>', 'use the address and credentials of this saved profile')
     command.addOption(option.env('OTTLA_PROFILE')).hook('preAction', () => applyProfile(command))
   }
   for (const child of command.commands) addProfileOption(child)
 }
 
 /**
- * Flags win over the environment, and that wins over the current profile. Only `--profile` itself combines with another
- * address, so that a saved password never goes to a cluster by accident.
+ * Applies the selected profile. Flags take precedence over the environment, and the environment over the current
+ * profile. Only an explicit `--profile` combines with another address, so that a saved password is never sent to
+ * another cluster by accident.
  */
 export function applyProfile(command: Command): void {
   const address = hasOption(command, 'bootstrapServer') ? 'bootstrapServer' : 'registry'

@@ -68,7 +68,7 @@ async function settingsOf({ from, rpkProfile, bootstrapServer, registry, set = {
   return settings
 }
 
-/** In ASCII, so that Java's tools read the file the same. */
+/** Escapes a properties value as ASCII, so that Java tools read the file identically. */
 function escapedValue(value: string): string {
   const coded = (character: string) => `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`
   return value

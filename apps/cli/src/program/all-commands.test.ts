@@ -11,7 +11,7 @@ function leavesOf(command: Command, path = ''): [name: string, command: Command]
 const commands = leavesOf(program()).filter(([name]) => !name.startsWith('kafka-'))
 const optionOf = (command: Command, long: string) => command.options.find((option) => option.long === long)
 
-/** Servers have no result, and a shell reads the output of `completion`. */
+/** Servers have no result to print, and the output of `completion` is for the shell. */
 const WITHOUT_RESULT = /( start| run| mirror)$|^(test-broker|console$|rest$|completion)/
 
 it('prints the result of every command as a table, JSON, YAML or JSON lines', () => {
@@ -23,14 +23,14 @@ it('prints the result of every command as a table, JSON, YAML or JSON lines', ()
   expect(lacking.map(([name]) => name)).toEqual([])
 })
 
-it('has --yes and --dry-run on every command that destroys something', () => {
+it('has --yes and --dry-run on every destructive command', () => {
   const destroying = commands.filter(([name]) => / (delete|remove|expire|abort|unregister|down$)/.test(name))
   const lacking = destroying.filter(([, command]) => !optionOf(command, '--yes') || !optionOf(command, '--dry-run'))
   expect(destroying.length).toBeGreaterThan(10)
   expect(lacking.map(([name]) => name)).toEqual([])
 })
 
-it('leads a user who guesses a command to the one that exists', async () => {
+it('suggests the right command for a common guess', async () => {
   expect((await runOttla('groups', 'reset')).err).toContain('(Did you mean ottla groups reset-offsets?)')
   expect(await runOttla('search')).toMatchObject({ code: 2, err: expect.stringContaining('--grep') })
 })

@@ -7,7 +7,7 @@ import { rootCommand } from './root-command.ts'
 await loadYaml()
 const builders = await Promise.all(commandList.map(({ load }) => load()))
 
-/** The command line with every command loaded, for the reference page and for tests. It is built anew for each run. */
+/** Builds a new root command with every command loaded, for the reference page and for tests. */
 export function program(): Command {
   return rootCommand([...builders, kafkaReassignPartitions, kafkaLeaderElection].map((build) => build()))
 }

@@ -1,16 +1,16 @@
 import type { Command } from 'commander'
 
-/** A command of `ottla`, before its code is loaded. */
+/** The name and summary of an `ottla` command, available without loading its code. */
 export interface ListedCommand {
   readonly name: string
   readonly alias?: string
-  /** Its line in `ottla --help`. */
+  /** The command's line in `ottla --help`. */
   readonly summary: string
-  /** Imports the function that builds it. */
+  /** Imports the function that builds the command. */
   readonly load: () => Promise<() => Command>
 }
 
-/** Every command, in the order of `ottla --help`. A run loads only the one that it needs. */
+/** All commands, in the order of `ottla --help`. Each is imported only when it runs. */
 export const commandList: readonly ListedCommand[] = [
   {
     name: 'broker',
@@ -19,32 +19,32 @@ export const commandList: readonly ListedCommand[] = [
   },
   {
     name: 'node',
-    summary: 'Run several brokers on a machine of many cores.',
+    summary: 'Run several brokers on one multi-core machine.',
     load: async () => (await import('../commands/node.ts')).nodeCommand,
   },
   {
     name: 'dev',
-    summary: 'Run a whole cluster on this machine.',
+    summary: 'Run a local development cluster.',
     load: async () => (await import('../commands/dev.ts')).devCommand,
   },
   {
     name: 'test-broker',
-    summary: 'Run a broker in memory for the tests of any language.',
+    summary: 'Run an in-memory broker for tests in any language.',
     load: async () => (await import('../commands/test-broker.ts')).testBrokerCommand,
   },
   {
     name: 'topics',
-    summary: 'Create, look at, change and delete topics.',
+    summary: 'Create, inspect, change and delete topics.',
     load: async () => (await import('../commands/topics.ts')).topicsCommand,
   },
   {
     name: 'partitions',
-    summary: 'Move partitions between brokers, and elect leaders.',
+    summary: 'Reassign partitions and elect leaders.',
     load: async () => (await import('../commands/partitions.ts')).partitionsCommand,
   },
   {
     name: 'groups',
-    summary: 'Look at groups, and reset and delete their offsets.',
+    summary: 'Inspect groups, and reset or delete their offsets.',
     load: async () => (await import('../commands/groups.ts')).groupsCommand,
   },
   {
@@ -54,7 +54,7 @@ export const commandList: readonly ListedCommand[] = [
   },
   {
     name: 'top',
-    summary: 'Show rates and lag live.',
+    summary: 'Watch write rates and consumer lag.',
     load: async () => (await import('../commands/top.ts')).topCommand,
   },
   {
@@ -64,17 +64,17 @@ export const commandList: readonly ListedCommand[] = [
   },
   {
     name: 'cluster',
-    summary: 'Show the brokers of a cluster and its health.',
+    summary: "Show a cluster's brokers and health.",
     load: async () => (await import('../commands/cluster.ts')).clusterCommand,
   },
   {
     name: 'log-dirs',
-    summary: 'Show how much disk brokers and topics use.',
+    summary: 'Show the disk usage of brokers and topics.',
     load: async () => (await import('../commands/log-dirs.ts')).logDirsCommand,
   },
   {
     name: 'api-versions',
-    summary: 'Show which requests the brokers serve.',
+    summary: 'Show the API versions that the brokers support.',
     load: async () => (await import('../commands/api-versions.ts')).apiVersionsCommand,
   },
   {
@@ -84,22 +84,22 @@ export const commandList: readonly ListedCommand[] = [
   },
   {
     name: 'configs',
-    summary: 'Show and change settings while brokers run.',
+    summary: 'Show and change dynamic settings.',
     load: async () => (await import('../commands/configs.ts')).configsCommand,
   },
   {
     name: 'quotas',
-    summary: 'Limit how much clients may use of each broker.',
+    summary: 'Manage client quotas.',
     load: async () => (await import('../commands/configs.ts')).quotasCommand,
   },
   {
     name: 'acls',
-    summary: 'Show and change who may do what.',
+    summary: 'Manage ACLs and explain authorization decisions.',
     load: async () => (await import('../commands/acls.ts')).aclsCommand,
   },
   {
     name: 'users',
-    summary: 'Manage the users that log in with SCRAM.',
+    summary: 'Manage SCRAM users.',
     load: async () => (await import('../commands/users.ts')).usersCommand,
   },
   {
@@ -114,7 +114,7 @@ export const commandList: readonly ListedCommand[] = [
   },
   {
     name: 'migrate',
-    summary: 'Move a running cluster of Apache Kafka to Ottla.',
+    summary: 'Migrate a running Apache Kafka cluster to Ottla.',
     load: async () => (await import('../commands/migrate.ts')).migrateCommand,
   },
   {
@@ -124,12 +124,12 @@ export const commandList: readonly ListedCommand[] = [
   },
   {
     name: 'consume',
-    summary: 'Read records of topics.',
+    summary: 'Read records from topics.',
     load: async () => (await import('../commands/consume.ts')).consumeCommand,
   },
   {
     name: 'copy',
-    summary: 'Copy a topic, also to another cluster.',
+    summary: 'Copy a topic within a cluster or to another one.',
     load: async () => (await import('../commands/copy.ts')).copyCommand,
   },
   {
@@ -144,7 +144,7 @@ export const commandList: readonly ListedCommand[] = [
   },
   {
     name: 'transactions',
-    summary: 'Look at transactions, and abort those that hang.',
+    summary: 'Inspect transactions, and abort hanging ones.',
     load: async () => (await import('../commands/transactions.ts')).transactionsCommand,
   },
   {
@@ -154,17 +154,17 @@ export const commandList: readonly ListedCommand[] = [
   },
   {
     name: 'completion',
-    summary: 'Complete commands and names in bash, zsh and fish.',
+    summary: 'Print completion scripts for bash, zsh and fish.',
     load: async () => (await import('../commands/completion.ts')).completionCommand,
   },
   {
     name: 'profile',
-    summary: 'Save addresses and logins of clusters by name.',
+    summary: 'Save cluster addresses and credentials as profiles.',
     load: async () => (await import('../commands/profile.ts')).profileCommand,
   },
   {
     name: 'dump-log',
-    summary: 'Show and check the files of a data folder.',
+    summary: 'Print and verify log, index and snapshot files.',
     load: async () => (await import('../commands/dump-log.ts')).dumpLogCommand,
   },
   {
@@ -200,7 +200,7 @@ export const commandList: readonly ListedCommand[] = [
   },
   {
     name: 'install-kafka-names',
-    summary: "Put links with the names of Kafka's tools into a folder.",
+    summary: "Create links named after Kafka's tools.",
     load: async () => (await import('../kafka-tools/install-names-command.ts')).installKafkaNamesCommand,
   },
 ]

@@ -2,9 +2,12 @@ import { Command } from 'commander'
 import { commandList } from './command-list.ts'
 import { rootCommand } from './root-command.ts'
 
-/** `ottla` with the command that the arguments name. The others have only a name and a summary, for help and suggestions. */
+/**
+ * Builds the root command, loading only the command that the arguments name. The others get just a name and summary,
+ * for help and suggestions.
+ */
 export async function rootCommandFor([first, second, , completed]: readonly string[]): Promise<Command> {
-  // `completion words -- topics ...` looks into the command that is being typed.
+  // `completion words -- topics ...` also needs the command that is being completed.
   const wanted = first === 'help' || first === '--' ? [second] : first === 'completion' ? [first, completed] : [first]
   const commands = commandList.map(async ({ name, alias, summary, load }) => {
     const isWanted = wanted.some((word) => word !== undefined && (word === name || word === alias))

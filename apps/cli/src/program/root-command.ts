@@ -4,10 +4,10 @@ import { maskUrlPasswords } from '@ottla/platform'
 import { Command } from 'commander'
 import { addProfileOption } from '../profile/profile-option.ts'
 
-/** `ottla` itself, with these commands. */
+/** Builds the `ottla` root command with these subcommands. */
 export function rootCommand(commands: readonly Command[]): Command {
   const ottla = new Command('ottla')
-    .description('Apache Kafka in TypeScript: the broker, and tools for it and for any other Kafka broker.')
+    .description('Apache Kafka in TypeScript: the broker, and tools that work with any Kafka cluster.')
     .version(version)
     .addHelpText(
       'after',
@@ -26,16 +26,22 @@ ${exitCodesHelp}`,
   return ottla
 }
 
-/** The parser's own exit code for a wrong command line is 1; ours is 2, so it throws and `report.ts` decides. */
+/**
+ * Makes Commander throw instead of exiting, so that `report.ts` can use exit code 2 for usage errors instead of
+ * Commander's 1.
+ */
 function throwInsteadOfExit(command: Command): void {
-  command.exitOverride().showHelpAfterError('(add --help for what this command takes)')
+  command.exitOverride().showHelpAfterError('(add --help for usage)')
   command.configureOutput({ outputError: (text, write) => write(maskUrlPasswords(withGuess(command, text))) })
   for (const child of command.commands) throwInsteadOfExit(child)
 }
 
 const SEARCH = 'consume TOPIC -e --grep TEXT'
 
-/** What new users type first. The parser's own suggestion goes by spelling, and offers `delete` for `reset`. */
+/**
+ * Maps commands that new users commonly guess to the right ones. Commander suggests by spelling, and would offer
+ * `delete` for `reset`.
+ */
 const guesses: ReadonlyMap<string, string> = new Map([
   ['ottla search', SEARCH],
   ['ottla find', SEARCH],

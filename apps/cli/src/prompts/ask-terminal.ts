@@ -5,7 +5,7 @@ import { InputError } from '../errors/user-errors.ts'
 /** Reads one line from the terminal. The prompt goes to standard error, so that standard output can be redirected. */
 export function askTerminal(prompt: string, echo: 'shown' | 'hidden'): Promise<string> {
   const output = echo === 'shown' ? process.stderr : new Writable({ write: (_chunk, _encoding, done) => done() })
-  // The terminal stops echoing before the prompt invites the user to type.
+  // Echo is turned off before the prompt appears.
   const lines = createInterface({ input: process.stdin, output, terminal: true, historySize: 0 })
   process.stderr.write(prompt)
   return new Promise((resolve, reject) => {

@@ -8,16 +8,17 @@ export interface ConfirmOptions {
   readonly dryRun?: boolean
 }
 
-export const YES_OPTION = ['-y, --yes', 'do not ask'] as const
+export const YES_OPTION = ['-y, --yes', 'do not ask for confirmation'] as const
 
-/** Adds `--yes` and `--dry-run` to a command that destroys something. */
+/** Adds `--yes` and `--dry-run` to a destructive command. */
 export function confirmOptions(command: Command): Command {
-  return command.option(...YES_OPTION).option('--dry-run', 'only say what would be done')
+  return command.option(...YES_OPTION).option('--dry-run', 'show what would be done, without doing it')
 }
 
 /**
- * Whether to do `action`, such as `delete orders`. A dry run says it and gives false. On a terminal the user is asked, and
- * a refusal throws. Without a terminal, `unattended` decides: commands that scripts have always run without `--yes` go on.
+ * Decides whether to perform `action`, such as `delete orders`. A dry run prints the action and returns false. On a
+ * terminal, asks the user and throws if they decline. Without a terminal, `unattended` decides whether to proceed or to
+ * require `--yes`.
  */
 export async function isConfirmed(
   { yes, dryRun }: ConfirmOptions,
@@ -36,7 +37,7 @@ export async function isConfirmed(
   return true
 }
 
-/** Makes `run` an action that asks first. `describe` is called only for a dry run or for the question. */
+/** Wraps `run` in a confirmation. `describe` is called only for a dry run or a prompt. */
 export function askingFirst<Target, Options>(
   describe: (target: Target, options: Options) => string | Promise<string>,
   run: (target: Target, options: Options) => Promise<void>,
@@ -50,12 +51,12 @@ export function askingFirst<Target, Options>(
   }
 }
 
-/** The question alone, for a command that does its dry run itself. Throws if the user declines. */
+/** Asks for confirmation, for a command that implements its own dry run. Throws if the user declines. */
 export async function askIfAttended(options: ConfirmOptions, action: string): Promise<void> {
   if (willAsk(options)) await isConfirmed(options, action)
 }
 
-/** Whether `isConfirmed` would put the question to the user. */
+/** Whether `isConfirmed` would prompt the user. */
 export function willAsk({ yes, dryRun }: ConfirmOptions): boolean {
   return !yes && !dryRun && isAttended()
 }

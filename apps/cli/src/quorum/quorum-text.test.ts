@@ -25,7 +25,7 @@ const quorum = {
   nodes: [{ id: 1, endpoints }],
 }
 
-it('sums a quorum up in the lines of kafka-metadata-quorum', () => {
+it('summarizes a quorum like kafka-metadata-quorum', () => {
   expect(statusText('CLUSTER', quorum)).toBe(
     [
       'ClusterId:              CLUSTER',
@@ -42,7 +42,7 @@ it('sums a quorum up in the lines of kafka-metadata-quorum', () => {
   )
 })
 
-it('leaves out the directories of voters that stand in the settings', () => {
+it('omits the directory ids of static voters', () => {
   const voters = [replica(1, 100, 1, NONE)]
   expect(statusText('CLUSTER', { ...quorum, voters, observers: [] })).toContain(
     'CurrentVoters:          [{"id": 1, "endpoints": ["CONTROLLER://127.0.0.1:9093"]}]\nCurrentObservers:       []\n',

@@ -1,6 +1,6 @@
 import type { QuorumDescription, QuorumReplica } from '@ottla/client'
 
-/** What is told of a quorum, in the lines of kafka-metadata-quorum. */
+/** Formats a quorum's status like kafka-metadata-quorum. */
 export function statusText(clusterId: string, description: QuorumDescription): string {
   const { leaderId, leaderEpoch, highWatermark, voters, observers, nodes } = description
   const { lag, lagTimeMs } = lagOfVoters(description)
@@ -24,13 +24,13 @@ export interface ReplicationRow {
   readonly directoryId: string
   readonly logEndOffset: number
   readonly lag: number
-  /** Milliseconds since the epoch; -1 where the leader does not know. */
+  /** Milliseconds since the epoch, or -1 if the leader does not know. */
   readonly lastFetchTimestamp: number
   readonly lastCaughtUpTimestamp: number
   readonly status: 'Leader' | 'Follower' | 'Observer'
 }
 
-/** The leader first, then the other voters, then those without a vote. */
+/** Returns one row per replica: the leader, then the followers, then the observers. */
 export function replicationRows({ leaderId, voters, observers }: QuorumDescription): ReplicationRow[] {
   const leader = [...voters, ...observers].find(({ id }) => id === leaderId)
   const rowOf = (replica: QuorumReplica, status: ReplicationRow['status']): ReplicationRow => ({
@@ -49,7 +49,7 @@ export function replicationRows({ leaderId, voters, observers }: QuorumDescripti
   ]
 }
 
-/** `nowMs` has it say how long ago something was, and not when. */
+/** Formats the replication table. With `nowMs`, it shows elapsed times instead of timestamps. */
 export function replicationText(rows: readonly ReplicationRow[], nowMs?: number): string {
   const timeText = (timeMs: number) => (nowMs === undefined || timeMs < 0 ? String(timeMs) : `${nowMs - timeMs} ms ago`)
   const cells = rows.map((row) => [
@@ -80,10 +80,10 @@ const HEADINGS = [
   'LastCaughtUpTimestamp',
   'Status',
 ]
-/** Of voters that stand in the settings. */
+/** The zero directory id, which static voters have. */
 const NO_DIRECTORY = 'AAAAAAAAAAAAAAAAAAAAAA'
 
-/** How far the last of the voters is behind the leader, in records and in time; -1 where one of them is not known. */
+/** Returns how far the slowest voter is behind the leader, in offsets and in time. The time is -1 if it is unknown. */
 function lagOfVoters({ leaderId, voters }: QuorumDescription): { lag: number; lagTimeMs: number } {
   const leader = voters.find(({ id }) => id === leaderId)
   const [last] = [...voters].sort((left, right) => left.logEndOffset - right.logEndOffset)

@@ -52,7 +52,10 @@ async function describe(options: DescribeOptions): Promise<void> {
   })
 }
 
-/** The controller stands in its settings, and in what `ottla storage format` has left in its folder. */
+/**
+ * Adds a voter. Its id and endpoint come from its settings file, and its directory id from its formatted metadata
+ * directory.
+ */
 async function add({ config, dryRun = false, output, ...access }: AddOptions): Promise<void> {
   const file = config ?? access.commandConfig
   if (file === undefined) {
@@ -67,7 +70,7 @@ async function add({ config, dryRun = false, output, ...access }: AddOptions): P
   const data = { action: 'add', controller: voter.id, directoryId: voter.directoryId, dryRun }
   if (dryRun) return printOutcome(`DRY RUN of adding ${what}`, data, output)
   const { commandConfig, ...others } = access
-  // As in Kafka one file may say both: which controller, and how to log in.
+  // As in Kafka, one file may both identify the controller and hold the client's security settings.
   const hasLogin = commandConfig !== undefined && readSettingsFile(commandConfig).entries.has('security.protocol')
   await withQuorum({ ...others, ...(hasLogin ? { commandConfig } : {}) }, ({ admin }) =>
     admin.addVoter(voter, endpoints),
@@ -87,7 +90,7 @@ async function remove({
   }
   const what = `KRaft controller ${controllerId} with directory id ${controllerDirectoryId}`
   const data = { action: 'remove', controller: controllerId, directoryId: controllerDirectoryId, dryRun }
-  // Two blanks, as kafka-metadata-quorum has them.
+  // The two spaces match kafka-metadata-quorum.
   if (dryRun) return printOutcome(`DRY RUN of removing  ${what}`, data, output)
   await withQuorum(access, ({ admin }) => admin.removeVoter({ id: controllerId, directoryId: controllerDirectoryId }))
   printOutcome(`Removed  ${what}`, data, output)

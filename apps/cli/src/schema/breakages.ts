@@ -1,14 +1,17 @@
 import { type CompatibilityPolicy, type Schema, type SchemaFinding, TooManyTypesError } from '@ottla/serdes/schemas'
 import { InputError } from '../errors/report.ts'
 
-/** Something in a new schema that does harm, with its place and the way out. */
+/** An incompatibility between a new schema and an older version, with its location and a suggested fix. */
 export interface Breakage {
-  /** Those who have the new schema and cannot read older records, or those who have the older one and cannot read new records. */
+  /**
+   * The affected consumers: those with the new schema, which cannot read older records, or those with the older schema,
+   * which cannot read new records.
+   */
   readonly breaks: 'consumers with the new schema' | 'consumers with the older schema'
   /** The older version. */
   readonly version: number
   readonly path: string
-  /** Of Avro, whose paths have numbers: `customer.name`. */
+  /** For Avro, whose paths contain field indexes, the field names, such as `customer.name`. */
   readonly field?: string
   readonly text: string
   readonly kind: string
@@ -21,7 +24,7 @@ export interface Compared {
   readonly policy: CompatibilityPolicy
 }
 
-/** What breaks in both directions; both schemas are of the same type. */
+/** Returns the incompatibilities in both directions. Both schemas must have the same type. */
 export function breakages({ version, older, newer, policy }: Compared): readonly Breakage[] {
   const of =
     (breaks: Breakage['breaks'], reader: Schema) =>
@@ -40,7 +43,9 @@ export function breakages({ version, older, newer, policy }: Compared): readonly
   }
 }
 
-/** The names of the fields that a path leads through, in the schema that it is in; empty where it has none. */
+/**
+ * Converts a path in a schema to the dotted names of the fields along it. Returns an empty string if there are none.
+ */
 function fieldAt(schema: string, path: string): string {
   if (!path.startsWith('/')) return ''
   const names: string[] = []
@@ -48,7 +53,7 @@ function fieldAt(schema: string, path: string): string {
   let above = ''
   for (const step of path.split('/').slice(1)) {
     place = Object(place)[step]
-    // Behind a type that stands there by its name, the path goes on in another place.
+    // The path continues inside a type that is referenced by name, whose definition is elsewhere.
     if (typeof place !== 'object' || place === null) break
     if (above === 'fields' && 'name' in place) names.push(String(place.name))
     above = step
@@ -56,7 +61,7 @@ function fieldAt(schema: string, path: string): string {
   return names.join('.')
 }
 
-/** Breakages in the words of a terminal, those of the same consumers under one heading. */
+/** Formats incompatibilities for the terminal, grouped by the affected consumers. */
 export function breakagesText(list: readonly Breakage[], nameOf = (version: number) => `version ${version}`): string {
   const groups = new Map<string, string[]>()
   for (const { breaks, version, path, field, text, kind } of list) {

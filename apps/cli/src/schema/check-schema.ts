@@ -28,16 +28,18 @@ interface Verdict {
   readonly level: string
   /** The versions that the schema was compared with. */
   readonly versions: readonly number[]
-  /** The version that is this very schema. */
+  /** The registered version that is identical to this schema, if any. */
   readonly sameAs: number | null
   readonly isCompatible: boolean
-  /** Why it is not. */
+  /** The reasons why the schema is incompatible. */
   readonly problems: readonly (Breakage | { readonly text: string })[]
-  /** What the level allows, as long as consumers and producers are upgraded in the right order. */
+  /**
+   * Incompatibilities that the level permits, provided that consumers and producers are upgraded in the right order.
+   */
   readonly allowed: readonly Breakage[]
 }
 
-/** `ottla schema check`: what files would break whom if they were registered. Nothing is changed. */
+/** Runs `ottla schema check`, which reports the incompatibilities of schema files without registering them. */
 export async function checkSchemas(
   subject: string | undefined,
   path: string | undefined,
@@ -55,11 +57,11 @@ export async function checkSchemas(
   if (verdicts.some(({ isCompatible }) => !isCompatible)) process.exitCode = exitCode.failed
 }
 
-/** What others need to know of a schema that refers to one of these. */
+/** The result of checking a schema, as needed by the schemas that reference it. */
 interface Judged {
   readonly referenced: readonly ReferencedSchema[]
   readonly parsed: Schema
-  /** Where the registry has it; `undefined` where it would be new. */
+  /** The schema's version in the registry, or `undefined` if it would be new. */
   readonly version: number | undefined
 }
 
@@ -74,7 +76,10 @@ class Check {
     this.#options = options
   }
 
-  /** A changed schema may break those who use the schemas that refer to it, so that those it refers to are judged too. */
+  /**
+   * Checks a schema and, first, the schemas that it references, since a change in one of them can break its consumers
+   * too.
+   */
   async judge({ subject, file }: SubjectFile): Promise<Judged> {
     const key = `${subject} ${file.path}`
     const known = this.#judged.get(key)
@@ -102,7 +107,10 @@ class Check {
     return judged
   }
 
-  /** `references` are left out where the registry does not have them all, and so cannot be asked. */
+  /**
+   * Compares a schema with the subject's versions. `references` is `undefined` if some are not registered yet, in which
+   * case the registry cannot check the schema itself.
+   */
   async #compare(
     { subject, file }: SubjectFile,
     parsed: Schema,
@@ -122,7 +130,7 @@ class Check {
     const isRefused = (one: Breakage | { readonly text: string }) =>
       level !== 'NONE' && (!('breaks' in one) || !level.startsWith(mayBreak[one.breaks]))
     const problems = found.filter(isRefused)
-    // The registry may have reasons of its own.
+    // The registry may reject the schema for other reasons.
     const others =
       problems.length === 0 && references ? await refusals(registry, subject, { body, options: this.#options }) : []
     const allowed = found.filter((one): one is Breakage => !isRefused(one) && 'breaks' in one)
@@ -131,7 +139,7 @@ class Check {
   }
 }
 
-/** The levels at which this is a matter of who is upgraded first. */
+/** For each group of affected consumers, the level that permits the incompatibility given the right upgrade order. */
 const mayBreak: Readonly<Record<Breakage['breaks'], string>> = {
   'consumers with the new schema': 'FORWARD',
   'consumers with the older schema': 'BACKWARD',
@@ -159,7 +167,7 @@ async function compare(
 interface SubjectConfig {
   readonly compatibilityLevel?: string
   readonly compatibilityPolicy?: string
-  /** Names a property of the metadata: only versions that have the same value there are compared. */
+  /** The name of a metadata property. Only versions with the same value for it are compared. */
   readonly compatibilityGroup?: string
 }
 
@@ -167,7 +175,7 @@ async function configOf(registry: RegistryClient, subject: string, given: string
   const path = `/config/${encodeURIComponent(subject)}?defaultToGlobal=true`
   const ask = (path: string) => registry.request<SubjectConfig>('GET', path)
   const config = await ask(path).catch((error: unknown) => {
-    // Older registries know nothing of `defaultToGlobal`.
+    // Older registries do not support `defaultToGlobal`.
     if (isRefusedWith(error, 404, 40401, 40408)) return ask('/config')
     throw error
   })
@@ -189,18 +197,18 @@ async function versionsToCompare(
   const wanted = level.endsWith('_TRANSITIVE') ? numbers.toReversed() : numbers.slice(-1)
   const found = await Promise.all(wanted.map((version) => findVersion(registry, subject, version)))
   if (group === undefined) return found
-  // A version without metadata of its own has those of the newest one.
+  // A new version without its own metadata inherits that of the latest version.
   const groupOf = (version: SchemaVersion | undefined) => version?.metadata?.properties?.[group]
   return found.filter((version) => groupOf(version) === groupOf(found[0]))
 }
 
-/** What the registry itself says against the schema, in its own words. */
+/** Returns the registry's own reasons for rejecting the schema. */
 async function refusals(
   registry: RegistryClient,
   subject: string,
   { body, options }: { readonly body: object; readonly options: CheckOptions },
 ): Promise<readonly { readonly text: string }[]> {
-  // It goes by its own level.
+  // The registry applies its configured level, so it cannot check one given with `--level`.
   if (options.level !== undefined) return []
   const path = `/compatibility${pathOf(subject)}/versions?verbose=true`
   try {
@@ -208,7 +216,7 @@ async function refusals(
     if (answer.is_compatible) return []
     return [{ text: `the registry refuses it: ${(answer.messages ?? ['it does not say why']).join(' ')}` }]
   } catch (error) {
-    // Some registries compare with one version at a time only, or say so of a subject that is not there yet.
+    // Some registries compare with only one version at a time, or return 404 for a subject that does not exist yet.
     if (isRefusedWith(error, 404, 405, 40401, 40402)) return []
     if (isRefusedWith(error, 422, 42201)) throw new InputError((error as Error).message, { cause: error })
     throw error

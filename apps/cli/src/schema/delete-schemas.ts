@@ -9,7 +9,7 @@ interface DeleteOptions extends RegistryAccess {
   readonly output: OutputFormat
 }
 
-/** `ottla schema delete`: subjects, or one version. Ids go on working unless it is for good. */
+/** Runs `ottla schema delete` for subjects or versions. Schema ids keep working unless the deletion is permanent. */
 export async function deleteSchemas(places: readonly string[], options: DeleteOptions): Promise<void> {
   const { permanent = false, ifExists = false } = options
   const rows: { schema: string; deleted: boolean }[] = []
@@ -22,17 +22,17 @@ export async function deleteSchemas(places: readonly string[], options: DeleteOp
       const remove = (query = '') => registry.request<number | number[]>('DELETE', `${path}${query}`)
       try {
         const deleted = await remove().catch((error: unknown) => {
-          // What is to go for good may have been deleted before.
+          // A schema that is deleted permanently may already be soft-deleted.
           if (permanent && isRefusedWith(error, 40404, 40406)) return []
           throw error
         })
         if (permanent) await remove('?permanent=true')
         const count = Array.isArray(deleted) && deleted.length > 1 ? ` with its ${deleted.length} versions` : ''
-        process.stderr.write(`deleted ${what}${count}${permanent ? ' for good' : ''}\n`)
+        process.stderr.write(`deleted ${what}${count}${permanent ? ' permanently' : ''}\n`)
         rows.push({ schema: place, deleted: true })
       } catch (error) {
         if (!ifExists || !isRefusedWith(error, 404, 40401, 40402, 40404, 40406)) throw error
-        process.stderr.write(`${what} is not there\n`)
+        process.stderr.write(`${what} does not exist\n`)
         rows.push({ schema: place, deleted: false })
       }
     }

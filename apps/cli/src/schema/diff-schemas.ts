@@ -19,12 +19,12 @@ interface Side {
   readonly name: string
   readonly version: number
   readonly schemaType: string
-  /** As people read it. */
+  /** The schema, formatted for reading. */
   readonly text: string
   readonly parsed: Schema
 }
 
-/** `ottla schema diff`: what changed between two schemas, and who cannot read whose records any more. */
+/** Runs `ottla schema diff`, which prints the differences between two schemas and their incompatibilities. */
 export async function diffSchemas(older: string, newer: string, options: DiffOptions): Promise<void> {
   const files = new SchemaFiles()
   const isFile = (name: string) => existsSync(name)
@@ -32,7 +32,7 @@ export async function diffSchemas(older: string, newer: string, options: DiffOpt
     Promise.all(
       [older, newer].map((name) => (isFile(name) ? sideOfFile(files.read(name)) : sideOfSubject(registry!, name))),
     )
-  // Two files need no registry.
+  // Comparing two files needs no registry.
   const both = await ([older, newer].every(isFile) ? sides() : withRegistry(options, sides))
   const [before, after] = both as [Side, Side]
   if (before.schemaType !== after.schemaType) {
@@ -65,7 +65,7 @@ function sideOfFile(file: SchemaFile): Side {
   return { name: path, version: 0, schemaType, text: readableSchema(parsed.text, schemaType), parsed }
 }
 
-/** All that a file refers to by way of the files beside it, each behind those that it refers to itself. */
+/** Returns all schemas that a file references through neighbouring files, in dependency order. */
 export function referencesOf({ references, missing, path }: SchemaFile): readonly ReferencedSchema[] {
   if (missing.length > 0) {
     throw new InputError(`${path} refers to ${missing.join(', ')}, which is not in a file beside it`)

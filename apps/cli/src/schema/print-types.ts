@@ -19,7 +19,7 @@ interface TypesOptions extends RegistryAccess {
 
 const NOTE = '// Written by `ottla schema types` from the schemas: change those, and not this file.\n\n'
 
-/** `ottla schema types`: one module with the types of all that are named, subjects, files and folders. */
+/** Runs `ottla schema types`, which generates one module for all the given subjects, files and directories. */
 export async function printTypes(names: readonly string[], options: TypesOptions): Promise<void> {
   const files = new SchemaFiles()
   const sources: { readonly place: string; readonly source: TypeSource }[] = []
@@ -46,7 +46,7 @@ export async function printTypes(names: readonly string[], options: TypesOptions
   printData({ schemas: sources.map(({ place }) => place), file: options.out ?? null, types: text }, options.output)
 }
 
-/** None for a subject. */
+/** Returns the schema files at a path, or none if the name is a subject. */
 function filesOf(name: string): readonly string[] {
   if (!existsSync(name)) return []
   return statSync(name).isDirectory() ? schemaFilesIn(name, { recursive: true }) : [name]

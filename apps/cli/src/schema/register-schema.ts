@@ -18,12 +18,12 @@ interface Registered {
   readonly version: number
   readonly id: number
   readonly schemaType: string
-  /** Whether the subject had it before. */
+  /** Whether this run added the schema to the subject. */
   readonly isNew: boolean
   readonly file: string
 }
 
-/** `ottla schema register`: files into subjects, behind those that they refer to. */
+/** Runs `ottla schema register`, which registers files under subjects, referenced schemas first. */
 export async function registerSchemas(
   subject: string | undefined,
   path: string | undefined,
@@ -38,21 +38,24 @@ export async function registerSchemas(
         tellOfOddName(subject, file)
       }
     } finally {
-      // Also where one was refused: those before it are registered.
+      // Prints the rows even after a rejection, since the earlier schemas are registered.
       const { rows } = registration
       if (rows.length > 0) printRows(rows, ['subject', 'version', 'id', 'isNew', 'file'], options.output)
     }
   })
 }
 
-/** Clients look for `orders-value`, and a schema under the name of the topic is found by none of them. */
+/**
+ * Warns if a subject looks like a bare topic name. Clients look for `orders-value`, and would not find a schema under
+ * `orders`.
+ */
 function tellOfOddName(subject: string, { schemaType, text }: SchemaFile): void {
   const isOfTopic = /-(?:key|value)$/.test(subject)
   if (isOfTopic || /[.:/]/.test(subject) || recordNames(schemaType, text).includes(subject)) return
-  process.stderr.write(`the values of a topic ${subject} do not have the subject ${subject}, but ${subject}-value\n`)
+  process.stderr.write(`the values of a topic named ${subject} use the subject ${subject}-value, not ${subject}\n`)
 }
 
-/** Registers files, each behind those that it refers to, and once. */
+/** Registers each file once, after the files that it references. */
 export class Registration {
   readonly rows: Registered[] = []
   readonly #registry: RegistryClient
@@ -89,7 +92,7 @@ export class Registration {
   }
 }
 
-/** The version of a subject that has this very schema. */
+/** Returns the subject's version that has exactly this schema, if any. */
 export async function lookUp(
   registry: RegistryClient,
   subject: string,
@@ -106,6 +109,6 @@ export async function lookUp(
 function throwRefusal(error: unknown, { subject, path }: { readonly subject: string; readonly path: string }): never {
   if (isRefusedWith(error, 422, 42201)) throw new InputError(`${path}: ${(error as Error).message}`, { cause: error })
   if (!isRefusedWith(error, 409, 40901)) throw error
-  const problem = `${path} was refused for ${subject}, because it would break those who use the subject`
-  throw new InputError(`${problem}; this tells whom: ottla schema check ${subject} ${path}`, { cause: error })
+  const problem = `${path} was rejected for ${subject}, because it is incompatible`
+  throw new InputError(`${problem}; for details, run: ottla schema check ${subject} ${path}`, { cause: error })
 }

@@ -3,7 +3,7 @@ import { isSchemaType, type ReferencedSchema, type Schema, schemaTypes } from '@
 import { InputError } from '../errors/report.ts'
 import { inFile } from './schema-file.ts'
 
-/** A version of a subject, as every registry gives it. */
+/** A version of a subject, with the fields that every registry returns. */
 export interface SchemaVersion extends SchemaText {
   readonly subject: string
   readonly version: number
@@ -19,7 +19,7 @@ export function findVersion(
   return registry.request('GET', `${pathOf(subject)}/versions/${version}`)
 }
 
-/** `orders-value:3`, or `orders-value` for its newest version. */
+/** Parses `orders-value:3`, or `orders-value` for the latest version. */
 export function placeOf(text: string): { readonly subject: string; readonly version: string } {
   const [, subject = text, version = 'latest'] = /^(.+):(\d+|latest)$/.exec(text) ?? []
   return { subject, version }
@@ -29,12 +29,12 @@ export function pathOf(subject: string): string {
   return `/subjects/${encodeURIComponent(subject)}`
 }
 
-/** Older registries leave the type out where it is Avro. */
+/** Returns the schema type. Older registries omit it for Avro. */
 export function typeOf({ schemaType = 'AVRO' }: SchemaText): string {
   return schemaType
 }
 
-/** A schema of the registry, understood with all that it refers to. */
+/** Parses a registered schema together with its references. */
 export async function parseRegistered(registry: RegistryClient, version: SchemaVersion): Promise<Schema> {
   const type = typeOf(version)
   const what = `version ${version.version} of ${version.subject}`
@@ -43,7 +43,7 @@ export async function parseRegistered(registry: RegistryClient, version: SchemaV
   return inFile(what, () => schemaTypes[type](version.schema, referenced))
 }
 
-/** What references stand for, each schema behind those that it refers to itself. */
+/** Fetches the referenced schemas recursively, in dependency order. */
 export async function referencedBy(
   registry: RegistryClient,
   references: readonly SchemaReference[],

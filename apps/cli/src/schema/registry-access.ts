@@ -7,7 +7,7 @@ import type { RegistryAccess } from './registry-option.ts'
 
 const LOCAL_REGISTRY = 'http://127.0.0.1:8081'
 
-/** Runs `work` with a client of the registry that is closed afterwards, whatever happened. */
+/** Runs `work` with a registry client, and always closes the client afterwards. */
 export async function withRegistry<T>(
   access: RegistryAccess,
   work: (registry: RegistryClient) => Promise<T>,
@@ -37,9 +37,9 @@ export function openRegistry({ registry, commandConfig }: RegistryAccess, retrie
   }
 }
 
-/** What a registry refused, or that there is none, as `report.ts` tells it. */
+/** Converts a registry or TLS error to one that `report.ts` can print with advice. */
 export function inWordsOfOurs(error: unknown): unknown {
-  // What is wrong with the certificates and keys that the settings name.
+  // A problem with the certificates or keys in the settings.
   if (error instanceof Error && error.name === 'SecurityConfigError')
     return new UsageError(error.message, { cause: error })
   if (!(error instanceof RegistryClientError)) return error
@@ -48,7 +48,7 @@ export function inWordsOfOurs(error: unknown): unknown {
     const advice = '--registry names another, ottla schema-registry start starts one'
     return new ConnectionError('unreachable', `${message} (${advice})`)
   }
-  // Which address was asked for what helps where the registry has failed, and not where it says what is wrong.
+  // The method and URL help to diagnose a server error, but only clutter a client error.
   const said = code >= 500 && code < 600 ? message : message.replace(/^[A-Z]+ https?:\/\/\S+: /, '')
   const isAboutLogin = code === 401 || code === 403 || /^40[13]\d\d$/.test(String(code))
   const advice = isAboutLogin

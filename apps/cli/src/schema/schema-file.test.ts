@@ -20,7 +20,7 @@ function save(name: string, content: string | Uint8Array): string {
 const text = '{"type": "enum", "name": "Größe", "symbols": ["A"]}\n'
 const read = (path: string) => new SchemaFiles().read(path)
 
-it('reads what editors save: marks, UTF-16, the line ends of Windows', () => {
+it('reads files with byte-order marks, UTF-16 and Windows line endings', () => {
   expect(read(save('a.avsc', `\ufeff${text.replace('\n', '\r\n')}`)).text).toBe(text)
   expect(read(save('b.avsc', Buffer.from(`\ufeff${text}`, 'utf16le'))).text).toBe(text)
   expect(() => read(save('c.avsc', Buffer.from(`\n\n${text}`, 'latin1')))).toThrow(
@@ -29,14 +29,14 @@ it('reads what editors save: marks, UTF-16, the line ends of Windows', () => {
   expect(() => read(save('d.proto', ' \n'))).toThrow('d.proto is empty')
 })
 
-it('tells the type of a schema by its extension, or else by what it says', () => {
+it('detects the schema type from the extension, or else from the content', () => {
   expect(read(save('a.json', text)).schemaType).toBe('AVRO')
   expect(read(save('b.json', '{"type": "object", "properties": {"type": {"const": "x"}}}')).schemaType).toBe('JSON')
   expect(read(save('c.txt', '// c\nsyntax = "proto3";')).schemaType).toBe('PROTOBUF')
   expect(new SchemaFiles().read(save('d.json', '{"type": "array", "items": "int"}'), 'AVRO').schemaType).toBe('AVRO')
 })
 
-it('finds Avro types by what files define, or by their namespace', () => {
+it('finds Avro types by their definitions in neighbouring files, or by namespace', () => {
   const order = (type: string) => `{"type":"record","name":"a.O","fields":[{"name":"x","type":"${type}"}]}`
   save('a/whatever.avsc', '{"type":"enum","name":"a.E","symbols":["A"]}')
   save('b/c/F.avsc', '{"type":"fixed","name":"b.c.F","size":2}')
@@ -49,7 +49,7 @@ it('finds Avro types by what files define, or by their namespace', () => {
   expect(() => read(save('a/one.avsc', order('E')))).toThrow('a.E is defined in')
 })
 
-it('finds the schemas of a folder among other files', () => {
+it('finds the schemas in a directory among other files', () => {
   save('a.avsc', '"int"')
   save('package.json', '{"type": "module", "name": "x"}')
   save('tsconfig.json', '{"$schema": "https://json.schemastore.org/tsconfig", "include": []}')
@@ -63,7 +63,7 @@ it('finds the schemas of a folder among other files', () => {
   expect(() => schemaFilesIn(join(folder, 'none'), { recursive: false })).toThrow('none cannot be read')
 })
 
-it('refuses files that refer to each other', () => {
+it('rejects files that reference each other', () => {
   save('a.json', '{"properties":{"b":{"$ref":"b.json"}}}')
   expect(() => read(save('b.json', '{"properties":{"a":{"$ref":"a.json"}}}'))).toThrow('refers to itself')
 })

@@ -10,19 +10,19 @@ import {
 } from '@ottla/serdes/schemas'
 import { InputError } from '../errors/report.ts'
 
-/** A schema as a user has saved it, with the files beside it that it refers to. */
+/** A schema file, with the neighbouring files that it references. */
 export interface SchemaFile {
-  /** As the user has named it, or as it is reached from where he is. */
+  /** The path as the user gave it, or relative to the working directory. */
   readonly path: string
   readonly schemaType: SchemaTypeName
   readonly text: string
   readonly references: readonly FileReference[]
-  /** Names that it refers to, and that the registry has to know. */
+  /** Referenced names that no file defines, which must therefore be in the registry. */
   readonly missing: readonly string[]
 }
 
 export interface FileReference {
-  /** What the schema calls the other one. */
+  /** The name by which the schema references the other file. */
   readonly name: string
   readonly file: SchemaFile
 }
@@ -30,19 +30,19 @@ export interface FileReference {
 const extensions: Readonly<Record<string, SchemaTypeName>> = { '.avsc': 'AVRO', '.proto': 'PROTOBUF' }
 const ofAvro = ['.avsc', '.json']
 
-/** Files of schemas, each read once. */
+/** Reads schema files and resolves their references. Each file is read once. */
 export class SchemaFiles {
   readonly #files = new Map<string, SchemaFile>()
-  /** Those that wait for what they refer to. */
+  /** Files whose references are being resolved, for detecting cycles. */
   readonly #underway = new Set<string>()
   readonly #elsewhere: ReadonlySet<string>
 
-  /** No file is looked for where a name is among `elsewhere`. */
+  /** Names in `elsewhere` are resolved by the registry, so no file is searched for them. */
   constructor(elsewhere: Iterable<string> = []) {
     this.#elsewhere = new Set(elsewhere)
   }
 
-  /** A schema that the user has typed; `name` is where. It can only refer to what the registry has. */
+  /** Wraps a schema given on the command line; `name` labels it in errors. It can reference only registered schemas. */
   ofText(name: string, text: string): SchemaFile {
     const schemaType = typeOfText(text)
     return { path: name, schemaType, text, references: [], missing: inFile(name, () => outsideNames(schemaType, text)) }
@@ -64,7 +64,7 @@ export class SchemaFiles {
     for (const name of names) {
       const beside = this.#elsewhere.has(name) ? undefined : findBeside(name, { path, schemaType: type, text })
       if (beside === undefined) missing.push(name)
-      // One file may define several of the types that an Avro schema names.
+      // One file may define several of the types that an Avro schema references.
       else if (!found.has(beside)) found.set(beside, this.#reference(name, this.read(beside, type)))
     }
     const file = { path, schemaType: type, text, references: [...found.values()], missing }
@@ -78,7 +78,7 @@ export class SchemaFiles {
   }
 }
 
-/** A file as text, in whatever way an editor saved it, with the line ends of the registry's own text. */
+/** Reads a schema file in UTF-8 or UTF-16, and normalizes line endings to LF as in the registry. */
 function readSchemaText(path: string): string {
   try {
     const { text, isLatin1 } = readTextFile(path)
@@ -93,13 +93,16 @@ function readSchemaText(path: string): string {
   }
 }
 
-/** No .proto file begins as JSON does, and a JSON Schema defines no `record`, `enum` or `fixed` with a name. */
+/**
+ * Detects the schema type from the content: Protobuf does not start like JSON, and JSON Schema defines no named
+ * `record`, `enum` or `fixed`.
+ */
 function typeOfText(text: string): SchemaTypeName {
   if (!/^(?:\s|\/\/.*|\/\*[\s\S]*?\*\/)*(?:["[{]|$)/.test(text)) return 'PROTOBUF'
   try {
     return /^\s*["[]/.test(text) || avroNamesIn(text).length > 0 ? 'AVRO' : 'JSON'
   } catch (error) {
-    // `read` tells what is wrong with it.
+    // `read` reports the syntax error.
     if (error instanceof InvalidJsonError) return 'JSON'
     throw error
   }
@@ -108,7 +111,7 @@ function typeOfText(text: string): SchemaTypeName {
 const keywords = '$ref oneOf anyOf allOf enum const properties items definitions $defs'.split(' ')
 const jsonTypes = ['null', 'boolean', 'number', 'integer', 'string', 'object', 'array']
 
-/** The schemas of a folder, as far as it goes by their names and, since any .json may lie there, by what is in it. */
+/** Lists a directory's schema files by extension. A .json file is included only if its content looks like a schema. */
 export function schemaFilesIn(folder: string, { recursive }: { readonly recursive: boolean }): readonly string[] {
   let names: string[]
   try {
@@ -125,7 +128,10 @@ export function schemaFilesIn(folder: string, { recursive }: { readonly recursiv
   throw new InputError(`${folder} has no schema: no .avsc or .proto, and no .json with a schema in it`)
 }
 
-/** Whether a .json is a schema, and not the settings of some program. One that is damaged may be. */
+/**
+ * Whether a .json file is a schema rather than, say, a configuration file. Invalid JSON counts as a schema, so that its
+ * error is reported.
+ */
 function saysSchema(path: string): boolean {
   const text = readSchemaText(path)
   if (typeOfText(text) === 'AVRO') return true
@@ -142,7 +148,7 @@ function saysSchema(path: string): boolean {
   }
 }
 
-/** The file that has what a schema calls `name`: where its language would look for it, or else in the same folder. */
+/** Finds the file that defines a referenced name, by the schema language's rules or else in the same directory. */
 function findBeside(name: string, from: Pick<SchemaFile, 'path' | 'schemaType' | 'text'>): string | undefined {
   const folder = dirname(from.path)
   if (from.schemaType === 'PROTOBUF') return inFoldersAbove(folder, name)
@@ -160,7 +166,9 @@ function findBeside(name: string, from: Pick<SchemaFile, 'path' | 'schemaType' |
   return own[0] ?? inner() ?? inFoldersAbove(folder, `${name.replaceAll('.', '/')}.avsc`)
 }
 
-/** Imports and namespaces begin at a folder that nothing names: one of those that the file is in. */
+/**
+ * Resolves a path against each ancestor directory, since the root of imports and namespaces is not declared anywhere.
+ */
 function inFoldersAbove(folder: string, path: string): string | undefined {
   for (let above = resolve(folder); ; above = dirname(above)) {
     const file = join(above, path)
@@ -179,7 +187,7 @@ function avroNamesOf(path: string): readonly string[] {
   try {
     return avroNamesIn(readSchemaText(path))
   } catch {
-    // Something else of the folder: what it defines, nothing here can use.
+    // An unreadable file in the directory cannot provide a reference, so it is skipped.
     return []
   }
 }
@@ -192,13 +200,15 @@ function decoded(path: string): string {
   }
 }
 
-/** A `$ref` as an address, by the id of the schema that it stands in. */
+/** Resolves a `$ref` to a URL, relative to the id of the schema that contains it. */
 function addressOf(name: string, text: string): string {
   const id = idOfText(text)
   return id !== undefined && URL.canParse(name, id) ? new URL(name, id).href : name
 }
 
-/** Files beside each other have addresses beside each other. */
+/**
+ * Returns a URL's path relative to the schema's id, on the assumption that neighbouring files have neighbouring URLs.
+ */
 function relativeTo(text: string, address: string): string | undefined {
   const id = idOfText(text)
   const base = id === undefined ? undefined : URL.canParse('.', id) ? new URL('.', id).href : undefined
@@ -222,7 +232,7 @@ function idOfText(text: string): string | undefined {
   }
 }
 
-/** Runs `work`, and names the file where the schema is at fault. */
+/** Runs `work`, and adds the file's path to errors about an invalid schema. */
 export function inFile<T>(path: string, work: () => T): T {
   try {
     return work()

@@ -1,4 +1,4 @@
-/** JSON with line breaks and indentation, and everything in it as it was: longs and 1.0 stay what they are. */
+/** Indents JSON without parsing its values, so that longs and `1.0` are preserved exactly. */
 export function spacedJson(text: string): string {
   let [result, depth, before] = ['', 0, '']
   const line = () => `\n${'  '.repeat(depth)}`
@@ -14,7 +14,7 @@ export function spacedJson(text: string): string {
   return result
 }
 
-/** A schema as people read it, and as a file has it. */
+/** Formats a schema for reading or saving to a file. */
 export function readableSchema(schema: string, schemaType: string): string {
   return `${(schemaType === 'PROTOBUF' ? schema : spacedJson(schema)).trimEnd()}\n`
 }

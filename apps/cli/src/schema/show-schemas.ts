@@ -16,11 +16,11 @@ interface GetOptions extends RegistryAccess {
   readonly output: 'schema' | OutputFormat
 }
 
-/** Enough to be quick with a registry that is far away, and few enough for any. */
+/** The number of concurrent requests: enough to hide the latency of a remote registry without overloading it. */
 const REQUESTS_MAX = 16
 const columns = ['subject', 'version', 'id', 'schemaType', 'references'] as const
 
-/** `ottla schema list`: the newest version of each subject, or all versions of one. */
+/** Runs `ottla schema list`, which shows the latest version of each subject, or all versions of one. */
 export async function listSchemas(subject: string | undefined, options: ListOptions): Promise<void> {
   await withRegistry(options, async (registry) => {
     const { prefix = '', output } = options
@@ -46,7 +46,7 @@ function rowOf(found: SchemaVersion) {
   return { subject, version, id, schemaType: typeOf(found), references: places.length === 0 ? null : places }
 }
 
-/** `ottla schema get`: one schema, as a file has it. */
+/** Runs `ottla schema get`, which prints one schema. */
 export async function getSchema(place: string | undefined, options: GetOptions): Promise<void> {
   const { id, output } = options
   if ((place === undefined) === (id === undefined)) {
@@ -62,7 +62,7 @@ export async function getSchema(place: string | undefined, options: GetOptions):
   else printData({ ...found, schemaType: typeOf(found) }, output)
 }
 
-/** A schema by the id that records have in front of their data, with the first place where it is. */
+/** Fetches a schema by the id that prefixes record data, with the first subject and version that use it. */
 async function findId(registry: RegistryClient, id: number): Promise<SchemaVersion> {
   const schema = await registry.request<SchemaVersion>('GET', `/schemas/ids/${id}`)
   const [place] = await registry.request<{ subject: string; version: number }[]>('GET', `/schemas/ids/${id}/versions`)

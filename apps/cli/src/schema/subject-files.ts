@@ -7,10 +7,10 @@ import { isRefusedWith } from './registry-access.ts'
 import { type SchemaFile, SchemaFiles, schemaFilesIn } from './schema-file.ts'
 
 export interface FileOptions {
-  /** A folder, instead of a subject and a file. */
+  /** A directory to use instead of a subject and a file. */
   readonly folder?: string
   readonly type?: string
-  /** Where the registry has what a schema refers to: its subject, with or without a version, by name. */
+  /** Maps a referenced name to its subject, with an optional version. */
   readonly reference?: Readonly<Record<string, string>>
 }
 
@@ -21,7 +21,9 @@ export interface SubjectFile {
 
 const NOT_THERE = [404, 40401, 40402]
 
-/** What a command line names: a subject and its file, or a folder of files that are named after their subjects. */
+/**
+ * Returns the subjects and files on the command line: one of each, or a directory of files named after their subjects.
+ */
 export function subjectFiles(
   subject: string | undefined,
   path: string | undefined,
@@ -41,10 +43,10 @@ export function subjectFiles(
     if (unused !== undefined) throw new UsageError(`--reference ${unused}: ${path} does not refer to it`)
     return [{ subject, file }]
   }
-  if (subject !== undefined) throw new UsageError('--folder goes without a subject and a file')
+  if (subject !== undefined) throw new UsageError('--folder cannot be combined with a subject and a file')
   const paths = schemaFilesIn(folder, { recursive: false })
   const found = paths.map((path) => ({ subject: parse(path).name, file: files.read(path, schemaType) }))
-  // What only others refer to is registered with them, under the name that they have for it.
+  // A file that others reference is registered with them, under the name that they use for it.
   const referenced = new Set(found.flatMap(({ file }) => file.references.map((one) => one.file)))
   return found.filter(({ file }) => !referenced.has(file))
 }
@@ -53,13 +55,16 @@ function namesMissingIn({ missing, references }: SchemaFile): readonly string[] 
   return [...missing, ...references.flatMap(({ file }) => namesMissingIn(file))]
 }
 
-/** The subject of a schema that others refer to by `name`: that very name, as Confluent's clients choose it, in the context of the other. */
+/**
+ * Returns the subject for a referenced schema. As in Confluent's clients it is the reference name, in the context of
+ * the parent subject.
+ */
 export function subjectOfReference(name: string, parent: string): string {
   const [context = ''] = /^:[^:]*:/.exec(parent) ?? []
   return name.startsWith(':') ? name : `${context}${name}`
 }
 
-/** References to what the registry has: by `--reference`, or under the very name. */
+/** Resolves references to registered schemas, using `--reference` or else the name as the subject. */
 export async function registeredReferences(
   registry: RegistryClient,
   { subject, file }: SubjectFile,

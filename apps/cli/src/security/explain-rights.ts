@@ -21,7 +21,7 @@ export interface PolicyFlags {
 
 export interface Question {
   readonly resource: AclResource
-  /** Each of these is filled from the rules where it is undefined. */
+  /** Each of these that is undefined is derived from the ACLs. */
   readonly principal: string | undefined
   readonly hosts: readonly string[] | undefined
   readonly operations: readonly string[] | undefined
@@ -29,10 +29,13 @@ export interface Question {
 
 const SUPER_USERS = 'super.users'
 const IF_NO_ACL = 'allow.everyone.if.no.acl.found'
-/** Stands for the users that no rule names. A principal without a type has no rules of its own. */
+/** A placeholder for users that no ACL names. It has no principal type, so it cannot have ACLs of its own. */
 const OTHERS = 'others'
 
-/** The two settings that decide beside the rules: from the flags, else from a broker. Says so where one stays unknown. */
+/**
+ * Returns `super.users` and `allow.everyone.if.no.acl.found`, from the flags or else from a broker. Warns if one is
+ * unknown.
+ */
 export async function policyOptionsOf(admin: Admin, flags: PolicyFlags): Promise<AclPolicyOptions> {
   const settings = flags.bootstrapController === undefined ? await settingsOfBroker(admin) : undefined
   const read = (name: string, isGiven: boolean) => {
@@ -50,7 +53,7 @@ export async function policyOptionsOf(admin: Admin, flags: PolicyFlags): Promise
   }
 }
 
-/** `null` for a setting that the broker hides. */
+/** Reads the two authorizer settings from a broker. A value is `null` if the broker hides it. */
 async function settingsOfBroker(admin: Admin): Promise<Map<string, string | null> | undefined> {
   const { brokers } = await admin.cluster.describe()
   const resources = brokers.slice(0, 1).map(({ id }) => ({ type: 'broker', name: String(id) }) as const)
@@ -59,7 +62,9 @@ async function settingsOfBroker(admin: Admin): Promise<Map<string, string | null
   return new Map(described.settings.map(({ name, value, isSensitive }) => [name, isSensitive ? null : (value ?? '')]))
 }
 
-/** Decides with the code that the broker decides with. Without a principal, denials that no rule causes are left out. */
+/**
+ * Evaluates ACLs with the broker's own authorizer code. Without a principal, denials that no ACL causes are omitted.
+ */
 export function explainRights(question: Question, acls: readonly Acl[], options: AclPolicyOptions) {
   const { resourceType, resourceName } = question.resource
   const policy = new AclPolicy(options, acls.map(bindingOf))

@@ -23,7 +23,7 @@ import { type ConfirmOptions, isConfirmed, willAsk } from '../prompts/confirm.ts
 import { explainRights, type PolicyFlags, policyOptionsOf } from './explain-rights.ts'
 import { requireResources } from './required-resources.ts'
 
-/** What each command of `ottla acls` does. */
+/** The actions of `ottla acls`. */
 
 export interface AclsOptions extends QuorumAccess, AclResourceNames, PolicyFlags, ConfirmOptions {
   readonly operation?: readonly string[]
@@ -61,7 +61,7 @@ export function deny(principal: string, options: AclsOptions): Promise<void> {
   return write({ permission: 'deny', principal, needs: namedNeeds(options) }, options)
 }
 
-/** Write on a topic is enough for idempotence. */
+/** Adds a producer's ACLs. Write permission on a topic is enough for idempotent writes. */
 export function producer(principal: string, options: AclsOptions): Promise<void> {
   return allowRoles(principal, options.create ? ['producer', 'topic-creator'] : ['producer'], options)
 }
@@ -75,7 +75,10 @@ function allowRoles(principal: string, roles: readonly ClientRole[], options: Ac
   return write({ permission: 'allow', principal, needs }, options)
 }
 
-/** Internal topics and transactional ids begin with the application id and a dash. Delete purges repartition topics. */
+/**
+ * Adds a Streams application's ACLs. Its internal topics and transactional ids start with the application id and a
+ * dash. Purging repartition topics needs Delete.
+ */
 export function streams(principal: string, options: AclsOptions): Promise<void> {
   const { applicationId, inputTopic, outputTopic = [] } = options
   const own = [`${applicationId}-`]
@@ -111,7 +114,7 @@ export function why(principal: string | undefined, options: AclsOptions): Promis
 
 function patternsOf(options: AclsOptions): RuleResource[] {
   const resources = aclResources(options, options.prefixed ? 'prefixed' : 'literal')
-  // Kafka stores such a rule, and it never applies.
+  // Kafka would store a pattern that contains `*`, but it would never match.
   const starred = resources.find(
     ({ resourceType, resourceName: name, patternType }) =>
       resourceType === 'topic' && name.includes(WILDCARD) && (name !== WILDCARD || patternType === 'prefixed'),
@@ -132,7 +135,10 @@ function filtersOf(principal: string | undefined, resources: readonly AclFilter[
   return resources.length === 0 ? [whose] : resources.map((resource) => ({ ...resource, ...whose }))
 }
 
-/** Brokers compare hosts as text, so a name, a range or a short IPv6 address would never match. */
+/**
+ * Validates and normalizes an ACL host. Brokers compare hosts as strings, so a name, a range or a short IPv6 address
+ * would never match.
+ */
 function hostOf(text: string): string {
   if (text === WILDCARD || isIP(text) !== 0) return aclHostOf(text)
   throw new UsageError(`--host: '${text}' is not a valid IP address; rules take no names and no ranges`)
@@ -160,7 +166,7 @@ function removeMatches(filters: readonly AclFilter[], options: AclsOptions): Pro
       process.stderr.write(found.map((rule) => `${ruleText(rule)}\n`).join(''))
       await isConfirmed(options, `remove ${counted(found.length, 'rule')}`)
     }
-    // A user who was asked has agreed to the rules that were shown, and not to one that has come since.
+    // After a prompt, only the ACLs that were shown are deleted, not any that were added since.
     const removed = await deleteRules(admin, found ?? filters)
     if (removed.length === 0) throw new InputError(NO_MATCH)
     printRules('remove', removed, options)

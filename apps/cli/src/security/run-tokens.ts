@@ -5,7 +5,7 @@ import { InputError } from '../errors/report.ts'
 import { type OutputFormat, printOutcome, printRows, render } from '../output/format.ts'
 import { askingFirst, type ConfirmOptions } from '../prompts/confirm.ts'
 
-/** What each command of `ottla tokens` does. */
+/** The actions of `ottla tokens`. */
 
 interface Printing extends ClusterAccess {
   readonly output: OutputFormat
@@ -51,7 +51,7 @@ export function expireToken(id: string, options: PeriodOptions): Promise<void> {
   return changeExpiry('expire', id, options)
 }
 
-/** The HMAC is looked up by the id, which keeps it off the command line. */
+/** Renews or expires a token. Its HMAC is looked up by id, which keeps it off the command line. */
 function changeExpiry(action: 'renew' | 'expire', id: string, options: PeriodOptions): Promise<void> {
   return withClient(options, async ({ admin }) => {
     const token = (await admin.delegationTokens.list()).find((each) => each.id === id)

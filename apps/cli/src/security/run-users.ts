@@ -10,7 +10,7 @@ import { printable } from '../output/printable.ts'
 import { askTerminal } from '../prompts/ask-terminal.ts'
 import { askingFirst, type ConfirmOptions } from '../prompts/confirm.ts'
 
-/** What each command of `ottla users` does. */
+/** The actions of `ottla users`. */
 
 type Mechanism = NewScramCredential['mechanism']
 
@@ -36,7 +36,7 @@ export function listUsers(names: readonly string[], options: UsersOptions): Prom
   })
 }
 
-/** Both mechanisms by default, so that a change leaves no old password behind. */
+/** Sets a password, by default for both mechanisms so that no old password stays valid. */
 export async function setUser(user: string, options: UsersOptions): Promise<void> {
   const { iterations } = options
   if (user.startsWith('User:')) throw new UsageError(`'${user}' is a principal; give the name without User:`)
@@ -72,7 +72,10 @@ export function deleteUsers(names: readonly string[], options: UsersOptions): Pr
   })
 }
 
-/** No flag takes the password itself: other users of the machine can read a command line. */
+/**
+ * Generates or reads the password. No flag takes it directly, because other users of the machine can read command
+ * lines.
+ */
 async function passwordOf({ generate, passwordFile }: UsersOptions): Promise<string> {
   if (generate) return randomBytes(GENERATED_BYTES).toString('base64url')
   const text = passwordFile === undefined ? await passwordOfInput() : readTextFile(passwordFile).text

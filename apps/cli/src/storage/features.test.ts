@@ -6,7 +6,7 @@ const versionMapping = async (release: { releaseVersion?: string }) =>
   (await captured(() => printVersionMapping({ ...release, output: 'table' }))).out
 const featureDependencies = (feature: string[]) => printFeatureDependencies({ feature, output: 'table' })
 
-it('lists the levels of a release as the tool of Kafka does', async () => {
+it("lists the levels of a release like Kafka's tool", async () => {
   expect(await versionMapping({ releaseVersion: '4.0' })).toBe(
     'metadata.version=25 (4.0)\nkraft.version=1\ntransaction.version=2\ngroup.version=1\n' +
       'eligible.leader.replicas.version=0\nshare.version=0\nstreams.version=0\n',
@@ -14,7 +14,7 @@ it('lists the levels of a release as the tool of Kafka does', async () => {
   expect(await versionMapping({})).toMatch(/^metadata\.version=30 \(4\.3-IV0\)\n/)
 })
 
-it('says what levels need', async () => {
+it('shows the dependencies of feature levels', async () => {
   const asked = ['metadata.version=30', 'eligible.leader.replicas.version=1', 'group.version=1']
   expect((await captured(() => featureDependencies(asked))).out).toBe(
     'metadata.version=30 (4.3-IV0) has no dependencies.\n' +
@@ -23,7 +23,7 @@ it('says what levels need', async () => {
   )
 })
 
-it('refuses what is not a valid level of a feature', async () => {
+it('rejects an invalid feature or level', async () => {
   await expect(featureDependencies(['foo'])).rejects.toThrow('Invalid feature format: foo')
   await expect(featureDependencies(['foo=1'])).rejects.toThrow('Unknown feature: foo')
   await expect(featureDependencies(['share.version=9'])).rejects.toThrow(

@@ -11,7 +11,7 @@ import { type OutputFormat, printOutcome } from '../output/format.ts'
 
 type Printing = { readonly output: OutputFormat }
 
-/** `version-mapping` of `ottla storage` and `ottla features`: the levels that a cluster of a release begins with. */
+/** Runs `version-mapping` for `ottla storage` and `ottla features`, which prints a release's default feature levels. */
 export async function printVersionMapping({
   releaseVersion,
   output,
@@ -23,7 +23,7 @@ export async function printVersionMapping({
   printOutcome([first, ...others.map((entry) => entry.join('='))].join('\n'), { release: release.name, levels }, output)
 }
 
-/** Their `feature-dependencies`: what each level needs. */
+/** Runs `feature-dependencies` for `ottla storage` and `ottla features`. */
 export async function printFeatureDependencies({
   feature,
   output,

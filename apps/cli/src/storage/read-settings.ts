@@ -17,7 +17,10 @@ export function readStorageSettings(file: string): StorageSettings {
   }
 }
 
-/** Secrets of TLS and SASL may not exist yet where a folder is formatted, and formatting does not read them. */
+/**
+ * Resolves config provider references only in the settings that formatting needs. TLS and SASL secrets may not exist
+ * yet at that point.
+ */
 function withReferencesResolved(entries: ReadonlyMap<string, string>): ReadonlyMap<string, string> {
   const needed = [...entries].filter(([name]) =>
     /^(log\.dirs?|metadata\.log\.dir|(node|broker)\.id|process\.roles|(advertised\.)?listeners|controller\..*)$/.test(

@@ -10,7 +10,7 @@ import { type OutputFormat, printData, printOutcome } from '../output/format.ts'
 import { printFeatureDependencies, printVersionMapping } from './features.ts'
 import { readStorageSettings } from './read-settings.ts'
 
-/** `ottla storage format`, as it stands on the command line. */
+/** The flags of `ottla storage format`. */
 export interface FormatOptions {
   config: string
   output: OutputFormat
@@ -20,7 +20,7 @@ export interface FormatOptions {
   feature?: string[]
   addScram?: string[]
   standalone?: boolean
-  // The parser takes a flag that begins with `--no-` as the negation of one without.
+  // `false` for `--no-initial-controllers`, which Commander treats as the negation of `--initial-controllers`.
   initialControllers?: string | false
 }
 
@@ -37,7 +37,9 @@ const actions = {
 
 export type StorageActions = typeof actions
 
-/** An error that the user can fix is printed in one line; any other is a bug and keeps its stack. */
+/**
+ * Runs a storage action. An error that the user can fix is printed in one line; any other is a bug and keeps its stack.
+ */
 export async function runStorage(action: (actions: StorageActions) => Promise<void>): Promise<void> {
   try {
     await action(actions)

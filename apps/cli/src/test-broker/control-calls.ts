@@ -15,7 +15,7 @@ const OTHER_FAULTS = [
 
 const invoke = (owner: object, name: string, args: unknown[]) => Reflect.apply(Reflect.get(owner, name), owner, args)
 
-/** The methods of `@ottla/testing` that a line can call. */
+/** The `@ottla/testing` methods that can be called from standard input. */
 const calls: ReadonlyMap<unknown, Call> = new Map<string, Call>([
   ...[...REQUEST_FAULTS, ...OTHER_FAULTS].map((name): [string, Call] => [
     name,
@@ -34,7 +34,10 @@ const calls: ReadonlyMap<unknown, Call> = new Map<string, Call>([
   ['clearRequests', (kafka) => kafka.clearRequests()],
 ])
 
-/** Runs a line such as `["fail", "Produce", "NOT_LEADER_OR_FOLLOWER"]`, and gives the answer as a line of JSON. */
+/**
+ * Runs a command line such as `["fail", "Produce", "NOT_LEADER_OR_FOLLOWER"]`, and returns the result as a line of
+ * JSON.
+ */
 export async function answerCall(kafka: TestKafka, line: string): Promise<string> {
   try {
     const parsed: unknown = JSON.parse(line.replace(/^\uFEFF/, ''))

@@ -79,7 +79,10 @@ async function serveCalls(kafka: TestKafka): Promise<void> {
   }
 }
 
-/** On Unix an orphan gets another parent. On Windows it keeps the id of the one that is gone. */
+/**
+ * Resolves when the parent process has exited. On Unix an orphan is reparented; on Windows it keeps the old parent's
+ * pid.
+ */
 function parentEnd(): Promise<void> {
   const parent = process.ppid
   const isGone = () => {

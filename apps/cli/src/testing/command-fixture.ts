@@ -6,7 +6,9 @@ import { connect, type RecordToProduce, succeeded } from '@ottla/client'
 import { loadYaml } from '../output/lazy-yaml.ts'
 import { runOttla } from './run-ottla.ts'
 
-/** A broker, a client and a folder for the tests of commands. `ottla` always names this broker. */
+/**
+ * Starts a broker, a client and a temporary directory for command tests. `ottla` runs a command against that broker.
+ */
 export async function startCommandFixture() {
   await loadYaml()
   const folder = mkdtempSync(join(tmpdir(), 'ottla-commands-'))
@@ -25,7 +27,7 @@ export async function startCommandFixture() {
       succeeded(await client.admin.topics.create([{ name, partitions }]))
       if (records.length > 0) await client.produce(name, records)
     },
-    /** All that a copy has to keep, by partition and in order. */
+    /** Returns the record fields that a copy must preserve, by partition and in order. */
     async contents(topic: string) {
       const hex = (bytes: Uint8Array | null) => bytes && Buffer.from(bytes).toString('hex')
       const found = []
@@ -59,7 +61,7 @@ export type CommandFixture = Awaited<ReturnType<typeof startCommandFixture>>
 
 const everyByte = Buffer.from(Array.from({ length: 256 }, (_, byte) => byte))
 
-/** Records for three partitions that text formats tend to damage. */
+/** Records for three partitions, with content that text formats tend to corrupt. */
 export const awkwardRecords: readonly RecordToProduce[] = [
   { key: everyByte, value: everyByte, headers: [{ key: 'bytes', value: everyByte }] },
   { key: '', value: '', headers: [{ key: '', value: '' }] },

@@ -9,12 +9,12 @@ export interface CommandRun {
   readonly code: number
 }
 
-/** Runs a command line in the test's process, and gives what it printed and its exit code. */
+/** Runs a command line in the test's process, and returns its output and exit code. */
 export function runOttla(...args: string[]): Promise<CommandRun> {
   return captured(async () => (await rootCommandFor(args)).parseAsync(args, { from: 'user' }))
 }
 
-/** The same for any part of the program. */
+/** Runs any function, and returns its output and exit code. */
 export async function captured(run: () => Promise<unknown>): Promise<CommandRun> {
   const [printed, told] = [capture(process.stdout), capture(process.stderr)]
   try {
@@ -28,10 +28,12 @@ export async function captured(run: () => Promise<unknown>): Promise<CommandRun>
   return { bytes, out: bytes.toString(), err: told().toString().replace(NODE_WARNING, ''), code }
 }
 
-/** Test files share a process, and Node may warn at any moment of what other files have left, such as listeners of worker threads. */
+/**
+ * Matches Node's warnings. Test files share a process, so Node may warn at any time about leftovers from other files.
+ */
 const NODE_WARNING = /^\((node:\d+\) |Use `node --trace-).*\n/gm
 
-/** Gives a function that ends the capture and returns what was written. */
+/** Starts capturing a stream. Returns a function that stops and returns the captured bytes. */
 function capture(stream: NodeJS.WriteStream): () => Buffer {
   const chunks: Buffer[] = []
   const spy = vi.spyOn(stream, 'write').mockImplementation((chunk, onWritten: unknown) => {

@@ -9,7 +9,7 @@ export interface StoredQuota {
 
 const BYTE_UNITS = new Map(Object.entries({ kb: 1e3, mb: 1e6, gb: 1e9, kib: 2 ** 10, mib: 2 ** 20, gib: 2 ** 30 }))
 
-/** The quotas of exactly this entity. */
+/** Returns the quotas that are set on exactly this entity. */
 export async function findQuotas(admin: Admin, entity: QuotaEntity): Promise<QuotaValues> {
   return valuesAt(await admin.quotas.list({ entity, isStrict: true }), entity)
 }
@@ -24,14 +24,14 @@ export async function alterQuotas(
     Array.from(changes, ([name, text]) => [name, text === undefined ? undefined : numberOf(name, text)]),
   )
   const removed = Object.keys(values).filter((name) => values[name] === undefined)
-  // The broker accepts the removal of any name, which would hide a typing mistake.
+  // The broker accepts the removal of any name, which would hide a typo.
   const current = removed.length === 0 ? {} : await findQuotas(admin, entity)
   const absent = removed.filter((name) => !Object.hasOwn(current, name))
   if (absent.length > 0) throw new InputError(`${quotaEntityText(entity)} has no quota ${absent.join(', ')}`)
   succeeded(await admin.quotas.alter([{ entity, values }], { validateOnly }))
 }
 
-/** For each quota that applies to a client, the entity that sets it. */
+/** Returns each quota that applies to a client, with the entity that sets it. */
 export function quotasInForce(all: readonly StoredQuota[], user: string, clientId: string): StoredQuota[] {
   const clients = [{ 'client-id': clientId }, { 'client-id': null }, {}]
   const byPrecedence = [{ user }, { user: null }, {}].flatMap((ofUser) =>
@@ -46,7 +46,7 @@ export function quotasInForce(all: readonly StoredQuota[], user: string, clientI
   return [...inForce.values()]
 }
 
-/** In the words of kafka-configs: `user-principal 'ann', the default client-id`. */
+/** Formats an entity like kafka-configs: `user-principal 'ann', the default client-id`. */
 export function quotaEntityText({ user, 'client-id': clientId, ip }: QuotaEntity): string {
   const parts = Object.entries({ 'user-principal': user, 'client-id': clientId, ip }).filter(
     ([, name]) => name !== undefined,

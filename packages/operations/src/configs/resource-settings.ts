@@ -3,7 +3,7 @@ import { ConnectionError } from '@ottla/client/connection'
 import { InputError } from '@ottla/record-io'
 import { compareText } from '../partition-order.ts'
 
-/** New values by name; `undefined` removes one. */
+/** New setting values by name. `undefined` removes a setting. */
 export type SettingChanges = ReadonlyMap<string, string | undefined>
 
 const OWN_SOURCES: Readonly<Record<ConfigResource['type'], ConfigSource>> = {
@@ -14,7 +14,9 @@ const OWN_SOURCES: Readonly<Record<ConfigResource['type'], ConfigSource>> = {
   'client-metrics': 'client-metrics',
 }
 
-/** The entities of a type, sorted. Those of brokers end with '', the defaults of all. */
+/**
+ * Returns the sorted names of all resources of a type. For brokers, the list ends with '', the cluster-wide default.
+ */
 export async function resourceNames(admin: Admin, type: ConfigResource['type']): Promise<string[]> {
   if (type === 'topic') return (await admin.topics.list()).map(({ name }) => name).sort()
   if (type === 'broker' || type === 'broker-logger') {
@@ -25,7 +27,10 @@ export async function resourceNames(admin: Admin, type: ConfigResource['type']):
   return [...new Set([...groups, ...(await configuredNames(admin, type))])].sort()
 }
 
-/** The settings of each resource, sorted by name: all of them, or those that were set for it. */
+/**
+ * Returns each resource's settings, sorted by name. Unless `all` is set, only the resource's own overrides are
+ * included.
+ */
 export async function describeSettings(
   admin: Admin,
   resources: readonly ConfigResource[],
@@ -52,15 +57,18 @@ export async function alterSettings(
   succeeded(await admin.configs.alter([{ resource, changes }], { validateOnly }))
 }
 
-/** Throws for a broker that is not running, for which the client would wait until its timeout. Needs an admin of brokers. */
+/**
+ * Throws if the resource is a broker that is not running, since the client would wait for it until its timeout. `admin`
+ * must be connected to brokers.
+ */
 export async function requireRunningBroker(admin: Admin, { type, name }: ConfigResource): Promise<void> {
   if (!type.startsWith('broker')) return
   const names = await resourceNames(admin, type)
   if (!names.includes(name))
-    throw new InputError(`broker ${name} is not running; these are: ${names.slice(0, -1).join(', ')}`)
+    throw new InputError(`broker ${name} is not running; the running brokers are: ${names.slice(0, -1).join(', ')}`)
 }
 
-/** Brokers before Kafka 4.1 cannot list them all. */
+/** Lists the resources that have settings. Returns none for brokers before Kafka 4.1, which cannot list them. */
 async function configuredNames(admin: Admin, type: ConfigResource['type']): Promise<string[]> {
   try {
     return (await admin.configs.resources([type])).map(({ name }) => name)

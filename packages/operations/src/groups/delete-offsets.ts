@@ -4,14 +4,14 @@ import type { TopicScope } from './topic-scope.ts'
 
 export interface OffsetDeletion {
   readonly topic: string
-  /** `null` if the outcome is that of the whole topic. */
+  /** `null` if the outcome applies to the whole topic. */
   readonly partition: number | null
   readonly error: KafkaError | undefined
 }
 
 /**
- * Deletes the committed offsets of a consumer group, topic by topic. An error of the whole group, such as
- * GROUP_ID_NOT_FOUND, is thrown, or reported for each partition.
+ * Deletes a consumer group's committed offsets, one topic at a time. `onGroupError` decides whether a group-level
+ * error, such as GROUP_ID_NOT_FOUND, is thrown or reported for each partition.
  */
 export async function deleteGroupOffsets(
   admin: Admin,

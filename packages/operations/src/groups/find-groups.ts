@@ -2,15 +2,17 @@ import type { Admin, GroupListing } from '@ottla/client'
 import { compareText } from '../partition-order.ts'
 
 export interface GroupFilter {
-  /** Brokers filter by `states` and `types`, in Kafka's spelling. An empty list allows all. */
+  /**
+   * The states and types to include, in Kafka's spelling. The brokers apply this filter, and an empty list matches all.
+   */
   readonly states?: readonly string[]
   readonly types?: readonly string[]
   readonly protocol?: string | undefined
-  /** Only consumer groups of either protocol, and groups that have nothing but offsets. */
+  /** Includes only consumer groups of either protocol, and groups that only store offsets. */
   readonly consumersOnly?: boolean | undefined
 }
 
-/** The groups that pass the filter, sorted by id. */
+/** Returns the groups that match the filter, sorted by id. */
 export async function findGroups(admin: Admin, filter: GroupFilter): Promise<GroupListing[]> {
   const { states = [], types = [], protocol, consumersOnly } = filter
   return (await admin.groups.list({ states, types }))
@@ -19,7 +21,10 @@ export async function findGroups(admin: Admin, filter: GroupFilter): Promise<Gro
     .sort((left, right) => compareText(left.groupId, right.groupId))
 }
 
-/** Filters here, so that brokers too old to filter by type return no groups instead of an error. */
+/**
+ * Lists the groups of one type. Filters on the client, so that brokers too old to filter by type return no groups
+ * instead of an error.
+ */
 export async function groupsOfType(admin: Admin, type: 'Share' | 'Streams', states: readonly string[] = []) {
   return (await findGroups(admin, { states })).filter((group) => group.type === type)
 }

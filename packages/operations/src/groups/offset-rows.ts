@@ -12,7 +12,10 @@ export interface OffsetRow extends TopicPartition {
   readonly clientId: string | null
 }
 
-/** First the partitions that a member reads, then those that have an offset and no reader. */
+/**
+ * Returns a group's offsets and lag: first the assigned partitions, then the unassigned ones that have a committed
+ * offset.
+ */
 export async function offsetRows(client: Client, group: GroupDescription): Promise<OffsetRow[]> {
   const read = group.members.flatMap((member) => member.assignment.map((partition) => ({ partition, member })))
   const found = await client.admin.groups.lag(group.groupId, { include: read.map(({ partition }) => partition) })
@@ -38,7 +41,7 @@ function offsetRow(
     leaderEpoch: committed?.leaderEpoch ?? null,
     currentOffset: committed?.offset ?? null,
     logEndOffset: endOffset ?? null,
-    // Like Kafka's tool, it shows a negative lag for an offset beyond the end.
+    // As in Kafka's tool, the lag is negative if the committed offset is beyond the log end.
     lag: committed && endOffset !== undefined ? endOffset - committed.offset : null,
     consumerId: member?.memberId ?? null,
     host: member?.host ?? null,

@@ -48,7 +48,7 @@ it('rejects a reset of partitions that do not exist', async () => {
   )
 })
 
-it('throws or reports the error of a whole group when it deletes offsets', async () => {
+it('throws or reports a group-level error when deleting offsets', async () => {
   const error = { errorName: 'GROUP_ID_NOT_FOUND' }
   await expect(deleteGroupOffsets(client.admin, 'absent', ORDERS, 'throw')).rejects.toMatchObject(error)
   expect(await deleteGroupOffsets(client.admin, 'absent', ORDERS, 'report')).toMatchObject([

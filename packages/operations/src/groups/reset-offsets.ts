@@ -7,7 +7,7 @@ import { shareGroup, shareOffsets } from './share-groups.ts'
 import type { TopicScope } from './topic-scope.ts'
 
 export interface GroupKind {
-  /** The group is a share group, whose start offsets are reset. */
+  /** Whether the group is a share group, whose start offsets are reset. */
   readonly share?: boolean
 }
 
@@ -18,7 +18,7 @@ export type ResetTarget =
   | { readonly kind: 'time' | 'age'; readonly ms: number }
 
 export type OffsetReset = GroupKind & {
-  /** Receives a sentence for each partition whose target is outside its log. */
+  /** Called with a message for each partition whose target is outside its log. */
   readonly onAdjusted?: (notice: string) => void
 } & (
     | { readonly target: ResetTarget; readonly topics: readonly TopicScope[] | 'committed' }
@@ -74,7 +74,9 @@ export async function applyOffsetReset(
   succeeded(await client.admin.groups.share.setOffsets(groupId, starts))
 }
 
-/** The state of a group that has members, or `undefined` if its offsets can be reset. */
+/**
+ * Returns the state of a group that has members, or `undefined` if the group is inactive and its offsets can be reset.
+ */
 export async function activeState(client: Client, groupId: string, kind: GroupKind = {}): Promise<string | undefined> {
   try {
     const { state } = await (kind.share ? shareGroup(client, groupId) : client.admin.groups.describe(groupId))
@@ -86,7 +88,7 @@ export async function activeState(client: Client, groupId: string, kind: GroupKi
   }
 }
 
-/** The partitions that the scopes name, each once. Throws if one does not exist. */
+/** Returns the distinct partitions that the scopes select. Throws if one does not exist. */
 export async function existingPartitions(client: Client, scopes: readonly TopicScope[]): Promise<TopicPartition[]> {
   const known = topicPartitions(await client.admin.topics.metadata([...new Set(scopes.map(({ topic }) => topic))]))
   const names = new Set(known.map(partitionName))
@@ -128,7 +130,7 @@ async function resolveTarget(
       return clampToLog(client, one, committed + target.by, reset)
     case 'time':
     case 'age': {
-      // A broker reads a negative timestamp as a position, such as "latest".
+      // Clamped to 0, because ListOffsets treats a negative timestamp as a code such as "latest".
       const found = await at(Math.max(0, target.kind === 'age' ? client.clock.now() - target.ms : target.ms))
       if (found >= 0) return found
       reset.onAdjusted?.(`${partitionName(one)} has no record that late; its end is taken`)

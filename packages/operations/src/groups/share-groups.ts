@@ -4,14 +4,18 @@ import { KafkaError } from '@ottla/protocol'
 
 export type ShareGroup = ShareGroupDescription & { readonly groupId: string }
 
-/** The share group of this name; `undefined` for a group of another type, an unknown one, and a cluster without share groups. */
+/**
+ * Describes a share group. Returns `undefined` if the group is unknown or of another type, or if the cluster has no
+ * share groups.
+ */
 export async function findShareGroup(client: Client, groupId: string): Promise<ShareGroup | undefined> {
   try {
     return await shareGroup(client, groupId)
   } catch (error) {
     if (error instanceof ConnectionError && error.kind === 'unsupported-version') return undefined
     const errorName = error instanceof KafkaError ? error.errorName : undefined
-    // What else the command asks about the group is refused in the same way, if it needs this right.
+    // An authorization failure is ignored here; the caller's next request fails the same way if it needs the
+    // permission.
     const isOther = ['GROUP_ID_NOT_FOUND', 'UNSUPPORTED_VERSION', 'GROUP_AUTHORIZATION_FAILED'].includes(
       errorName ?? '',
     )
@@ -20,12 +24,15 @@ export async function findShareGroup(client: Client, groupId: string): Promise<S
   }
 }
 
-/** Throws GROUP_ID_NOT_FOUND where there is no share group of this name. */
+/** Describes a share group. Throws GROUP_ID_NOT_FOUND if there is none with this id. */
 export async function shareGroup(client: Client, groupId: string): Promise<ShareGroup> {
   return succeeded(await client.admin.groups.share.describe([groupId]))[0]!
 }
 
-/** The partitions that the group has state for. `startOffset` is -1 until a member has fetched. */
+/**
+ * Returns the offsets of the partitions that a share group has state for. `startOffset` is -1 until a member has
+ * fetched.
+ */
 export async function shareOffsets(client: Client, groupId: string): Promise<ShareOffset[]> {
   const [group] = succeeded(await client.admin.groups.share.offsets([{ groupId }]))
   return succeeded(group!.offsets)

@@ -2,7 +2,7 @@ import { type Client, type StreamsGroupDescription, succeeded } from '@ottla/cli
 
 export type StreamsGroup = StreamsGroupDescription & { readonly groupId: string }
 
-/** Throws GROUP_ID_NOT_FOUND where there is no streams group of this name. */
+/** Describes a streams group. Throws GROUP_ID_NOT_FOUND if there is none with this id. */
 export async function streamsGroup(client: Client, groupId: string): Promise<StreamsGroup> {
   return succeeded(await client.admin.groups.describeStreams([groupId]))[0]!
 }
@@ -11,7 +11,7 @@ export function inputTopicsOf({ subtopologies }: StreamsGroup): string[] {
   return [...new Set(subtopologies.flatMap(({ sourceTopics }) => sourceTopics))].sort()
 }
 
-/** The topics that were created for the application. An input topic that serves as a changelog is not among them. */
+/** Returns the application's repartition and changelog topics, excluding input topics that also serve as changelogs. */
 export function internalTopicsOf(group: StreamsGroup): string[] {
   const inputs = inputTopicsOf(group)
   const named = group.subtopologies.flatMap((one) => [...one.repartitionSourceTopics, ...one.changelogTopics])

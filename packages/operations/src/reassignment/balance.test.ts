@@ -6,7 +6,7 @@ const places = (...racks: (string | null)[]): Place[] =>
 const topic = (name: string, ...lists: number[][]): PlacedPartition[] =>
   lists.map((replicas, partition) => ({ topic: name, partition, replicas }))
 
-/** How many replicas each broker has, and how many partitions it leads. */
+/** Counts the replicas and leaderships of each broker. */
 function shares(partitions: readonly PlacedPartition[], brokers: readonly Place[]) {
   const count = (ids: readonly number[]) => brokers.map(({ id }) => ids.filter((other) => other === id).length)
   return {
@@ -15,12 +15,12 @@ function shares(partitions: readonly PlacedPartition[], brokers: readonly Place[
   }
 }
 
-/** Replicas that have to be copied. */
+/** Counts the replicas that must be copied. */
 const copies = (before: readonly PlacedPartition[], after: readonly PlacedPartition[]) =>
   after.flatMap(({ replicas }, index) => replicas.filter((id) => !before[index]!.replicas.includes(id))).length
 
 describe('balance', () => {
-  it('leaves a balanced cluster as it is', () => {
+  it('leaves a balanced cluster unchanged', () => {
     const before = topic('a', [1, 2], [2, 3], [3, 1])
     expect(balance(before, places(null, null, null))).toEqual(before)
   })
@@ -35,7 +35,7 @@ describe('balance', () => {
     expect(after.filter(({ topic, replicas }) => topic === 'a' && replicas.includes(4))).toHaveLength(6)
   })
 
-  it('empties brokers that are to have nothing', () => {
+  it('drains brokers that are not among the targets', () => {
     const before = topic('a', [1, 2], [2, 3], [3, 1], [1, 3])
     const brokers = places(null, null)
     const after = balance(before, brokers)
@@ -46,7 +46,7 @@ describe('balance', () => {
     )
   })
 
-  it('puts racks before equal shares, and machines before brokers', () => {
+  it('prefers rack and host diversity over equal replica counts', () => {
     const racks = places('x', 'y', 'y', 'y')
     const after = balance(topic('a', [2, 3], [3, 4], [4, 2]), racks)
     expect(shares(after, racks).replicas).toEqual([3, 1, 1, 1])
@@ -56,7 +56,7 @@ describe('balance', () => {
     }
   })
 
-  it('changes leaders by order alone where that is enough', () => {
+  it('balances leaders by reordering replicas when that is enough', () => {
     const before = topic('a', [1, 2, 3], [1, 2, 3], [1, 2, 3])
     const brokers = places(null, null, null)
     const after = balance(before, brokers)
@@ -64,15 +64,15 @@ describe('balance', () => {
     expect(copies(before, after)).toBe(0)
   })
 
-  it('goes by way of a third broker where there is no other', () => {
-    // Broker 1 leads three, shares none of them with 3, and 2 can pass one on.
+  it('moves leadership through a third broker when no direct move exists', () => {
+    // Broker 1 leads three partitions, none with a replica on broker 3, but broker 2 can pass one on to broker 3.
     const before = topic('a', [1, 2], [1, 2], [1, 2], [2, 3])
     const brokers = places('x', 'y', 'x')
     const { leaders } = shares(balance(before, brokers), brokers)
     expect(Math.max(...leaders) - Math.min(...leaders)).toBeLessThanOrEqual(1)
   })
 
-  it('levels thousands of partitions over racks and brokers', () => {
+  it('balances thousands of partitions across racks and brokers', () => {
     const brokers = Array.from({ length: 30 }, (_, index) => ({
       id: index + 1,
       rack: `r${index % 3}`,

@@ -1,4 +1,4 @@
-/** A broker that may have replicas. Those of one host stand on one machine. */
+/** A broker that can hold replicas. Brokers with the same `host` are on one machine. */
 export interface Place {
   readonly id: number
   readonly rack: string | null
@@ -8,16 +8,17 @@ export interface Place {
 export interface PlacedPartition {
   readonly topic: string
   readonly partition: number
-  /** The first of them is to lead. */
+  /** The replicas, with the preferred leader first. */
   readonly replicas: readonly number[]
 }
 
-/** A partition that needs more brokers than there are. */
+/** A partition has more replicas than there are brokers. */
 export class TooFewBrokersError extends Error {}
 
 /**
- * Where replicas should be so that each partition is spread over racks first and machines next, and all brokers have as many of them,
- * and lead as many, as the others. Moves no more replicas than that takes. Gives all partitions, in their order.
+ * Computes a balanced assignment. Each partition is spread across racks first and machines second, and replica and
+ * leader counts are evened out across brokers, with as few moves as that takes. Returns all partitions in their
+ * original order.
  */
 export function balance(partitions: readonly PlacedPartition[], places: readonly Place[]): PlacedPartition[] {
   const cluster = new PlannedCluster(places)
@@ -34,18 +35,21 @@ interface Planned extends PlacedPartition {
   readonly replicas: number[]
 }
 
-/** How many each broker has of what is to be levelled out, and a way to have one of them go to another broker. */
+/**
+ * A per-broker count to even out (replicas or leaderships), and an operation that transfers one unit between brokers.
+ */
 interface Shares {
   readonly counts: ReadonlyMap<number, number>
   hand(one: Planned, from: number, to: number): void
 }
 
-/** Ways on from a broker: to whom it could give something, and what. */
+/** Finds a partition that can be transferred from one broker to another, if there is any. */
 type Ways = (from: number) => (to: number) => Planned | undefined
 
 /**
- * Has those with more give to those with fewer until they differ by one at most, or no way is left. One that cannot give to a
- * poorer broker itself may give to a third, which gives something else.
+ * Transfers units from brokers with more to brokers with fewer, until counts differ by at most one or no transfer is
+ * possible. If a direct transfer is impossible, it may go through other brokers, each of which passes on a different
+ * partition.
  */
 function level(shares: Shares, ways: Ways): void {
   const stuck = new Set<number>()
@@ -55,7 +59,7 @@ function level(shares: Shares, ways: Ways): void {
     if (richest === undefined) return
     const [from, count] = richest
     const poor = ranked.filter(([, other]) => other <= count - 2).map(([id]) => id)
-    // Those behind it have no more than it has.
+    // The remaining brokers have no higher counts, so they cannot transfer anything either.
     if (poor.length === 0) return
     if (!giveAlong(shares, ways, pathToAny(from, ranked.map(([id]) => id).reverse(), new Set(poor), ways))) {
       stuck.add(from)
@@ -63,7 +67,10 @@ function level(shares: Shares, ways: Ways): void {
   }
 }
 
-/** The shortest way to one of `targets`; the poorest are tried first. */
+/**
+ * Finds the shortest chain of transfers to one of `targets` by breadth-first search, trying brokers with the lowest
+ * counts first.
+ */
 function pathToAny(from: number, ids: readonly number[], targets: ReadonlySet<number>, ways: Ways): number[] {
   const cameFrom = new Map<number, number>([[from, from]])
   const open = [from]
@@ -82,7 +89,10 @@ function pathToAny(from: number, ids: readonly number[], targets: ReadonlySet<nu
   return []
 }
 
-/** One step may close the way of the next; then all is as before. */
+/**
+ * Performs the transfers along a path. If one transfer makes a later one impossible, all are undone and the result is
+ * false.
+ */
 function giveAlong(shares: Shares, ways: Ways, path: readonly number[]): boolean {
   const given: [Planned, number, number][] = []
   for (let index = 1; index < path.length; index++) {
@@ -102,7 +112,7 @@ class PlannedCluster implements Shares {
   readonly counts = new Map<number, number>()
   readonly leaders: Shares & { readonly counts: Map<number, number> }
   readonly #places: ReadonlyMap<number, Place>
-  /** By broker and topic. */
+  /** The partitions on each broker, grouped by topic. */
   readonly #held = new Map<number, Map<string, Set<Planned>>>()
   readonly #led = new Map<number, Set<Planned>>()
 
@@ -144,7 +154,10 @@ class PlannedCluster implements Shares {
     this.#hold(one, to)
   }
 
-  /** Takes replicas off brokers that are to have none, then off those that share a rack or a machine without need. */
+  /**
+   * Moves a partition's replicas off brokers that are not targets, then off racks and machines that they share
+   * unnecessarily.
+   */
   spread(one: Planned): void {
     if (one.replicas.length > this.#places.size) {
       const { topic, partition, replicas } = one
@@ -162,7 +175,10 @@ class PlannedCluster implements Shares {
     }
   }
 
-  /** What a broker could give without its partition standing closer together: of the topic that the other has least of. */
+  /**
+   * Finds a replica that can move without reducing rack or machine diversity, preferring the topic that the destination
+   * has least of relative to the source.
+   */
   canMove(from: number): (to: number) => Planned | undefined {
     const held = this.#held.get(from)!
     return (to) => {
@@ -184,7 +200,7 @@ class PlannedCluster implements Shares {
     }
   }
 
-  /** What a broker leads and others have as well. */
+  /** Finds a partition that `from` leads and the destination also has a replica of. */
   canLead(from: number): (to: number) => Planned | undefined {
     const byFollower = new Map<number, Planned>()
     for (const one of this.#led.get(from)!) {
@@ -202,7 +218,7 @@ class PlannedCluster implements Shares {
     this.counts.set(id, this.counts.get(id)! + 1)
   }
 
-  /** From whom to whom a replica had best go: to the least crowded place, and there to the broker that has fewest. */
+  /** Picks the best replica move: the one that improves diversity most, and then the one to the least loaded broker. */
   #bestChange(one: Planned, from: readonly number[]) {
     let best: { from: number; to: number; crowding: number; difference: number } | undefined
     for (const id of from) {
@@ -217,7 +233,10 @@ class PlannedCluster implements Shares {
     return best
   }
 
-  /** By how much the replicas of a partition stand closer together when one of them goes elsewhere. */
+  /**
+   * Returns how much closer together a partition's replicas become if one moves from `from` to `to`. Negative is
+   * better.
+   */
   #crowdingAdded({ replicas }: Planned, from: number, to: number): number {
     const [before, after] = [this.#places.get(from), this.#places.get(to)]
     let added = 0
@@ -230,7 +249,7 @@ class PlannedCluster implements Shares {
   }
 }
 
-/** One rack counts for more than all pairs of replicas that can be on one machine. */
+/** Scores how close two brokers are. A shared rack outweighs any number of shared machines. */
 function closeness(one: Place | undefined, other: Place | undefined): number {
   if (one === undefined || other === undefined) return 0
   return (one.rack === other.rack ? SAME_RACK : 0) + (one.host === other.host ? 1 : 0)

@@ -4,7 +4,7 @@ import { partitionName, sortPartitions } from '../partition-order.ts'
 import { ANY_DIRECTORY, type PlannedPartition } from './plan.ts'
 import { StoredReplicas } from './stored-replicas.ts'
 
-/** Where these partitions are now, in order; refuses any that is not there. */
+/** Returns the current replicas of these partitions, sorted. Throws if a partition does not exist. */
 export async function currentAssignment(
   { admin }: Client,
   partitions: readonly TopicPartition[],
@@ -19,7 +19,7 @@ export async function currentAssignment(
   })
 }
 
-/** Every partition of some topics. */
+/** Returns the current replicas of all partitions of these topics. */
 export async function topicAssignment({ admin }: Client, topics: readonly string[]): Promise<PlannedPartition[]> {
   const found = succeeded(await admin.topics.describe(topics))
   return sortPartitions(
@@ -29,7 +29,7 @@ export async function topicAssignment({ admin }: Client, topics: readonly string
   )
 }
 
-/** The same with the folder of each replica, so that it can be a plan for the way back. */
+/** Adds each replica's log directory to an assignment, so that it can serve as a rollback plan. */
 export async function withLogDirs(client: Client, places: readonly PlannedPartition[]): Promise<PlannedPartition[]> {
   const stored = await StoredReplicas.of(
     client,

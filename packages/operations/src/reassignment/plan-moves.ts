@@ -8,7 +8,7 @@ import type { PlannedPartition } from './plan.ts'
 import { StoredReplicas } from './stored-replicas.ts'
 
 export interface BalanceOptions {
-  /** The brokers that are to hold the replicas; all live brokers by default. */
+  /** The brokers to place replicas on. Defaults to all live brokers. */
   readonly brokerIds?: readonly number[] | undefined
   readonly disableRackAware?: boolean | undefined
 }
@@ -46,7 +46,7 @@ export async function estimateMoves(client: Client, plan: readonly PlannedPartit
   })
 }
 
-/** Rejects a plan that names a broker which is not live. */
+/** Throws if a plan names a broker that is not live. */
 export async function requireLiveBrokers({ admin }: Client, plan: readonly PlannedPartition[]): Promise<void> {
   const live = await liveBrokerIds(admin)
   for (const one of plan) {
@@ -54,12 +54,15 @@ export async function requireLiveBrokers({ admin }: Client, plan: readonly Plann
     if (unknown === undefined) continue
     const known = live.sort((a, b) => a - b).join(', ')
     throw new InputError(
-      `${partitionName(one)} is to go to broker ${unknown}, which is not there; the brokers are ${known}`,
+      `${partitionName(one)} is assigned to broker ${unknown}, which is not running; the brokers are ${known}`,
     )
   }
 }
 
-/** A replica stops moving to another folder when it is told to be where it is. */
+/**
+ * Returns the moves that cancel log directory moves in progress. Assigning a replica to its current directory cancels
+ * its move.
+ */
 export async function logDirRollbacks(client: Client, places: readonly ReplicaPlace[]): Promise<ReplicaPlace[]> {
   const stored = await StoredReplicas.of(
     client,

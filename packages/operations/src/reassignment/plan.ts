@@ -1,18 +1,18 @@
 import type { ReplicaPlace } from '@ottla/client'
 
-/** Where a partition is, or is to be: an entry of the files of kafka-reassign-partitions. */
+/** A partition's current or planned assignment, as in the JSON files of kafka-reassign-partitions. */
 export interface PlannedPartition {
   readonly topic: string
   readonly partition: number
   readonly replicas: readonly number[]
-  /** A folder for each replica, where it matters. */
+  /** The log directory of each replica, if specified. */
   readonly logDirs?: readonly string[]
 }
 
-/** Any folder of the broker. */
+/** The placeholder that lets the broker choose the log directory. */
 export const ANY_DIRECTORY = 'any'
 
-/** Replicas that are to be in a certain folder, by broker. */
+/** Returns the replicas that a plan assigns to a specific log directory, sorted by broker. */
 export function plannedLogDirs(plan: readonly PlannedPartition[]): ReplicaPlace[] {
   const places = plan.flatMap(({ topic, partition, replicas, logDirs = [] }) =>
     logDirs.map((directory, index) => ({ topic, partition, brokerId: replicas[index]!, directory })),

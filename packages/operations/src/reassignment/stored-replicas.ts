@@ -2,14 +2,14 @@ import type { Client, TopicPartition } from '@ottla/client'
 import { liveBrokerIds } from '../brokers.ts'
 
 export interface StoredReplica {
-  /** The folder of the broker that has it; `undefined` while it is only on its way to one. */
+  /** The replica's current log directory, or `undefined` if only a future replica exists. */
   readonly directory: string | undefined
   readonly sizeBytes: number
-  /** Another folder that it is being moved to. */
+  /** The log directory that the replica is being moved to. */
   readonly nextDirectory: string | undefined
 }
 
-/** Where brokers keep replicas, and how large they are. Brokers that do not answer are left out. */
+/** The log directory and size of replicas. Brokers that do not respond are omitted. */
 export class StoredReplicas {
   readonly #replicas: ReadonlyMap<string, StoredReplica>
 

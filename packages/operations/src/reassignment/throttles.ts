@@ -9,7 +9,7 @@ import {
 import { groupByTopic, partitionName } from '../partition-order.ts'
 import type { PlannedPartition } from './plan.ts'
 
-/** A partition that is copied: who has it, and who gets it. */
+/** A partition that is being reassigned, with the brokers that it is copied from and to. */
 export interface CopiedPartition {
   readonly topic: string
   readonly partition: number
@@ -22,7 +22,9 @@ const FOLLOWERS = 'follower.replication.throttled.replicas'
 const BETWEEN_BROKERS = ['leader.replication.throttled.rate', 'follower.replication.throttled.rate']
 const BETWEEN_FOLDERS = 'replica.alter.log.dirs.io.max.bytes.per.second'
 
-/** Holds the copying of these partitions to so many bytes in a second, on each broker. All other copying is free. */
+/**
+ * Limits the replication of these partitions to `bytesPerSecond` on each broker. Other replication is not throttled.
+ */
 export async function throttleCopies(client: Client, copied: readonly CopiedPartition[], bytesPerSecond: number) {
   const pairs = (ones: readonly CopiedPartition[], ids: 'sources' | 'targets') =>
     ones.flatMap((one) => one[ids].map((id) => `${one.partition}:${id}`)).join(',')
@@ -51,7 +53,7 @@ export async function clearTopicThrottles(client: Client, topics: Iterable<strin
   )
 }
 
-/** Topics of which some replicas are throttled. */
+/** Returns the topics that have throttled replicas. */
 export async function throttledTopics({ admin }: Client): Promise<string[]> {
   const resources = (await admin.topics.list()).map(({ name }): ConfigResource => ({ type: 'topic', name }))
   const described =
@@ -66,7 +68,7 @@ function brokerChanges(ids: Iterable<number>, names: readonly string[], value: s
   return [...ids].map((id) => ({ resource: { type: 'broker', name: String(id) }, changes }))
 }
 
-/** Nothing is as good as no setting. */
+/** Builds a setting change. An empty value deletes the setting. */
 function change(name: string, value: string): ConfigChange {
   return value === '' ? { name, operation: 'delete' } : { name, operation: 'set', value }
 }
@@ -75,7 +77,7 @@ async function alter({ admin }: Client, changes: readonly ConfigChanges[]): Prom
   if (changes.length > 0) succeeded(await admin.configs.alter(changes))
 }
 
-/** All that is copied from now on, with what is under way. */
+/** Returns all partitions that will be copied: those in the plan, and those already being reassigned. */
 export function copiedPartitions(
   plan: readonly PlannedPartition[],
   before: readonly PlannedPartition[],

@@ -21,7 +21,9 @@ export interface AclResource<Pattern extends PatternType = PatternType> {
 
 export type RuleResource = AclResource<'literal' | 'prefixed'>
 
-/** The cluster has one name, so its pattern is always literal. */
+/**
+ * Converts resource names to ACL resources. The cluster resource has a fixed name, so its pattern is always literal.
+ */
 export function aclResources<Pattern extends PatternType>(
   names: AclResourceNames,
   patternType: Pattern,
@@ -43,18 +45,21 @@ export function aclResources<Pattern extends PatternType>(
   ]
 }
 
-/** `transactional-id` -> `TRANSACTIONAL_ID` */
+/** Converts `transactional-id` to `TRANSACTIONAL_ID`. */
 export function aclConstant(word: string): string {
   return word.toUpperCase().replaceAll('-', '_')
 }
 
-/** The operations that requests need on this type of resource. */
+/** Returns the operations that apply to a resource type. */
 export function operationsOn(resourceType: AclResourceType): Operation[] {
   const names = operationsByResourceType[aclConstant(resourceType) as ResourceType]
   return names.map((name) => name.toLowerCase().replaceAll('_', '-') as Operation)
 }
 
-/** Takes `DescribeConfigs`, `DESCRIBE_CONFIGS` and `describe-configs`, also several with commas. */
+/**
+ * Parses comma-separated operations in any of the spellings `DescribeConfigs`, `DESCRIBE_CONFIGS` and
+ * `describe-configs`.
+ */
 export function parseOperations(texts: readonly string[], resourceType: AclResourceType): Operation[] {
   const valid: Operation[] = [...operationsOn(resourceType), 'all']
   const letters = (text: string) => text.toLowerCase().replace(/[-_\s]/g, '')
@@ -77,7 +82,7 @@ const ROLE_OPERATIONS = {
 type RoleOperations = Partial<Record<AclResourceType, Operation[]>>
 export type ClientRole = keyof typeof ROLE_OPERATIONS
 
-/** The operations that a client in these roles needs on a type of resource. */
+/** Returns the operations that a client in these roles needs on a resource type. */
 export function roleOperations(roles: readonly ClientRole[], resourceType: AclResourceType): Operation[] {
   return roles.flatMap((role) => (ROLE_OPERATIONS[role] as RoleOperations)[resourceType] ?? [])
 }
@@ -88,7 +93,7 @@ export interface Grantees {
   readonly hosts: readonly string[] | undefined
 }
 
-/** One rule for each principal, host and operation. */
+/** Builds one ACL for each combination of principal, host and operation. */
 export function rulesOn<Each extends AclResource>(
   resource: Each,
   operations: readonly Operation[],
@@ -104,7 +109,7 @@ export function aclKey(acl: AclFilter): string {
   return JSON.stringify([resourceType, resourceName, patternType, principal, host, operation, permission])
 }
 
-/** Each rule once, sorted by resource. */
+/** Removes duplicate ACLs and sorts the rest by resource. */
 export function distinctAcls<Each extends AclFilter>(acls: readonly Each[]): Each[] {
   const byKey = new Map(acls.map((acl) => [aclKey(acl), acl]))
   return [...byKey.keys()].sort().map((key) => byKey.get(key)!)

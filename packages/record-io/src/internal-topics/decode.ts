@@ -14,8 +14,8 @@ const typesByTopic = new Map([
 ])
 
 /**
- * Decodes a record of a coordinator's topic. The key gets a member `type`, such as `OffsetCommit`. Returns `undefined` for other topics,
- * and for types and versions that are newer than this build, so that their bytes are shown.
+ * Decodes a record from a coordinator's internal topic. The key gets a `type` field, such as `OffsetCommit`. Returns
+ * `undefined` for other topics and for unknown types or versions, so that the raw bytes are shown.
  */
 export function decodeInternalRecord({
   topic,

@@ -4,13 +4,13 @@ import type { GroupMetadataValue } from '@ottla/protocol/records'
 import * as records from '@ottla/protocol/records'
 import { isUndecodable } from './undecodable.ts'
 
-/** One type of record in a coordinator's topic. */
+/** The key and value codecs of one record type in a coordinator's internal topic. */
 export interface CoordinatorRecord {
   // biome-ignore lint/suspicious/noExplicitAny: what comes out of `read` goes into `recordToJson` of the same codec
   readonly key: MessageCodec<any>
   // biome-ignore lint/suspicious/noExplicitAny: as above
   readonly value: MessageCodec<any>
-  /** Decodes the parts of a value that its schema leaves as bytes or rounds. */
+  /** Decodes the fields that the schema leaves as bytes or would round. */
   readonly refine?: (value: object, json: Json, bytes: Uint8Array) => Json
 }
 
@@ -23,7 +23,7 @@ class ExactReader extends Reader {
   }
 }
 
-/** Records of `__consumer_offsets`: offsets and groups of every kind. */
+/** The record types of `__consumer_offsets`: offsets, and groups of every type. */
 export const offsetsRecords: readonly CoordinatorRecord[] = [
   { key: records.legacyOffsetCommitKey, value: records.legacyOffsetCommitValue },
   { key: records.offsetCommitKey, value: records.offsetCommitValue },
@@ -77,7 +77,10 @@ export const shareStateRecords: readonly CoordinatorRecord[] = [
 
 type JsonObject = { readonly [name: string]: Json }
 
-/** A hash uses all 64 bits, of which a number keeps 53. It is the only int64 of these records. */
+/**
+ * Preserves all 64 bits of `metadataHash`, of which a JavaScript number keeps only 53. It is the only int64 field in
+ * these records.
+ */
 function withExactHash<T extends object>(codec: MessageCodec<T>) {
   return (_value: object, json: Json, bytes: Uint8Array): Json => {
     const reader = new ExactReader(bytes)
@@ -86,7 +89,10 @@ function withExactHash<T extends object>(codec: MessageCodec<T>) {
   }
 }
 
-/** Members of a consumer group carry their subscription and assignment as bytes with a format of their own. */
+/**
+ * Decodes the subscription and assignment of each consumer group member, which are stored as bytes in the consumer
+ * protocol's format.
+ */
 function withConsumerProtocol(group: GroupMetadataValue, json: Json): Json {
   if (group.protocolType !== 'consumer') return json
   const data = json as JsonObject
@@ -101,12 +107,15 @@ function withConsumerProtocol(group: GroupMetadataValue, json: Json): Json {
   return { ...data, members }
 }
 
-/** Undefined where there is nothing, or what no consumer wrote: a client may put there what it likes. */
+/**
+ * Decodes consumer protocol bytes. Returns `undefined` if they are empty or malformed, since a client can store
+ * anything there.
+ */
 function protocolJson<T extends object>(codec: MessageCodec<T>, bytes: Uint8Array): Json | undefined {
   if (bytes.length < 2) return undefined
   try {
     const reader = new Reader(bytes)
-    // A later version has more at its end, and the known part in front.
+    // Later versions only append fields, so the known prefix can still be read.
     const version = Math.min(reader.int16(), codec.highestVersion)
     return recordToJson(codec, codec.read(reader, version), version)
   } catch (error) {

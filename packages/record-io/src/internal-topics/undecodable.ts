@@ -1,6 +1,8 @@
 import { DecodeError, UnsupportedVersionError } from '@ottla/protocol'
 
-/** A codec's complaint about a version or about the bytes. A tool that looks at bytes shows it and goes on. */
+/**
+ * Whether an error means that a codec cannot decode the version or the bytes. Inspection tools report it and continue.
+ */
 export function isUndecodable(error: unknown): error is Error {
   return error instanceof DecodeError || error instanceof UnsupportedVersionError
 }

@@ -4,7 +4,9 @@ import { sourceExample } from './source-example.ts'
 export type ConnectorKind = 'sink' | 'source'
 
 const PACKAGE_NAME = /^(?:@[a-z\d][a-z\d._-]*\/)?([a-z][a-z\d._-]{0,99})$/
-/** Bundled CommonJS, as many database drivers are, needs a `require`. */
+/**
+ * The generated build script. It defines `require`, which bundled CommonJS packages such as many database drivers need.
+ */
 const BUILD_SCRIPT = `// Bundles the connector, so that the published package needs no other.
 import { build } from 'esbuild'
 
@@ -21,7 +23,10 @@ await build({
 })
 `
 
-/** The files of a new connector package by their paths, and a name for its folder. Throws a RangeError for an invalid name. */
+/**
+ * Returns the files of a new connector package by path, and a name for its directory. Throws a RangeError for an
+ * invalid package name.
+ */
 export function connectorProject(
   packageName: string,
   kind: ConnectorKind,

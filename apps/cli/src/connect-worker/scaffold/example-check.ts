@@ -1,4 +1,7 @@
-/** Both examples use a folder as their outside system. `lines` are the functions that differ. */
+/**
+ * Renders the test of a scaffolded connector. Both examples use a directory as the external system; `lines` holds the
+ * code that differs between them.
+ */
 export function testOf(check: string, imports: string, lines: readonly string[], properties = '{ folder }'): string {
   return `import assert from 'node:assert/strict'
 import { mkdtemp, ${imports}, rename, rm } from 'node:fs/promises'

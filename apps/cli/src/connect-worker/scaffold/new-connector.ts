@@ -10,7 +10,7 @@ export interface NewConnectorOptions {
   readonly output?: OutputFormat
 }
 
-/** `ottla connect new`. It writes only into a folder that is new or empty. */
+/** `ottla connect new`. Writes only into a new or empty directory. */
 export function newConnector(name: string, { kind, directory, output }: NewConnectorOptions): void {
   const project = connectorProject(name, kind)
   const folder = directory ?? project.folder

@@ -1,6 +1,6 @@
 import { testOf } from './example-check.ts'
 
-/** A sink that works as it is, with its test. `className` holds only letters and digits. */
+/** Returns the source, test and settings of a working example sink. `className` contains only letters and digits. */
 export function sinkExample(className: string) {
   const source = `import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'

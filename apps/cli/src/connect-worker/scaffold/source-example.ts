@@ -1,6 +1,6 @@
 import { testOf } from './example-check.ts'
 
-/** A source that works as it is, with its test. `className` holds only letters and digits. */
+/** Returns the source, test and settings of a working example source. `className` contains only letters and digits. */
 export function sourceExample(className: string) {
   const source = `import { readdir, readFile } from 'node:fs/promises'
 import { join } from 'node:path'

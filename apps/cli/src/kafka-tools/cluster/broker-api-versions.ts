@@ -5,7 +5,7 @@ import { failureText, flagTool } from '../runner/flag-tool.ts'
 import { ACCESS_FLAGS, accessOf, withToolClient } from '../runner/tool-client.ts'
 
 export const main = flagTool({
-  about: 'Show which versions of each API the brokers serve.',
+  about: 'Show the API versions that the brokers support.',
   flags: ACCESS_FLAGS,
   run: (flags) =>
     withToolClient(accessOf(flags), async (client) => {

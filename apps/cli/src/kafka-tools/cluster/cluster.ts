@@ -26,13 +26,15 @@ export const main = commandTool(() => {
       .description(description)
       .option('-b, --bootstrap-server <host:port>', 'the brokers to connect to')
       .addOption(
-        new Option('-C, --bootstrap-controller <host:port>', 'or the controllers').conflicts('bootstrapServer'),
+        new Option('-C, --bootstrap-controller <host:port>', 'the controllers to connect to instead').conflicts(
+          'bootstrapServer',
+        ),
       )
-      .option('-c, --command-config <file>', 'client settings, such as TLS and a login')
-      .addOption(new Option('--config <file>', 'the former name of --command-config').conflicts('commandConfig'))
+      .option('-c, --command-config <file>', 'a client properties file, for example with TLS and SASL settings')
+      .addOption(new Option('--config <file>', 'deprecated name of --command-config').conflicts('commandConfig'))
   add('cluster-id', 'Print the id of the cluster.').action(clusterId)
-  add('unregister', 'Forget a broker that is gone for good.')
-    .requiredOption('-i, --id <id>', 'the broker', wholeNumber('--id'))
+  add('unregister', 'Permanently remove a stopped broker from the cluster.')
+    .requiredOption('-i, --id <id>', 'the broker id', wholeNumber('--id'))
     .action((options: Options) =>
       withAdmin(options, async (admin) => {
         await admin.cluster.unregisterBroker(options.id)
@@ -40,7 +42,7 @@ export const main = commandTool(() => {
       }),
     )
   add('list-endpoints', 'List the brokers, or the controllers.')
-    .addOption(new Option('--include-fenced-brokers', 'also brokers that are down').conflicts('bootstrapController'))
+    .addOption(new Option('--include-fenced-brokers', 'include fenced brokers').conflicts('bootstrapController'))
     .action(listEndpoints)
   return tool
 })

@@ -8,11 +8,14 @@ import { flagTool, warn } from '../runner/flag-tool.ts'
 import type { Flags } from '../runner/flags.ts'
 import { type Attributes, isPattern, JolokiaClient } from './jolokia-client.ts'
 
-/** How long the server, and with `--wait` the objects, may take to appear. */
+/** How long to wait for the server to respond and, with `--wait`, for the MBeans to appear. */
 const WAIT_MS = 10_000
 const RETRY_MS = 100
 
-/** A line for each value. Any other name means Kafka's `original`: a heading, and then a line for each reading. */
+/**
+ * The report formats that print one line per value. Any other name selects Kafka's `original` format: a header, then
+ * one line per reading.
+ */
 const lineFormats = new Map<string | undefined, (name: string, value: string) => string>([
   ['properties', (name, value) => `${name}=${value}`],
   ['csv', (name, value) => `${name},"${value.replaceAll('"', '""')}"`],
@@ -24,15 +27,15 @@ export const main = flagTool({
   flags: {
     'jmx-url <url>':
       'service:jmx:rmi:///jndi/rmi://HOST:PORT/jmxrmi, or http://HOST:PORT/jolokia; localhost:9999 by default',
-    'object-name <name>': 'an object or a pattern; may be given several times; all by default',
+    'object-name <name>': 'an MBean name or pattern; can be repeated; defaults to all',
     'attributes <names>': 'only these attributes, separated by commas',
-    'reporting-interval <ms>': 'between two readings; 2000 by default, and -1 for a single one',
-    'one-time [true|false]': 'read once and end',
+    'reporting-interval <ms>': 'the time between readings; defaults to 2000, and -1 reads once',
+    'one-time [true|false]': 'read once and exit',
     'date-format <pattern>': "in the syntax of Java's SimpleDateFormat; milliseconds since the epoch by default",
     'report-format <format>': 'original, properties, csv or tsv',
-    'jmx-auth-prop <user=password>': 'for basic authentication',
-    'jmx-ssl-enable <any>': 'use HTTPS; as in Kafka, whatever the value is',
-    wait: 'wait up to 10 s for the objects to exist',
+    'jmx-auth-prop <user=password>': 'credentials for basic authentication',
+    'jmx-ssl-enable <any>': 'use HTTPS; as in Kafka, the value is ignored',
+    wait: 'wait up to 10 s for the MBeans to exist',
   },
   async run(flags) {
     const url = flags.text('jmx-url') ?? 'service:jmx:rmi:///jndi/rmi://:9999/jmxrmi'
@@ -83,7 +86,10 @@ function valuesOf(objects: ReadonlyMap<string, Attributes>, flags: Flags): Map<s
   )
 }
 
-/** The columns are those of the first reading. One whose object has gone since is empty. */
+/**
+ * Returns a function that prints one reading. The first reading fixes the columns; if an MBean disappears later, its
+ * columns are empty.
+ */
 function reporterOf(flags: Flags, columns: readonly string[]) {
   const pattern = flags.text('date-format')
   const dateFormat = pattern === undefined ? undefined : localDateFormat(pattern)

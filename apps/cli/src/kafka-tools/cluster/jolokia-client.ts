@@ -3,7 +3,7 @@ import { InputError, UsageError } from '../../errors/report.ts'
 export type Attributes = Readonly<Record<string, unknown>>
 
 export interface JolokiaAccess {
-  /** A JMX service URL, whose host and port count, or the HTTP address of an agent. */
+  /** A JMX service URL, of which only the host and port are used, or the HTTP URL of a Jolokia agent. */
   readonly url: string
   readonly isTls: boolean
   /** `user=password` */
@@ -37,7 +37,10 @@ export class JolokiaClient {
       this.#headers.authorization = `Basic ${Buffer.from(login.replace('=', ':')).toString('base64')}`
   }
 
-  /** The attributes of each object that these names and patterns match. Rejects with a `TypeError` while nothing answers. */
+  /**
+   * Returns the attributes of each MBean that matches these names and patterns. Rejects with a `TypeError` if the
+   * server is unreachable.
+   */
   async read(names: readonly string[]): Promise<Map<string, Attributes>> {
     const response = await fetch(this.address, {
       method: 'POST',
@@ -66,7 +69,10 @@ export function isPattern(name: string): boolean {
   return /[*?]/.test(name.replace(/\\./g, ''))
 }
 
-/** Jolokia sorts the keys of a name. Kafka begins with `type` and `name`, and scripts match its columns as text. */
+/**
+ * Moves `type` and `name` to the front of an MBean name, as Kafka prints it. Jolokia sorts the keys, but scripts match
+ * column names as text.
+ */
 function inKafkasOrder(name: string): string {
   const colon = name.indexOf(':') + 1
   const properties = name.slice(colon).match(/(?:"(?:[^"\\]|\\.)*"|[^,"])+/g) ?? []

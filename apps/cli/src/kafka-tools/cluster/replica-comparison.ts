@@ -7,13 +7,13 @@ export interface ReplicaAnswer {
   readonly records: Uint8Array | null
 }
 
-/** How far the replicas of one partition are known to hold the same batches. */
+/** Tracks the offset up to which the replicas of one partition have been compared. */
 export class ReplicaComparison implements TopicPartition {
   readonly topic: string
   readonly partition: number
   readonly replicas: readonly number[]
   offset: number
-  /** The most by which a high watermark was behind another at the last comparison. */
+  /** The largest difference between the replicas' high watermarks at the last comparison. */
   lag = 0
 
   constructor({ topic, partition, replicas, offset }: TopicPartition & Pick<ReplicaComparison, 'replicas' | 'offset'>) {
@@ -24,14 +24,15 @@ export class ReplicaComparison implements TopicPartition {
   }
 
   /**
-   * Takes what brokers have answered to a fetch at `offset`, and moves over the batches that all replicas have. Gives a line for
-   * each checksum that differs. Throws where the offsets differ, because the batches after those cannot be paired.
+   * Compares the replicas' responses to a fetch at `offset`, and advances past the batches that all of them returned.
+   * Returns one line per checksum mismatch. Throws if batch offsets differ, because later batches can then no longer be
+   * paired.
    */
   compare(answers: ReadonlyMap<number, ReplicaAnswer>): string[] {
     const marks = [...answers.values()].map(({ highWatermark }) => highWatermark)
     const isComplete = answers.size === this.replicas.length
     const lines = isComplete ? this.#compareBatches(answers) : []
-    // A replica that does not answer is known to have only what was compared.
+    // A replica that did not respond is assumed to end at the last compared offset.
     if (!isComplete) marks.push(this.offset)
     this.lag = Math.max(...marks) - Math.min(...marks)
     return lines

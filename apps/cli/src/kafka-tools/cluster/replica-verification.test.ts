@@ -5,7 +5,7 @@ import { expect, it, vi } from 'vitest'
 import { ReplicaComparison } from './replica-comparison.ts'
 import { verifyReplicas } from './replica-verification.ts'
 
-it('reads all replicas to their ends, and reports the lag of one whose broker has stopped', async () => {
+it('reads all replicas to the end, and reports the lag of a replica whose broker has stopped', async () => {
   await using kafka = await startCluster({ topics: { orders: 1, other: 1 }, timeout: '2m' })
   await using client = await connect({ bootstrapServers: kafka.brokers })
   await kafka.topic('orders').produce(['a', 'b'])
@@ -22,7 +22,7 @@ it('reads all replicas to their ends, and reports the lag of one whose broker ha
     await sees('broker 3 cannot be read')
     await sees('max lag is 1 for partition orders-0 at offset 2 ')
     await kafka.topic('orders').produce(['d'])
-    // The comparison waits at offset 2, which is deleted now.
+    // Deletes offset 2, at which the comparison is waiting.
     await client.admin.topics.deleteRecords([{ topic: 'orders', partition: 0, offset: 3 }])
     await kafka.broker(3).start()
     await sees('max lag is 0 for partition orders-0 at offset 4 ')
@@ -44,7 +44,7 @@ function answerOf(...batches: string[]) {
   return { highWatermark, records: Buffer.concat(built) }
 }
 
-it('names a batch whose content differs, and stops where offsets differ', () => {
+it('reports a batch whose content differs, and throws if offsets differ', () => {
   const compare = (...ofSecond: string[]) => {
     const comparison = new ReplicaComparison({ topic: 't', partition: 0, replicas: [1, 2], offset: 0 })
     const answers = new Map([answerOf('ab', 'c', 'd'), answerOf(...ofSecond)].map((one, index) => [index + 1, one]))

@@ -22,28 +22,28 @@ export interface Verification {
   readonly onProblem: (text: string) => void
 }
 
-/** What the brokers have answered to one fetch each. */
+/** The responses to one round of fetches, with one fetch per broker. */
 interface Round {
   readonly answers: ReadonlyMap<ReplicaComparison, Map<number, ReplicaAnswer>>
   readonly outOfRange: Set<ReplicaComparison>
 }
 
-/** The last version that names topics. */
+/** The last Fetch version that identifies topics by name. */
 const FETCH_VERSION = 12
-/** Followers serve a consumer with this replica id. */
+/** Kafka's debugging replica id, which followers also serve. */
 const DEBUGGING_REPLICA_ID = -2
 const RESPONSE_BYTES = 32 * 1024 * 1024
 const IDLE_MS = 100
 
 export const main = flagTool({
   about:
-    'Check that all replicas of partitions hold the same batches, and report the largest lag. It runs until it is stopped.',
+    'Verify that all replicas of each partition have the same batches, and report the largest lag. Runs until stopped.',
   flags: {
     'broker-list <host:port>': ACCESS_FLAGS['bootstrap-server <host:port>'],
     'command-config <file>': ACCESS_FLAGS['command-config <file>'],
     'topics-include <regex>': 'only topics that match',
-    'time <time>': 'where to begin: milliseconds since the epoch, -2 for the start, or -1 for the end, the default',
-    'fetch-size <bytes>': 'how much to read of a partition at once; 1048576 by default',
+    'time <time>': 'where to start: milliseconds since the epoch, -2 for earliest, or -1 for latest (the default)',
+    'fetch-size <bytes>': 'the bytes to fetch per partition; defaults to 1048576',
     'max-wait-ms <ms>': 'how long a fetch waits for records; 1000 by default',
     'report-interval-ms <ms>': 'how often to print the largest lag; 30000 by default',
   },
@@ -67,7 +67,10 @@ export const main = flagTool({
   },
 })
 
-/** Reads every replica in step until `stop`. A problem that may pass is told once in each report interval. */
+/**
+ * Fetches from all replicas in lockstep and compares them until `stop`. A retriable problem is reported once per report
+ * interval.
+ */
 export async function verifyReplicas(client: Client, options: Verification): Promise<void> {
   const { stop, onLine, onProblem } = options
   const { clock } = client
@@ -81,7 +84,8 @@ export async function verifyReplicas(client: Client, options: Verification): Pro
   let reportedMs = clock.monotonicMs()
   onLine('verification process is started')
   for (let round = 0; !stop.aborted; round += 1) {
-    // Only the first partition of a response may exceed the fetch size, so each has its turn there.
+    // Only the first partition in a response may exceed the fetch size, so the order rotates to let every partition
+    // make progress.
     const inTurn = [...all.slice(round % all.length), ...all.slice(0, round % all.length)]
     const answers = new Map(all.map((one) => [one, new Map<number, ReplicaAnswer>()]))
     const outOfRange = new Set<ReplicaComparison>()
@@ -105,7 +109,7 @@ export async function verifyReplicas(client: Client, options: Verification): Pro
   }
 }
 
-/** Retention may delete records before they are compared. */
+/** Advances past records that retention deleted before they were compared. */
 async function skipDeleted({ admin }: Client, behind: readonly ReplicaComparison[], onProblem: (text: string) => void) {
   const starts = await admin.partitions.offsets(
     behind.map(({ topic, partition }) => ({ topic, partition, at: 'earliest' })),

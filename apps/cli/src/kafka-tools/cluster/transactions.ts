@@ -31,7 +31,7 @@ export const main: ToolMain = (args) => {
   return run([...rest, ...access])
 }
 
-/** Cells are padded to the widest of their column, and each is followed by a tab. */
+/** Prints a table like kafka-transactions: each cell is padded to its column's width and followed by a tab. */
 function printTable(rows: readonly Readonly<Record<string, unknown>>[], columns: readonly string[]): void {
   const titleOf = (name: string) =>
     name === 'durationMinutes' ? 'Duration(min)' : name[0]!.toUpperCase() + name.slice(1)

@@ -11,7 +11,7 @@ import { ACCESS_FLAGS, accessOf, withToolClient } from '../runner/tool-client.ts
 const SETTINGS = { interval: 'interval.ms', match: 'match', metrics: 'metrics' }
 
 export const main = flagTool({
-  about: 'Manage the subscriptions by which brokers collect the metrics of clients (KIP-714).',
+  about: 'Manage client metrics subscriptions (KIP-714).',
   flags: {
     ...ACCESS_FLAGS,
     list: 'list the subscriptions',
@@ -19,10 +19,10 @@ export const main = flagTool({
     alter: 'create or change a subscription; an empty value resets a setting',
     delete: 'delete a subscription',
     'name <name>': 'the subscription',
-    'generate-name': 'with --alter: make up a name',
-    'interval <ms>': 'how often clients push',
-    'match <name=regex,...>': 'which clients push',
-    'metrics <prefix,...>': 'which metrics they push',
+    'generate-name': 'with --alter: generate a name',
+    'interval <ms>': 'how often clients push metrics',
+    'match <name=regex,...>': 'the clients that the subscription applies to',
+    'metrics <prefix,...>': 'the prefixes of the metrics to push',
   },
   onFailure: toBothStreams('Error while executing client metrics command : ', 1),
   async run(flags) {

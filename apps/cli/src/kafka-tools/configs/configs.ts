@@ -46,15 +46,15 @@ function kafkaConfigs(): Command {
     .description('Show and change settings, quotas and SCRAM credentials.')
     .option(...BY_CONTROLLER)
     .option('--describe', 'show the settings of an entity')
-    .option('--alter', 'change them')
+    .option('--alter', 'change the settings of an entity')
     .option(...ALL)
     .option('--add-config <list>', 'NAME=VALUE,NAME=[VALUE,VALUE]')
-    .option('--add-config-file <file>', 'the same from a properties file')
+    .option('--add-config-file <file>', 'like --add-config, from a properties file')
     .option('--delete-config <list>', 'NAME,NAME', several)
     .action(async (options) => runKafkaConfigs(options))
 }
 
-/** kafka-configs: scripts read its standard output and its exit code, so both are Kafka's. */
+/** Runs kafka-configs. Scripts depend on its standard output and exit code, so both match Kafka's. */
 function runKafkaConfigs(options: KafkaConfigsOptions): Promise<void> {
   if (options.describe === options.alter) throw new UsageError('give exactly one of --describe and --alter')
   if (options.bootstrapServer === null && options.bootstrapController === undefined) {
@@ -82,7 +82,10 @@ function runKafkaConfigs(options: KafkaConfigsOptions): Promise<void> {
   })
 }
 
-/** Kafka names one part of a pair: the first --entity-type, else a named part before a default and the client before the user. */
+/**
+ * Picks the part of a user and client pair that Kafka names in its output: the first `--entity-type`, otherwise a named
+ * part before a default, and the client before the user.
+ */
 function reportedPart(parts: readonly EntityPart[], { entityFlags }: ConfigsOptions): EntityPart {
   if (entityFlags.some(({ flag }) => flag === 'entity-type')) return parts[0]!
   const sorted = parts.toSorted((left, right) => left.type.localeCompare(right.type))
@@ -102,11 +105,11 @@ function changesOf({ addConfig, addConfigFile, deleteConfig = [] }: KafkaConfigs
   return changes
 }
 
-/** `a=1,b=[2,3]`: square brackets keep the commas of a value. */
+/** Parses `a=1,b=[2,3]`, where square brackets enclose a value that contains commas. */
 function pairsOf(text: string): [string, string][] {
   return Array.from(text.matchAll(/[^,=]+=\s*\[.*?\](?=\s*(?:,|$))|[^,]+/gs), ([pair], index) => {
     const [, name, value] = /^([^=]+)=(.*)$/s.exec(pair) ?? []
-    // The text itself may be part of a password.
+    // The error gives the entry's position rather than its text, which may be part of a password.
     if (name === undefined || value === undefined)
       throw new UsageError(`--add-config: entry ${index + 1} is not NAME=VALUE or NAME=[VALUE,VALUE]`)
     return [name.trim(), value.trim().replace(/^\[(.*)\]$/s, '$1')]
@@ -123,7 +126,7 @@ async function alterCredentials(admin: Admin, parts: readonly EntityPart[], chan
     mechanism: name as Mechanism,
     secret: text === undefined ? undefined : secretOf(name, text),
   }))
-  // A request may name a user only once.
+  // Each mechanism needs its own request, because a request may name a user only once.
   for (const { mechanism, secret } of credentials) {
     if (secret === undefined) succeeded(await admin.scramUsers.delete([{ user, mechanism }]))
     else succeeded(await admin.scramUsers.set([{ user, mechanism, ...secret }]))

@@ -4,7 +4,7 @@ import { describeSettings, quotaEntityText, resourceNames } from '@ottla/operati
 import { type ConfigsOptions, checkResource, type EntityPart, quotaEntityOf, resourceOf } from '../../configs/entity.ts'
 import { print } from '../../output/print-text.ts'
 
-/** The lines of `kafka-configs --describe`. */
+/** Formats the output of `kafka-configs --describe`. */
 
 const SOURCE_NAMES: Readonly<Record<ConfigSource, string>> = {
   topic: 'DYNAMIC_TOPIC_CONFIG',

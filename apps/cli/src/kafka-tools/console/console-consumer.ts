@@ -13,14 +13,14 @@ export const main = flagTool({
     ...ACCESS_FLAGS,
     'topic <topic>': 'the topic',
     'include <regex>': 'all topics whose whole name matches',
-    'group <group>': 'read as a member of this group, and commit',
-    'from-beginning': 'begin at the first record where the group has no offset',
+    'group <group>': 'read as a member of this group, and commit offsets',
+    'from-beginning': 'start at the earliest record if the group has no committed offset',
     'partition <number>': 'read only this partition, without a group',
     'offset <offset>': 'with --partition: a number, earliest or latest',
     'isolation-level <level>': 'read_uncommitted (the default) or read_committed',
     'skip-message-on-error': 'skip a record that cannot be formatted',
     ...READING_FLAGS,
-    'consumer.config <file>': 'the former name of --command-config',
+    'consumer.config <file>': 'deprecated name of --command-config',
   },
   async run(flags) {
     flags.exactlyOne(['topic', 'include'])
@@ -31,7 +31,7 @@ export const main = flagTool({
     const reading = new ConsoleReading(flags, format)
     await reading.withClient({ servers, settings }, async (client, sorted, stop) => {
       const consumer = await openConsumer(client, flags, sorted, start)
-      // A record counts as handled at the next poll or the last commit, so only printed records are committed.
+      // A record counts as processed only at the next poll or the final commit, so only printed records are committed.
       await reading.run(consumer, stop, { onUnprintable: flags.has('skip-message-on-error') ? skip : undefined })
       const commits = settings.has('group.id') && settings.get('enable.auto.commit') !== 'false'
       if (commits && reading.count > 0) await consumer.commit()

@@ -9,7 +9,7 @@ import { ACCESS_FLAGS, serversOf, withToolClient } from '../runner/tool-client.t
 import { mergedSettings, renamedFlags, untilSignal } from '../runner/tool-settings.ts'
 import { LineReader, linesOf } from './line-reader.ts'
 
-/** Flags that stand for a setting of the producer. A later one wins. */
+/** Maps flags to the producer settings that they set. If two flags set the same one, the later entry wins. */
 const SETTING_FLAGS = {
   'batch-size': 'batch.size',
   'max-partition-memory-bytes': 'batch.size',
@@ -23,7 +23,7 @@ const SETTING_FLAGS = {
   'socket-buffer-size': 'send.buffer.bytes',
 }
 const LINE_READER = 'org.apache.kafka.tools.LineMessageReader'
-/** Chunks of input whose records may be on their way at once. */
+/** The maximum number of input chunks whose records are in flight. */
 const CHUNKS_IN_FLIGHT = 64
 
 export const main = flagTool({
@@ -31,18 +31,18 @@ export const main = flagTool({
   flags: {
     ...ACCESS_FLAGS,
     'topic <topic>': 'the topic; required',
-    'command-property <name=value>': 'a setting of the producer; may be repeated',
+    'command-property <name=value>': 'a producer setting; can be repeated',
     'reader-property <name=value>':
       'parse.key, key.separator, parse.headers, headers.delimiter, headers.separator, headers.key.separator, null.marker, ignore.error',
-    'reader-config <file>': 'a file with such properties',
+    'reader-config <file>': 'a file of reader properties',
     'line-reader <class>': `only ${LINE_READER}`,
     sync: 'wait for each record, and exit with 1 if one fails',
     'compression-codec [codec]': 'none, gzip, snappy, lz4 or zstd; gzip without a value',
     'request-required-acks <acks>': 'sets acks',
     ...Object.fromEntries(Object.entries(SETTING_FLAGS).map(([flag, name]) => [`${flag} <number>`, `sets ${name}`])),
-    'producer.config <file>': 'the former name of --command-config',
-    'producer-property <name=value>': 'the former name of --command-property',
-    'property <name=value>': 'the former name of --reader-property',
+    'producer.config <file>': 'deprecated name of --command-config',
+    'producer-property <name=value>': 'deprecated name of --command-property',
+    'property <name=value>': 'deprecated name of --reader-property',
   },
   async run(flags) {
     const [topic, servers] = [flags.required('topic'), serversOf(flags)]
@@ -107,7 +107,7 @@ async function writeLines({ producer, topic, reader, isSync, stop }: Writing): P
       try {
         for (const line of lines) records.push(reader.read(line))
       } finally {
-        // The lines before an invalid one are sent.
+        // The lines before an invalid line are still sent.
         await send(records)
       }
       prompt()

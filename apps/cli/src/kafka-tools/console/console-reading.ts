@@ -9,23 +9,25 @@ import { type ToolAccess, withToolClient } from '../runner/tool-client.ts'
 import { mergedSettings, renamedFlags, untilSignal } from '../runner/tool-settings.ts'
 import { formatterOf, type RecordFormatter } from './record-formatter.ts'
 
-/** What `kafka-console-consumer` and `kafka-console-share-consumer` have in common. */
+/** The flags shared by `kafka-console-consumer` and `kafka-console-share-consumer`. */
 export const READING_FLAGS = {
   'max-messages <count>': 'exit after this many records',
-  'timeout-ms <ms>': 'exit when no record has come for this long',
-  'command-property <name=value>': 'a setting of the consumer; may be repeated',
-  'formatter <class>': "one of Kafka's own formatters",
+  'timeout-ms <ms>': 'exit if no record arrives for this long',
+  'command-property <name=value>': 'a consumer setting; can be repeated',
+  'formatter <class>': "one of Kafka's built-in formatters",
   'formatter-property <name=value>':
     'print.timestamp, .partition, .offset, .delivery, .headers, .key, .value; key.separator, line.separator, headers.separator, null.literal',
-  'formatter-config <file>': 'a file with such properties',
-  'key-deserializer <class>': "one of Kafka's own deserializers",
-  'value-deserializer <class>': "one of Kafka's own deserializers",
+  'formatter-config <file>': 'a file of formatter properties',
+  'key-deserializer <class>': "one of Kafka's built-in deserializers",
+  'value-deserializer <class>': "one of Kafka's built-in deserializers",
   'enable-systest-events': 'print shutdown_complete at the end',
-  'consumer-property <name=value>': 'the former name of --command-property',
-  'property <name=value>': 'the former name of --formatter-property',
+  'consumer-property <name=value>': 'deprecated name of --command-property',
+  'property <name=value>': 'deprecated name of --formatter-property',
 }
 
-/** The consumer's settings, and the formatter. `formerConfig` is the tool's former name of `--command-config`. */
+/**
+ * Returns the consumer settings and the formatter. `formerConfig` is the tool's deprecated name for `--command-config`.
+ */
 export async function readConsoleFlags(flags: Flags, formerConfig: string) {
   const former = {
     'command-config': formerConfig,
@@ -46,17 +48,17 @@ export async function readConsoleFlags(flags: Flags, formerConfig: string) {
 }
 
 export interface RecordHooks<R> {
-  /** Hears of records once they are on standard output. */
+  /** Called with records after they have been flushed to standard output. */
   readonly onPrinted?: (records: readonly R[]) => void
-  /** Hears of a record that cannot be formatted. Without it, such a record ends the reading. */
+  /** Called with a record that cannot be formatted. Without this hook, such a record stops the consumer. */
   readonly onUnprintable?: ((record: R, error: InputError) => void) | undefined
 }
 
-/** How soon a signal is noticed. */
+/** The poll timeout, which bounds how long it takes to notice a signal. */
 const POLL_MS = 200
 const RECORDS_MAX = 5_000
 
-/** Prints records until `--max-messages`, `--timeout-ms` or a signal ends it. */
+/** Prints records until `--max-messages` or `--timeout-ms` is reached, or a signal arrives. */
 export class ConsoleReading {
   count = 0
   readonly #flags: Flags
@@ -72,7 +74,7 @@ export class ConsoleReading {
     this.#idleMsMax = unlimited(flags.integer('timeout-ms'))
   }
 
-  /** Runs `work` with a client, and says at the end how many records there were. */
+  /** Runs `work` with a client, then prints the number of records processed. */
   withClient(
     access: ToolAccess,
     work: (client: Client, sorted: SettingsByOwner, stop: AbortSignal) => Promise<void>,
@@ -92,7 +94,7 @@ export class ConsoleReading {
     })
   }
 
-  /** Polls for no more records than it may print, and again only when they are printed. */
+  /** Polls for no more records than may still be printed, and polls again only after printing them. */
   async run<R extends ConsumedRecord>(
     consumer: { poll(options: PollOptions): Promise<R[]> },
     stop: AbortSignal,
@@ -137,7 +139,7 @@ export class ConsoleReading {
   }
 }
 
-/** Kafka's tools exit with 0 after these. */
+/** Whether this is a consumer error, after which Kafka's tools exit with 0. */
 function isFailureOfReading(error: unknown): boolean {
   if (error instanceof ClientError) return error.kind !== 'invalid-config'
   return error instanceof KafkaError || error instanceof ConnectionError

@@ -13,9 +13,9 @@ export const main = flagTool({
     'group <group>': `the share group; ${NAME} by default`,
     release: 'release each record after it is printed, instead of accepting it',
     reject: 'reject each record after it is printed, instead of accepting it',
-    'reject-message-on-error': 'reject a record that cannot be formatted, and go on',
+    'reject-message-on-error': 'reject a record that cannot be formatted, and continue',
     ...READING_FLAGS,
-    'consumer-config <file>': 'the former name of --command-config',
+    'consumer-config <file>': 'deprecated name of --command-config',
   },
   async run(flags) {
     const topic = flags.required('topic')

@@ -8,7 +8,10 @@ import { InputError } from '../../errors/report.ts'
 // biome-ignore lint/suspicious/noExplicitAny: what a codec reads goes back into the same codec
 type Codec = MessageCodec<any>
 
-/** The formatters for `__consumer_offsets`, `__transaction_state` and `__share_group_state`. As in Kafka, no line end follows an object. */
+/**
+ * The formatters for `__consumer_offsets`, `__transaction_state` and `__share_group_state`. As in Kafka, no newline
+ * follows an object.
+ */
 export const internalFormatters = new Map([
   [
     'OffsetsMessageFormatter',

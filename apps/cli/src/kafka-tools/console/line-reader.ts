@@ -6,7 +6,7 @@ import { isTrue } from '../runner/tool-settings.ts'
 const asBytes = (text: string) => Buffer.from(text).toString('latin1')
 const LINE_BYTES_MAX = 128 * 1024 * 1024
 
-/** The lines of each chunk. A line ends with LF, CR or both. */
+/** Yields the complete lines of each input chunk. A line ends with LF, CR or CRLF. */
 export async function* linesOf(input: AsyncIterable<Buffer>): AsyncGenerator<string[]> {
   let rest = ''
   let isAfterReturn = false
@@ -26,7 +26,7 @@ export async function* linesOf(input: AsyncIterable<Buffer>): AsyncGenerator<str
   if (rest !== '') yield [rest]
 }
 
-/** Turns lines into records by the properties of Kafka's `LineMessageReader`. */
+/** Parses lines into records, configured with the properties of Kafka's `LineMessageReader`. */
 export class LineReader {
   readonly #marks: Record<'key.separator' | 'headers.delimiter' | 'headers.separator' | 'headers.key.separator', string>
   readonly #hasKey: boolean

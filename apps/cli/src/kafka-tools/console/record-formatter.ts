@@ -3,7 +3,7 @@ import { formatDouble, formatFloat } from '@ottla/java-compat/numbers'
 import { InputError, UsageError } from '../../errors/report.ts'
 import { isTrue } from '../runner/tool-settings.ts'
 
-/** Appends what is printed for a record. */
+/** Appends the formatted record to `output`. */
 export type RecordFormatter = (record: ConsumedRecord, output: Uint8Array[]) => void
 type Properties = ReadonlyMap<string, string>
 type Deserializer = (bytes: Uint8Array) => Uint8Array
@@ -53,7 +53,7 @@ function defaultFormatter(properties: Properties): RecordFormatter {
     properties.has(`print.${name}`) ? isTrue(properties, `print.${name}`) : name === 'value'
   const fields = Object.entries(all).flatMap(([name, field]) => (isPrinted(name) ? [field] : []))
   return (record, output) => {
-    // All fields first, so that a record that cannot be deserialized prints nothing.
+    // Formats all fields before appending any, so that a record that fails to deserialize prints nothing.
     const parts = fields.map((field) => field(record))
     for (const [index, part] of parts.entries()) output.push(part, index === parts.length - 1 ? lineEnd : separator)
   }

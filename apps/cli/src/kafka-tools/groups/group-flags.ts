@@ -7,20 +7,20 @@ import type { Flags } from '../runner/flags.ts'
 
 type GroupType = Parameters<typeof groupsOfType>[1]
 
-/** `--list` of the tools for share and streams groups. `states` are those that `--state` may name. */
+/** Implements `--list` for the share and streams group tools. `states` are the valid values of `--state`. */
 export async function printGroups(client: Client, flags: Flags, type: GroupType, states: readonly string[]) {
   const groups = await groupsOfType(client.admin, type, namesIn('--state', flags.text('state'), states))
   if (!flags.has('state')) return print(...groups.map(({ groupId }) => groupId))
   process.stdout.write(kafkaTable([column('GROUP', 15, 'groupId'), column('STATE', 0, 'state')], groups))
 }
 
-/** The groups of `--group` and `--all-groups`, sorted. */
+/** Returns the groups selected with `--group` and `--all-groups`, sorted. */
 export async function namedGroups(client: Client, flags: Flags, type: GroupType): Promise<string[]> {
   const all = flags.has('all-groups') ? await groupsOfType(client.admin, type) : []
   return [...new Set([...flags.all('group'), ...all.map(({ groupId }) => groupId)])].sort(compareText)
 }
 
-/** The table that `--describe` shows. */
+/** Returns the flags that choose which table `--describe` shows. */
 export function viewOf(flags: Flags) {
   return { members: flags.has('members'), state: flags.has('state'), verbose: flags.has('verbose') }
 }

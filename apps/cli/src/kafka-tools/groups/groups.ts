@@ -11,7 +11,7 @@ export const main = flagTool({
     list: 'list the groups; required',
     'group-type <type>': 'only classic, consumer, share or streams groups',
     'protocol <type>': 'only groups of this protocol type',
-    consumer: 'only groups of consumers, by either protocol',
+    consumer: 'only consumer groups, of either protocol',
     share: 'only share groups',
     streams: 'only streams groups',
   },

@@ -1,7 +1,10 @@
 import { print } from '../../output/print-text.ts'
 import { failureText } from '../runner/flag-tool.ts'
 
-/** What Kafka's tools for groups print after `--delete`. `kind` is their word for the groups, such as `consumer`. */
+/**
+ * Prints the result of `--delete` like Kafka's group tools. `kind` is the group type in the message, such as
+ * `consumer`.
+ */
 export function printDeletions(
   kind: string,
   outcomes: readonly { readonly groupId: string; readonly error: Error | undefined }[],

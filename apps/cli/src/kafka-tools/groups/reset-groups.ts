@@ -7,14 +7,15 @@ import { warn } from '../runner/flag-tool.ts'
 import type { Flags } from '../runner/flags.ts'
 
 export const GOAL_FLAGS = {
-  'to-earliest': 'reset to the first record',
-  'to-latest': 'reset to the end',
+  'to-earliest': 'reset to the earliest offset',
+  'to-latest': 'reset to the latest offset',
   'to-current': 'reset to the committed offsets',
   'to-offset <offset>': 'reset to this offset',
   'shift-by <count>': 'move forward, or back with a negative count',
-  'to-datetime <time>': 'reset to the first record from YYYY-MM-DDThh:mm:ss.sss on; UTC unless an offset follows',
-  'by-duration <duration>': 'reset to the first record within the last PnDTnHnMnS',
-  'from-file <file>': 'reset as the lines topic,partition,offset say; with several groups, the group comes first',
+  'to-datetime <time>': 'reset to the first record at or after YYYY-MM-DDThh:mm:ss.sss; UTC unless it has an offset',
+  'by-duration <duration>': 'reset to the first record within this duration before now, as PnDTnHnMnS',
+  'from-file <file>':
+    'read the offsets from lines of topic,partition,offset; with several groups, each line starts with the group',
 }
 
 export const GOAL_NAMES = Object.keys(GOAL_FLAGS).map((usage) => usage.split(' ')[0]!)
@@ -57,7 +58,7 @@ export async function resetGroups(client: Client, groupIds: readonly string[], f
       inactive.push(groupId)
     }
   } catch (cause) {
-    // A bad date or file is a failure in Kafka's tool, not wrong use.
+    // Kafka's tool treats a bad date or file as a failure rather than a usage error.
     throw cause instanceof UsageError ? new InputError(cause.message, { cause }) : cause
   }
   if (flags.has('execute')) for (const groupId of inactive) await applyOffsetReset(client, groupId, plans)

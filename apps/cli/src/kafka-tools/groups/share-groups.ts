@@ -21,20 +21,20 @@ export const main = flagTool({
     ...ACCESS_FLAGS,
     list: 'list the share groups',
     describe: 'show start offsets and lag, members or state',
-    delete: 'delete groups without members',
-    'reset-offsets': 'set the start offsets of groups without members',
-    'delete-offsets': 'make a group without members forget topics',
-    'group <group>': 'a group; may be repeated',
+    delete: 'delete inactive groups',
+    'reset-offsets': 'reset the start offsets of inactive groups',
+    'delete-offsets': "delete an inactive group's offsets for topics",
+    'group <group>': 'a group; can be repeated',
     'all-groups': 'every share group',
-    'topic <topic>': 'a topic; with --reset-offsets also some of its partitions, as in orders:0,1; may be repeated',
+    'topic <topic>': 'a topic; with --reset-offsets optionally with partitions, as in orders:0,1; can be repeated',
     'all-topics': 'every partition that the group has state for',
     offsets: 'with --describe: start offsets and lag; the default',
     members: 'with --describe: the members',
-    'state [states]': 'with --describe: the state; with --list: show states, and only these',
+    'state [states]': 'with --describe: the state; with --list: show each state, optionally filtered to these',
     verbose: 'with --describe: also epochs',
-    'to-earliest': 'reset to the first record',
-    'to-latest': 'reset to the end',
-    'to-datetime <time>': 'reset to the first record from YYYY-MM-DDThh:mm:ss.sss on; UTC unless an offset follows',
+    'to-earliest': 'reset to the earliest offset',
+    'to-latest': 'reset to the latest offset',
+    'to-datetime <time>': 'reset to the first record at or after YYYY-MM-DDThh:mm:ss.sss; UTC unless it has an offset',
     'dry-run': 'only show the new offsets',
     execute: 'set the new offsets',
     'timeout <ms>': 'how long to wait for a broker; 30000 by default',
@@ -94,7 +94,7 @@ const actions = {
   },
 
   async delete(client: Client, groupIds: readonly string[]) {
-    // DeleteGroups takes groups of every type, and this tool must not delete those of another.
+    // DeleteGroups accepts groups of any type, and this tool must delete only share groups.
     const shares = new Set((await groupsOfType(client.admin, 'Share')).map(({ groupId }) => groupId))
     const outcomes = [
       ...(await client.admin.groups.deleteAll(groupIds.filter((groupId) => shares.has(groupId)))),

@@ -9,24 +9,24 @@ import { ACCESS_FLAGS, fileSettings, serversOf, withToolClient } from '../runner
 import { GOAL_FLAGS, GOAL_NAMES, planOptionsOf } from './reset-groups.ts'
 
 const { 'to-current': _notHere, ...GOALS } = GOAL_FLAGS
-/** The endings of the topics that Streams makes for an application. */
+/** Matches the name suffixes of a Streams application's internal topics. */
 const INTERNAL =
   /-(changelog|repartition|subscription-(registration|response)(-\d+)?-topic)$|-KTABLE-FK-JOIN-SUBSCRIPTION-(REGISTRATION|RESPONSE)-\d+-topic$/
 
 export const main = flagTool({
   about:
-    'Let a stopped Streams application start over: reset its input offsets and delete its internal topics. Local state stays.',
+    'Reset a stopped Streams application: reset its input offsets and delete its internal topics. Local state is not deleted.',
   flags: {
     ...ACCESS_FLAGS,
     'bootstrap-server <host:port>': 'the brokers to connect to; localhost:9092 by default',
     'application-id <id>': 'the application; required',
-    'input-topics <topics>': 'reset the offsets of these, to the first record by default',
-    'intermediate-topics <topics>': 'skip to the end of these; deprecated',
-    'internal-topics <topics>': 'delete only these of the internal topics',
+    'input-topics <topics>': 'reset the offsets of these topics, by default to the earliest offset',
+    'intermediate-topics <topics>': 'skip to the end of these topics; deprecated',
+    'internal-topics <topics>': 'delete only these internal topics',
     ...GOALS,
     'dry-run': 'only show what would be done',
     force: 'remove members that are still in the group',
-    'config-file <file>': 'the former name of --command-config',
+    'config-file <file>': 'deprecated name of --command-config',
   },
   async run(flags) {
     const application = flags.required('application-id')
@@ -37,7 +37,7 @@ export const main = flagTool({
     await withToolClient({ servers, settings: fileSettings(file && flags.text(file)) }, async (client) => {
       await refuseActive(client, application, flags)
       const existing = (await client.admin.topics.list()).map(({ name }) => name).sort(compareText)
-      // Checked before anything is changed.
+      // Validates the topics to delete before anything is changed.
       const doomed = internalTopics(application, existing, flags)
       if (flags.has('dry-run'))
         print('----Dry run displays the actions which will be performed when running Streams Reset Tool----')

@@ -33,7 +33,10 @@ const topicsOf = async (groupId: string) =>
     .filter((name) => name.startsWith(groupId))
     .sort()
 
-/** An application with inputs of two sizes, the smaller of which is also a changelog. Returns what stops it. */
+/**
+ * Joins a streams group with two input topics of different sizes, the smaller of which is also a changelog. Returns a
+ * function that leaves the group.
+ */
 async function start(groupId: string): Promise<() => Promise<unknown>> {
   const [wide, narrow, changelog] = [`${groupId}-wide`, `${groupId}-narrow`, `${groupId}-store-changelog`]
   for (const name of [wide, narrow, changelog])
@@ -67,7 +70,7 @@ test('ottla groups shows the partitions and the tasks of a streams group', async
   expect((await ottla('groups describe shown --members')).out).toMatch(/shown +m +p +\S+ +ACTIVE: 0:\[0,1\];/)
 })
 
-test('no tool deletes or resets anything of an application that runs', async () => {
+test('no tool deletes or resets anything while the application is running', async () => {
   await start('live')
   const lines = [
     'kafka-streams-groups --delete --group live --delete-all-internal-topics',

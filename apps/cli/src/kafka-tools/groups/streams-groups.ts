@@ -35,23 +35,23 @@ export const main = flagTool({
     ...ACCESS_FLAGS,
     list: 'list the streams groups',
     describe: 'show lag, members or state',
-    delete: 'delete groups without members',
-    'reset-offsets': 'set the offsets of groups without members',
-    'delete-offsets': 'delete the offsets of a group without members',
-    'group <group>': 'a group; may be repeated',
+    delete: 'delete inactive groups',
+    'reset-offsets': 'reset the offsets of inactive groups',
+    'delete-offsets': 'delete the offsets of an inactive group',
+    'group <group>': 'a group; can be repeated',
     'all-groups': 'every streams group',
-    'input-topic <topic>': 'an input topic, or some of its partitions, as in orders:0,1; may be repeated',
+    'input-topic <topic>': 'an input topic, optionally with partitions, as in orders:0,1; can be repeated',
     'all-input-topics': 'every input topic of the group',
     'delete-internal-topic <topics>': 'with --reset-offsets --execute: also delete these internal topics',
     'delete-all-internal-topics': 'with --delete, or --reset-offsets --execute: also delete all internal topics',
     offsets: 'with --describe: the lag of active tasks; the default',
     members: 'with --describe: the members and their tasks',
-    'state [states]': 'with --describe: the state; with --list: show states, and only these',
+    'state [states]': 'with --describe: the state; with --list: show each state, optionally filtered to these',
     verbose: 'with --describe: also offsets, epochs and target assignments',
     ...GOAL_FLAGS,
     'dry-run': 'only show the new offsets',
     execute: 'set the new offsets',
-    export: 'print lines that --from-file takes',
+    export: 'print the offsets in the format of --from-file',
     'timeout <ms>': 'how long to wait for a broker; 30000 by default',
   },
   onFailure: toBothStreams('\nError: Executing streams group command failed due to ', 1),
@@ -100,7 +100,7 @@ function printTable(
   process.stdout.write(kafkaTable(columns, rows, { isPadded }))
 }
 
-/** The named groups that exist and are streams groups. */
+/** Describes those of the given groups that exist and are streams groups. */
 async function found(client: Client, groupIds: readonly string[]): Promise<Map<string, StreamsGroup>> {
   const known = new Set((await groupsOfType(client.admin, 'Streams')).map(({ groupId }) => groupId))
   const groups = succeeded(await client.admin.groups.describeStreams(groupIds.filter((groupId) => known.has(groupId))))
@@ -138,7 +138,7 @@ const actions = {
   },
 
   async delete(client: Client, groupIds: readonly string[], flags: Flags) {
-    // DeleteGroups takes groups of every type, and this tool must not delete those of another.
+    // DeleteGroups accepts groups of any type, and this tool must delete only streams groups.
     const groups = await found(client, groupIds)
     const outcomes = await client.admin.groups.deleteAll([...groups.keys()])
     const others = groupIds.filter((groupId) => !groups.has(groupId))
@@ -225,7 +225,7 @@ interface Reset {
   readonly doomed: readonly string[]
 }
 
-/** Changes nothing. Returns the reason where the group cannot be reset. */
+/** Plans a reset without changing anything. Returns the reason as a string if the group cannot be reset. */
 async function planReset(
   client: Client,
   groupId: string,
@@ -276,7 +276,9 @@ function printReset(plans: readonly NewOffset[], flags: Flags): void {
   )
 }
 
-/** The topology also names topics that were never created, or are deleted already. */
+/**
+ * Deletes those of the topics that exist. A topology can name topics that were never created or are already deleted.
+ */
 async function deleteTopics(client: Client, names: readonly string[]): Promise<void> {
   if (names.length === 0) return
   const existing = new Set((await client.admin.topics.list()).map(({ name }) => name))

@@ -37,7 +37,7 @@ const COLUMNS =
 
 export const main = commandTool(kafkaConsumerPerfTest, { suggestsHelp: true })
 
-/** Kafka's `kafka-consumer-perf-test`, with its flags and its columns. */
+/** Defines `kafka-consumer-perf-test`, with Kafka's flags and output columns. */
 function kafkaConsumerPerfTest(): Command {
   const count = (flag: string, text: string) => new Option(flag, text).argParser(wholeNumber(flag.split(' ')[0]!, 1))
   return new Command('kafka-consumer-perf-test')
@@ -47,21 +47,21 @@ function kafkaConsumerPerfTest(): Command {
     .requiredOption('--bootstrap-server <host:port>', 'brokers to connect to')
     .addOption(new Option('--topic <topic>', 'the topic').conflicts('include'))
     .option('--include <pattern>', 'all topics whose names match')
-    .addOption(count('--num-records <count>', 'how many records').conflicts('messages'))
-    .addOption(count('--messages <count>', 'the old name of --num-records'))
-    .option('--group <group>', 'a new one by default')
-    .option('--from-latest', 'begin at the end where the group has no offset')
-    .addOption(count('--fetch-size <bytes>', 'of a partition in one request').default(MEGABYTE))
-    .addOption(count('--socket-buffer-size <bytes>', 'has no effect: the system sizes the buffer'))
-    .addOption(count('--timeout <ms>', 'end when no record has come for so long').default(10_000))
+    .addOption(count('--num-records <count>', 'the number of records to read').conflicts('messages'))
+    .addOption(count('--messages <count>', 'deprecated name of --num-records'))
+    .option('--group <group>', 'the consumer group; defaults to a new one')
+    .option('--from-latest', 'start at the latest offset if the group has no committed offset')
+    .addOption(count('--fetch-size <bytes>', 'the bytes to fetch per partition and request').default(MEGABYTE))
+    .addOption(count('--socket-buffer-size <bytes>', 'ignored; the operating system sizes the buffer'))
+    .addOption(count('--timeout <ms>', 'exit if no record arrives for this long').default(10_000))
     .option('--date-format <pattern>', "in the syntax of Java's SimpleDateFormat", 'yyyy-MM-dd HH:mm:ss:SSS')
-    .option('--hide-header', 'print no names of columns')
+    .option('--hide-header', 'omit the column names')
     .option('--show-detailed-stats', 'print a line for each interval, and no summary')
     .addOption(count('--reporting-interval <ms>', 'the length of an interval').default(5_000))
     .option('--print-metrics', "print the client's metrics at the end")
-    .option('--command-property <name=value>', 'a setting of the consumer', several)
-    .option('--command-config <file>', 'a file of settings')
-    .addOption(new Option('--consumer.config <file>', 'the old name of --command-config').conflicts('commandConfig'))
+    .option('--command-property <name=value>', 'a consumer setting', several)
+    .option('--command-config <file>', 'a client properties file')
+    .addOption(new Option('--consumer.config <file>', 'deprecated name of --command-config').conflicts('commandConfig'))
     .action(run)
 }
 
@@ -124,7 +124,7 @@ function settingsOf(flags: Flags) {
   }
 }
 
-/** Amounts are totals, and rates are of the time since `before`. */
+/** Formats the output columns. Amounts are totals, and rates cover the time since `before`. */
 function figures(before: Reading, now: Reading): string {
   const [megabytes, records] = [(now.bytes - before.bytes) / MEGABYTE, now.records - before.records]
   const [elapsedMs, joiningMs] = [now.atMs - before.atMs, now.joiningMs - before.joiningMs]

@@ -2,7 +2,7 @@ import { JavaFormatError, SimpleDateFormat } from '@ottla/java-compat/dates'
 import { TimeZone } from '@ottla/java-compat/time-zone'
 import { UsageError } from '../../errors/report.ts'
 
-/** Compiles the pattern of `--date-format`. Times are printed in the zone of the machine, as by Kafka's tools. */
+/** Compiles the `--date-format` pattern. Like Kafka's tools, it prints times in the local time zone. */
 export function localDateFormat(pattern: string): SimpleDateFormat {
   try {
     return new SimpleDateFormat(pattern, { zone: TimeZone.system() })

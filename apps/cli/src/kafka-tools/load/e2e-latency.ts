@@ -25,23 +25,26 @@ const REPORTED_EVERY = 1_000
 
 export const main = commandTool(kafkaEndToEndLatency, { suggestsHelp: true })
 
-/** Kafka's `kafka-e2e-latency`, with its flags, its older positional form and its lines. */
+/** Defines `kafka-e2e-latency`, with Kafka's flags, older positional form and output. */
 function kafkaEndToEndLatency(): Command {
   const size = (flag: string, text: string) => new Option(flag, text).argParser(wholeNumber(flag.split(' ')[0]!))
   return new Command('kafka-e2e-latency')
     .configureOutput({ writeOut: (text) => process.stderr.write(text) })
     .description('Write one record at a time, and measure how long it takes to reach a consumer.')
-    .argument('[arguments...]', 'the old form: server, topic, records, acks, size and, if wanted, a file of settings')
+    .argument(
+      '[arguments...]',
+      'the deprecated positional form: server, topic, records, acks, size and an optional properties file',
+    )
     .option('--bootstrap-server <host:port>', 'brokers to connect to')
     .option('--topic <topic>', 'the topic')
-    .option('--num-records <count>', 'how many records')
+    .option('--num-records <count>', 'the number of records to send')
     .option('--producer-acks <acks>', '1 or all')
-    .option('--record-size <bytes>', 'of each value')
-    .addOption(size('--record-key-size <bytes>', 'of each key'))
-    .addOption(size('--num-headers <count>', 'headers of each record').default(0))
-    .addOption(size('--record-header-key-size <bytes>', 'of the name of each header').default(0))
-    .addOption(size('--record-header-size <bytes>', 'of the value of each header').default(0))
-    .option('--command-config <file>', 'a file of settings')
+    .option('--record-size <bytes>', 'the size of each value')
+    .addOption(size('--record-key-size <bytes>', 'the size of each key'))
+    .addOption(size('--num-headers <count>', 'the number of headers per record').default(0))
+    .addOption(size('--record-header-key-size <bytes>', 'the size of each header key').default(0))
+    .addOption(size('--record-header-size <bytes>', 'the size of each header value').default(0))
+    .option('--command-config <file>', 'a client properties file')
     .action((words: string[], flags: Flags) => run(words.length === 0 ? flags : { ...flags, ...positional(words) }))
 }
 

@@ -8,13 +8,16 @@ export interface PerfSettings {
   readonly bootstrapServer: string | undefined
   readonly file: string | undefined
   readonly properties?: readonly string[] | undefined
-  /** What the tool sets where the user does not. */
+  /** The tool's default settings, which the user's settings override. */
   readonly defaults: Readonly<Record<string, string>>
-  /** What the tool's own flags say. */
+  /** Settings from the tool's own flags, which override all others. */
   readonly overrides?: Readonly<Record<string, string>>
 }
 
-/** Runs `work` with a client, and with the settings for its producers and consumers that a file and `name=value` flags give. */
+/**
+ * Runs `work` with a client, and with the producer and consumer settings from the properties file and `name=value`
+ * flags.
+ */
 export function withPerfClient<T>(
   { bootstrapServer, file, properties = [], defaults, overrides = {} }: PerfSettings,
   work: (client: Client, settings: ReturnType<typeof settingsByOwner>) => Promise<T>,
@@ -35,7 +38,7 @@ export function withPerfClient<T>(
   return withClient({ bootstrapServer: address }, (client) => work(client, settings), connection)
 }
 
-/** The table of `--print-metrics`. */
+/** Formats the table that `--print-metrics` prints. */
 export function metricsText(metrics: readonly ClientMetric[], clientId: unknown): string {
   const rows = metrics.map(({ group, name, tags, value }) => {
     const labels = Object.entries({ 'client-id': clientId, ...tags }).map((tag) => tag.join('='))

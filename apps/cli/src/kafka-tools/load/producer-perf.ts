@@ -37,11 +37,11 @@ const TRANSACTION_MS = 3_000
 
 const runCommand = commandTool(kafkaProducerPerfTest, { suggestsHelp: true })
 
-/** Unlike Kafka's other tools, it prints its help and succeeds if it has no arguments. */
+/** Unlike Kafka's other tools, this one prints its help and succeeds when run without arguments. */
 export const main: ToolMain = async (args) =>
   args.length === 0 ? kafkaProducerPerfTest().outputHelp() : runCommand(args)
 
-/** Kafka's `kafka-producer-perf-test`, with its flags and its lines. */
+/** Defines `kafka-producer-perf-test`, with Kafka's flags and output. */
 function kafkaProducerPerfTest(): Command {
   const count = (flag: string, text: string, minimum = 1) =>
     new Option(flag, text).argParser(wholeNumber(flag.split(' ')[0]!, minimum))
@@ -49,23 +49,33 @@ function kafkaProducerPerfTest(): Command {
     .description('Write records, and measure throughput and latency.')
     .option('--bootstrap-server <host:port>', 'brokers to connect to')
     .requiredOption('--topic <topic>', 'the topic')
-    .addOption(count('--num-records <count>', 'how many records').makeOptionMandatory())
-    .requiredOption('--throughput <count>', 'records in a second; -1 for no limit', throughputOf)
-    .addOption(count('--record-size <bytes>', 'send random letters').conflicts(['payloadFile', 'payloadMonotonic']))
-    .addOption(new Option('--payload-file <file>', 'send random lines of this file').conflicts('payloadMonotonic'))
-    .option('--payload-delimiter <pattern>', 'what separates them', '\\n')
-    .option('--payload-monotonic', 'send the numbers from 0 on')
+    .addOption(count('--num-records <count>', 'the number of records to send').makeOptionMandatory())
+    .requiredOption('--throughput <count>', 'records per second; -1 for no limit', throughputOf)
     .addOption(
-      new Option('--producer-props <name=value...>', 'the old name of --command-property').conflicts('commandProperty'),
+      count('--record-size <bytes>', 'send random letters of this size').conflicts(['payloadFile', 'payloadMonotonic']),
+    )
+    .addOption(new Option('--payload-file <file>', 'send random lines of this file').conflicts('payloadMonotonic'))
+    .option('--payload-delimiter <pattern>', 'the delimiter between payloads in the file', '\\n')
+    .option('--payload-monotonic', 'send increasing numbers, starting at 0')
+    .addOption(
+      new Option('--producer-props <name=value...>', 'deprecated name of --command-property').conflicts(
+        'commandProperty',
+      ),
     )
     .option('--command-property <name=value...>', 'settings of the producer')
-    .addOption(new Option('--producer.config <file>', 'the old name of --command-config').conflicts('commandConfig'))
-    .option('--command-config <file>', 'a file of settings')
+    .addOption(new Option('--producer.config <file>', 'deprecated name of --command-config').conflicts('commandConfig'))
+    .option('--command-config <file>', 'a client properties file')
     .option('--print-metrics', "print the client's metrics at the end")
     .option('--transactional-id <id>', 'write in transactions')
-    .addOption(count('--transaction-duration-ms <ms>', 'the length of each transaction'))
-    .addOption(count('--warmup-records <count>', 'leave these out of a second summary', 0).default(0))
-    .addOption(count('--reporting-interval <ms>', 'between the lines of progress').default(5_000))
+    .addOption(count('--transaction-duration-ms <ms>', 'the duration of each transaction'))
+    .addOption(
+      count(
+        '--warmup-records <count>',
+        'exclude this many initial records from an additional steady-state summary',
+        0,
+      ).default(0),
+    )
+    .addOption(count('--reporting-interval <ms>', 'the time between progress lines').default(5_000))
     .action(run)
 }
 
@@ -92,7 +102,7 @@ async function run(flags: Flags): Promise<void> {
     overrides: transactionalId === undefined ? {} : { 'transactional.id': transactionalId },
   }
   await withPerfClient(settings, async (client, { client: connection, producer: config }) => {
-    // The first call begins the measuring.
+    // The client starts collecting metrics at the first call.
     if (flags.printMetrics) client.metrics()
     if (warmupRecords > 0)
       print(`The first ${warmupRecords} records warm up; a summary without them follows the whole one.`)
@@ -123,7 +133,7 @@ function payloadsOf({ recordSize, payloadFile, payloadDelimiter, payloadMonotoni
   return () => values[Math.floor(Math.random() * values.length)]!
 }
 
-/** Records since a point in time. */
+/** Statistics for the records sent since a point in time. */
 class Period {
   readonly latencies = new Latencies()
   readonly startMs: number

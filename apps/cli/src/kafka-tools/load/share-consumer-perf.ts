@@ -10,7 +10,7 @@ import { localDateFormat } from './date-text.ts'
 import { MEGABYTE, metricsText } from './perf-client.ts'
 
 const HEADER = 'start.time, end.time, data.consumed.in.MB, MB.sec, nMsg.sec, data.consumed.in.nMsg, fetch.time.ms'
-/** How soon a consumer notices that the others have read enough. */
+/** The poll timeout, which bounds how long a consumer takes to notice that the record limit is reached. */
 const POLL_MS = 100
 
 export const main = flagTool({
@@ -18,21 +18,21 @@ export const main = flagTool({
   flags: {
     ...ACCESS_FLAGS,
     'topic <topic>': 'the topic; required',
-    'num-records <count>': 'how many records; required',
+    'num-records <count>': 'the number of records to read; required',
     'group <group>': 'the share group; perf-share-consumer by default',
-    'threads <count>': 'how many share consumers, each with connections of its own; 1 by default',
-    'timeout <ms>': 'end when no record has come for so long; 10000 by default',
-    'fetch-size <bytes>': 'has no effect, as in Kafka: a share fetch has no limit by partition',
-    'socket-buffer-size <bytes>': 'has no effect: the system sizes the buffer',
+    'threads <count>': 'the number of share consumers, each with its own connections; 1 by default',
+    'timeout <ms>': 'exit if no record arrives for this long; 10000 by default',
+    'fetch-size <bytes>': 'ignored, as in Kafka; a share fetch has no per-partition limit',
+    'socket-buffer-size <bytes>': 'ignored; the operating system sizes the buffer',
     'date-format <pattern>': "in the syntax of Java's SimpleDateFormat; yyyy-MM-dd HH:mm:ss:SSS by default",
-    'hide-header': 'print no names of columns',
+    'hide-header': 'omit the column names',
     'show-detailed-stats': 'print a line for each interval and consumer',
     'reporting-interval <ms>': 'the length of an interval; 5000 by default',
     'show-consumer-stats': 'print a line for each consumer at the end',
     'print-metrics': "print the clients' metrics at the end",
-    'command-property <name=value>': 'a setting of the consumers; may be repeated',
-    'messages <count>': 'the former name of --num-records',
-    'consumer.config <file>': 'the former name of --command-config',
+    'command-property <name=value>': 'a consumer setting; can be repeated',
+    'messages <count>': 'deprecated name of --num-records',
+    'consumer.config <file>': 'deprecated name of --command-config',
   },
   async run(flags) {
     const [topic, servers] = [flags.required('topic'), serversOf(flags)]
@@ -76,7 +76,7 @@ function countOf(flags: Flags, name: string, byDefault: number): number {
   return count
 }
 
-/** What was read in a span of time. */
+/** The records and bytes read in a time span. */
 interface Amount {
   readonly startMs: number
   endMs: number
@@ -104,7 +104,7 @@ class Load {
     this.#intervalMs = countOf(flags, 'reporting-interval', 5_000)
   }
 
-  /** One consumer. It accepts only the records that it counts. */
+  /** Runs one share consumer. It accepts only the records that count toward the limit. */
   async read(client: Client, sorted: SettingsByOwner, number: number, stop: AbortSignal) {
     if (this.#flags.has('print-metrics')) client.metrics()
     const consumer = client.shareConsumer({ ...sorted.shareConsumer, topics: [this.#topic] })
@@ -138,7 +138,7 @@ class Load {
     print(this.line(this.#total))
   }
 
-  /** Rates are those of `span`, and amounts those of `totals`. */
+  /** Formats an output line with the rates of `span` and the amounts of `totals`. */
   line(span: Amount, totals: Amount = span): string {
     const elapsedMs = span.endMs - span.startMs
     const rate = (amount: number) => ((amount * 1_000) / Math.max(elapsedMs, 1)).toFixed(4)

@@ -32,7 +32,7 @@ function verifiable(kind: 'producer' | 'consumer', addOptions: (tool: Command) =
         .option('--max-messages <count>', 'exit after this many records', integer('--max-messages'), -1)
         .option('--command-config <file>', `settings of the ${kind}`)
         .addOption(
-          new Option(`--${kind}.config <file>`, 'the former name of --command-config').conflicts('commandConfig'),
+          new Option(`--${kind}.config <file>`, 'deprecated name of --command-config').conflicts('commandConfig'),
         ),
     )
   return (args) => (args.length === 0 ? commandTool(build, { helpCode: 0 })(['--help']) : commandTool(build)(args))
@@ -52,11 +52,11 @@ function accessIn(options: Options, kind: string, own: Readonly<Record<string, u
 
 export const verifiableProducer = verifiable('producer', (tool) =>
   tool
-    .option('--throughput <count>', 'at most this many records a second', integer('--throughput'), -1)
-    .addOption(new Option('--acks <acks>', 'what a write waits for').choices(['-1', '0', '1']).default('-1'))
+    .option('--throughput <count>', 'at most this many records per second', integer('--throughput'), -1)
+    .addOption(new Option('--acks <acks>', "the producer's acks setting").choices(['-1', '0', '1']).default('-1'))
     .option('--message-create-time <ms>', 'the timestamp of the first record', integer('--message-create-time'))
     .option('--value-prefix <number>', 'write prefix.counter as values', integer('--value-prefix'))
-    .option('--repeating-keys <count>', 'keys from 0 to count - 1, in turn', integer('--repeating-keys'))
+    .option('--repeating-keys <count>', 'cycle through the keys 0 to count - 1', integer('--repeating-keys'))
     .action((options: Options) =>
       untilSignal((stop) =>
         withToolClient(accessIn(options, 'producer', { acks: options.acks, retries: 0 }), (client, sorted) =>
@@ -115,7 +115,7 @@ export const verifiableConsumer = verifiable('consumer', (tool) =>
     .option('--session-timeout <ms>', 'sets session.timeout.ms')
     .option('--assignment-strategy <class>', 'sets partition.assignment.strategy')
     .option('--reset-policy <policy>', 'earliest, latest or none', 'earliest')
-    .option('--enable-autocommit', 'commit in the background, and not after each poll')
+    .option('--enable-autocommit', 'commit in the background instead of after each poll')
     .option('--verbose', 'print each record')
     .action((options: Options) => {
       const access = accessIn(options, 'consumer', {

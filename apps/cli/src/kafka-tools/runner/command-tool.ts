@@ -6,18 +6,18 @@ import type { ToolMain } from './tool-main.ts'
 
 /** How a tool reports failures. Kafka's tools differ in this, and scripts rely on it. */
 export interface FailureStyle {
-  /** The exit code for a wrong command line; 1 by default. */
+  /** The exit code for a usage error. Defaults to 1. */
   readonly wrongUseCode?: number
-  /** The exit code after help; that of a wrong command line by default. */
+  /** The exit code after printing help. Defaults to `wrongUseCode`. */
   readonly helpCode?: number
   /** The exit code for every error that does not come from the parser. */
   readonly failureCode?: number
-  /** Adds a line about `--help` to the message for a wrong command line. */
+  /** Adds a hint about `--help` to usage errors. */
   readonly suggestsHelp?: boolean
   readonly failuresTo?: 'stdout' | 'stderr'
 }
 
-/** A tool whose command line Commander parses. */
+/** Creates a tool whose command line is parsed by Commander. */
 export function commandTool(build: () => Command, style: FailureStyle = {}): ToolMain {
   const { wrongUseCode = 1, helpCode = wrongUseCode, failureCode, suggestsHelp, failuresTo } = style
   const throwing = (command: Command): Command => {
@@ -43,7 +43,10 @@ export function commandTool(build: () => Command, style: FailureStyle = {}): Too
   }
 }
 
-/** Kafka wants the flags for the connection before the command, and `ottla` after it. */
+/**
+ * Splits off the leading connection flags. Kafka's tools take them before the subcommand, and `ottla` commands after
+ * it.
+ */
 export function splitAccess(args: readonly string[]): [access: string[], rest: string[]] {
   let count = 0
   while (/^--(bootstrap-|command-config)/.test(args[count] ?? '')) count += args[count]!.includes('=') ? 1 : 2

@@ -9,13 +9,13 @@ export interface FlagTool {
   /** Whether a call without arguments prints the help; true by default. */
   readonly needsFlags?: boolean
   readonly run: (flags: Flags) => Promise<void>
-  /** Reports a failure and gives the exit code. By default: standard error, and 1. */
+  /** Reports a failure and returns the exit code. By default, prints to standard error and returns 1. */
   readonly onFailure?: (text: string) => number
 }
 
-const COMMON = { help: 'print this help', version: 'print the version of Kafka whose tool this is' }
+const COMMON = { help: 'print this help', version: 'print the Kafka version that this tool matches' }
 
-/** A tool with flags and no commands. As in Kafka, help goes to standard error and exits with 1. */
+/** Creates a tool that has flags but no subcommands. As in Kafka, help goes to standard error and exits with 1. */
 export function flagTool({
   about,
   flags: own,
@@ -44,7 +44,7 @@ export function failureText(error: unknown): string {
   return error instanceof FlagValueError ? error.message : (explain(error).text ?? String(error))
 }
 
-/** For tools that report a failure on both streams, because scripts look for it on either. */
+/** Returns a failure handler that prints to both stdout and stderr, because scripts look for the error on either. */
 export function toBothStreams(prefix: string, code: number): (text: string) => number {
   return (text) => {
     print(`${prefix}${text}`)

@@ -3,10 +3,12 @@ import { UsageError } from '../../errors/report.ts'
 /** Flags with their help texts. `'topic <name>'` takes a value, `'state [states]'` may take one, `'list'` takes none. */
 export type FlagTable = Readonly<Record<string, string>>
 
-/** A value that is not of its flag's type. Kafka's tools report it as a failure, and not as wrong use. */
+/** A flag value of the wrong type. Kafka's tools report this as a failure rather than a usage error. */
 export class FlagValueError extends Error {}
 
-/** A command line as most of Kafka's tools read it: one dash works like two, and words without a flag are ignored. */
+/**
+ * Parses a command line as most of Kafka's tools do: one dash works like two, and arguments without a flag are ignored.
+ */
 export class Flags {
   readonly #values = new Map<string, string[]>()
 
@@ -52,7 +54,7 @@ export class Flags {
     return text === undefined ? undefined : integerOf(text, `--${name}`)
   }
 
-  /** `name=value` pairs; a later one wins, and a bare name has an empty value. */
+  /** Returns a flag's `name=value` pairs. A later pair overrides an earlier one, and a bare name has an empty value. */
   pairs(name: string): Map<string, string> {
     return new Map(
       this.all(name).map((text) => {
@@ -62,7 +64,7 @@ export class Flags {
     )
   }
 
-  /** The one of these flags that is given. */
+  /** Returns which of these flags was given. Throws unless exactly one was. */
   exactlyOne<Name extends string>(names: readonly Name[]): Name {
     const name = this.atMostOne(names)
     if (name === undefined) throw new UsageError(`give one of ${listed(names)}`)
@@ -75,7 +77,7 @@ export class Flags {
     return given[0]
   }
 
-  /** Refuses these flags beside that one. */
+  /** Throws if `name` is given together with any of `others`. */
   exclude(name: string, others: readonly string[]): void {
     const other = others.find((one) => this.has(one))
     if (this.has(name) && other !== undefined) throw new UsageError(`--${other} cannot be used with --${name}`)

@@ -1,7 +1,10 @@
 import { JavaPattern } from '@ottla/java-compat/regex'
 import { FlagValueError } from './flags.ts'
 
-/** A pattern for whole topic names. As in Kafka, commas separate alternatives, and blanks and outer quotes do not count. */
+/**
+ * Compiles a pattern that matches whole topic names. As in Kafka, commas separate alternatives, and spaces and
+ * surrounding quotes are ignored.
+ */
 export function namePattern(text: string): RegExp {
   const source = text
     .replaceAll(',', '|')

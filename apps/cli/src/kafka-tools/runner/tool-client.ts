@@ -8,13 +8,13 @@ import { type Flags, integerOf } from './flags.ts'
 
 export const ACCESS_FLAGS = {
   'bootstrap-server <host:port>': 'the brokers to connect to, separated by commas; required',
-  'command-config <file>': "client settings, such as TLS and a login, in a file as Java's clients have it",
+  'command-config <file>': 'a Java client properties file, for example with TLS and SASL settings',
 }
 
 export interface ToolAccess {
   readonly servers: string
   readonly settings: ReadonlyMap<string, string>
-  /** How long to wait for a broker; `default.api.timeout.ms` by default. */
+  /** How long to wait for a broker. Defaults to `default.api.timeout.ms`. */
   readonly waitMs?: number | undefined
   readonly stop?: AbortSignal
 }
@@ -40,7 +40,10 @@ export function accessOf(flags: Flags): ToolAccess {
   return { servers: serversOf(flags), settings: fileSettings(flags.text('command-config')) }
 }
 
-/** Runs `work` with a client. Like Kafka's tools, it waits for a broker that is not up yet: start scripts rely on that. */
+/**
+ * Runs `work` with a client. Like Kafka's tools, it waits for a broker that is not up yet, which startup scripts rely
+ * on.
+ */
 export async function withToolClient<Result>(
   { servers, settings, waitMs, stop }: ToolAccess,
   work: (client: Client, sorted: SettingsByOwner) => Promise<Result>,

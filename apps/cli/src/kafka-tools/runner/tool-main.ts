@@ -1,5 +1,8 @@
 /** Runs a tool with its arguments, and sets the exit code. */
 export type ToolMain = (args: readonly string[]) => Promise<void>
 
-/** The release whose flags and output the tools have. `--version` prints it, because scripts choose flags by it. */
+/**
+ * The Kafka release whose flags and output the tools match. `--version` prints it, because scripts choose flags by
+ * version.
+ */
 export const KAFKA_VERSION = '4.3.1'

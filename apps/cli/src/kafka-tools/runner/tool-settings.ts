@@ -4,7 +4,10 @@ import { print } from '../../output/print-text.ts'
 import type { Flags } from './flags.ts'
 import { fileSettings } from './tool-client.ts'
 
-/** Gives the name under which a renamed flag was given. Kafka prints the notice on standard output, before the records. */
+/**
+ * Prints a notice for each deprecated flag, on stdout as Kafka does. Returns a function that maps a flag to the name
+ * that was actually used.
+ */
 export function renamedFlags(flags: Flags, formerNames: Readonly<Record<string, string>>, lead: string) {
   for (const [name, former] of Object.entries(formerNames)) flags.atMostOne([name, former])
   for (const [name, former] of Object.entries(formerNames)) {
@@ -14,7 +17,7 @@ export function renamedFlags(flags: Flags, formerNames: Readonly<Record<string, 
   return (name: string) => (flags.has(formerNames[name] ?? '') ? formerNames[name]! : name)
 }
 
-/** The entries of a file, overridden by those of the command line. */
+/** Returns the settings from a file, overridden by those on the command line. */
 export function mergedSettings(flags: Flags, fileFlag: string, pairFlag: string): Map<string, string> {
   return new Map([...fileSettings(flags.text(fileFlag)), ...flags.pairs(pairFlag)])
 }
@@ -23,7 +26,10 @@ export function isTrue(settings: ReadonlyMap<string, string>, name: string): boo
   return settings.get(name)?.trim().toLowerCase() === 'true'
 }
 
-/** Runs `work` until Ctrl-C or SIGTERM. The exit code is then 130 or 143, as that of a JVM. A later second signal ends the process. */
+/**
+ * Runs `work` until Ctrl-C or SIGTERM, then sets the exit code to 130 or 143, like a JVM. A second signal later on ends
+ * the process.
+ */
 export async function untilSignal(work: (stop: AbortSignal) => Promise<void>): Promise<void> {
   const stop = new AbortController()
   const release = onStopSignal({ onStop: (signal) => stop.abort(signal) })

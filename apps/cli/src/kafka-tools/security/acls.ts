@@ -53,15 +53,15 @@ function kafkaAcls(): Command {
     .version(KAFKA_VERSION)
     .description('List, add and remove ACLs.')
     .option(...BY_CONTROLLER)
-    .option('--list', 'list rules')
-    .option('--add', 'add rules')
-    .option('--remove', 'remove rules')
+    .option('--list', 'list ACLs')
+    .option('--add', 'add ACLs')
+    .option('--remove', 'remove ACLs')
     .addOption(patternType.default('literal'))
-    .option('--principal <principal>', 'list only the rules of this principal', several)
-    .option('--allow-principal <principal>', 'the principal that the rules allow', several)
-    .option('--deny-principal <principal>', 'the principal that the rules deny', several)
-    .option('--allow-host <address>', 'from where it is allowed; everywhere by default', several)
-    .option('--deny-host <address>', 'from where it is denied; everywhere by default', several)
+    .option('--principal <principal>', 'list only the ACLs of this principal', several)
+    .option('--allow-principal <principal>', 'the principal to allow', several)
+    .option('--deny-principal <principal>', 'the principal to deny', several)
+    .option('--allow-host <address>', 'the host to allow; defaults to all hosts', several)
+    .option('--deny-host <address>', 'the host to deny; defaults to all hosts', several)
     .option(...OPERATION)
     .option('--producer', 'write, describe and create on the topics')
     .option('--consumer', 'read and describe on the topics, and read on the groups')
@@ -70,7 +70,7 @@ function kafkaAcls(): Command {
     .action(async (options) => runKafkaAcls(options))
 }
 
-/** kafka-acls: scripts read its standard output and its exit code, so both are Kafka's. */
+/** Runs kafka-acls. Scripts depend on its standard output and exit code, so both match Kafka's. */
 function runKafkaAcls(options: KafkaAclsOptions): Promise<void> {
   const patternType = PATTERN_TYPES.find((type) => type === options.resourcePatternType.toLowerCase())
   if (patternType === undefined) throw new UsageError(`--resource-pattern-type takes ${PATTERN_TYPES.join(', ')}`)
@@ -80,7 +80,7 @@ function runKafkaAcls(options: KafkaAclsOptions): Promise<void> {
   const resources = aclResources({ ...options, cluster }, patternType)
   if (options.list) return withAnyAdmin(options, (admin) => list(admin, resources, options.principal))
   const all = requireResources(resources).map((resource) => ({ resource, rules: rulesOf(resource, options) }))
-  // A resource that a role needs no rule for must not lose all of its rules.
+  // Skips resources for which the role needs no ACL, because `--remove` with no rules would delete all their ACLs.
   const changes = options.producer || options.consumer ? all.filter(({ rules }) => rules.length > 0) : all
   return withAnyAdmin(options, async (admin) => {
     for (const change of changes) await (options.add ? add(admin, change) : remove(admin, change, options))

@@ -35,7 +35,7 @@ function kafkaDelegationTokens(): Command {
     .option('--expire', 'expire a token')
     .option('--describe', 'list tokens')
     .option('--owner-principal <principal>', 'the owner', several)
-    .option('--renewer-principal <principal>', 'may renew the token', several)
+    .option('--renewer-principal <principal>', 'a principal that may renew the token', several)
     .option('--hmac <base64>', 'the HMAC of the token')
   for (const flag of ['--max-life-time-period', '--renew-time-period', '--expiry-time-period']) {
     command.option(`${flag} <ms>`, '-1 for the default', integer(flag))
@@ -43,7 +43,7 @@ function kafkaDelegationTokens(): Command {
   return command.action(async (options) => runKafkaDelegationTokens(options))
 }
 
-/** kafka-delegation-tokens: scripts read its standard output and its exit code, so both are Kafka's. */
+/** Runs kafka-delegation-tokens. Scripts depend on its standard output and exit code, so both match Kafka's. */
 function runKafkaDelegationTokens(options: KafkaTokenOptions): Promise<void> {
   const [action, other] = (Object.keys(ACTIONS) as (keyof typeof ACTIONS)[]).filter((name) => options[name])
   if (action === undefined || other !== undefined) {
@@ -85,7 +85,7 @@ function changeExpiry(action: 'renew' | 'expire', options: KafkaTokenOptions, pe
   }
 }
 
-/** Without an owner Kafka's tool lists nothing, although it announces the caller's tokens. This one lists them. */
+/** Without an owner, lists the caller's tokens. Kafka's tool announces them in that case but lists nothing. */
 function describe(options: KafkaTokenOptions): Work {
   const owners = options.ownerPrincipal?.map(parseTypedPrincipal)
   return async (tokens) => {
@@ -104,7 +104,7 @@ function tableOf(tokens: readonly DelegationToken[]): string {
   return [TITLES, ...rows].map(lineOf).join('\n')
 }
 
-/** To the minute, in the zone of this machine. */
+/** Formats a time to the minute, in the local time zone. */
 function timeText(ms: number): string {
   const local = new Date(ms - new Date(ms).getTimezoneOffset() * 60_000)
   return local.toJSON()?.slice(0, 'yyyy-MM-ddTHH:mm'.length) ?? String(ms)

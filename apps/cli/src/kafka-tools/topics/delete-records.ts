@@ -21,7 +21,7 @@ export const main = flagTool({
       return wanted.map((place) => ({ ...place, error }))
     })
     print('Records delete operation completed:')
-    // As in Kafka, a partition that failed does not change the exit code.
+    // As in Kafka, a failed partition does not change the exit code.
     for (const outcome of outcomes) {
       const result =
         outcome.error === undefined ? `low_watermark: ${outcome.earliest}` : `error: ${failureText(outcome.error)}`

@@ -17,7 +17,7 @@ const filters: Readonly<Record<string, (partition: Partition) => boolean>> = {
 }
 export const PARTITION_FILTERS = Object.keys(filters)
 
-/** `kafka-topics --describe`: a line for each topic, and one for each of its partitions. */
+/** Runs `kafka-topics --describe`, which prints one line per topic and one per partition. */
 export async function describeTopics(client: Client, names: readonly string[], flags: Flags): Promise<void> {
   if (names.length === 0) return
   const [topics, configs, moves] = await Promise.all([
@@ -46,7 +46,7 @@ export async function describeTopics(client: Client, names: readonly string[], f
   }
 }
 
-/** A user who may describe topics need not be allowed to see reassignments. */
+/** Lists reassignments in progress. Returns none if the user may describe topics but not list reassignments. */
 async function movesOf(client: Client): Promise<Map<string, OngoingMove>> {
   try {
     return new Map((await client.admin.partitions.moves()).map((move) => [`${move.topic} ${move.partition}`, move]))

@@ -7,7 +7,7 @@ import { type Flags, FlagValueError, integerOf } from '../runner/flags.ts'
 import { namePattern } from '../runner/name-pattern.ts'
 import { ACCESS_FLAGS, accessOf, withToolClient } from '../runner/tool-client.ts'
 
-/** In the order of their numbers, from -1 down. */
+/** The special ListOffsets timestamps, in order from -1 downward. */
 const PLACES = [
   'latest',
   'earliest',
@@ -25,7 +25,7 @@ export const main = flagTool({
     'partitions <numbers>': 'only these partitions, separated by commas',
     'topic-partitions <list>': 'patterns such as orders:0,pay.*:1-3; a range excludes its end',
     'time <time>': `milliseconds since the epoch, or ${PLACES.join(', ')} (also as -1 to -6)`,
-    'exclude-internal-topics': 'leave out internal topics',
+    'exclude-internal-topics': 'omit internal topics',
   },
   onFailure(text) {
     warn(`Error occurred: ${text}`)

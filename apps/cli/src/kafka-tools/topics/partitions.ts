@@ -10,14 +10,17 @@ import { KAFKA_VERSION } from '../runner/tool-main.ts'
 export const reassignPartitions = commandTool(kafkaReassignPartitions, { suggestsHelp: true, failuresTo: 'stdout' })
 export const leaderElection = commandTool(kafkaLeaderElection, { suggestsHelp: true })
 
-/** Unlike `ottla partitions`, Kafka's tools have no defaults for the action and its partitions. */
+/**
+ * Defines `kafka-reassign-partitions`. Unlike `ottla partitions`, Kafka's tools require an explicit action and
+ * partitions.
+ */
 export function kafkaReassignPartitions(): Command {
   return reassignOptions(accessOptions(new Command('kafka-reassign-partitions')))
     .version(KAFKA_VERSION)
     .description(
-      "`ottla partitions reassign` as Kafka's own tool: one action, by JSON files. A link of this name to the program is the tool.",
+      'Reassign partitions with JSON plan files. Takes exactly one action; `ottla partitions reassign` has defaults.',
     )
-    .option('--generate', 'print a plan for the topics of a file, and where they are now')
+    .option('--generate', 'print the current assignment and a proposed plan for the topics in a file')
     .option('--topics-to-move-json-file <file>', 'for --generate: {"version":1,"topics":[{"topic":"a"}]}')
     .action(async (options: ReassignOptions) => reassignAsKafka(options))
 }
@@ -25,8 +28,10 @@ export function kafkaReassignPartitions(): Command {
 export function kafkaLeaderElection(): Command {
   return electOptions(accessOptions(new Command('kafka-leader-election')))
     .version(KAFKA_VERSION)
-    .description("`ottla partitions elect` as Kafka's own tool, also by a link of this name to the program.")
-    .option('--admin.config <file>', 'the old name of --command-config')
+    .description(
+      'Elect partition leaders. Takes an explicit election type and partitions; `ottla partitions elect` has defaults.',
+    )
+    .option('--admin.config <file>', 'deprecated name of --command-config')
     .action(async ({ 'admin.config': oldConfig, ...options }: ElectOptions & { 'admin.config'?: string }) => {
       if (oldConfig !== undefined && options.commandConfig !== undefined) {
         throw new UsageError('--admin.config is the old name of --command-config; give only one')
@@ -37,7 +42,7 @@ export function kafkaLeaderElection(): Command {
     })
 }
 
-/** As kafka-leader-election does it: what is to be elected has to be said. */
+/** Runs an election like kafka-leader-election, which requires an explicit election type and partitions. */
 async function electAsKafka(options: ElectOptions): Promise<void> {
   const { electionType, bootstrapServer, topic, allTopicPartitions, pathToJsonFile } = options
   if (electionType === undefined) throw new UsageError('--election-type is missing')

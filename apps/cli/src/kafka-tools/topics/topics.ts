@@ -20,19 +20,19 @@ export const main = flagTool({
     delete: 'delete topics',
     'topic <topic>': 'a name with --create, and a regular expression otherwise',
     'topic-id <id>': 'with --describe: the topic with this id',
-    'partitions <count>': 'how many partitions the topic is to have',
-    'replication-factor <count>': 'how many replicas each partition has',
+    'partitions <count>': 'the total number of partitions',
+    'replication-factor <count>': 'the number of replicas of each partition',
     'replica-assignment <brokers>': 'the brokers of each partition, as in 1:2,2:3',
-    'config <name=value>': 'with --create: a setting of the topic; may be repeated',
+    'config <name=value>': 'with --create: a topic setting; can be repeated',
     'delete-config <name>': 'has no effect; use kafka-configs',
     'if-exists': 'succeed if no topic matches',
     'if-not-exists': 'with --create: succeed if the topic exists',
-    'exclude-internal': 'leave out internal topics',
-    'topics-with-overrides': 'describe only topics with settings of their own, without partitions',
+    'exclude-internal': 'omit internal topics',
+    'topics-with-overrides': 'describe only topics with setting overrides, without their partitions',
     'under-replicated-partitions': 'describe only partitions with replicas out of sync',
     'unavailable-partitions': 'describe only partitions without a leader',
-    'under-min-isr-partitions': 'describe only partitions with fewer replicas in sync than the minimum',
-    'at-min-isr-partitions': 'describe only partitions with exactly the minimum in sync',
+    'under-min-isr-partitions': 'describe only partitions whose ISR is smaller than min.insync.replicas',
+    'at-min-isr-partitions': 'describe only partitions whose ISR size equals min.insync.replicas',
     'partition-size-limit-per-response <count>': 'has no effect on the output',
   },
   onFailure: toBothStreams('Error while executing topic command : ', 1),
@@ -97,7 +97,7 @@ const actions = {
     const more = (await existing(client, flags)).map(({ name, partitions }) => ({
       topic: name,
       count,
-      // The flag lists the partitions that exist too.
+      // `--replica-assignment` also lists the existing partitions, which are skipped.
       ...(assignment && { assignment: assignment.slice(partitions.length) }),
     }))
     succeeded(await client.admin.topics.createPartitions(more))
