@@ -48,6 +48,7 @@ brokers:
 controllers:
   # The voters of the metadata quorum. Cannot be changed after the installation.
   replicas: 3
+  # The remaining values apply only with `mode: separate`. Combined nodes use those of `brokers`.
   config: {}
   storage:
     size: 5Gi

@@ -2,6 +2,7 @@
 {{- define "ottla.name" -}}
 {{- $name := ternary .Release.Name (printf "%s-ottla" .Release.Name) (contains "ottla" .Release.Name) -}}
 {{- if gt (len $name) 41 }}{{ fail (printf "the name %s is longer than 41 characters: use a shorter release name" $name) }}{{ end -}}
+{{- if not (regexMatch "^[a-z][-a-z0-9]*$" $name) }}{{ fail (printf "%s is not a valid Service name: start the release name with a letter, and use no dots" $name) }}{{ end -}}
 {{- $name -}}
 {{- end }}
 

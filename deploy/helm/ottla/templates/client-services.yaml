@@ -16,6 +16,12 @@ spec:
 {{- if and (ne .type "NodePort") (gt (int $.Values.brokers.replicas) 1) (not (contains "%{ordinal" .host)) }}
 {{- fail "external.host must contain %{ordinal}, because each broker needs an address of its own" }}
 {{- end }}
+{{- if and .loadBalancerSourceRanges (ne .type "LoadBalancer") }}
+{{- fail "external.loadBalancerSourceRanges needs external.type=LoadBalancer" }}
+{{- end }}
+{{- if and (eq .type "NodePort") (or (lt (int .firstNodePort) 30000) (gt (add .firstNodePort $.Values.brokers.replicas) 32768)) }}
+{{- fail "external.firstNodePort must leave one port between 30000 and 32767 for each broker" }}
+{{- end }}
 {{- range $ordinal := until (int $.Values.brokers.replicas) }}
 ---
 apiVersion: v1

@@ -5,6 +5,16 @@
 {{- if and (not .Values.tls.secretName) (or .Values.tls.combinedKey (ne .Values.tls.clientAuth "none")) }}
 {{- fail "tls.combinedKey and tls.clientAuth need tls.secretName" }}
 {{- end }}
+{{- if and .Values.sasl.superUsers (not .Values.sasl.secretName) }}
+{{- fail "sasl.superUsers needs sasl.secretName" }}
+{{- end }}
+{{- /* The quorum is static. Nodes that roll into another one could elect a leader without the committed metadata. */}}
+{{- $quorum := printf "mode=%s, controllers.replicas=%d" .Values.mode (int .Values.controllers.replicas) }}
+{{- $installed := lookup "apps/v1" "StatefulSet" .Release.Namespace (printf "%s-broker" (include "ottla.name" .)) }}
+{{- $installedQuorum := dig "metadata" "annotations" "ottla/quorum" $quorum $installed }}
+{{- if ne $installedQuorum $quorum }}
+{{- fail (printf "the quorum cannot change after the installation, which has %s" $installedQuorum) }}
+{{- end }}
 
 {{- range $component := ternary (list "broker" "controller") (list "broker") $isSeparate }}
 {{- $isBroker := eq $component "broker" }}
@@ -52,6 +62,8 @@ spec:
 apiVersion: apps/v1
 kind: StatefulSet
 metadata: {{- $metadata | nindent 2 }}
+  annotations:
+    ottla/quorum: {{ $quorum | quote }}
 spec:
   serviceName: {{ include "ottla.name" $ }}-{{ $component }}
   replicas: {{ $values.replicas }}
