@@ -3,7 +3,7 @@ import { GENERATED } from './table.ts'
 
 interface Alert {
   readonly query: string
-  /** How long the query has to hold. */
+  /** How long the query must be true before the alert fires. */
   readonly during: string
   readonly severity: 'critical' | 'warning'
   readonly summary: string
@@ -15,9 +15,9 @@ const alerts: Readonly<Record<string, Alert>> = {
     query: 'up == 0 and on (job, instance) max_over_time(kafka_server_broker_state[1d])',
     during: '2m',
     severity: 'critical',
-    summary: 'A node does not answer Prometheus.',
+    summary: 'A node does not respond to Prometheus.',
     steps: [
-      'Ask its `/health/live`. If that answers, the fault is between Prometheus and the node.',
+      'Request its `/health/live`. If the node responds, the fault is between Prometheus and the node.',
       'Read the last lines of its log, which say why it stopped, and start it again.',
     ],
   },
@@ -27,8 +27,8 @@ const alerts: Readonly<Record<string, Alert>> = {
     severity: 'critical',
     summary: 'The cluster has no active controller. Metadata cannot change and no partition gets a new leader.',
     steps: [
-      'Start the controllers that are down. A majority has to run and reach each other.',
-      'If a majority of their disks is lost, follow [lost-controllers.md](lost-controllers.md).',
+      'Start the controllers that are down. A majority must be running and able to reach each other.',
+      'If a majority of their disks is lost, follow [the recovery procedure for lost controllers](lost-controllers.md).',
     ],
   },
   OttlaOfflinePartitions: {
@@ -38,16 +38,16 @@ const alerts: Readonly<Record<string, Alert>> = {
     summary: 'Partitions have no leader. Clients cannot read or write them.',
     steps: [
       'Find them with `ottla topics describe`, and start the brokers that hold their replicas.',
-      'If those are lost for good, an unclean election brings the partitions back and may lose records: [partitions.md](partitions.md).',
+      'If those brokers are lost permanently, an [unclean election](partitions.md) brings the partitions back, but may lose records.',
     ],
   },
   OttlaUnderMinIsr: {
     query: 'kafka_server_under_min_isr_partitions > 0',
     during: '2m',
     severity: 'critical',
-    summary: 'Partitions refuse acks=all, because too few replicas are in sync.',
+    summary: 'Partitions reject acks=all writes because too few replicas are in sync.',
     steps: [
-      '`kafka_cluster_partition_under_min_isr == 1` names them.',
+      'Find them with `kafka_cluster_partition_under_min_isr == 1`.',
       'Start the missing brokers, and stop no other broker until the alert ends.',
     ],
   },
@@ -65,9 +65,9 @@ const alerts: Readonly<Record<string, Alert>> = {
     query: 'increase(kafka_controller_unclean_leader_elections_total[15m]) > 0',
     during: '0m',
     severity: 'critical',
-    summary: 'A replica that was not in sync became leader. Acknowledged records may be lost.',
+    summary: 'An out-of-sync replica became leader. Acknowledged records may be lost.',
     steps: [
-      'Copy the data folder of the former leader before you start it. It truncates what the new leader lacks.',
+      'Copy the log directory of the former leader before you start it. It will truncate the records that the new leader lacks.',
       'Read the lost records from the copy with `ottla dump-log`.',
     ],
   },
@@ -75,14 +75,14 @@ const alerts: Readonly<Record<string, Alert>> = {
     query: 'kafka_log_directory_offline > 0',
     during: '0m',
     severity: 'critical',
-    summary: 'A data folder has failed, and its replicas are offline.',
-    steps: ['Follow [disk-failure.md](disk-failure.md) for the folder in the label `directory`.'],
+    summary: 'A log directory has failed, and its replicas are offline.',
+    steps: ['Follow [the disk failure procedure](disk-failure.md) for the directory in the `directory` label.'],
   },
   OttlaDiskAlmostFull: {
     query: 'kafka_log_directory_usable_bytes / kafka_log_directory_total_bytes < 0.1',
     during: '5m',
     severity: 'warning',
-    summary: 'A disk has less than a tenth free. Writes fail when it is full.',
+    summary: 'A disk has less than 10% free space. Writes fail when it is full.',
     steps: [
       'Find the largest partitions with `topk(10, kafka_log_size_bytes)`.',
       'Add space, move partitions with `ottla partitions reassign`, or lower their retention, which deletes records.',
@@ -95,7 +95,7 @@ const alerts: Readonly<Record<string, Alert>> = {
     summary: 'The event loop of a broker is busy for more than 90% of the time.',
     steps: [
       '`rate(kafka_network_request_local_time_ms_sum[5m])` shows which requests take the time.',
-      'Limit the client that sends them ([quotas.md](quotas.md)), or run more brokers ([sizing.md](sizing.md)).',
+      'Limit the client that sends them with [a quota](quotas.md), or [run more brokers](sizing.md).',
     ],
   },
   OttlaRequestMemoryFull: {
@@ -103,7 +103,7 @@ const alerts: Readonly<Record<string, Alert>> = {
     during: '5m',
     severity: 'warning',
     summary:
-      'Requests and unsent responses hold about half of the memory for them. Reading from clients pauses at the limit.',
+      'Requests and unsent responses use about half of the request memory. At the limit, the broker stops reading from clients.',
     steps: [
       'Look for a slow disk in `kafka_log_flush_time_ms`, and for slow readers in `kafka_network_response_send_time_ms`.',
       'Raise `queued.max.request.bytes` if the machine has the memory.',
@@ -114,10 +114,10 @@ const alerts: Readonly<Record<string, Alert>> = {
       'increase(kafka_server_metadata_apply_errors_total[15m]) > 0 or increase(kafka_controller_metadata_errors_total[15m]) > 0',
     during: '0m',
     severity: 'warning',
-    summary: 'A node failed to make or apply a change of metadata.',
+    summary: 'A node failed to make or apply a metadata change.',
     steps: [
       'Find the error in its log and remove the cause.',
-      'Restart the node, which then applies all metadata anew.',
+      'Restart the node, which then applies all metadata again.',
     ],
   },
   OttlaCompactionFails: {
@@ -125,13 +125,13 @@ const alerts: Readonly<Record<string, Alert>> = {
     during: '15m',
     severity: 'warning',
     summary: 'Partitions cannot be compacted, and keep growing.',
-    steps: ['The log of the broker names the partition and the error. Check its segments with `ottla dump-log`.'],
+    steps: ['The log of the broker names the partition and the error. Check the segments with `ottla dump-log`.'],
   },
   OttlaHangingTransaction: {
     query: 'kafka_server_partitions_with_late_transactions > 0',
     during: '5m',
     severity: 'warning',
-    summary: 'A transaction is open beyond its timeout. read_committed consumers cannot pass it.',
+    summary: 'A transaction is open beyond its timeout and blocks read_committed consumers.',
     steps: ['Find it with `ottla transactions find-hanging`, and end it with `ottla transactions abort`.'],
   },
   OttlaConsumerStalled: {
@@ -139,9 +139,9 @@ const alerts: Readonly<Record<string, Alert>> = {
       'max by (job, consumergroup, topic) (kafka_consumergroup_stalled_seconds) > 300 and on (job, consumergroup) kafka_consumergroup_members > 0',
     during: '1m',
     severity: 'critical',
-    summary: 'A group has members and waiting records, and an offset of it has not moved for five minutes.',
+    summary: 'A group has members and unread records, but one of its offsets has not advanced for five minutes.',
     steps: [
-      '`ottla groups describe GROUP` names the member of the partition. Look in its log for a record that it retries.',
+      '`ottla groups describe GROUP` shows which member owns the partition. Check the log of that member for a record that it keeps retrying.',
       'Check `kafka_cluster_partition_last_stable_offset_lag` for an open transaction that blocks it.',
     ],
   },
@@ -163,7 +163,7 @@ const alerts: Readonly<Record<string, Alert>> = {
     severity: 'warning',
     summary: 'A group makes progress, but is more than ten minutes behind.',
     steps: [
-      'Check with `ottla quotas why` whether a quota holds it back.',
+      'Check with `ottla quotas why` whether a quota throttles it.',
       'Add members, up to the number of partitions. If only one partition is behind, look for a hot key.',
     ],
   },
@@ -204,6 +204,6 @@ export function runbooksPage(): string {
     return `## ${name}\n\n${summary}\n\n${list.join('\n')}\n`
   })
   const introduction =
-    'What to do for each alert of [alerts.yml](../../deploy/monitoring/alerts.yml). The rules expect one Prometheus job for each cluster.\n'
+    'What to do for each of [the alert rules](../../deploy/monitoring/alerts.yml). The rules expect one Prometheus job per cluster.\n'
   return [GENERATED, '# Runbooks\n', introduction, ...sections].join('\n')
 }

@@ -3,12 +3,12 @@ import type { Setting } from '@ottla/platform/config'
 import { GENERATED, table } from './table.ts'
 
 const SUBJECTS: Readonly<Record<keyof typeof brokerSubjects, string>> = {
-  node: 'The node',
+  node: 'Node',
   sockets: 'Listeners and connections',
   log: 'Logs',
   'log-cleaner': 'Compaction',
   replication: 'Replication',
-  quorum: 'The quorum of controllers',
+  quorum: 'Controller quorum',
   groups: 'Groups and their offsets',
   'group-kinds': 'Share groups and streams groups',
   transactions: 'Transactions and idempotent producers',
@@ -23,20 +23,21 @@ const SUBJECTS: Readonly<Record<keyof typeof brokerSubjects, string>> = {
   zookeeper: 'ZooKeeper',
 }
 
-const INTRODUCTION = `A broker reads its settings from \`server.properties\` and from \`--override name=value\`. They have the
-names, the defaults and the limits of Apache Kafka 4.3; those that only 3.9 knew are accepted as well.
+const INTRODUCTION = `A broker reads its settings from \`server.properties\` and from \`--override name=value\`. The settings have the
+names, defaults and limits of Apache Kafka 4.3. Settings that exist only in Kafka 3.9 are accepted too.
 
-- A value that a setting cannot have stops the start. All such values are listed at once.
-- An unknown name is left alone, with a warning that says which known name is nearest.
-- *Not yet* means that a setting is known and checked and that nothing acts on it so far; the log says so, at a start and after a change.
-- *No effect* means that it tunes something that this broker does not have.
-- *Refused* means that a value protects something which cannot be protected yet. Such a value stops the start by name.
-- A long above 2^53 counts as unlimited. DescribeConfigs gives back the text as it was written.
-- *Change* says how a setting can change while a broker runs: not at all (read-only), for one broker, or also for
-  all brokers of a cluster at once.
-- Under \`listener.name.NAME.\` in front a setting of sockets, TLS or SASL holds for one listener alone.`
+- An invalid value prevents the broker from starting. All invalid values are reported together.
+- An unknown name is ignored, with a warning that suggests the closest known name.
+- *Not yet* means that the setting is validated but not implemented. The broker logs this at startup and after a change.
+- *No effect* means that the setting tunes something that Ottla does not have.
+- *Refused* means that some values ask for a protection that Ottla cannot provide yet. Such a value prevents the broker
+  from starting, and the error names the setting.
+- A long above 2^53 counts as unlimited. DescribeConfigs returns the string as it was written.
+- *Update mode* says whether a setting can change while the broker runs: not at all (read-only), for one broker, or also
+  for all brokers of the cluster at once.
+- With the prefix \`listener.name.NAME.\`, a socket, TLS or SASL setting applies to one listener only.`
 
-/** `docs/reference/config.md`: every setting with its text, default, limits and update mode. */
+/** `docs/reference/config.md`: every setting with its description, default, limits and update mode. */
 export function configPage(): string {
   const sections = Object.entries(SUBJECTS).map(([subject, title]) => {
     const settings = brokerSubjects[subject as keyof typeof brokerSubjects]
@@ -54,17 +55,17 @@ export function configPage(): string {
     '',
     '## Topics',
     '',
-    'A topic takes what it does not set from the broker.',
+    'A setting that a topic does not override comes from the broker.',
     '',
     resourceTable(topicDefinition.settings),
     '',
     '## Groups',
     '',
-    'A group takes what it does not set from the broker.',
+    'A setting that a group does not override comes from the broker.',
     '',
     resourceTable(groupDefinition.settings),
     '',
-    '## Subscriptions to the metrics of clients',
+    '## Client metrics subscriptions',
     '',
     resourceTable(clientMetricsDefinition.settings),
   ].join('\n')}\n`
@@ -72,7 +73,7 @@ export function configPage(): string {
 
 function brokerTable(settings: readonly (readonly [string, Setting])[]): string {
   return table(
-    ['name', 'what it does', 'default', 'a value is', 'change', 'importance'],
+    ['name', 'description', 'default', 'valid values', 'change', 'importance'],
     settings.map(([name, setting]) => [
       `\`${name}\``,
       describe(setting),
@@ -86,7 +87,7 @@ function brokerTable(settings: readonly (readonly [string, Setting])[]): string 
 
 function resourceTable(settings: ReadonlyMap<string, Setting>): string {
   return table(
-    ['name', 'what it does', 'default', 'from the broker', 'a value is'],
+    ['name', 'description', 'default', 'broker setting', 'valid values'],
     [...settings].map(([name, setting]) => [
       `\`${name}\``,
       describe(setting),

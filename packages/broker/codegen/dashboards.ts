@@ -1,10 +1,10 @@
 import { checked } from './query-check.ts'
 
-/** Title, Grafana's unit, and a query whose `by (...)` names its lines. */
+/** A title, a Grafana unit, and a query whose `by (...)` labels form the legend. */
 type Panel = readonly [title: string, unit: string, query: string]
 
 interface Dashboard {
-  /** The label that the user picks values of, and a metric that has all of its values. */
+  /** The label that the user can filter by, and a metric that has all values of that label. */
   readonly filter: readonly [label: string, metric: string]
   readonly panels: readonly Panel[]
 }
@@ -13,7 +13,7 @@ const NODE = 'instance, broker'
 const CLIENT = 'user, client_id'
 const GROUP = 'consumergroup, topic'
 
-/** `$filter` stands for what the user has picked at the top of the dashboard. */
+/** Adds `$filter`, the placeholder for the values selected at the top of the dashboard, to a metric's selector. */
 const selector = (metric: string) => (metric.endsWith('}') ? metric.replace(/}$/, ', $filter}') : `${metric}{$filter}`)
 const sum = (metric: string, by: string) => `sum by (${by}) (${selector(metric)})`
 const max = (metric: string, by: string) => `max by (${by}) (${selector(metric)})`
@@ -54,7 +54,7 @@ const dashboards: Readonly<Record<string, Dashboard>> = {
       ['Failed appends', 'ops', top(rate('kafka_server_failed_produce_requests_total', 'topic'))],
       ['Failed reads', 'ops', top(rate('kafka_server_failed_fetch_requests_total', 'topic'))],
       [
-        'Offsets behind open transactions',
+        'Offsets blocked by open transactions',
         'short',
         top(max('kafka_cluster_partition_last_stable_offset_lag', 'topic')),
       ],
@@ -73,11 +73,7 @@ const dashboards: Readonly<Record<string, Dashboard>> = {
       ['Produce rate under a quota', 'Bps', top(sum('kafka_server_quota_rate{quota="Produce"}', CLIENT))],
       ['Fetch rate under a quota', 'Bps', top(sum('kafka_server_quota_rate{quota="Fetch"}', CLIENT))],
       ['Request time under a quota', 'percent', top(sum('kafka_server_quota_rate{quota="Request"}', CLIENT))],
-      [
-        'Throttle time in each second',
-        'ms',
-        top(rate('kafka_server_quota_throttle_time_ms_total', `quota, ${CLIENT}`)),
-      ],
+      ['Throttle time per second', 'ms', top(rate('kafka_server_quota_throttle_time_ms_total', `quota, ${CLIENT}`))],
       ['Errors', 'ops', top(rate('kafka_network_request_errors_total{error!="NONE"}', 'request, error'))],
       [
         'Versions of Produce and Fetch',
@@ -94,7 +90,7 @@ const dashboards: Readonly<Record<string, Dashboard>> = {
       ['Stalled for', 's', top(max('kafka_consumergroup_stalled_seconds', `${GROUP}, partition`))],
       ['Lag by partition', 'short', top(max('kafka_consumergroup_lag', `${GROUP}, partition`))],
       [
-        'Offsets committed in each second',
+        'Offsets committed per second',
         'short',
         top(rate('kafka_consumergroup_current_offset', GROUP).replace('rate(', 'deriv(')),
       ],

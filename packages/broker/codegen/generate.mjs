@@ -1,4 +1,5 @@
-// Writes docs/reference/config.md and metrics.md, the dashboards and the alert rules; with `--check` only compares them.
+// Writes the config, metrics and API reference, the runbooks, the dashboards and the alert rules. With `--check`, only
+// compares them.
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'

@@ -20,8 +20,8 @@ import { GENERATED, table } from './table.ts'
 const SUBJECTS: Readonly<Record<keyof typeof brokerMetrics, string>> = {
   requests: 'Requests',
   sockets: 'Connections, memory and fetch sessions',
-  quorum: 'The quorum of the metadata log',
-  metadata: 'The cluster',
+  quorum: 'Metadata quorum',
+  metadata: 'Cluster',
   replication: 'Replication',
   coordinators: 'Groups and transactions',
   compaction: 'Compaction',
@@ -29,30 +29,30 @@ const SUBJECTS: Readonly<Record<keyof typeof brokerMetrics, string>> = {
 
 type Table = Readonly<Record<string, MetricDefinition>>
 
-/** The tables under each heading. */
+/** The metric tables under each heading. */
 const SECTIONS: Readonly<Record<string, readonly Table[]>> = {
   Topics: [topicMetrics],
   Partitions: [partitionMetrics, replicaTotalMetrics, waitMetrics],
-  'Lag of consumer groups': [lagMetrics],
+  'Consumer group lag': [lagMetrics],
   'Share groups': [shareMetrics],
   'Quotas and client telemetry': [quotaMetrics, telemetryMetrics],
   Listeners: [listenerMetrics, authenticationMetrics],
   'Audit log': [auditMetrics],
-  'Phases and errors of requests': [requestPhaseMetrics],
+  'Request phases and errors': [requestPhaseMetrics],
   ...Object.fromEntries(
     Object.entries(SUBJECTS).map(([subject, title]) => [title, [brokerMetrics[subject as keyof typeof brokerMetrics]]]),
   ),
-  'The controller and loading metadata': [controllerMetrics, loaderMetrics],
-  'The node and its disks': [{ nodeStateMetric }, nodeMetrics, diskUsageMetrics, flushMetrics, processMetrics],
+  'Controller and metadata loading': [controllerMetrics, loaderMetrics],
+  'Node and disks': [{ nodeStateMetric }, nodeMetrics, diskUsageMetrics, flushMetrics, processMetrics],
 }
 
 export const allMetrics = definitionsOf(Object.values(SECTIONS).flat())
 
-const INTRODUCTION = `The metrics of a broker, in the form that Prometheus reads. A rate of Kafka's is a total here and a percentile a
-histogram (\`_bucket\`, \`_sum\`, \`_count\`). The last column names the object under which Kafka's own dashboards know a
-metric.`
+const INTRODUCTION = `The metrics of a broker, as Prometheus reads them. Where Kafka reports a rate, Ottla reports a total. Where Kafka reports
+percentiles, Ottla reports a histogram (\`_bucket\`, \`_sum\`, \`_count\`). The last column is the name of the equivalent
+MBean in Kafka.`
 
-/** `docs/reference/metrics.md`: every metric with its text, labels and Kafka's name. */
+/** `docs/reference/metrics.md`: every metric with its description, labels and Kafka name. */
 export function metricsPage(): string {
   const sections = Object.entries(SECTIONS).map(([title, tables]) => {
     const rows = definitionsOf(tables).map(({ name, kind, unit, labels, text, kafkaName }) => [
@@ -63,14 +63,14 @@ export function metricsPage(): string {
       labels.map((label) => `\`${label}\``).join(', '),
       kafkaName === undefined ? '' : `\`${kafkaName}\``,
     ])
-    return `## ${title}\n\n${table(['name', 'what it says', 'kind', 'unit', 'labels', 'in Kafka'], rows)}`
+    return `## ${title}\n\n${table(['name', 'description', 'kind', 'unit', 'labels', 'in Kafka'], rows)}`
   })
   return `${[GENERATED, '# Metrics', '', INTRODUCTION, '', [...sections, absentSection()].join('\n\n')].join('\n')}\n`
 }
 
 function absentSection(): string {
   const rows = absentMetrics.map(({ names, reason }) => [names.map((name) => `\`${name}\``).join(', '), reason])
-  return `## Metrics of Kafka that Ottla does not have\n\n${table(['type/name or attribute', 'why'], rows)}`
+  return `## Kafka metrics that Ottla does not have\n\n${table(['type/name or attribute', 'reason'], rows)}`
 }
 
 function definitionsOf(tables: readonly Table[]): MetricDefinition[] {

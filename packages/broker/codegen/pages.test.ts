@@ -1,4 +1,6 @@
+import { fileURLToPath } from 'node:url'
 import { expect, it } from 'vitest'
+import { apisPage } from './apis-page.ts'
 import { configPage } from './config-page.ts'
 import { metricsPage } from './metrics-page.ts'
 
@@ -16,6 +18,16 @@ it('has a row for every setting', () => {
 
 it('has a row for every metric', () => {
   expect(rowOf(metricsPage(), 'kafka_network_requests_total')).toBe(
-    '| `kafka_network_requests_total` | Requests that have ended. | counter | count | `request`, `version` | `kafka.network:type=RequestMetrics,name=RequestsPerSec` |',
+    '| `kafka_network_requests_total` | Completed requests. | counter | count | `request`, `version` | `kafka.network:type=RequestMetrics,name=RequestsPerSec` |',
   )
+})
+
+it('lists the versions of each API that broker and controller listeners serve', () => {
+  const [served, notServed] = apisPage(fileURLToPath(new URL('../../..', import.meta.url))).split(
+    '## APIs that are not served',
+  )
+  expect(served).toMatch(/\[Produce\]\S+ \| 0-\d+ \| {2}\| 9\+ \|/)
+  expect(served).toMatch(/\[Vote\]\S+ \| {2}\| 0-\d+ \|/)
+  expect(served).not.toContain('[LeaderAndIsr]')
+  expect(notServed).toContain('[LeaderAndIsr]')
 })

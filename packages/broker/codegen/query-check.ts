@@ -1,9 +1,9 @@
 import { allMetrics } from './metrics-page.ts'
 
-/** Prometheus and `ottla node start` add these. */
+/** Labels that Prometheus and `ottla node start` add to every series. */
 const TARGET_LABELS = ['job', 'instance', 'broker']
 
-/** Returns the PromQL query, and throws where it names a metric or a label that the broker does not have. */
+/** Returns the PromQL query unchanged. Throws if it names a metric or label that the broker does not have. */
 export function checked(query: string): string {
   const known = new Set([...TARGET_LABELS, ...(query.match(/\bkafka_\w+/g) ?? []).flatMap(labelsOf)])
   const selected = query.match(/\w+(?=[=!][~=]?")/g) ?? []

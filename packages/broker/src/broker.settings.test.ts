@@ -3,13 +3,13 @@ import { brokerDefinition, topicDefinition } from '@ottla/broker-config'
 import { camelCase, type Setting } from '@ottla/platform/config'
 import { describe, expect, it } from 'vitest'
 
-describe('the tables of settings', () => {
-  it('claim to be acted on only where some code reads the value', () => {
+describe('the setting definitions', () => {
+  it('mark a setting as implemented only if some code reads it', () => {
     const packages = ['broker', 'broker-config', 'controller', 'metadata', 'security']
     const code = packages.map((name) => sourceText(new URL(`../../${name}/src/`, import.meta.url))).join()
     const isRead = (name: string) => new RegExp(`\\b${camelCase(name)}\\b`).test(code)
     const unread = (settings: ReadonlyMap<string, Setting>) =>
-      // A setting with a refusal is acted on by that refusal.
+      // Rejecting unsupported values counts as implementing the setting.
       [...settings]
         .filter(([name, { support, refusal }]) => support === 'acted-on' && !refusal && !isRead(name))
         .map(([name]) => name)
@@ -19,7 +19,7 @@ describe('the tables of settings', () => {
   })
 })
 
-/** The code of a package without the tables themselves. */
+/** Returns the source code of a package, without the setting definitions. */
 function sourceText(folder: URL): string {
   const files = readdirSync(folder, { recursive: true, encoding: 'utf8' })
   return files

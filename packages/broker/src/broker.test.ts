@@ -45,7 +45,7 @@ async function produce(connection: Connection, topic: string, records: Uint8Arra
   return responses[0]!.partitionResponses[0]!
 }
 
-/** Every value in the partition, in order. */
+/** Reads all record values of the partition, in order. */
 async function readAll(connection: Connection, topic: string, from = 0): Promise<string[]> {
   const values: string[] = []
   let offset = from
@@ -70,8 +70,8 @@ async function readAll(connection: Connection, topic: string, from = 0): Promise
   }
 }
 
-describe('Broker in the simulated world', () => {
-  it.each(fileDamages)('makes the small files of its folder anew where they are %s', async (damage) => {
+describe('Broker in the simulator', () => {
+  it.each(fileDamages)('recreates the small files in its log directory when they are %s', async (damage) => {
     const world = new World('small files')
     const settings = { 'metadata.log.max.record.bytes.between.snapshots': '1500' }
     const simulated = await SimulatedBroker.prepare(world, { settings })
@@ -100,7 +100,7 @@ describe('Broker in the simulated world', () => {
     })
   })
 
-  it('serves the partitions of one disk while another one has failed, and those too after a restart', async () => {
+  it('serves the partitions of a healthy disk while another has failed, and all of them after a restart', async () => {
     const world = new World('two disks')
     const settings = { 'log.dirs': '/data,/other' }
     const simulated = await SimulatedBroker.prepare(world, { settings })
@@ -130,7 +130,7 @@ describe('Broker in the simulated world', () => {
     })
   })
 
-  it('starts without a disk that cannot be read, and makes nothing anew that is on it', async () => {
+  it('starts with an unreadable disk, and does not recreate its partitions elsewhere', async () => {
     const world = new World('a disk away')
     const simulated = await SimulatedBroker.prepare(world, { settings: { 'log.dirs': '/data,/other' } })
     const names = ['a', 'b', 'c', 'd']
@@ -165,7 +165,7 @@ describe('Broker in the simulated world', () => {
     })
   })
 
-  it('takes records, gives them back, and has them after a clean stop', async () => {
+  it('stores and serves records, and keeps them across a clean shutdown', async () => {
     const world = new World(1)
     const simulated = await SimulatedBroker.prepare(world)
     await world.run(async () => {
@@ -188,7 +188,7 @@ describe('Broker in the simulated world', () => {
     })
   })
 
-  it.each([1, 2, 3, 4])('brings all logs to the disk while one of them is deleted (seed %i)', async (seed) => {
+  it.each([1, 2, 3, 4])('flushes all logs while one of them is being deleted (seed %i)', async (seed) => {
     const world = new World(`flush ${seed}`)
     const simulated = await SimulatedBroker.prepare(world)
     await world.run(async () => {
@@ -204,7 +204,7 @@ describe('Broker in the simulated world', () => {
         .finally(() => {
           isDeleted = true
         })
-      // Some flush is under way, and another one waits for it, whenever the deletion comes.
+      // Keep one flush running and another queued, whenever the deletion happens.
       const underWay: Promise<unknown>[] = []
       while (!isDeleted) {
         underWay.push(produce(connection, 'deleted', batchOf(['b'], 1000)), broker.flush())
@@ -233,7 +233,7 @@ describe('Broker in the simulated world', () => {
           await simulated.start()
         }
         const found = await readAll(await simulated.connect(), 'orders')
-        // What was on its way may be there or not; what was acknowledged is, once, in order.
+        // In-flight records may or may not survive. Acknowledged records appear exactly once and in order.
         const ours = new Set(acknowledged)
         expect(found.filter((value) => ours.has(value))).toEqual(acknowledged)
         expect(new Set(found).size).toBe(found.length)
@@ -263,7 +263,7 @@ describe('Broker in the simulated world', () => {
         await simulated.start()
         const found = await readAll(await simulated.connect(), 'orders')
         expect(found.slice(0, syncedCount)).toEqual(acknowledged.slice(0, syncedCount))
-        // A torn tail is cut, so what is left is a beginning of what was written.
+        // Recovery truncates a partially written tail, so the remaining records are a prefix of those written.
         const written = found.filter((value) => acknowledged.includes(value))
         expect(written).toEqual(acknowledged.slice(0, written.length))
       })
@@ -271,7 +271,7 @@ describe('Broker in the simulated world', () => {
   )
 })
 
-/** Produces one record after the other until the connection breaks, and notes what was acknowledged. */
+/** Produces records one at a time until the connection breaks, and collects the acknowledged ones. */
 async function produceUntilGone(
   simulated: SimulatedBroker,
   world: World,
@@ -296,6 +296,6 @@ async function produceUntilGone(
     failure = error
   })
   while (simulated.node.isRunning && failure === undefined) await world.sleep(1)
-  // The end of the broker shows as a closed connection, or as silence where the whole machine is gone.
+  // A killed broker closes the connection. A machine that loses power just stops responding.
   if (failure !== undefined && !(failure instanceof ConnectionError)) throw failure
 }

@@ -19,8 +19,8 @@ import type { AuthorizableRequest } from './security/authorizer.ts'
 import type { SocketServer } from './server/socket-server.ts'
 
 /**
- * One node of a cluster: the folders, and on top of them what `process.roles` says, a controller, a broker, or both. Its parts are
- * started in this order and stopped in reverse. Nothing in it is shared with another node in the process.
+ * One node of a cluster: its log directories, plus the controller role, the broker role or both, as `process.roles`
+ * says. The parts start in that order and stop in reverse. Nodes in the same process share no state.
  */
 export class Broker {
   readonly #options: BrokerOptions
@@ -33,7 +33,7 @@ export class Broker {
   #broker: BrokerRole | undefined
   #trimTimer: Timer | undefined
 
-  /** Resolves when the node serves requests. */
+  /** Starts a node. Resolves when it serves requests. */
   static async start(options: BrokerOptions): Promise<Broker> {
     const start = new AbortController()
     const stopSignal = options.stopSignal ? AbortSignal.any([options.stopSignal, start.signal]) : start.signal
@@ -57,17 +57,17 @@ export class Broker {
     return this.#options.config.nodeId
   }
 
-  /** Those for clients, with the ports that they got; none where the node is not a broker. */
+  /** The client listeners, with their bound ports. Empty if the node is not a broker. */
   get listeners(): readonly OpenListener[] {
     return this.#broker?.listeners ?? []
   }
 
-  /** Those for admin tools and other nodes; none where the node is not a controller. */
+  /** The controller listeners, for admin tools and other nodes. Empty if the node is not a controller. */
   get controllerListeners(): readonly OpenListener[] {
     return this.#controller?.listeners ?? []
   }
 
-  /** This start formatted the folder. */
+  /** Whether the log directories were formatted during this start. */
   get isNewlyFormatted(): boolean {
     return this.#folders.isNewlyFormatted
   }
@@ -76,7 +76,7 @@ export class Broker {
     return this.#folders.logs.directories.map(({ path }) => path)
   }
 
-  /** Fetches that wait for records. */
+  /** The number of fetch requests that are waiting for records. */
   get waitingFetchCount(): number {
     return this.#broker?.waitingFetchCount ?? 0
   }
@@ -96,13 +96,16 @@ export class Broker {
     return this.#authorization.permissionsOf(user)
   }
 
-  /** Hands over, answers what was asked, and leaves folders that need no recovery. Idempotent. */
+  /**
+   * Shuts down cleanly: hands over leadership, completes pending requests, and closes the logs so that they need no
+   * recovery. Idempotent.
+   */
   stop(): Promise<void> {
     this.#trimTimer?.cancel()
     return this.#lifecycle.stop()
   }
 
-  /** Brings everything that was written up to now to the disk, so that it survives a crash of the machine. */
+  /** Syncs all logs to disk, so that the records written so far survive a power loss. */
   async flush(): Promise<void> {
     await Promise.all([...this.#folders.logs.logs()].map((log) => this.#flushLog(log)))
   }
@@ -111,7 +114,7 @@ export class Broker {
     try {
       await log.flush()
     } catch (error) {
-      // A topic that was deleted meanwhile has nothing left that ought to survive.
+      // Ignore the error if the topic was deleted during the flush.
       if (this.#folders.logs.get(log.topicId, log.partition) === log) throw error
     }
   }
@@ -127,7 +130,8 @@ export class Broker {
     )
     await this.#lifecycle.start([
       ...(audit?.fileParts() ?? []),
-      // First, so that a bad certificate or login stops the start before it changes a folder.
+      // Security starts before storage, so that a bad certificate or login fails the start before a log directory is
+      // changed.
       { name: 'security', start: () => security.start(), stop: () => security.stop() },
       {
         name: 'folders',
@@ -185,15 +189,18 @@ export class Broker {
     })
   }
 
-  /** What no request has needed for a while goes back to the machine. */
+  /** Periodically frees pooled memory that no request has used recently. */
   #trimPool(): void {
     this.#pool.trim()
     this.#trimTimer = this.#options.platform.clock.setTimer(POOL_TRIM_INTERVAL_MS, () => this.#trimPool())
   }
 }
 
-/** Memory that is kept for the next large requests and reads. */
+/** The maximum memory that is kept for reuse by large requests and reads. */
 const POOL_BYTES_MAX = 32 * 1024 * 1024
-/** Below a producer's default batch of 16 KB. Batches stay in memory for readers, so only full collections would free them. */
+/**
+ * The smallest pooled buffer, just below a producer's default batch size of 16 KB. Batches stay cached for readers, so
+ * without pooling only a full garbage collection would free them.
+ */
 const POOL_PIECE_BYTES_MIN = 12 * 1024
 const POOL_TRIM_INTERVAL_MS = 10_000

@@ -35,7 +35,7 @@ async function partitionsOf(connection: Connection, name: string) {
   return topics[0]!.partitions.toSorted((left, right) => left.partitionIndex - right.partitionIndex)
 }
 
-/** The code for each partition, and the offset that its record got. */
+/** Produces one record to each partition, and returns the error codes and offsets. */
 async function produceToAll(connection: Connection, name: string): Promise<{ codes: number[]; offsets: number[] }> {
   const { responses } = await connection.send(
     produceApi,
@@ -62,7 +62,7 @@ async function produceToAll(connection: Connection, name: string): Promise<{ cod
   }
 }
 
-/** By folder: the error and the partitions in it, as `topic-partition`. */
+/** Returns each log directory's error code and its partitions, as `topic-partition`. */
 async function foldersOf(connection: Connection) {
   const { results } = await connection.send(describeLogDirsApi, { topics: null })
   return new Map(
@@ -86,7 +86,7 @@ async function inWorld(
   await world.run(() => work(simulated, world))
 }
 
-/** What the metadata log of a stopped broker would hold if the controller had never heard where the replicas are. */
+/** Edits a stopped broker's metadata log as if the controller had never received the directory assignments. */
 async function forgetAssignments(simulated: SimulatedBroker, topicId: Uuid): Promise<void> {
   const { disk, clock, random, logger } = simulated.node.restart()
   const logs = await LogManager.open({
@@ -123,8 +123,8 @@ function gaugesOf(simulated: SimulatedBroker): Record<string, number> {
   return Object.fromEntries(values.map(({ name, value }) => [name, value]))
 }
 
-describe('a broker one of whose disks fails', () => {
-  it('takes the partitions on it their leader, serves the others, and leads all again after a restart', () =>
+describe('a broker with a failed disk', () => {
+  it("takes that disk's partitions offline, serves the others, and leads all again after a restart", () =>
     inWorld('a disk fails', async (simulated, world) => {
       await simulated.start()
       const connection = await simulated.connect()
@@ -148,7 +148,7 @@ describe('a broker one of whose disks fails', () => {
           offlineReplicas: isLost ? [1] : [],
         })
       }
-      // Who asks the broker all the same hears of the disk, not of another leader.
+      // A client that produces anyway gets a storage error, not a redirect to another leader.
       expect((await produceToAll(connection, 't')).codes).toEqual(codes)
       expect(gaugesOf(simulated)).toEqual({ kafka_log_offline_directories: 1, kafka_controller_offline_partitions: 2 })
 
@@ -172,7 +172,7 @@ describe('a broker one of whose disks fails', () => {
       expect(gaugesOf(simulated)).toEqual({ kafka_log_offline_directories: 0, kafka_controller_offline_partitions: 0 })
     }))
 
-  it('notices within seconds that a folder was taken away, though nobody writes to it', () =>
+  it('notices within seconds that an idle log directory was removed', () =>
     inWorld('a folder is gone', async (simulated, world) => {
       await simulated.start()
       const connection = await simulated.connect()
@@ -188,7 +188,7 @@ describe('a broker one of whose disks fails', () => {
       expect((await produceToAll(await simulated.connect(), 't')).codes).toEqual([0, 0, 0, 0])
     }))
 
-  it('takes an empty folder only when somebody has formatted it, and makes its partitions anew in it', () =>
+  it('accepts an empty log directory only after it is formatted, and recreates its partitions there', () =>
     inWorld('a new disk', async (simulated, world) => {
       const { clusterId } = await simulated.start()
       const connection = await simulated.connect()
@@ -217,7 +217,7 @@ describe('a broker one of whose disks fails', () => {
       expect(offsets.toSorted()).toEqual([0, 0, 1, 1])
     }))
 
-  it('makes the logs of a new topic elsewhere where the first choice cannot take them', () =>
+  it('creates the logs of a new topic in another directory if the first choice fails', () =>
     inWorld('no new folders', async (simulated, world) => {
       await simulated.start()
       const connection = await simulated.connect()
@@ -232,7 +232,7 @@ describe('a broker one of whose disks fails', () => {
       expect(partitions.map(({ leaderId }) => leaderId)).toEqual([1, 1, 1, 1])
     }))
 
-  it('deletes topics that were on it, and finds their folders unknown when it is back (KAFKA-16157)', () =>
+  it('deletes topics on the failed disk, and treats their directories as stray when it returns (KAFKA-16157)', () =>
     inWorld('deleted meanwhile', async (simulated) => {
       await simulated.start()
       const connection = await simulated.connect()
@@ -252,14 +252,14 @@ describe('a broker one of whose disks fails', () => {
       expect(folders.filter(([name]) => name.endsWith('-stray'))).toHaveLength(2)
     }))
 
-  it('leads nothing that was made just before a crash in a folder that is offline afterwards', () =>
+  it('does not lead partitions created just before a crash in a directory that is offline afterwards', () =>
     inWorld('not assigned yet', async (simulated, world) => {
       await simulated.start()
       const connection = await simulated.connect()
       await createTopic(connection, 't')
       await produceToAll(connection, 't')
       const { topicId } = (await connection.send(metadataApi, { topics: [{ name: 't' }] })).topics[0]!
-      // As if the broker had gone down before the controller heard where the replicas are.
+      // Simulate a crash before the controller received the directory assignments.
       await simulated.stop()
       await forgetAssignments(simulated, topicId)
       const heal = simulated.node.disk.faults.add({ operations: ['read'], path: /^\/other\//, kind: 'io' })
@@ -278,7 +278,7 @@ describe('a broker one of whose disks fails', () => {
       expect((await produceToAll(after, 't')).codes).toEqual([0, 0, 0, 0])
     }))
 
-  it('puts nothing new into a folder that is cordoned, and moves nothing there', () =>
+  it('neither creates nor moves replicas into a cordoned directory', () =>
     inWorld('cordoned', async (simulated, world) => {
       await simulated.start()
       const connection = await simulated.connect()
@@ -314,7 +314,7 @@ describe('a broker one of whose disks fails', () => {
       expect((await foldersOf(connection)).get('/other')!.logs).toHaveLength(6)
     }))
 
-  it('goes on, and leads on, while a disk is merely full', () =>
+  it('keeps running and leading when a disk is only full', () =>
     inWorld('full', async (simulated, world) => {
       await simulated.start()
       const connection = await simulated.connect()
@@ -329,7 +329,7 @@ describe('a broker one of whose disks fails', () => {
     }))
 })
 
-describe('a broker ends', () => {
+describe('a broker shuts down', () => {
   it.each([
     ['the disk of the metadata log fails', twoDisks, /^\/data\//, 'the folder of the metadata log, /data, has failed'],
     ['its only disk fails', {}, /^\/data\//, 'the folder of the metadata log, /data, has failed'],
@@ -359,7 +359,7 @@ describe('a broker ends', () => {
     ),
   )
 
-  it('does not start where none of the folders with replicas can be read', () =>
+  it('does not start if no log directory can be read', () =>
     inWorld(
       'none left',
       async (simulated) => {
@@ -387,7 +387,7 @@ const LEVELS = {
 }
 const VALUES = Array.from({ length: 20 }, (_, index) => `order ${index}`)
 
-/** Broker 1 leads both partitions of a topic. Broker 2 follows, with one of them on a disk that the test breaks. */
+/** Broker 1 leads both partitions of a topic. Broker 2 follows, and has one replica on a disk that the test breaks. */
 async function setUpReplicas(world: World, cluster: SimulatedCluster) {
   await cluster.node(2).format()
   await cluster.start()
@@ -454,7 +454,7 @@ describe.each(['3.9', 'newest'] as const)('at %s feature levels', (release) => {
       expect([await storedBytes(1), await storedBytes(2)]).toEqual([sizeBytes, sizeBytes])
     }))
 
-  it('the last in-sync replica does not lead from a new disk, so the other one keeps its records', () =>
+  it('the last in-sync replica does not lead from a new disk, so the other replica keeps its records', () =>
     play(LEVELS[release], async ({ partition, stateOn, breakDisk, replaceDisk, storedBytes }, cluster) => {
       const sizeBytes = await storedBytes(1)
       await cluster.node(1).stop()

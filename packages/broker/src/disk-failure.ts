@@ -2,10 +2,10 @@ import type { BrokerConfig } from '@ottla/broker-config'
 import type { LogDirectory } from '@ottla/storage'
 
 /**
- * Why a broker cannot go on after a folder has failed; `undefined` where it can. Without the metadata log nothing can be
- * changed any more, and without any folder for replicas there is nothing to serve.
+ * Returns the fatal error if a node cannot continue after a log directory fails, or else `undefined`. A node must stop
+ * when it loses the metadata log, or the last directory for replicas.
  */
-export function fatalLoss(
+export function fatalDirectoryError(
   failed: Pick<LogDirectory, 'path' | 'failure'>,
   directories: readonly Pick<LogDirectory, 'path' | 'failure'>[],
   { metadataLogDir, logDirs, processRoles }: Pick<BrokerConfig, 'metadataLogDir' | 'logDirs' | 'processRoles'>,
@@ -15,7 +15,7 @@ export function fatalLoss(
   if (path === metadataLogDir) {
     return new Error(`the folder of the metadata log, ${path}, has failed: ${reason}`, { cause: failure })
   }
-  // A controller has nothing but that log.
+  // A controller-only node needs only the metadata log.
   if (!processRoles.includes('broker')) return undefined
   if (directories.some((each) => logDirs.includes(each.path) && each.failure === undefined)) return undefined
   return new Error(`all folders with logs have failed, ${path} as the last one: ${reason}`, { cause: failure })

@@ -2,7 +2,7 @@ import { createPartitionsApi, deleteTopicsApi, incrementalAlterConfigsApi } from
 import { expect, it } from 'vitest'
 import { ServedBroker } from './testing/served-broker.ts'
 
-it('tells of topics that come, grow and go, and of settings that change', async () => {
+it('logs created, expanded and deleted topics, and changed configs', async () => {
   const served = await ServedBroker.start('metadata news')
   const { log } = served.world
   const from = log.lines().length

@@ -1,12 +1,12 @@
 import { ConfigResourceType, type ImageChanges, type MetadataImage, parseConfigKey } from '@ottla/metadata'
 import type { Logger } from '@ottla/platform'
 
-/** How many things a line names. */
+/** The most names listed in one log line. */
 const NAMES_MAX = 10
 
 /**
- * Says what has become of topics and settings, which an operator looks for when something is gone or behaves otherwise:
- * one line for each kind of change, however many there are.
+ * Logs topic and config changes, which operators look for when a topic is missing or behaves differently. Writes one
+ * line per kind of change, however many changes there are.
  */
 export function logMetadataChanges(logger: Logger, image: MetadataImage, delta: ImageChanges): void {
   const created = new Map<string, number>()
@@ -20,20 +20,20 @@ export function logMetadataChanges(logger: Logger, image: MetadataImage, delta: 
     else if (added > 0) grown.set(topic.name, added)
   }
   const deleted = new Map([...delta.removedTopics.values()].map(({ name, partitions }) => [name, partitions.length]))
-  const tell = (topics: ReadonlyMap<string, number>, message: string) => {
+  const logTopics = (topics: ReadonlyMap<string, number>, message: string) => {
     if (topics.size === 0) return
     let partitions = 0
     for (const count of topics.values()) partitions += count
     logger.info({ ...firstFew('topics', [...topics.keys()]), partitions }, message)
   }
-  tell(created, 'topics created')
-  tell(grown, 'partitions added')
-  tell(deleted, 'topics deleted')
+  logTopics(created, 'topics created')
+  logTopics(grown, 'partitions added')
+  logTopics(deleted, 'topics deleted')
   const altered = alteredSettings(image, delta)
   if (altered.length > 0) logger.info(firstFew('settings', altered), 'settings altered')
 }
 
-/** Names alone: a value may be a secret. */
+/** Lists the changed configs by name only, because values may be secrets. */
 function alteredSettings(image: MetadataImage, { base, changedConfigs }: ImageChanges): string[] {
   return [...changedConfigs].flatMap((key) => {
     const { resourceType, resourceName } = parseConfigKey(key)
@@ -46,13 +46,13 @@ function alteredSettings(image: MetadataImage, { base, changedConfigs }: ImageCh
   })
 }
 
-/** A field with the first of many names, and another that says how many there are beside them. */
+/** Returns log fields with the first few names, and `more` with the number of omitted names. */
 export function firstFew(field: string, names: readonly string[]): Record<string, unknown> {
   const more = names.length - NAMES_MAX
   return { [field]: names.slice(0, NAMES_MAX), ...(more > 0 ? { more } : {}) }
 }
 
-/** Whose settings they are, from the key under which an image has them. */
+/** Formats a config resource for the log, from its key in the metadata image. */
 export function describeResource(key: string): string {
   const { resourceType, resourceName } = parseConfigKey(key)
   return `${kinds.get(resourceType) ?? resourceType} ${resourceName || '(all)'}`

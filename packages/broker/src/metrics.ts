@@ -4,19 +4,19 @@ import { coordinatorMetrics } from './coordinator/coordinator-metrics.ts'
 import { replicationMetrics } from './replica/replication-metrics.ts'
 
 /**
- * What a broker says about itself. A rate of Kafka's (`...PerSec`) is a total here and its percentiles
- * are a histogram: the reader divides by the time that it wants. `kafkaName` is the object under
- * which Kafka's own dashboards know a metric. Only what some code keeps up to date stands here.
+ * The broker's core metrics. Where Kafka reports a rate (`...PerSec`), Ottla reports a total, and where Kafka reports
+ * percentiles, a histogram. `kafkaName` is the equivalent MBean in Kafka. Only metrics that some code updates are
+ * declared.
  */
 
-/** Requests; `request` is the API as the schemas spell it: Produce, Fetch, Metadata. */
+/** Request metrics. The `request` label is the API name, such as Produce, Fetch or Metadata. */
 export const requestMetrics = defineMetrics({
   requests: {
     name: 'kafka_network_requests_total',
     kind: 'counter',
     unit: 'count',
     labels: ['request', 'version'],
-    text: 'Requests that have ended.',
+    text: 'Completed requests.',
     kafkaName: 'kafka.network:type=RequestMetrics,name=RequestsPerSec',
   },
   requestsRefused: {
@@ -24,7 +24,7 @@ export const requestMetrics = defineMetrics({
     kind: 'counter',
     unit: 'count',
     labels: ['request'],
-    text: 'Requests that ended their connection, because the broker could not read or serve them; acks=0 with an error too.',
+    text: 'Requests that closed their connection because the broker could not decode or serve them, including failed acks=0 produce requests.',
   },
   requestBytes: {
     name: 'kafka_network_request_bytes',
@@ -39,19 +39,19 @@ export const requestMetrics = defineMetrics({
     kind: 'histogram',
     unit: 'bytes',
     labels: ['request'],
-    text: 'Size of an answer.',
+    text: 'Size of a response.',
   },
   requestTimeMs: {
     name: 'kafka_network_request_total_time_ms',
     kind: 'histogram',
     unit: 'ms',
     labels: ['request'],
-    text: 'From the start of a request until its answer could leave; waits for data and for replicas are in it.',
+    text: 'Time from the start of a request until its response is ready, including waits for records and replicas.',
     kafkaName: 'kafka.network:type=RequestMetrics,name=TotalTimeMs',
   },
 })
 
-/** Connections and the memory of what is on its way. */
+/** Connections, and the memory of in-flight requests and responses. */
 export const socketMetrics = defineMetrics({
   connections: {
     name: 'kafka_network_connections',
@@ -81,7 +81,7 @@ export const socketMetrics = defineMetrics({
     kind: 'gauge',
     unit: 'bytes',
     labels: [],
-    text: 'Bytes that requests may still take before reading pauses.',
+    text: 'Request memory that is left before the broker stops reading from connections.',
     kafkaName: 'kafka.network:type=SocketServer,name=MemoryPoolAvailable',
   },
   fetchSessions: {
@@ -89,7 +89,7 @@ export const socketMetrics = defineMetrics({
     kind: 'gauge',
     unit: 'count',
     labels: [],
-    text: 'Clients whose partitions are remembered between their fetches.',
+    text: 'Incremental fetch sessions.',
     kafkaName: 'kafka.server:type=FetchSessionCache,name=NumIncrementalFetchSessions',
   },
   fetchSessionPartitions: {
@@ -97,19 +97,19 @@ export const socketMetrics = defineMetrics({
     kind: 'gauge',
     unit: 'count',
     labels: [],
-    text: 'Partitions that are remembered for them.',
+    text: 'Partitions in all incremental fetch sessions.',
     kafkaName: 'kafka.server:type=FetchSessionCache,name=NumIncrementalFetchPartitionsCached',
   },
 })
 
-/** This node among those that agree on the metadata log. */
+/** This node's state in the metadata quorum. */
 export const quorumMetrics = defineMetrics({
   activeControllers: {
     name: 'kafka_controller_active_controllers',
     kind: 'gauge',
     unit: 'count',
     labels: [],
-    text: '1 on the controller that acts, and 0 on all other nodes.',
+    text: '1 on the active controller, and 0 on all other nodes.',
     kafkaName: 'kafka.controller:type=KafkaController,name=ActiveControllerCount',
   },
   state: {
@@ -117,7 +117,7 @@ export const quorumMetrics = defineMetrics({
     kind: 'gauge',
     unit: 'count',
     labels: ['state'],
-    text: '1 for what this node is: leader, follower, observer, candidate, prospective, unattached or resigned; 0 for the rest.',
+    text: '1 for the current Raft state (leader, follower, observer, candidate, prospective, unattached or resigned), and 0 for the others.',
     kafkaName: 'kafka.server:type=raft-metrics,name=current-state',
   },
   leader: {
@@ -149,7 +149,7 @@ export const quorumMetrics = defineMetrics({
     kind: 'gauge',
     unit: 'count',
     labels: [],
-    text: 'Everything below this offset is committed, as far as this node knows.',
+    text: 'High watermark of the metadata log on this node.',
     kafkaName: 'kafka.server:type=raft-metrics,name=high-watermark',
   },
   logEndOffset: {
@@ -157,7 +157,7 @@ export const quorumMetrics = defineMetrics({
     kind: 'gauge',
     unit: 'count',
     labels: [],
-    text: 'Where the metadata log of this node ends.',
+    text: 'End offset of the metadata log on this node.',
     kafkaName: 'kafka.server:type=raft-metrics,name=log-end-offset',
   },
   logEndEpoch: {
@@ -181,19 +181,19 @@ export const quorumMetrics = defineMetrics({
     kind: 'gauge',
     unit: 'count',
     labels: [],
-    text: 'Nodes that follow without a vote, as the leader knows; 0 on all others.',
+    text: 'Nodes that replicate the metadata log without voting. Reported by the leader, and 0 on other nodes.',
     kafkaName: 'kafka.server:type=raft-metrics,name=number-of-observers',
   },
 })
 
-/** The cluster as this broker knows it from published metadata. */
+/** The cluster's state according to this node's metadata image. */
 export const metadataMetrics = defineMetrics({
   lastAppliedRecordOffset: {
     name: 'kafka_server_metadata_last_applied_record_offset',
     kind: 'gauge',
     unit: 'count',
     labels: [],
-    text: 'Offset of the newest metadata record that this broker acts on.',
+    text: 'Offset of the last metadata record that this node has applied.',
     kafkaName: 'kafka.server:type=broker-metadata-metrics,name=last-applied-record-offset',
   },
   activeBrokers: {
@@ -241,7 +241,7 @@ export const metadataMetrics = defineMetrics({
     kind: 'gauge',
     unit: 'count',
     labels: [],
-    text: 'Partitions of the cluster that another broker leads than the first of their replicas.',
+    text: 'Partitions of the cluster whose leader is not the preferred replica.',
     kafkaName: 'kafka.controller:type=KafkaController,name=PreferredReplicaImbalanceCount',
   },
   offlineDirectories: {
@@ -249,7 +249,7 @@ export const metadataMetrics = defineMetrics({
     kind: 'gauge',
     unit: 'count',
     labels: [],
-    text: 'Data folders of this broker that have failed.',
+    text: 'Log directories of this broker that have failed.',
     kafkaName: 'kafka.log:type=LogManager,name=OfflineLogDirectoryCount',
   },
   replicas: {
@@ -281,7 +281,7 @@ export const metadataMetrics = defineMetrics({
     kind: 'gauge',
     unit: 'count',
     labels: [],
-    text: 'Partitions that this broker leads and that refuse acks=all: fewer replicas are in sync than min.insync.replicas.',
+    text: 'Partitions that this broker leads and that reject acks=all, because the ISR is smaller than min.insync.replicas.',
     kafkaName: 'kafka.server:type=ReplicaManager,name=UnderMinIsrPartitionCount',
   },
   atMinIsrPartitions: {
@@ -289,12 +289,12 @@ export const metadataMetrics = defineMetrics({
     kind: 'gauge',
     unit: 'count',
     labels: [],
-    text: 'Partitions that this broker leads and that will refuse acks=all when one more replica falls behind.',
+    text: 'Partitions that this broker leads and that will reject acks=all if one more replica falls behind.',
     kafkaName: 'kafka.server:type=ReplicaManager,name=AtMinIsrPartitionCount',
   },
 })
 
-/** All of them by subject, in the order of the reference. */
+/** The core metrics by subject, in the order of the reference page. */
 export const brokerMetrics = {
   requests: requestMetrics,
   sockets: socketMetrics,

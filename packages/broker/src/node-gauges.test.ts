@@ -26,7 +26,7 @@ function image(offset: number, partitions: readonly TestPartition[]) {
   } as unknown as MetadataImage
 }
 
-it('reads the gauges of a broker from what it knows now', () => {
+it("computes a broker's gauges from its current state", () => {
   const registry = new MetricRegistry()
   const metadata = { image: image(3, []) }
   const memory = new RequestMemory(1000)
@@ -68,7 +68,7 @@ it('reads the gauges of a broker from what it knows now', () => {
   })
 })
 
-it('counts led partitions that cannot promise acks=all, or not for long', () => {
+it('counts led partitions that are under or at the minimum ISR', () => {
   const registry = new MetricRegistry()
   const partitions = [-1, 0, 0, 1, undefined].map((spareReplicas) => ({ spareReplicas }))
   const replicas = { partitions: () => partitions, offlineCount: 3, producerCount: 4 }
@@ -82,7 +82,7 @@ it('counts led partitions that cannot promise acks=all, or not for long', () => 
   })
 })
 
-it('reads the gauges of a node of the quorum', () => {
+it('computes the gauges of a quorum node', () => {
   const registry = new MetricRegistry()
   const numbers = { epoch: 4, leaderId: 1, votedId: -1, committedOffset: 90, endOffset: 92, endEpoch: 3 }
   const quorum = { state: { role: 'leader', ...numbers, isCaughtUp: true, voterCount: 3, observerCount: 2 } as const }

@@ -9,13 +9,13 @@ import type { SocketServer } from './server/socket-server.ts'
 
 export interface ObservedNode {
   readonly nodeId: number
-  /** One for the listeners of each role. */
+  /** One socket server per role. */
   readonly servers: readonly Pick<SocketServer, 'connectionCount' | 'memory' | 'responses'>[]
   readonly metadata: Pick<MetadataPublisher, 'image'>
   readonly logs: { readonly directories: readonly Pick<LogDirectory, 'failure'>[] }
 }
 
-/** Gauges that are read when a scraper asks: nothing is counted for them meanwhile. */
+/** Registers the node's gauges. They are computed only when metrics are collected. */
 export function observeNode(metrics: Metrics, { nodeId, servers, metadata, logs }: ObservedNode): void {
   const sumOf = (count: (server: ObservedNode['servers'][number]) => number) => () =>
     servers.reduce((sum, server) => sum + count(server), 0)
@@ -54,7 +54,7 @@ export function observeNode(metrics: Metrics, { nodeId, servers, metadata, logs 
   metrics.observe(metadataMetrics.underReplicatedPartitions, () => count().underReplicatedPartitions)
 }
 
-/** Both a controller and a broker are nodes of the quorum. */
+/** Registers the Raft gauges, which both controllers and brokers have. */
 export function observeQuorum(metrics: Metrics, quorum: { readonly state: QuorumNodeState }): void {
   metrics.observe(quorumMetrics.activeControllers, () => (quorum.state.role === 'leader' ? 1 : 0))
   for (const role of roles) {
@@ -117,7 +117,10 @@ export function observeReplicas(
   metrics.observe(replicationMetrics.producerIds, () => replicas.producerCount)
 }
 
-/** One walk over an image answers all of its gauges; images never change, so the last one is remembered. */
+/**
+ * Returns a function that counts brokers and partitions in one pass over the image. Images are immutable, so the last
+ * result is cached.
+ */
 function countsOf(brokerId: number, imageNow: () => MetadataImage): () => ImageCounts {
   let last: { readonly image: MetadataImage; readonly counts: ImageCounts } | undefined
   return () => {

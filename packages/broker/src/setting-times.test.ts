@@ -6,7 +6,7 @@ import { SimulatedCluster } from './testing/index.ts'
 const MINUTE_MS = 60_000
 const topic = { type: 'topic', name: 't' } as const
 
-/** A controller, and a broker that has only a copy of its log. */
+/** Runs a test with a controller and a separate broker that replicates its log. */
 async function withCluster(
   settings: Record<string, string>,
   work: (client: Client, later: () => Promise<unknown>, cluster: SimulatedCluster) => Promise<void>,
@@ -27,10 +27,10 @@ async function withCluster(
 }
 
 async function timesOf({ admin, clock }: Client, resource: ConfigResource, includeTimes = true) {
-  // The broker learns of a change a moment after the controller has answered.
+  // The broker sees a change shortly after the controller has responded.
   await clock.sleep(1_000)
   const [{ settings } = { settings: [] }] = succeeded(await admin.configs.describe([resource], { includeTimes }))
-  // A new cluster sets this one for all brokers.
+  // Skip this setting, which every new cluster sets for all brokers.
   const others = settings.filter(({ name }) => name !== 'min.insync.replicas')
   return Object.fromEntries(others.flatMap(({ name, since }) => (since === undefined ? [] : [[name, since]])))
 }
@@ -38,7 +38,7 @@ async function timesOf({ admin, clock }: Client, resource: ConfigResource, inclu
 const set = ({ admin }: Client, resource: ConfigResource, name: string, value: string) =>
   admin.alterConfigs(resource, [{ name, operation: 'set', value }])
 
-it('tells since when own and inherited settings have their values, only when asked, and over a restart', () =>
+it('reports when own and inherited settings were changed, only on request, and across a restart', () =>
   withCluster({}, async (client, later, cluster) => {
     const created = await later()
     await client.admin.createTopic({ name: 't', configs: { 'retention.ms': '1000', 'segment.ms': '70000' } })
@@ -61,7 +61,7 @@ it('tells since when own and inherited settings have their values, only when ask
     expect(await timesOf(client, topic)).toEqual({ 'segment.ms': createdAgain, 'max.message.bytes': changed })
   }))
 
-it('tells only that a value is older than the log, where a snapshot has replaced its record', () => {
+it('reports only that a value is older than the log if a snapshot has replaced its record', () => {
   const settings = { 'metadata.log.max.record.bytes.between.snapshots': '100', 'metadata.max.retention.bytes': '1' }
   return withCluster(settings, async (client, later) => {
     await client.admin.createTopic({ name: 't', configs: { 'segment.ms': '70000' } })

@@ -12,27 +12,29 @@ export interface SettingTimesOptions {
 
 export interface SettingTime {
   readonly timeMs: number
-  /** False where the log begins at this time, and the value is older. */
+  /** False if `timeMs` is the start of the metadata log, and the value was set earlier. */
   readonly isExact: boolean
 }
 
 type Changes = Map<string, Map<string, { readonly value: string; readonly timeMs: number }>>
 
-/** A request does not wait longer for a large log. The read goes on, and a later request gets the times. */
+/**
+ * The longest that a request waits for a large log to be read. The read continues, and a later request gets the times.
+ */
 const WAIT_MAX_MS = 2_000
 
 /**
- * Tells since when dynamic settings have their values, from the timestamps in the metadata log. Snapshots have no such times.
- * It reads the log when it is first asked, and from then on only what is new.
+ * Finds when dynamic settings got their current values, from the record timestamps in the metadata log. Snapshots have
+ * no such timestamps. The log is read on first use, and incrementally after that.
  */
 export class SettingTimes {
   readonly #options: SettingTimesOptions
-  /** By `configKey` and name. */
+  /** The last change of each setting, by `configKey` and setting name. */
   #changes: Changes = new Map()
-  /** The settings of a metadata transaction count when it ends. */
+  /** The records of an open metadata transaction, which take effect when it ends. */
   #transaction: MetadataRecord[] | undefined
   #nextOffset = 0
-  /** Of the first batch that was read, where the log does not begin at offset 0. */
+  /** The timestamp of the first batch that was read, if the log does not start at offset 0. */
   #startMs: number | undefined
   #reading: Promise<boolean> | undefined
 
@@ -40,7 +42,7 @@ export class SettingTimes {
     this.#options = options
   }
 
-  /** Reads the log up to the published metadata. False where that has failed or takes too long. */
+  /** Reads the log up to the published metadata offset. Returns false if that fails or takes too long. */
   async catchUp(): Promise<boolean> {
     this.#reading ??= this.#read().finally(() => {
       this.#reading = undefined
@@ -49,7 +51,10 @@ export class SettingTimes {
     return (await endsWithin(this.#options.clock, WAIT_MAX_MS, reading)) && reading
   }
 
-  /** `undefined` for a setting that is not in the metadata, or is newer than the last `catchUp`. */
+  /**
+   * Returns when a setting was changed, or `undefined` if it is not in the metadata or is newer than the last
+   * `catchUp`.
+   */
   of(resourceType: number, resourceName: string, name: string): SettingTime | undefined {
     const key = configKey(resourceType, resourceName)
     const { image } = this.#options.metadata
@@ -65,7 +70,7 @@ export class SettingTimes {
     const { metadata, logger } = this.#options
     try {
       while (this.#nextOffset <= metadata.image.offset) if (!(await this.#readUpTo(metadata.image.offset))) break
-      // The record that deletes a topic does not name its settings.
+      // Drop the settings of deleted topics, which the deletion record does not list.
       for (const key of this.#changes.keys()) if (!metadata.image.configs.has(key)) this.#changes.delete(key)
       return true
     } catch (error) {
@@ -75,7 +80,7 @@ export class SettingTimes {
     }
   }
 
-  /** What lies behind `lastOffset` may not be committed. Returns whether the log had anything. */
+  /** Reads up to `lastOffset`, because later records may be uncommitted. Returns whether any records were read. */
   async #readUpTo(lastOffset: number): Promise<boolean> {
     const { log, clock } = this.#options
     let isAfterGap = this.#nextOffset < log.startOffset
@@ -103,7 +108,7 @@ export class SettingTimes {
       for (const kept of records) this.#note(kept, timeMs)
     } else if (kind !== 'config' && kind !== 'topic') return
     else if (this.#transaction !== undefined) this.#transaction.push(record)
-    // A topic that is created again has none of the settings of its predecessor.
+    // A recreated topic inherits no settings from its predecessor.
     else if (kind === 'topic') this.#changes.delete(configKey(ConfigResourceType.TOPIC, record.value.name))
     else this.#noteValue(record.value, timeMs)
   }

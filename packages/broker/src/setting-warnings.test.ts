@@ -8,7 +8,7 @@ import { ServedBroker } from './testing/served-broker.ts'
 const BROKER = 4
 const TOPIC = 2
 
-it('says of settings that are changed while running what a start says of them, and says it at the next start', async () => {
+it('warns about dynamic settings as it does about static ones, and again at the next start', async () => {
   const served = await ServedBroker.start('setting warnings')
   const { log } = served.world
   const told = (from = 0) =>
@@ -36,7 +36,7 @@ it('says of settings that are changed while running what a start says of them, a
   expect(await alter(BROKER, '1', { 'num.partition': '3' })).toEqual([
     [unknown, ['num.partition (nearest known: num.partitions)'], ['broker 1']],
   ])
-  // Nothing is said again of what stays as it is.
+  // Unchanged settings are not reported again.
   expect(await alter(TOPIC, 't', { 'remote.log.copy.disable': 'false', 'retention.ms': '2000000' })).toEqual([])
   const from = log.lines().length
   await served.world.run(async () => {
@@ -50,7 +50,7 @@ it('says of settings that are changed while running what a start says of them, a
   ])
 })
 
-it('has one line for many topics', () => {
+it('logs one line for many topics', () => {
   const lines: object[] = []
   const logger = { warn: (fields: object) => lines.push(fields) } as never
   const names = Array.from({ length: 12 }, (_, index) => `2:t${index}`)

@@ -11,9 +11,8 @@ import type { Setting } from '@ottla/platform/config'
 import { describeResource, firstFew } from './log-metadata-changes.ts'
 
 /**
- * Says of settings in the metadata what a start says of those in the file: which are not known, and which change
- * nothing (yet). Looked at are those that differ from `base`, of the resources with these keys. One line for each kind
- * of trouble, however many resources there are.
+ * Warns about dynamic settings that are unknown or have no effect, as startup does for static ones. Checks the given
+ * resources' settings that differ from `base`. Logs one line per kind of problem, however many resources are affected.
  */
 export function warnOfSettings(
   logger: Logger,

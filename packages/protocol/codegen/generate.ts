@@ -1,5 +1,5 @@
 import type { Api, ErrorSchema, RecordSchema } from '../schema/notation.ts'
-import { apisPage, errorsPage } from './emit-docs.ts'
+import { errorsPage } from './emit-docs.ts'
 import { emitRecordFields } from './emit-fields.ts'
 import { codecNameOf, emitImports, emitMessage } from './emit-message.ts'
 import { emitApis, emitApiTable, emitErrors, exportNameOf, type NamedApi } from './emit-tables.ts'
@@ -53,7 +53,6 @@ export function generate(schema: Schema): Map<string, string> {
   source('apis.ts', 'schema', emitApis(apis))
   source('errors.ts', 'schema/errors.ts', emitErrors(schema.errors))
   files.set('docs/reference/errors.md', errorsPage(schema.errors))
-  files.set('docs/reference/apis.md', apisPage(apis))
   return files
 }
 

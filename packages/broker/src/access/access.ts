@@ -10,8 +10,8 @@ import { TopicAccess } from './topics.ts'
 import { TransactionAccess } from './transactions.ts'
 
 /**
- * How a handler reaches what needs a right: topics and their partitions, groups, transactional ids, settings, the cluster.
- * Each call names the operation that the handler wants, and gives the resource or the error for the caller.
+ * A handler's only route to resources that ACLs protect: topics, partitions, groups, transactional ids, configs and the
+ * cluster. Each method takes the operation to authorize, and returns the resource or the authorization error.
  */
 export class Access {
   readonly rights: Rights
@@ -32,7 +32,7 @@ export class Access {
     return new TransactionAccess(this.#broker, this.rights)
   }
 
-  /** A kind of access from this folder whose code only its handlers load. */
+  /** Creates an access class from this folder that is loaded lazily, with the handlers that use it. */
   part<Part>(Kind: new (broker: BrokerServices, rights: Rights) => Part): Part {
     return new Kind(this.#broker, this.rights)
   }
@@ -41,12 +41,18 @@ export class Access {
     return new TokenAccess(this.#broker, this.rights, principal)
   }
 
-  /** Takes only entries of a request that `sift` or `settings` has authorized. */
+  /**
+   * The controller. Its methods accept only request entries that `partitionByAuthorization` or `settings` has
+   * authorized.
+   */
   get controller(): AuthorizedController {
     return this.#broker.controller
   }
 
-  /** All parts of the broker, for a caller that has one of these rights on the cluster. Throws CLUSTER_AUTHORIZATION_FAILED. */
+  /**
+   * Returns all broker services if the caller may perform either operation on the cluster. Otherwise throws
+   * CLUSTER_AUTHORIZATION_FAILED.
+   */
   cluster(operation: AclOperation, orElse?: AclOperation): BrokerServices {
     if (orElse === undefined || !this.rights.sees(orElse, 'CLUSTER', CLUSTER_NAME)) {
       this.rights.require(operation, 'CLUSTER', CLUSTER_NAME)
@@ -54,7 +60,10 @@ export class Access {
     return this.#broker
   }
 
-  /** An id for an idempotent producer that has the right to write to any topic. Throws CLUSTER_AUTHORIZATION_FAILED. */
+  /**
+   * Allocates a producer id for an idempotent producer that may write to at least one topic. Otherwise throws
+   * CLUSTER_AUTHORIZATION_FAILED.
+   */
   nextProducerId(): number | Promise<number> {
     const mayWrite =
       this.rights.sees('IDEMPOTENT_WRITE', 'CLUSTER', CLUSTER_NAME) || this.rights.mayOnAny('WRITE', 'TOPIC')
@@ -62,7 +71,7 @@ export class Access {
     return this.#broker.producerIds.next()
   }
 
-  /** A resource with its own settings. Throws the authorization error of its type. */
+  /** Authorizes a config resource and returns its overrides. Throws the authorization error for the resource type. */
   settings<Resource extends ResourceWithSettings>(
     operation: 'DESCRIBE_CONFIGS' | 'ALTER_CONFIGS',
     resource: Resource,
@@ -76,7 +85,7 @@ export class Access {
   }
 }
 
-/** The same on a node that need not be a broker. */
+/** The subset of `Access` that is also available on a controller-only node. */
 export interface NodeAccess extends Pick<Access, 'rights' | 'controller' | 'settings' | 'tokens'> {
   readonly topics: Omit<TopicAccess, 'replicas' | 'withSchemas'>
   cluster(operation: AclOperation, orElse?: AclOperation): NodeServices

@@ -2,10 +2,15 @@ import type { Uuid } from '@ottla/protocol'
 import type { CreateTopicsRequest } from '@ottla/protocol/messages'
 import { expect, expectTypeOf, it } from 'vitest'
 import type { RequestContext } from '../server/context.ts'
-import { type Authorized, type AuthorizedController, type AuthorizedReplicas, sift } from './authorized.ts'
+import {
+  type Authorized,
+  type AuthorizedController,
+  type AuthorizedReplicas,
+  partitionByAuthorization,
+} from './authorized.ts'
 
-// The compiler is what checks these: a handler that has not asked finds nothing that it could use.
-it('leaves handlers no way around a question', () => {
+// The compiler checks these assertions: without authorization, a handler cannot reach any protected resource.
+it('gives handlers no way to bypass authorization', () => {
   expectTypeOf<RequestContext['broker']>().not.toHaveProperty('replicas')
   expectTypeOf<RequestContext['broker']>().not.toHaveProperty('controller')
   expectTypeOf<RequestContext['broker']>().not.toHaveProperty('groups')
@@ -21,8 +26,8 @@ it('leaves handlers no way around a question', () => {
   expectTypeOf<CreateTopicsRequest>().not.toExtend<Parameters<AuthorizedController['createTopics']>[0]>()
 })
 
-it('parts what is refused from what is not', () => {
-  const { allowed, refused } = sift(['a', 'b', 'c'], (name) =>
+it('separates denied entries from allowed ones', () => {
+  const { allowed, refused } = partitionByAuthorization(['a', 'b', 'c'], (name) =>
     name === 'b' ? 'TOPIC_AUTHORIZATION_FAILED' : undefined,
   )
   expect({ allowed, refused }).toEqual({ allowed: ['a', 'c'], refused: ['b'] })

@@ -7,8 +7,8 @@ import type { PartitionId, Replicas } from '../replica/replicas.ts'
 declare const authorized: unique symbol
 
 /**
- * What a request names, once it is known that its caller has the right to it. Replicas and the controller take nothing else
- * from handlers, and only this folder makes such values. So a handler that does not check the caller's rights does not compile.
+ * Marks a resource that the caller is authorized to use. The replicas and the controller accept only such values from
+ * handlers, and only this folder creates them, so a handler that skips authorization does not compile.
  */
 export type Authorized<Thing> = Thing & { readonly [authorized]: true }
 
@@ -16,14 +16,17 @@ export interface AuthorizedTopic extends TopicImage {
   readonly id: Authorized<Uuid>
 }
 
-/** The partitions of this broker, by authorized topic ids. Log directories are not here: they need a right on the cluster. */
+/**
+ * The partitions of this broker, addressed by authorized topic ids. Log directory operations are excluded because they
+ * need a cluster ACL.
+ */
 export type AuthorizedReplicas = {
   readonly [Name in Exclude<keyof Replicas, 'alterLogDirs' | 'describeLogDirs' | 'endWaits'>]: (
     ...parameters: WithAuthorizedIds<Parameters<Replicas[Name]>>
   ) => ReturnType<Replicas[Name]>
 }
 
-/** The same type with `Authorized` ids of topics, however deep in its lists they are. */
+/** `T` with every topic id, at any depth, marked as `Authorized`. */
 export type WithAuthorizedIds<T> = T extends Uint8Array | FileRange
   ? T
   : T extends PartitionId
@@ -32,7 +35,10 @@ export type WithAuthorizedIds<T> = T extends Uint8Array | FileRange
       ? { [Key in keyof T]: WithAuthorizedIds<T[Key]> }
       : T
 
-/** Changes that need a right on each resource in the request. For changes that need one on the cluster see `Access.cluster`. */
+/**
+ * Controller operations that need an ACL on each resource in the request. For those that need a cluster ACL, see
+ * `Access.cluster`.
+ */
 export interface AuthorizedController {
   readonly createTopics: Changing<'createTopics', 'topics'>
   readonly deleteTopics: Changing<'deleteTopics', 'topics' | 'topicNames'>
@@ -50,8 +56,8 @@ type WithAuthorizedEntries<Request, List extends keyof Request> = Omit<Request, 
   [Name in List]: Request[Name] extends (infer Entry)[] ? Authorized<Entry>[] : never
 }
 
-/** Separates the entries that the caller has the right to from those that `refusalOf` has an error for. */
-export function sift<Entry>(
+/** Splits request entries into the authorized ones and those for which the callback returns an error. */
+export function partitionByAuthorization<Entry>(
   entries: readonly Entry[],
   refusalOf: (entry: Entry) => ErrorName | undefined,
 ): { readonly allowed: Authorized<Entry>[]; readonly refused: Entry[] } {

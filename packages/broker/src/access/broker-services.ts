@@ -21,7 +21,7 @@ import type { Authorizer } from '../security/authorizer.ts'
 import type { SettingTimes } from '../setting-times.ts'
 import type { ClientTelemetry } from '../telemetry/client-telemetry.ts'
 
-/** The parts of any node that need no right. A handler reaches the others by way of `Access`. */
+/** The node services that need no authorization. A handler reaches the others through `Access`. */
 export interface OpenNodeServices {
   /** `node.id` */
   readonly brokerId: number
@@ -30,42 +30,42 @@ export interface OpenNodeServices {
   readonly clock: Clock
   readonly random: Random
   readonly logger: Logger
-  /** Published metadata, as far as every client may know it. */
+  /** The part of the published metadata that every client may see. */
   readonly metadata: {
     readonly image: Pick<MetadataImage, 'offset' | 'features' | 'brokers' | 'controllers' | 'quorumRecords'>
   }
   readonly apis: OfferedApis
-  /** Tells since when a setting has a value that the handler already knows. Only brokers have it. */
+  /** Reports when each setting got its current value. Present only on brokers. */
   readonly settingTimes?: () => Promise<SettingTimes>
-  /** Rejects if a listener could not be opened, closed or secured with these dynamic settings of this broker. */
+  /** Rejects if this broker could not open, close or secure its listeners with the given dynamic settings. */
   readonly validateListeners?: (dynamicBroker: ReadonlyMap<string, string>) => Promise<void>
 }
 
-/** The parts that every node has. */
+/** The services that every node has. */
 export interface NodeServices extends OpenNodeServices {
-  /** Without one, every caller has every right. */
+  /** Without an authorizer, every request is allowed. */
   readonly authorizer: Authorizer | undefined
-  /** Published metadata: all that the broker half knows of topics, brokers and settings. */
+  /** The published metadata image, which is the broker's only source for topics, brokers and configs. */
   readonly metadata: MetadataPublisher
-  /** Where every change of metadata goes. */
+  /** The controller, which receives every metadata change. */
   readonly controller: Controller
   readonly logLevels: LogLevels
-  /** Answers for the metadata log where other nodes have it, too; what a node alone and a broker do not. */
+  /** Handles Raft requests for the metadata log. Absent on a standalone node and on a broker-only node. */
   readonly quorum: Pick<QuorumMember, 'answer' | 'leader'> | undefined
 }
 
-/** The parts of a broker that need no right. */
+/** The broker services that need no authorization. */
 export interface OpenServices extends OpenNodeServices {
   readonly fetchSessions: FetchSessions
   readonly quotas: ClientQuotas
   readonly telemetry: ClientTelemetry
   /** Absent while detailed metrics are off. */
   readonly topicMeter: TopicMeter | undefined
-  /** Without one, topics whose records have to carry schemas take none. */
+  /** Looks up schema ids. Without it, topics that require schema validation reject all records. */
   readonly schemaIds: SchemaIds | undefined
 }
 
-/** The parts of a node that is a broker. */
+/** The services of a node that has the broker role. */
 export interface BrokerServices extends NodeServices, OpenServices {
   readonly metadata: MetadataPublisher
   /** The partitions of this broker. */
@@ -75,17 +75,17 @@ export interface BrokerServices extends NodeServices, OpenServices {
   readonly shares: ShareHost
   readonly lag: Pick<LagWatch, 'history'>
   readonly transactions: TransactionCoordinator
-  /** Asks the coordinator of a transaction, wherever that is. */
+  /** Checks partitions with the transaction coordinator, which may be on another broker. */
   readonly admission: TransactionAdmission
   readonly coordinatorTopics: InternalTopics
   readonly schemaTopics: SchemaTopics
 }
 
-/** What ApiVersions tells clients. */
+/** The APIs and versions that ApiVersions advertises. */
 export interface OfferedApis {
-  /** On whose listeners. */
+  /** The kind of listener on which the APIs are offered. */
   readonly listener: 'broker' | 'controller'
-  /** In the order of their keys. */
+  /** Returns the APIs in order of API key. */
   all(): readonly OfferedApi[]
 }
 

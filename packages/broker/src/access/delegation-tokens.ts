@@ -4,7 +4,7 @@ import { KafkaError } from '@ottla/protocol'
 import type { Rights } from '../security/rights.ts'
 import type { NodeServices } from './broker-services.ts'
 
-/** Delegation tokens. A caller needs ACLs only for those of other users. */
+/** Authorizes access to delegation tokens. A caller needs ACLs only for tokens of other users. */
 export class TokenAccess {
   readonly #node: NodeServices
   readonly #rights: Rights
@@ -16,7 +16,10 @@ export class TokenAccess {
     this.#principal = principal
   }
 
-  /** The controller checks that the caller is a party to the token. */
+  /**
+   * Renews and expires tokens. No ACL is needed, because the controller checks that the caller is an owner or renewer
+   * of the token.
+   */
   get controller(): Pick<Controller, 'renewDelegationToken' | 'expireDelegationToken'> {
     return this.#node.controller
   }

@@ -1,12 +1,12 @@
 import type { GroupShard, Operation, TransactionGuard } from '@ottla/coordinator'
 import { CONSUMER_OFFSETS } from '@ottla/metadata'
 import { KafkaError } from '@ottla/protocol'
-import type { CoordinatorPlace } from '../coordinator/internal-topics.ts'
+import type { CoordinatorLocation } from '../coordinator/internal-topics.ts'
 import { type AclOperation, CLUSTER_NAME } from '../security/authorizer.ts'
 import type { Rights } from '../security/rights.ts'
 import type { BrokerServices } from './broker-services.ts'
 
-/** Groups, as far as the caller has a right to them. */
+/** Authorizes access to groups. */
 export class GroupAccess {
   readonly #broker: BrokerServices
   readonly #rights: Rights
@@ -16,13 +16,16 @@ export class GroupAccess {
     this.#rights = rights
   }
 
-  /** Throws GROUP_AUTHORIZATION_FAILED. */
+  /** Returns the group, or throws GROUP_AUTHORIZATION_FAILED. */
   withId(operation: AclOperation, groupId: string): AuthorizedGroup {
     this.#rights.require(operation, 'GROUP', groupId)
     return new AuthorizedGroup(this.#broker, groupId)
   }
 
-  /** Runs one operation for many groups: see `CoordinatorHost`. `failed` answers for the groups that are refused, too. */
+  /**
+   * Runs one operation on several groups (see `CoordinatorHost`). `failed` also builds the response for unauthorized
+   * groups.
+   */
   async each<Response>(
     operation: AclOperation,
     groupIds: readonly string[],
@@ -44,7 +47,7 @@ export class GroupAccess {
     return [...answers, ...refused.map((groupId) => failed(groupId, new KafkaError('GROUP_AUTHORIZATION_FAILED')))]
   }
 
-  /** Runs an operation on all groups of this broker, and leaves out those that the caller has no right to see. */
+  /** Runs an operation on all groups of this broker, and omits the groups that the caller may not describe. */
   async all<Group extends { readonly groupId?: string }>(operation: Operation<GroupShard, Group[]>): Promise<Group[]> {
     const groups = (await this.#broker.groups.runOnAll(operation)).flat()
     if (this.#rights.sees('DESCRIBE', 'CLUSTER', CLUSTER_NAME)) return groups
@@ -61,23 +64,29 @@ export class AuthorizedGroup {
     this.#groupId = groupId
   }
 
-  /** Rejects with a `KafkaError` where the group is not here, or not yet. */
+  /**
+   * Runs an operation on the group. Rejects with a `KafkaError` if this broker is not its coordinator or is still
+   * loading it.
+   */
   run<Response>(operation: Operation<GroupShard, Response>): Promise<Response> {
     return this.#broker.groups.run(this.#groupId, operation)
   }
 
-  /** See `PartitionRuntime`. Throws a `KafkaError` where the group is not here. */
+  /**
+   * Starts a transaction verification (see `PartitionRuntime`). Throws a `KafkaError` if this broker is not the group's
+   * coordinator.
+   */
   beginVerification(options?: Pick<TransactionGuard, 'raisesEpoch'>): TransactionGuard {
     return this.#broker.groups.runtimeOf(this.#groupId).beginVerification(options)
   }
 
-  /** The partition that keeps the group; `undefined` while there is none. */
+  /** The group's partition of `__consumer_offsets`, or `undefined` until that topic exists. */
   get partition(): number | undefined {
     return this.#broker.groups.partitionOf(this.#groupId)
   }
 
-  /** That partition and its leader. Creates the topic first where it does not exist. */
-  findCoordinator(): Promise<CoordinatorPlace> {
+  /** Returns the group's partition of `__consumer_offsets` and its leader. Creates the topic if it does not exist. */
+  findCoordinator(): Promise<CoordinatorLocation> {
     return this.#broker.coordinatorTopics.placeOf(CONSUMER_OFFSETS, this.#groupId)
   }
 }

@@ -4,7 +4,7 @@ import { CLUSTER_NAME } from '../security/authorizer.ts'
 import type { Rights } from '../security/rights.ts'
 import type { BrokerServices } from './broker-services.ts'
 
-/** The history of lag, of the groups and topics that the caller may describe. */
+/** Gives access to the lag history of the groups and topics that the caller may describe. */
 export class LagAccess {
   readonly #broker: BrokerServices
   readonly #reader: LagReader
@@ -18,7 +18,10 @@ export class LagAccess {
     }
   }
 
-  /** One chart for each group, or for `null` one of all. `undefined` where this broker keeps no history. */
+  /**
+   * Returns one chart per group, or a single total if `groupIds` is `null`. Returns `undefined` if this broker keeps no
+   * lag history.
+   */
   async charts(groupIds: readonly string[] | null, span: ChartSpan): Promise<Chart[] | undefined> {
     const history = await this.#broker.lag.history()
     if (history === undefined) return undefined

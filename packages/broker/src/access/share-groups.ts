@@ -13,7 +13,7 @@ import type { BrokerServices } from './broker-services.ts'
 
 type AuthorizedPartition = PartitionId & { readonly topicId: Authorized<Uuid> }
 
-/** The service for share groups, which takes only topics that the caller has a right to. */
+/** The share group service, restricted to topics that the caller is authorized for. */
 export interface AuthorizedQueues
   extends Pick<Queues, 'sessions' | 'configOf' | 'openSession' | 'closeSession' | 'fetch'> {
   partitionOf(session: ShareSession, id: AuthorizedPartition): SharePartition
@@ -25,7 +25,7 @@ export interface AuthorizedQueues
   readonly admin: Queues['admin']
 }
 
-/** Share groups, as far as the caller has a right to them. Reached by `access.part(ShareAccess)`. */
+/** Authorizes access to share groups. Handlers get it with `access.part(ShareAccess)`. */
 export class ShareAccess {
   readonly #broker: BrokerServices
   readonly #rights: Rights
@@ -35,18 +35,21 @@ export class ShareAccess {
     this.#rights = rights
   }
 
-  /** Throws GROUP_AUTHORIZATION_FAILED. */
+  /** Returns the share group service, or throws GROUP_AUTHORIZATION_FAILED. */
   forGroup(operation: AclOperation, groupId: string): AuthorizedQueues {
     this.#rights.require(operation, 'GROUP', groupId)
     return Queues.of(this.#broker.shares)
   }
 
-  /** For a response that names the id of a topic which it refuses, as Kafka's does. */
+  /** Looks up a topic id without authorization, because Kafka's response includes the id even for a denied topic. */
   idOf(name: string): TopicImage['id'] | undefined {
     return this.#broker.metadata.image.topicsByName.get(name)?.id
   }
 
-  /** Deletes the state of those that are share groups and that the caller may delete. Answers with the failures. */
+  /**
+   * Deletes the share state of the given groups, skipping non-share groups and groups that the caller may not delete.
+   * Returns the errors by group id.
+   */
   async deleteStates(groupIds: readonly string[]): Promise<Map<string, KafkaError>> {
     const failures = new Map<string, KafkaError>()
     for (const groupId of groupIds) {

@@ -8,7 +8,7 @@ import type { Rights } from '../security/rights.ts'
 import type { AuthorizedReplicas, AuthorizedTopic } from './authorized.ts'
 import type { BrokerServices } from './broker-services.ts'
 
-/** Topics, as far as the caller has a right to them. */
+/** Authorizes access to topics. */
 export class TopicAccess {
   readonly #broker: BrokerServices
   readonly #rights: Rights
@@ -22,34 +22,37 @@ export class TopicAccess {
     return this.#broker.replicas
   }
 
-  /** The topics whose records have to carry schemas, by the names that `named` and `withId` give. */
+  /** The topics that require schema validation, by topic name. */
   get withSchemas(): ReadonlyMap<string, TopicSchemas> {
     return this.#broker.schemaTopics.of(this.#broker.metadata.image, this.#broker.config)
   }
 
-  /** A caller without the right does not learn whether the topic exists. */
+  /**
+   * Looks up a topic by name. Authorization comes first, so an unauthorized caller does not learn whether the topic
+   * exists.
+   */
   named(operation: AclOperation, name: string): AuthorizedTopic | TopicRefusal | 'UNKNOWN_TOPIC_OR_PARTITION' {
     if (!this.#rights.may(operation, 'TOPIC', name)) return 'TOPIC_AUTHORIZATION_FAILED'
     const topic = this.#broker.metadata.image.topicsByName.get(name)
     return topic === undefined ? 'UNKNOWN_TOPIC_OR_PARTITION' : authorized(topic)
   }
 
-  /** Every caller learns that an id is unknown: ids cannot be guessed. */
+  /** Looks up a topic by id. An unknown id is reported to any caller, since topic ids cannot be guessed. */
   withId(operation: AclOperation, id: Uuid): AuthorizedTopic | TopicRefusal | 'UNKNOWN_TOPIC_ID' {
     const topic = this.#broker.metadata.image.topicsById.get(id)
     if (topic === undefined) return 'UNKNOWN_TOPIC_ID'
     return this.#rights.may(operation, 'TOPIC', topic.name) ? authorized(topic) : 'TOPIC_AUTHORIZATION_FAILED'
   }
 
-  /** All topics that the caller has the right to. */
+  /** Returns all topics on which the caller may perform the operation. */
   all(operation: AclOperation): AuthorizedTopic[] {
     const topics = [...this.#broker.metadata.image.topicsByName.values()]
     return topics.filter(({ name }) => this.#rights.sees(operation, 'TOPIC', name)).map(authorized)
   }
 
   /**
-   * The error for a caller that has no right to create, delete or enlarge a topic. CREATE and DELETE on the cluster hold for
-   * every topic. An unknown id is not refused: the controller answers for it.
+   * Returns the error if the caller may not create, delete or add partitions to a topic. CREATE and DELETE on the
+   * cluster cover every topic. An unknown topic id is passed on, so that the controller reports it.
    */
   refusalOf(change: 'CREATE' | 'DELETE' | 'ALTER', topic: string | { readonly id: Uuid }): TopicRefusal | undefined {
     const name = typeof topic === 'string' ? topic : this.#broker.metadata.image.topicsById.get(topic.id)?.name
@@ -58,7 +61,7 @@ export class TopicAccess {
     return mayWithAll || this.#rights.may(change, 'TOPIC', name) ? undefined : 'TOPIC_AUTHORIZATION_FAILED'
   }
 
-  /** The topic in the newest metadata; `undefined` once it is deleted. */
+  /** Returns the topic from the latest metadata image, or `undefined` if it has been deleted. */
   latest({ id }: AuthorizedTopic): AuthorizedTopic | undefined {
     const topic = this.#broker.metadata.image.topicsById.get(id)
     return topic && authorized(topic)

@@ -9,13 +9,13 @@ import type {
 } from '@ottla/coordinator'
 import { TRANSACTION_STATE } from '@ottla/metadata'
 import type { ErrorName } from '@ottla/protocol'
-import type { CoordinatorPlace } from '../coordinator/internal-topics.ts'
+import type { CoordinatorLocation } from '../coordinator/internal-topics.ts'
 import type { AdmissionRequest } from '../coordinator/transaction-coordinator.ts'
 import type { AclOperation } from '../security/authorizer.ts'
 import type { Rights } from '../security/rights.ts'
 import type { BrokerServices } from './broker-services.ts'
 
-/** Transactional ids, as far as the caller has a right to them. */
+/** Authorizes access to transactional ids. */
 export class TransactionAccess {
   readonly #broker: BrokerServices
   readonly #rights: Rights
@@ -25,13 +25,13 @@ export class TransactionAccess {
     this.#rights = rights
   }
 
-  /** Throws TRANSACTIONAL_ID_AUTHORIZATION_FAILED. */
+  /** Returns the operations on a transactional id, or throws TRANSACTIONAL_ID_AUTHORIZATION_FAILED. */
   withId(operation: AclOperation, transactionalId: string): AuthorizedTransactions {
     this.#rights.require(operation, 'TRANSACTIONAL_ID', transactionalId)
     return new AuthorizedTransactions(this.#broker, transactionalId)
   }
 
-  /** The transactions of this broker that pass the filter and that the caller has the right to see. */
+  /** Lists the transactions of this broker that match the filter and that the caller may describe. */
   async all(filter: TransactionFilter): Promise<Transaction[]> {
     const lists = await this.#broker.transactions.host.runOnAll((shard) => shard.list(filter))
     return lists
@@ -40,7 +40,7 @@ export class TransactionAccess {
   }
 }
 
-/** The transactions of one transactional id. */
+/** The operations on one authorized transactional id. */
 export class AuthorizedTransactions {
   readonly #broker: BrokerServices
   readonly #transactionalId: string
@@ -50,7 +50,10 @@ export class AuthorizedTransactions {
     this.#transactionalId = transactionalId
   }
 
-  /** Rejects with a `KafkaError` where their coordinator is not here, or not yet. */
+  /**
+   * Runs an operation on the transaction coordinator. Rejects with a `KafkaError` if this broker is not the coordinator
+   * or is still loading.
+   */
   run<Response>(operation: Operation<TransactionShard, Response>): Promise<Response> {
     return this.#broker.transactions.host.run(this.#transactionalId, operation)
   }
@@ -65,13 +68,13 @@ export class AuthorizedTransactions {
     return transactions.end({ ...request, transactionalId: this.#transactionalId }, producerIds)
   }
 
-  /** See `TransactionAdmission`. */
+  /** Verifies or adds partitions in the transaction. See `TransactionAdmission`. */
   admit(request: OfThisId<AdmissionRequest>): Promise<ErrorName[][]> | undefined {
     return this.#broker.admission.admit({ ...request, transactionalId: this.#transactionalId })
   }
 
-  /** Their partition and its leader. Creates the topic first where it does not exist. */
-  findCoordinator(): Promise<CoordinatorPlace> {
+  /** Returns this id's partition of `__transaction_state` and its leader. Creates the topic if it does not exist. */
+  findCoordinator(): Promise<CoordinatorLocation> {
     return this.#broker.coordinatorTopics.placeOf(TRANSACTION_STATE, this.#transactionalId)
   }
 }

@@ -4,13 +4,13 @@ import type { AuditFacts } from '@ottla/broker-config'
 export interface AuditEvent extends AuditFacts {
   readonly clientId?: string | null
   readonly correlationId?: number
-  /** A broker has passed the request on to this controller. */
+  /** Set if a broker forwarded the request to this controller. */
   readonly forwarded?: true | undefined
   readonly mechanism?: string | undefined
   readonly claimedUser?: string | undefined
-  /** Why a login has failed, or the rule that has decided. */
+  /** Why a login failed, or the ACL rule that decided an authorization. */
   readonly reason?: string | undefined
-  /** What a change asked for. */
+  /** The details of a requested change, such as the names of the configs. */
   readonly detail?: string | undefined
   readonly error?: string | undefined
 }

@@ -3,7 +3,7 @@ import type { Disk, DiskFile } from '@ottla/platform'
 export interface AuditFileOptions {
   readonly disk: Disk
   readonly folder: string
-  /** The brokers of one machine may share a folder. */
+  /** Part of the file name, because brokers on one machine may share a directory. */
   readonly nodeId: number
   readonly bytesMax: number
   readonly backupCount: number
@@ -11,7 +11,10 @@ export interface AuditFileOptions {
 
 const LINE_FEED = Uint8Array.of(0x0a)
 
-/** `audit-NODE.jsonl`, and the older files `audit-NODE.jsonl.1` and up. Opened for each write, so that another program may move it. */
+/**
+ * The audit file `audit-NODE.jsonl` and its backups, `audit-NODE.jsonl.1` and up. The file is reopened for each write,
+ * so an external tool may rotate it.
+ */
 export class AuditFile {
   readonly #options: AuditFileOptions
   readonly #path: string
@@ -21,7 +24,7 @@ export class AuditFile {
     this.#path = `${options.folder}/audit-${options.nodeId}.jsonl`
   }
 
-  /** Rejects with a `DiskError` where the file cannot be written. */
+  /** Creates the directory and the file. Rejects with a `DiskError` if the file cannot be written. */
   async prepare(): Promise<void> {
     await this.#options.disk.makeDirectory(this.#options.folder)
     await this.append([])
@@ -33,7 +36,7 @@ export class AuditFile {
     const file = await disk.open(this.#path, 'create')
     try {
       const end = await file.sizeBytes()
-      // After a crash or a full disk, the torn line must not swallow the next event.
+      // A crash or a full disk can leave a partial line. End it, so that the next event starts on its own line.
       const start = (await endsTorn(file, end)) ? [LINE_FEED] : []
       await file.write([Buffer.concat([...start, ...lines.flatMap((line) => [line, LINE_FEED])])], end)
       await file.sync()

@@ -62,7 +62,7 @@ async function write(connection: Connection, name: string): Promise<number> {
   return responses[0]!.partitionResponses[0]!.errorCode
 }
 
-it('records logins, denials and changes by default, without their secrets, and loses none at a stop', async () => {
+it('records logins, denials and changes by default, without secrets, and flushes them at shutdown', async () => {
   const { disk, file, logIn, admin, allowAnn, text } = await startAudited({ 'delegation.token.secret.key': 'k' })
   await expect(logIn('ann', 'hunter2')).rejects.toThrow()
   const ann = await logIn('ann')
@@ -110,12 +110,12 @@ it('records an allowed access once with its rule, and lets no client write the a
   }, PATIENCE)
 })
 
-it.each(['drop', 'refuse'])('with a file that fails and the policy %s, counts what it drops', async (policy) => {
+it.each(['drop', 'refuse'])('counts dropped events when the file fails, with the policy %s', async (policy) => {
   const settings = { 'audit.log.queue.bytes': '1024', 'audit.log.when.full': policy }
   const { disk, file, logIn, admin, allowAnn, text } = await startAudited(settings)
   await allowAnn()
   const ann = await logIn('ann')
-  // Lines show in the file before their write has ended, and they take room in the queue until then.
+  // Lines appear in the file before the write completes, and they occupy the queue until then.
   const written = () => disk.platform.metrics.snapshot().find(({ name }) => name === auditMetrics.written.name)
   await vi.waitFor(() => expect(written()).toMatchObject({ value: 3 }), PATIENCE)
   rmSync(file)
@@ -133,7 +133,7 @@ it.each(['drop', 'refuse'])('with a file that fails and the policy %s, counts wh
   expect(await create(ann, 'later')).toBe(errorCodes.NONE)
 })
 
-it('rotates the file, and begins a new line after a torn one', async () => {
+it('rotates the file, and starts a new line after a partial one', async () => {
   const { folder, file, admin, text } = await startAudited({
     'audit.log.file.bytes': '1024',
     'audit.log.file.backups': '2',
@@ -150,7 +150,7 @@ it('rotates the file, and begins a new line after a torn one', async () => {
   expect(readFileSync(`${file}.2`, 'utf8')).toContain('round2')
 })
 
-it('brings the events of every broker to the leader of the topic', async () => {
+it('sends the events of every broker to the leader of the audit topic', async () => {
   await import('./audit-log.ts')
   const world = new World('audit cluster')
   const ids = [1, 2, 3]
@@ -183,7 +183,7 @@ it('describes the changes of exactly the APIs that the handler table marks as ad
   expect(sorted(adminTests.keys())).toEqual(sorted(mixedApis))
 })
 
-it('records settings at creation, automatic topics and offset resets, and is no dead letter topic', async () => {
+it('records initial configs, auto-created topics and offset resets, and rejects the audit topic as a dead letter topic', async () => {
   const { disk, admin, text } = await startAudited({ 'audit.log.topic': 'audit', 'auto.create.topics.enable': 'true' })
   const configs = [{ name: 'retention.ms', value: '1000' }]
   const created = await admin.send(messages.createTopicsApi, { topics: [{ ...topicOf('orders').topics[0], configs }] })

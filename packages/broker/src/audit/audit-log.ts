@@ -15,11 +15,14 @@ import { adminApis, adminTests } from './audited-apis.ts'
 import { auditedAuthorizer, type DecisionLog, type Explain } from './audited-authorizer.ts'
 import { type Change, changesByApi } from './audited-changes.ts'
 
-/** Clients choose most of the texts in an event. */
+/** Strings in an event are truncated to this length, because clients control most of them. */
 const TEXT_LENGTH_MAX = 1_024
 const REPEATS_MAX = 50_000
 
-/** Records logins, decisions and changes of one node. Loaded only where `audit.log.dir` or `audit.log.topic` is set. */
+/**
+ * Records the logins, authorization decisions and administrative changes of one node. Loaded only if `audit.log.dir` or
+ * `audit.log.topic` is set.
+ */
 export class AuditLog implements DecisionLog, RequestAudit {
   readonly topic: string | undefined
   readonly #platform: Platform
@@ -42,7 +45,7 @@ export class AuditLog implements DecisionLog, RequestAudit {
     if (this.#queues.size === 0) platform.logger.warn({}, 'a controller records audit events only with audit.log.dir')
   }
 
-  /** Its start rejects where the file cannot be written. */
+  /** The lifecycle part that writes the audit file. It fails to start if the file cannot be written. */
   fileParts(): Part[] {
     const { auditLogDir, nodeId, auditLogFileBytes: bytesMax, auditLogFileBackups: backupCount } = this.#config
     const queue = this.#queues.get('file')
@@ -52,7 +55,7 @@ export class AuditLog implements DecisionLog, RequestAudit {
     return [{ name: 'audit file', start, stop: () => queue.close() }]
   }
 
-  /** Has to stop while the broker still leads its partitions. */
+  /** The lifecycle part that writes the audit topic. It must stop while the broker still leads its partitions. */
   topicParts(partsOf: () => AuditTopicParts): Part[] {
     const queue = this.#queues.get('topic')
     if (queue === undefined) return []
@@ -65,7 +68,7 @@ export class AuditLog implements DecisionLog, RequestAudit {
     return auditedAuthorizer(authorizer, this, explain)
   }
 
-  /** The hooks of a program, with the audit log as one more listener. */
+  /** Wraps the application's authentication hooks so that the audit log is notified too. */
   hooksAround(hooks: AuthenticationHooks | undefined): AuthenticationHooks {
     const onAuthentication = (login: AuthenticationEvent) => {
       this.onAuthentication(login)
@@ -106,7 +109,7 @@ export class AuditLog implements DecisionLog, RequestAudit {
       if (lastMs !== undefined && nowMs - lastMs < this.#config.auditLogRepeatIntervalMs) return true
       if (!this.#isFull) this.#recordedMs.set(key, nowMs, nowMs)
     }
-    // The brokers must keep replicating, or the topic could never catch up.
+    // Never deny replication: without it, the audit topic could not drain the queue.
     const isRefused = outcome === 'allowed' && operation !== 'CLUSTER_ACTION' && this.#refuses(request)
     if (isRefused) this.#add({ ...event, outcome: 'denied', reason: FULL }, false)
     else this.#add({ ...event, reason: reason() }, false)
@@ -130,7 +133,7 @@ export class AuditLog implements DecisionLog, RequestAudit {
 
   onTopicsCreated(request: Request, body: unknown, response: unknown): void {
     const changes = changesByApi.get(createTopicsApi.key)!(body as never, response as never)
-    // Clients ask again and again until the topic exists.
+    // Record only successful creations, because clients retry until the topic exists.
     this.#addChanges(
       request,
       changes.filter(({ errorCode }) => errorCode === 0),
@@ -138,8 +141,8 @@ export class AuditLog implements DecisionLog, RequestAudit {
   }
 
   /**
-   * A consumer without group membership commits like an admin tool, every few seconds. One commit stands for those of its
-   * connection with the same topics and outcomes.
+   * Whether an offset commit repeats one that was recently recorded for the same connection, topics and outcomes. A
+   * consumer without group membership looks like an admin tool, and commits every few seconds.
    */
   #isRepeatedCommit(
     { connection }: Request,
@@ -171,7 +174,9 @@ export class AuditLog implements DecisionLog, RequestAudit {
     return false
   }
 
-  /** A super user must be able to repair what blocks the log. */
+  /**
+   * Whether to deny a request because the audit log is full. Super users are exempt, so that they can fix the cause.
+   */
   #refuses({ principal }: AuthorizableRequest): boolean {
     return this.#config.auditLogWhenFull === 'refuse' && this.#isFull && !this.#superUsers.has(principal)
   }

@@ -6,7 +6,7 @@ export const auditMetrics = defineMetrics({
     kind: 'counter',
     unit: 'count',
     labels: ['destination'],
-    text: 'Audit events that the file or the topic has taken.',
+    text: 'Audit events written to the file or the topic.',
   },
   dropped: {
     name: 'ottla_audit_events_dropped_total',

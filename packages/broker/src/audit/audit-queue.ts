@@ -1,14 +1,14 @@
 import { type Counter, type Logger, type Platform, rateLimited, type Timer } from '@ottla/platform'
 import { auditMetrics } from './audit-metrics.ts'
 
-/** Takes all of the lines durably, or rejects. */
+/** Writes all lines durably, or rejects. */
 export type AuditWriter = (lines: readonly Uint8Array[]) => Promise<void>
 
 export interface AuditQueueOptions {
   readonly destination: 'file' | 'topic'
   readonly bytesMax: number
   readonly platform: Platform
-  /** The line that stands in for dropped events. */
+  /** Builds the line that reports how many events were dropped. */
   readonly gapLine: (droppedCount: number) => Uint8Array
 }
 
@@ -19,7 +19,7 @@ const LOG_INTERVAL_MS = 60_000
 /** Half of the default `max.message.bytes`. */
 const BATCH_BYTES_MAX = 512 * 1024
 
-/** The events that wait for one destination. No request waits for it, and its memory is bounded. */
+/** A bounded queue of audit events for one destination. Requests never wait for it. */
 export class AuditQueue {
   readonly #options: AuditQueueOptions
   readonly #logger: Logger
@@ -55,16 +55,16 @@ export class AuditQueue {
     }
     this.#droppedCount += 1
     this.#counters.dropped.add(1)
-    this.#logger.error({}, 'the audit log is full and drops events')
+    this.#logger.error({}, 'the audit log is full; dropping events')
   }
 
-  /** Events wait until there is a writer. */
+  /** Starts writing. Events stay queued until this is called. */
   open(writer: AuditWriter): void {
     this.#writer = writer
     this.#schedule(0)
   }
 
-  /** Tries for a few seconds to write what is left. */
+  /** Stops the queue, after trying for a few seconds to write the remaining events. */
   async close(): Promise<void> {
     const writer = this.#writer
     if (writer === undefined) return

@@ -9,7 +9,7 @@ import { appendToLeader } from '../coordinator/leader-append.ts'
 import type { OtherBrokers } from '../coordinator/other-brokers.ts'
 import type { Replicas } from '../replica/replicas.ts'
 
-/** What a broker writes the topic with. */
+/** The broker services needed to write the audit topic. */
 export interface AuditTopicParts {
   readonly controller: Controller
   readonly metadata: MetadataPublisher
@@ -27,7 +27,10 @@ const TIMEOUT_MS = 10_000
 const CREATE_CONTEXT = { apiVersion: 7, principal: 'User:ANONYMOUS' }
 const RETENTION_MS = 90 * 24 * 60 * 60 * 1000
 
-/** Writes one record for each line with acks=all, to the partition of this broker. A retry may write a line twice. */
+/**
+ * Appends one record per line, with acks=all, to the partition chosen by this broker's id. A retry may duplicate a
+ * line.
+ */
 export async function appendToTopic(options: AuditTopicOptions, lines: readonly Uint8Array[]): Promise<void> {
   const { name, clock, config, metadata, replicas, others } = options
   const topic = metadata.image.topicsByName.get(name) ?? (await createTopic(options))

@@ -11,22 +11,22 @@ import type { Request } from '../server/request.ts'
 
 const table = [...handlers, ...quorumHandlers]
 
-/** The keys of the APIs of which every request is an administrative change. */
+/** The keys of the APIs whose requests are always administrative changes. */
 export const adminApis: ReadonlySet<number> = keysWith('admin')
 /** The keys of the APIs that both clients and admin tools send. */
 export const mixedApis: ReadonlySet<number> = keysWith('mixed')
 
 /** The client ids with which Ottla and Apache Kafka send transaction markers. */
 const BROKER_CLIENT_ID = /^(broker-\d+(-txn-marker-sender)?|\d+)$/
-/** Java's admin client gives this reason by default. */
+/** The default reason that Java's admin client sends when it removes a member. */
 const ADMIN_REASON = 'member was removed by an admin'
 
-/** For each of `mixedApis`: whether a request comes from an admin tool. */
+/** For each API in `mixedApis`, a predicate that tells whether a request comes from an admin tool. */
 export const adminTests: ReadonlyMap<number, (body: never, request: Request) => boolean> = new Map<
   number,
   (body: never, request: Request) => boolean
 >([
-  // A reset of offsets is a commit from outside the group.
+  // An offset reset is a commit from outside the group.
   [
     offsetCommitApi.key,
     ({ generationIdOrMemberEpoch, memberId }: OffsetCommitRequest) => generationIdOrMemberEpoch < 0 && memberId === '',

@@ -11,7 +11,7 @@ import type {
 export interface DecisionLog {
   /** `audit.log.topic` */
   readonly topic: string | undefined
-  /** False where the access must be refused because it cannot be recorded. */
+  /** Records an authorization decision. Returns false if the access must be denied because it cannot be recorded. */
   onDecision(
     request: AuthorizableRequest,
     decision: {
@@ -24,7 +24,7 @@ export interface DecisionLog {
   ): boolean
 }
 
-/** Says why the ACLs give this decision; undefined where they do not. */
+/** Returns the ACL rule behind a decision, or `undefined` if the decision did not come from the ACLs. */
 export type Explain = (request: AuthorizableRequest, action: Action, decision: Decision) => string | undefined
 
 const AS_BROKER: Action = {
@@ -34,7 +34,10 @@ const AS_BROKER: Action = {
   logIfDenied: true,
 }
 
-/** Reports the decisions of an authorizer. Only brokers may write the audit topic, so a rule for all topics allows no forged events. */
+/**
+ * Wraps an authorizer so that its decisions are audited. Writing to the audit topic requires CLUSTER_ACTION, so a
+ * wildcard topic ACL cannot be used to forge events.
+ */
 export function auditedAuthorizer(authorizer: Authorizer, log: DecisionLog, explain: Explain): Authorizer {
   const isAuditWrite = ({ operation, resource }: Action) =>
     operation === 'WRITE' && resource.resourceType === 'TOPIC' && resource.name === log.topic
@@ -44,7 +47,7 @@ export function auditedAuthorizer(authorizer: Authorizer, log: DecisionLog, expl
       return authorizer.authorize(request, asked).map((decision, index) => {
         const action = actions[index]!
         const isAllowed = decision === 'ALLOWED'
-        // To record a broker's write to the audit topic would cause the next one.
+        // A broker's own write to the audit topic is not recorded, because each record would cause another write.
         if (!(isAllowed ? asked[index]!.logIfAllowed : action.logIfDenied)) return decision
         const { operation, resource } = action
         const outcome = isAllowed ? 'allowed' : 'denied'

@@ -13,7 +13,7 @@ import {
   resourceTypes,
 } from '@ottla/security/acl'
 
-/** One thing that a request has changed, or has tried to. */
+/** One change that a request made or attempted. */
 export interface Change {
   readonly resourceType: ResourceType | undefined
   readonly resourceName: string
@@ -21,7 +21,10 @@ export interface Change {
   readonly errorCode: number
 }
 
-/** Each of these copies named fields only, so that no password, key or HMAC of a request can reach the log. */
+/**
+ * Extracts the changes from a request and its response. Each extractor copies only named fields, so that no password,
+ * key or HMAC reaches the audit log.
+ */
 type ChangesOf = (request: never, response: never) => Change[]
 
 interface AlteredSettings {
@@ -32,7 +35,7 @@ interface AlteredSettings {
 
 const SETTING_OPERATIONS = ['set', 'delete', 'append', 'subtract']
 
-/** How the changes of an API are described, by key. The handler table decides which APIs are audited. */
+/** The change extractor for each API key. The handler table decides which APIs are audited. */
 export const changesByApi: ReadonlyMap<number, ChangesOf> = new Map([
   of(messages.createTopicsApi, ({ topics }, response) => {
     const asked = new Map(topics.map((topic) => [topic.name, topic]))
@@ -84,15 +87,15 @@ export const changesByApi: ReadonlyMap<number, ChangesOf> = new Map([
     return [...upsertions.map((each) => changeOf('set', each)), ...deletions.map((each) => changeOf('delete', each))]
   }),
   of(messages.alterClientQuotasApi, ({ entries }, response) => {
-    const textOf = ({ entity }: Pick<(typeof entries)[number], 'entity'>) =>
+    const formatEntity = ({ entity }: Pick<(typeof entries)[number], 'entity'>) =>
       entity
         .map(({ entityType, entityName }) => `${entityType}=${entityName ?? '<default>'}`)
         .sort()
         .join(' ')
-    const codes = new Map(response.entries.map((entry) => [textOf(entry), entry.errorCode]))
+    const codes = new Map(response.entries.map((entry) => [formatEntity(entry), entry.errorCode]))
     return entries.map((entry) => {
       const values = entry.ops.map(({ key, value, remove }) => (remove ? `delete ${key}` : `set ${key}=${value}`))
-      return onCluster(codes.get(textOf(entry)), `${textOf(entry)}: ${values.join(', ')}`)
+      return onCluster(codes.get(formatEntity(entry)), `${formatEntity(entry)}: ${values.join(', ')}`)
     })
   }),
   of(messages.createDelegationTokenApi, (_, { tokenId = '', principalType, principalName, errorCode }) => [
@@ -132,7 +135,7 @@ export const changesByApi: ReadonlyMap<number, ChangesOf> = new Map([
       : responses.map(({ topicName, errorCode }) => on('GROUP', groupId, errorCode, topicName)),
   ),
   of(messages.offsetCommitApi, ({ groupId, topics }, response) => {
-    // From version 10 on topics are sent by id, and the response has the names too.
+    // From version 10, the request has topic ids only. The handler's response has the names too.
     const names = new Map(response.topics.map(({ topicId, name }) => [topicId, name]))
     const withName = <Topic extends { name: string; topicId: string }>(topic: Topic) => ({
       ...topic,
@@ -161,7 +164,7 @@ function of<Request, Response>(
   api: ApiSpec<Request, Response>,
   changesOf: (request: Request, response: Response) => Change[],
 ): [number, ChangesOf] {
-  // A handler leaves out the fields that have their default.
+  // Handlers omit fields that have their default value, so fill those in.
   return [api.key, (request, response) => changesOf(request, api.response.create(response))]
 }
 
@@ -186,7 +189,7 @@ function ofPartitions<Partition extends { partitionIndex: number; errorCode: num
   )
 }
 
-/** Returns a lookup of what the request asked for each partition. */
+/** Returns a function that describes what the request asked for a given partition. */
 function byPartition<Partition extends { partitionIndex: number }>(
   topics: readonly { name: string; partitions: readonly Partition[] }[],
   describe: (partition: Partition) => string,
@@ -208,7 +211,7 @@ function inGroup(groupId: string, changes: readonly Change[]): Change[] {
   )
 }
 
-/** One change for each setting, so that a long value cannot push another setting out of the line. */
+/** Returns one change per setting, so that truncating a long value cannot hide another setting. */
 function ofSettings(resources: readonly AlteredSettings[], responses: readonly { errorCode: number }[]): Change[] {
   return resources.flatMap(({ resourceType, resourceName, configs }, index) => {
     const errorCode = responses[index]?.errorCode
@@ -225,7 +228,7 @@ function ofSettings(resources: readonly AlteredSettings[], responses: readonly {
   })
 }
 
-/** An unknown setting may be a password with a misspelt name. */
+/** Whether a setting's value may be logged. Unknown settings are redacted, because they may be misspelled passwords. */
 function isShown(resourceType: number, name: string): boolean {
   if (resourceType === ConfigResourceType.BROKER_LOGGER) return true
   const setting =

@@ -1,11 +1,11 @@
 import type { SecurityProtocol } from '@ottla/broker-config'
 import type { AccessToken, PasswordLogin, VerifiedToken } from '@ottla/security'
 
-/** Functions that a program passes where Kafka would load a class. */
+/** Callbacks that an embedding application provides where Kafka would load a Java class. */
 export interface AuthenticationHooks {
-  /** Verifies PLAIN logins, in place of the users in the JAAS configuration. */
+  /** Verifies PLAIN logins. Replaces the users in the JAAS configuration. */
   readonly verifyPassword?: (login: PasswordLogin, listenerName: string) => boolean | Promise<boolean>
-  /** Verifies OAUTHBEARER tokens, in place of the key set. Throws for a token that is not valid. */
+  /** Verifies OAUTHBEARER tokens instead of the JWKS endpoint. Throws if the token is invalid. */
   readonly verifyToken?: (token: AccessToken, listenerName: string) => VerifiedToken | Promise<VerifiedToken>
   /** Returns the principal of a TLS or SASL client, as `Type:name`. Throws to reject the client. */
   readonly buildPrincipal?: (client: AuthenticatedClient) => string
@@ -17,7 +17,7 @@ interface ClientOrigin {
   readonly listenerName: string
   readonly securityProtocol: SecurityProtocol
   readonly clientHost: string
-  /** Undefined without SASL, and before the client has chosen an enabled one. */
+  /** The SASL mechanism. Undefined without SASL, and until the client has chosen an enabled mechanism. */
   readonly mechanism: string | undefined
 }
 
@@ -32,5 +32,5 @@ export type AuthenticationOutcome =
   | { readonly outcome: 'succeeded'; readonly principal: string }
   | { readonly outcome: 'failed'; readonly claimedUser: string | undefined; readonly reason: string }
 
-/** Never contains a secret. */
+/** The result of one authentication. Never contains a secret. */
 export type AuthenticationEvent = ClientOrigin & AuthenticationOutcome & { readonly isReauthentication: boolean }

@@ -3,13 +3,16 @@ import { defineMetrics, type MetricDefinition } from '@ottla/platform'
 export const authenticationMetrics = defineMetrics({
   succeeded: counter('successful-authentication-total', 'Connections that authenticated.'),
   failed: counter('failed-authentication-total', 'Connections that failed a TLS handshake or a SASL login.'),
-  renewed: counter('successful-reauthentication-total', 'SASL sessions that were renewed.'),
-  notRenewed: counter('failed-reauthentication-total', 'Attempts to renew a SASL session that failed.'),
+  renewed: counter('successful-reauthentication-total', 'Successful SASL re-authentications.'),
+  notRenewed: counter('failed-reauthentication-total', 'Failed SASL re-authentications.'),
   notRenewable: counter(
     'successful-authentication-no-reauth-total',
-    'SASL logins of clients too old to renew a session.',
+    'SASL logins by clients that are too old to re-authenticate.',
   ),
-  expired: counter('expired-connections-killed-count', 'Connections closed for a request after their session expired.'),
+  expired: counter(
+    'expired-connections-killed-count',
+    'Connections closed because they sent a request after their session expired.',
+  ),
 })
 
 function counter(attribute: string, text: string): MetricDefinition {

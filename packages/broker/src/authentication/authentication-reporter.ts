@@ -6,7 +6,7 @@ type CounterName = keyof typeof authenticationMetrics
 
 const LOG_INTERVAL_MS = 1_000
 
-/** Every finished authentication of a listener passes here, on its way to metrics, the log and the program's hook. */
+/** Reports each completed authentication on a listener to the metrics, the log and the application's hook. */
 export class AuthenticationReporter {
   readonly #logger: Logger
   readonly #hooks: AuthenticationHooks

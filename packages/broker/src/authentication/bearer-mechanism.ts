@@ -7,7 +7,9 @@ import type { Acceptors, MechanismSetup } from './mechanism-setup.ts'
 const KEY_SET_URL = 'sasl.oauthbearer.jwks.endpoint.url'
 const ALLOWED_URLS = 'org.apache.kafka.sasl.oauthbearer.allowed.urls'
 
-/** OAUTHBEARER. Kafka accepts unsigned tokens by default; here the operator has to name that validator. */
+/**
+ * Sets up OAUTHBEARER. Unlike Kafka, Ottla accepts unsigned tokens only if the operator names the unsecured validator.
+ */
 export function bearerMechanism(setup: MechanismSetup): Acceptors {
   const { listener, settings, options, platform } = setup
   const { verifyToken } = setup.hooks
@@ -30,7 +32,10 @@ export function bearerMechanism(setup: MechanismSetup): Acceptors {
   return signedTokens(url, setup)
 }
 
-/** Without a list, only HTTPS is allowed. The URLs are read-only settings, so no request can change them. */
+/**
+ * Throws unless the URL is on the allow list. Without a list, only HTTPS URLs are allowed. The URL settings are
+ * read-only, so no request can change them.
+ */
 export function requireAllowedUrl({ setting, url }: { setting: string; url: string }, settings: BrokerSettings): void {
   if (!/^(https?|file):/i.test(url) || !URL.canParse(url)) {
     throw new SecurityConfigError(`${setting}=${url}: expected an https:, http: or file: URL`)

@@ -11,7 +11,7 @@ import type { PendingConnections } from './pending-connections.ts'
 import { apiKeyOf, type LoginOwner, SaslLogin } from './sasl-login.ts'
 import type { ServerMechanism } from './server-mechanisms.ts'
 
-/** What the sessions of one listener share. */
+/** The state that all client sessions of one listener share. */
 export interface SessionListener {
   readonly name: string
   readonly protocol: SecurityProtocol
@@ -43,7 +43,7 @@ export class ClientSession implements Authenticator, LoginOwner {
   #mechanism: string | undefined
   #deadline: Timer | undefined
   #isDelaying = false
-  /** Both on the monotonic clock. */
+  /** The session's expiry and its last re-authentication are both on the monotonic clock. */
   #expiresMs = NEVER
   #renewedMs = -NEVER
 
@@ -82,7 +82,8 @@ export class ClientSession implements Authenticator, LoginOwner {
     const { pending, settings } = this.#listener
     pending.setHeldBytes(this.#connection, heldBytes)
     if (announcedBytes <= settings.saslServerMaxReceiveSize) return this.#state !== 'failed'
-    // A large request may be pipelined behind the messages that complete the login.
+    // A large request may be pipelined after the messages that complete the login, so wait for those before rejecting
+    // it.
     if (!hasRequests) this.fail(this.#tooLarge(announcedBytes))
     return false
   }
@@ -98,13 +99,14 @@ export class ClientSession implements Authenticator, LoginOwner {
     }
     if (this.#login?.rejection !== undefined) this.fail(this.#login.rejection)
     this.#endLogin('closed')
-    // A client that guesses passwords must not free its slot early by disconnecting.
+    // During the failure delay the connection keeps its slot, so that a password guesser cannot skip the delay by
+    // disconnecting.
     if (!this.#isDelaying) this.#listener.pending.remove(this.#connection)
   }
 
   succeed({ user, expiresAtMs = NEVER, isDelegationToken = false }: SaslIdentity, mechanism: ServerMechanism): number {
     const { clock, reporter } = this.#listener
-    // The owner of a token is a principal already, and must not be mapped a second time.
+    // The owner of a delegation token is already a principal, and must not be mapped again.
     const principal = isDelegationToken ? `User:${user}` : this.#principalOf(user)
     if (!this.isPending && principal !== this.principal) {
       const [before, after] = [this.principal, principal].map((name) => name.replace(':', '.'))
@@ -123,9 +125,9 @@ export class ClientSession implements Authenticator, LoginOwner {
     return Number.isSafeInteger(lifetimeMs) ? lifetimeMs : 0
   }
 
-  fail(error: unknown, answer?: () => void): void {
+  fail(error: unknown, respond?: () => void): void {
     if (this.#state === 'failed' || this.#state === 'closed') {
-      answer?.()
+      respond?.()
       return
     }
     const { clock, settings, pending } = this.#listener
@@ -135,7 +137,7 @@ export class ClientSession implements Authenticator, LoginOwner {
       this.#isDelaying = false
       if (this.#state === 'closed') pending.remove(this.#connection)
       else this.#connection.drain()
-      answer?.()
+      respond?.()
     })
   }
 
@@ -177,7 +179,8 @@ export class ClientSession implements Authenticator, LoginOwner {
     this.#state = state
     this.#deadline?.cancel()
     this.#deadline = undefined
-    // Closing may end a request and so start the next, which must not find this login.
+    // Clear the field first: closing the login may complete a request and start the next one, which must not see this
+    // login.
     const login = this.#login
     this.#login = undefined
     login?.close()
@@ -192,7 +195,7 @@ export class ClientSession implements Authenticator, LoginOwner {
   }
 
   #principalOf(user: string): string {
-    // Hooks may be plain JavaScript.
+    // A hook written in plain JavaScript may return any type.
     if (typeof user !== 'string') throw new Error('the credential names no user')
     const { buildPrincipal } = this.#listener.hooks
     if (buildPrincipal === undefined) return `User:${user}`
@@ -238,7 +241,7 @@ export class ClientSession implements Authenticator, LoginOwner {
 
 function reasonOf(error: unknown): string {
   if (!(error instanceof Error)) return String(error)
-  // OpenSSL's `reason` is its message without source positions.
+  // OpenSSL errors have a `reason`, which is the message without source positions.
   const { reason = error.message } = error as { reason?: string }
   return error.cause === undefined ? reason : `${reason}: ${reasonOf(error.cause)}`
 }

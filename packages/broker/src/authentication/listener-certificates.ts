@@ -4,11 +4,11 @@ import type { Platform, TlsClientOptions, TlsIdentity, TlsServerOptions } from '
 import { findRenewalProblem, type RenewalProblem, SecurityConfigError, TlsSource } from '@ottla/security'
 import { type ListenerSettings, revealed } from './listener-settings.ts'
 
-/** The stores of one listener, as read at one time. */
+/** A snapshot of one listener's key store and trust store. */
 export interface ListenerCertificates {
-  /** For connections to this listener on other nodes. */
+  /** TLS options for outgoing connections to this listener on other nodes. */
   readonly client: TlsClientOptions
-  /** Undefined if this node only connects to the listener. */
+  /** TLS options for accepting connections. Undefined if this node only connects to the listener. */
   readonly server: TlsServerOptions | undefined
 }
 
@@ -21,7 +21,7 @@ export interface CertificateSetup {
   readonly previous: ListenerCertificates | undefined
 }
 
-/** A certificate that is not valid now was to replace one that is. */
+/** Thrown when a valid certificate would be replaced by one that is expired or not yet valid. */
 export class RenewalError extends Error {
   readonly retryAtMs: number
 
@@ -64,7 +64,7 @@ export async function loadCertificates(setup: CertificateSetup): Promise<Listene
   return { client, server }
 }
 
-/** Changes when one of the store files does. */
+/** Returns a fingerprint that changes when the key store or trust store file changes. */
 export async function stampOfStores(settings: BrokerSettings, { disk }: Platform): Promise<string> {
   const paths = [settings.sslKeystoreLocation, settings.sslTruststoreLocation].filter((path) => path !== undefined)
   const files = await Promise.allSettled(paths.map((path) => disk.stat(path)))
@@ -73,7 +73,10 @@ export async function stampOfStores(settings: BrokerSettings, { disk }: Platform
     .join()
 }
 
-/** A SASL_SSL listener asks for certificates only by a setting with its own prefix (KIP-684). */
+/**
+ * A SASL_SSL listener requests client certificates only if `ssl.client.auth` is set with the listener's prefix
+ * (KIP-684).
+ */
 function clientAuthOf({ settings, protocol, platform }: CertificateSetup): TlsServerOptions['clientAuth'] {
   const clientAuth = settings.values.sslClientAuth as TlsServerOptions['clientAuth']
   if (protocol === 'SSL' || clientAuth === 'none' || settings.hasOwn('ssl.client.auth')) return clientAuth
@@ -82,7 +85,10 @@ function clientAuthOf({ settings, protocol, platform }: CertificateSetup): TlsSe
   return 'none'
 }
 
-/** A store's format is detected from its content. The type only tells of stores that are not files, such as PKCS11. */
+/**
+ * Rejects store types that are not files, such as PKCS11. The format of a file is detected from its content, not from
+ * the type.
+ */
 function requireKnownTypes({ sslKeystoreType, sslTruststoreType }: BrokerSettings): void {
   const unknown = [sslKeystoreType, sslTruststoreType].find((type) => !/^(JKS|PKCS12|PEM)$/i.test(type))
   if (unknown !== undefined)
@@ -97,13 +103,16 @@ function certificateOf({ certificateChain, key, keyPassword }: TlsIdentity): X50
   return certificate
 }
 
-/** Another subject would lose the broker's ACLs, and a missing host name its clients (KIP-978). */
+/**
+ * Rejects a new certificate with a different subject, which would break the broker's ACLs, or without a previous host
+ * name, which would break clients (KIP-978).
+ */
 function requireSameNames(
   { before, after }: Record<'before' | 'after', X509Certificate>,
   settings: BrokerSettings,
 ): void {
   if (!settings.sslAllowDnChanges && before.subject !== after.subject) {
-    throw new SecurityConfigError('the new certificate has another subject, and ssl.allow.dn.changes is false')
+    throw new SecurityConfigError('the new certificate has a different subject, and ssl.allow.dn.changes is false')
   }
   const namesOf = ({ subjectAltName }: X509Certificate) => subjectAltName?.split(', ') ?? []
   const missing = namesOf(before).filter((name) => !namesOf(after).includes(name))

@@ -15,7 +15,10 @@ const loginModules: ReadonlyMap<string, string> = new Map([
   ['GSSAPI', 'com.sun.security.auth.module.Krb5LoginModule'],
 ])
 
-/** The settings as one listener sees them: `listener.name.NAME.MECHANISM.x` overrides `listener.name.NAME.x`, and that `x`. */
+/**
+ * The effective settings of one listener. `listener.name.NAME.MECHANISM.x` overrides `listener.name.NAME.x`, which
+ * overrides `x`.
+ */
 export class ListenerSettings {
   readonly name: string
   readonly prefix: string
@@ -34,7 +37,7 @@ export class ListenerSettings {
     this.values = this.#read([this.prefix])
   }
 
-  /** Changes whenever a TLS or SASL setting of this listener does. Contains secrets. */
+  /** A string that changes whenever a TLS or SASL setting of this listener changes. Contains secrets. */
   get fingerprint(): string {
     return JSON.stringify([...this.#texts].filter(([key]) => key.startsWith(this.prefix) || /^(ssl|sasl)\./.test(key)))
   }
@@ -52,7 +55,10 @@ export class ListenerSettings {
     return this.#read([this.prefix, this.prefixOf(mechanism)])
   }
 
-  /** As in Kafka, a broker ignores a `sasl.jaas.config` that does not name its listener and mechanism. */
+  /**
+   * Returns the JAAS login for a mechanism. As in Kafka, `sasl.jaas.config` is ignored unless it has the listener and
+   * mechanism prefix.
+   */
   loginFor(mechanism: string): JaasLogin | undefined {
     const text = this.#texts.get(`${this.prefixOf(mechanism)}sasl.jaas.config`)
     const section = this.#jaas.get(`${this.name.toLowerCase()}.KafkaServer`) ?? this.#jaas.get('KafkaServer') ?? []
@@ -66,7 +72,7 @@ export class ListenerSettings {
     return logins.find(({ loginModule }) => loginModule === loginModules.get(mechanism)) ?? logins[0]
   }
 
-  /** A line of server.properties, for error messages. */
+  /** Formats an example `sasl.jaas.config` line for error messages. */
   exampleLogin(mechanism: string, options: string): string {
     return `${this.prefixOf(mechanism)}sasl.jaas.config=${loginModules.get(mechanism)} required ${options};`
   }
@@ -83,7 +89,7 @@ export class ListenerSettings {
 type Revealed<Value> = Value extends Secret ? string : Value
 type RevealedSettings = { readonly [Name in keyof BrokerSettings]: Revealed<BrokerSettings[Name]> }
 
-/** The settings with their secrets as text, which is how `@ottla/security` takes them. */
+/** Returns the settings with secrets as plain strings, as `@ottla/security` expects them. */
 export function revealed(settings: BrokerSettings): RevealedSettings {
   const entries = Object.entries(settings).map(([name, value]) => [
     name,

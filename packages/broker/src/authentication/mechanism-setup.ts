@@ -5,11 +5,11 @@ import type { NodeServices } from '../access/broker-services.ts'
 import type { AuthenticationHooks } from './authentication-hooks.ts'
 import type { ListenerSettings } from './listener-settings.ts'
 
-/** What one SASL mechanism of one listener is built from. */
+/** The inputs for setting up one SASL mechanism on one listener. */
 export interface MechanismSetup {
   readonly listener: ListenerSettings
   readonly settings: BrokerSettings
-  /** Of its JAAS login module. */
+  /** The options of the mechanism's JAAS login module. */
   readonly options: ReadonlyMap<string, string>
   readonly platform: Platform
   readonly hooks: AuthenticationHooks

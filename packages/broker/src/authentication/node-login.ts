@@ -10,7 +10,7 @@ export type NodeLogin = NonNullable<ConnectionProtection['authenticate']>
 
 const LOG_INTERVAL_MS = 10_000
 
-/** The mechanism with which this node authenticates to a listener of other nodes. */
+/** Creates the SASL mechanism with which this node authenticates to other nodes. */
 export async function nodeMechanism(
   peers: Peers,
   listener: ListenerSettings,
@@ -39,7 +39,10 @@ export async function nodeMechanism(
   })
 }
 
-/** A rejected login becomes a connection error, which callers retry: the other node may not have the credential yet. */
+/**
+ * Creates the SASL login for connections to other nodes. A rejected login becomes a retriable connection error, because
+ * the other node may not have the credential yet.
+ */
 export function nodeLogin(mechanism: () => Promise<SaslMechanism>, { random, logger, clock }: Platform): NodeLogin {
   const limited = rateLimited(logger, clock, LOG_INTERVAL_MS)
   return async (connection) => {

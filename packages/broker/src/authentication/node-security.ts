@@ -20,13 +20,13 @@ const REFRESH_INTERVAL_MS = 1_000
 
 let loading: Promise<typeof import('./secured-listener.ts')> | undefined
 
-/** TLS and SASL are loaded only by a node that uses them. */
+/** Loads the TLS and SASL code lazily, so that a plaintext node never loads it. */
 export function loadAuthentication(): NonNullable<typeof loading> {
   loading ??= import('./secured-listener.ts')
   return loading
 }
 
-/** TLS and SASL of one node: for its listeners, and for its connections to other nodes. */
+/** Manages TLS and SASL for one node: for its listeners and for its connections to other nodes. */
 export class NodeSecurity {
   readonly #platform: Platform
   readonly #config: BrokerConfig
@@ -50,7 +50,10 @@ export class NodeSecurity {
     return this.#listeners.get(this.#config.controllerListenerNames[0]!)?.outbound ?? {}
   }
 
-  /** The principal of this node at the controllers; `undefined` if only they can tell, as with OAUTHBEARER. */
+  /**
+   * The principal under which the controllers see this node. `undefined` if it cannot be derived locally, as with
+   * OAUTHBEARER.
+   */
   get controllerPrincipal(): string | undefined {
     const listener = this.#listeners.get(this.#config.controllerListenerNames[0]!)
     const user = listener === undefined ? 'ANONYMOUS' : listener.ownUser
@@ -68,7 +71,7 @@ export class NodeSecurity {
     )
   }
 
-  /** Prepares one listener, in place of an earlier one of the same name. */
+  /** Sets up security for one listener, replacing any earlier listener of the same name. */
   async open(listener: NamedListener, config: BrokerConfig): Promise<void> {
     const secured = await this.#secure(listener, config)
     if (secured !== undefined) this.#listeners.set(listener.name, secured)
@@ -87,11 +90,11 @@ export class NodeSecurity {
     return SecuredListener.open(options)
   }
 
-  /** Undefined for PLAINTEXT. */
+  /** Returns the security of a listener, or `undefined` for PLAINTEXT. */
   of({ name, securityProtocol }: NamedListener): ListenerSecurity | undefined {
     if (securityProtocol === 'PLAINTEXT') return undefined
     const listener = this.#listeners.get(name)
-    assert(listener?.protocol === securityProtocol, `listener ${name} is secured before it listens`)
+    assert(listener?.protocol === securityProtocol, `listener ${name} must be secured before it listens`)
     this.#scheduleRefresh()
     return listener
   }

@@ -4,10 +4,13 @@ import type { AuthenticatingConnection } from '../server/authenticator.ts'
 const MEMORY_SHARE = 1 / 16
 const HELD_BYTES_MAX = 8 * 1024 * 1024
 
-/** The connections of one listener that have not authenticated: how many each address has, and the bytes that they hold. */
+/**
+ * Tracks the unauthenticated connections of one listener: their count per address, and the request memory that they
+ * hold.
+ */
 export class PendingConnections {
   readonly #countByHost = new Map<string, number>()
-  /** The connection that has held bytes for the longest time comes first. */
+  /** Bytes held per connection, ordered from the longest holder to the newest. */
   readonly #heldBytes = new Map<AuthenticatingConnection, number>()
   readonly #members = new Set<AuthenticatingConnection>()
   readonly #heldBytesMax: number
@@ -27,7 +30,7 @@ export class PendingConnections {
     this.#countByHost.set(host, this.countOf(host) + 1)
   }
 
-  /** Idempotent. */
+  /** Stops tracking a connection. Idempotent. */
   remove(connection: AuthenticatingConnection): void {
     if (!this.#members.delete(connection)) return
     const { host } = connection.remote
@@ -37,12 +40,15 @@ export class PendingConnections {
     this.#record(connection, 0)
   }
 
-  /** Above the limit, the oldest holders are closed: a real login holds its bytes for a moment only. */
+  /**
+   * Records the memory that a connection holds. Above the limit, the longest holders are closed, since a real login
+   * holds memory only briefly.
+   */
   setHeldBytes(connection: AuthenticatingConnection, heldBytes: number): void {
     if (!this.#members.has(connection)) return
     this.#record(connection, heldBytes)
     for (const oldest of this.#heldBytes.keys()) {
-      // One login alone is limited by the size of a message.
+      // A single connection is spared, because the maximum message size already limits it.
       if (this.#totalBytes <= this.#heldBytesMax || this.#heldBytes.size === 1) return
       this.#record(oldest, 0)
       oldest.close(`unauthenticated connections hold more than ${this.#heldBytesMax} bytes`)

@@ -17,22 +17,25 @@ import type { ServerMechanism } from './server-mechanisms.ts'
 export interface LoginOwner {
   /** Returns the lifetime of the session, or 0 for no limit. Throws if the identity is not acceptable. */
   succeed(identity: SaslIdentity, mechanism: ServerMechanism): number
-  /** Calls `answer` after the delay for failures, and then closes the connection. */
-  fail(error: unknown, answer?: () => void): void
-  /** Closes without a delay or a response: the client does not speak SASL. */
+  /** Fails the login: waits for the failed authentication delay, calls `respond`, and closes the connection. */
+  fail(error: unknown, respond?: () => void): void
+  /** Closes the connection without a delay or a response, for a client that does not speak SASL. */
   failAtOnce(error: unknown, request: Request): void
 }
 
-/** API key, version and correlation id. */
+/** The size of the API key, version and correlation id. */
 const HEADER_BYTES_MIN = 8
 /** The first byte of a GSS-API token. Clients of Kafka 0.9 send one without a handshake. */
 const GSS_TOKEN_TAG = 0x60
-/** A misplaced request is decoded to build its error response. A larger one only closes the connection. */
+/**
+ * An unexpected request up to this size is decoded to build its error response. A larger one only closes the
+ * connection.
+ */
 const MISPLACED_BYTES_MAX = 8 * 1024
-/** Tagged fields in a SASL request. None is defined. */
+/** The maximum number of tagged fields in a SASL request. The protocol defines none. */
 const ELEMENTS_MAX = 64
 const UNSUPPORTED_VERSION_PROBES_MAX = 8
-/** The message may quote the client, and must fit a protocol string. */
+/** The maximum length of an error message, which may quote the client and must fit in a protocol string. */
 const MESSAGE_LENGTH_MAX = 1024
 
 /**
@@ -44,7 +47,7 @@ const MESSAGE_LENGTH_MAX = 1024
 export class SaslLogin {
   /** Whether the client's version of SaslAuthenticate carries the lifetime of the session. */
   isRenewable = false
-  /** Why the last token was rejected, while the client has yet to acknowledge that. */
+  /** The reason that the last token was rejected, kept until the client acknowledges the rejection. */
   rejection: KafkaError | undefined
   readonly #owner: LoginOwner
   readonly #mechanisms: ReadonlyMap<string, ServerMechanism>
@@ -55,7 +58,7 @@ export class SaslLogin {
   /** The request whose token is being verified. */
   #verifying: Request | undefined
 
-  /** `previousMechanism` is that of the session which this login renews. */
+  /** `previousMechanism` is set for a re-authentication, and names the mechanism of the existing session. */
   constructor(
     owner: LoginOwner,
     mechanisms: ReadonlyMap<string, ServerMechanism>,
@@ -74,7 +77,10 @@ export class SaslLogin {
     return this.#chosen?.acceptor.claimedUser
   }
 
-  /** Takes the next frame. Returns true for the only request that the router may answer during a login: ApiVersions. */
+  /**
+   * Handles the next frame. Returns true if the router should handle it instead, which during a login applies only to
+   * ApiVersions.
+   */
   take(request: Request, frame: Uint8Array): boolean {
     if (this.#chosen === undefined && this.#isVersionProbe(frame)) return true
     try {
@@ -87,7 +93,9 @@ export class SaslLogin {
     return false
   }
 
-  /** A verification that is still running is abandoned: it may never end, and its request holds memory. */
+  /**
+   * Ends the login. A verification in progress is abandoned, because it may never finish and its request holds memory.
+   */
   close(): void {
     const request = this.#verifying
     this.#verifying = undefined
@@ -187,7 +195,7 @@ export class SaslLogin {
   }
 }
 
-/** -1 for a frame that is too short to be a request. */
+/** Returns the API key of a frame, or -1 if the frame is too short to be a request. */
 export function apiKeyOf(frame: Uint8Array): number {
   return frame.length < HEADER_BYTES_MIN ? -1 : (frame[0]! << 8) | frame[1]!
 }

@@ -22,10 +22,10 @@ import type { NodeServices } from '../access/broker-services.ts'
 
 type Shape = Pick<ScramCredential, 'salt' | 'iterations'>
 
-/** Java's tools make salts of 25 or 26 digits in base 36. */
+/** Kafka's Java tools generate salts of 25 or 26 base-36 digits. */
 const JAVA_SHAPE: Shape = { salt: Buffer.from('0'.repeat(25)), iterations: SCRAM_ITERATIONS_MIN }
 
-/** The users and delegation tokens of the metadata log, for one SCRAM mechanism. */
+/** Looks up the credentials of users and delegation tokens in the metadata image, for one SCRAM mechanism. */
 export class ScramAccounts {
   readonly #name: ScramName
   readonly #type: number
@@ -39,10 +39,10 @@ export class ScramAccounts {
 
   async lookUp({ username, isToken }: ScramRequest, node: NodeServices): Promise<ScramAccount> {
     const { scramCredentials, delegationTokens } = node.metadata.image
-    // Computed for known users too, so that both take the same time.
+    // The decoy credential is computed for known users too, so that timing does not reveal whether a user exists.
     const seed = JSON.stringify([node.clusterId, this.#name, isToken, username])
-    const madeUp = this.#madeUp(seed, isToken ? JAVA_SHAPE : this.#shapeOf(scramCredentials))
-    const unknown = { credential: madeUp, identity: undefined }
+    const decoy = this.#decoyCredential(seed, isToken ? JAVA_SHAPE : this.#shapeOf(scramCredentials))
+    const unknown = { credential: decoy, identity: undefined }
     if (!isToken) {
       const credential = scramCredentials.get(scramKey(this.#type, username))
       return credential === undefined ? unknown : { credential, identity: { user: username } }
@@ -50,7 +50,7 @@ export class ScramAccounts {
     const token = delegationTokens.get(username)
     const secret = tokenSecretOf(node.config)
     if (token === undefined || secret === undefined || token.expirationTimestamp <= node.clock.now()) return unknown
-    const credential = this.#ofTokens.get(token) ?? this.#derive(tokenHmac(token, secret).toString('base64'), madeUp)
+    const credential = this.#ofTokens.get(token) ?? this.#derive(tokenHmac(token, secret).toString('base64'), decoy)
     this.#ofTokens.set(token, credential)
     const user = token.owner.slice(token.owner.indexOf(':') + 1)
     return {
@@ -60,10 +60,11 @@ export class ScramAccounts {
   }
 
   /**
-   * Hides that a user does not exist. The salt looks like a real one, and is the same on every broker and after a restart.
-   * Its seed contains the cluster id, which a client learns only after it has authenticated.
+   * Builds a decoy credential that hides that a user does not exist. The salt looks real, and is the same on every
+   * broker and after a restart. Its seed contains the cluster id, which a client learns only after it has
+   * authenticated.
    */
-  #madeUp(seed: string, { salt: model, iterations }: Shape): ScramCredential {
+  #decoyCredential(seed: string, { salt: model, iterations }: Shape): ScramCredential {
     const bytes = createHash('shake256', { outputLength: model.length }).update(seed).digest()
     const isText = /^[0-9a-z]+$/.test(Buffer.from(model).toString('latin1'))
     const salt = isText ? bytes.map((byte) => (byte % 36).toString(36).charCodeAt(0)) : bytes
@@ -71,7 +72,10 @@ export class ScramAccounts {
     return { salt, iterations, storedKey: key, serverKey: key }
   }
 
-  /** That of the first user by name, on which all brokers agree. */
+  /**
+   * Returns the salt and iteration count that decoys imitate: those of the alphabetically first user, so that all
+   * brokers agree.
+   */
   #shapeOf(credentials: MetadataImage['scramCredentials']): Shape {
     let shape = this.#shapes.get(credentials)
     if (shape === undefined) {

@@ -100,14 +100,14 @@ async function open(listener: string, { sasl, own, trusted = authority, versionM
   return connection
 }
 
-/** CreateDelegationToken names its caller, whether it succeeds or not. */
+/** Returns the authenticated user. The CreateDelegationToken response names the caller even if the request fails. */
 async function userOn(listener: string, credentials?: Credentials): Promise<string> {
   const connection = await open(listener, credentials)
   return (await connection.send(createDelegationTokenApi, {})).principalName
 }
 
 it.each(['TLSv1.2', 'TLSv1.3'] as const)(
-  'takes the user from a valid certificate only, with %s',
+  'derives the user only from a valid certificate, with %s',
   async (versionMax) => {
     expect(await userOn('REQUIRED', { own: authority.issue({ name: 'Ann' }), versionMax })).toBe('ann')
     expect(await userOn('REQUESTED', { versionMax })).toBe('ANONYMOUS')
@@ -129,7 +129,7 @@ it('serves a renewed certificate to new connections, and keeps the open ones', a
   expect((await before.send(metadataApi, { topics: [] })).brokers).toHaveLength(1)
 })
 
-it('keeps a valid certificate when an expired one is to replace it', async ({ onTestFinished }) => {
+it('keeps a valid certificate when its replacement is expired', async ({ onTestFinished }) => {
   const settings = {
     ...listenerSettings({ MAIN: 'SSL' }),
     'ssl.keystore.location': writeKeyStore('kept.pem', authority),
@@ -166,7 +166,7 @@ it('authenticates a SCRAM user as soon as it is created', async () => {
   await expect(open('SASL', { sasl: { ...sasl, password: 'wrong' } })).rejects.toThrow('invalid credentials')
 })
 
-it('pins the issuer, audience, expiry and algorithm of bearer tokens, and follows a rotation of keys', async () => {
+it('checks the issuer, audience, expiry and algorithm of bearer tokens, and follows key rotation', async () => {
   const old = bearer()
   expect(await userOn('SASL', { sasl: old })).toBe('ann')
   for (const sasl of [
@@ -205,7 +205,7 @@ it('lets a delegation token act as its owner until the owner expires it', async 
   await expect(open('SASL', { sasl })).rejects.toThrow('invalid credentials')
 })
 
-it('refuses a dynamic key store that does not open, and takes one that does', async () => {
+it('rejects a dynamic key store that cannot be opened, and accepts a valid one', async () => {
   const admin = await open('SASL', { sasl: plain('ann') })
   const set = async (value: string) => {
     const configs = [{ name: 'listener.name.requested.ssl.keystore.location', value }]

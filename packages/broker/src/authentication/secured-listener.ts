@@ -25,16 +25,16 @@ import { type ServerMechanism, serverMechanismsOf } from './server-mechanisms.ts
 export interface SecuredListenerOptions {
   readonly name: string
   readonly protocol: SecurityProtocol
-  /** False for the controllers' listener on a node that is only a broker. */
+  /** False for the controller listener on a broker-only node, which only connects to it. */
   readonly isListening: boolean
-  /** The nodes that this one reaches through their listener of this name. */
+  /** The kind of nodes that this node connects to through the listener, if any. */
   readonly peers: Peers | undefined
   readonly config: BrokerConfig
   readonly platform: Platform
   readonly hooks: AuthenticationHooks
 }
 
-/** Everything that is built from settings and files. It is replaced as a whole, or not at all. */
+/** The state built from settings and files. It is replaced atomically. */
 interface Loaded {
   readonly settings: ListenerSettings
   readonly certificates: ListenerCertificates | undefined
@@ -43,7 +43,10 @@ interface Loaded {
   readonly ownMechanism: () => Promise<SaslMechanism>
 }
 
-/** A listener with TLS or SASL, in both directions. New settings and stores apply to new connections; open ones stay. */
+/**
+ * A listener with TLS or SASL, for incoming and outgoing connections. New settings and stores apply only to new
+ * connections.
+ */
 export class SecuredListener implements ListenerSecurity, SessionListener {
   readonly name: string
   readonly protocol: SecurityProtocol
@@ -52,12 +55,12 @@ export class SecuredListener implements ListenerSecurity, SessionListener {
   readonly pending: PendingConnections
   readonly reporter: AuthenticationReporter
   readonly tls: ListenerSecurity['tls']
-  /** For connections to this listener on other nodes. */
+  /** TLS and SASL for outgoing connections to this listener on other nodes. */
   readonly outbound: ConnectionProtection
   readonly #options: SecuredListenerOptions
   readonly #jaas: JaasSections
   #wanted: ListenerSettings
-  /** Of the settings and files at the last attempt to load them, so that a bad change is reported once. */
+  /** A fingerprint of the settings and files at the last load attempt, so that a bad change is reported only once. */
   #stamp = ''
   /** When a certificate that was rejected as not yet valid becomes valid. */
   #retryAtMs = Number.POSITIVE_INFINITY
@@ -101,7 +104,7 @@ export class SecuredListener implements ListenerSecurity, SessionListener {
     return this.#loaded!.userOfSubject
   }
 
-  /** The user that other nodes take this one for, as far as its own settings show that. */
+  /** The user name under which other nodes see this node, if its own settings determine that. */
   get ownUser(): string | undefined {
     const { settings, certificates, userOfSubject } = this.#loaded!
     if (hasSasl(this.protocol)) {
@@ -138,12 +141,12 @@ export class SecuredListener implements ListenerSecurity, SessionListener {
       const { cause } = error as Error
       if (cause instanceof RenewalError) this.#retryAtMs = cause.retryAtMs
       const fields = { listener: this.name, reason: (error as Error).message }
-      logger.error(fields, 'cannot reload the security settings of a listener: the previous ones stay')
+      logger.error(fields, 'cannot reload the security settings of a listener; keeping the previous ones')
     }
     for (const mechanism of this.mechanisms.values()) mechanism.maintain?.()
   }
 
-  /** False if nothing has changed. */
+  /** Reloads the settings and stores. Returns false if nothing has changed. */
   async #reload(): Promise<boolean> {
     const settings = this.#wanted
     const files = hasTls(this.protocol) ? await stampOfStores(settings.values, this.#options.platform) : ''
@@ -160,7 +163,7 @@ export class SecuredListener implements ListenerSecurity, SessionListener {
     try {
       const setup = { ...this.#options, settings, previous: previous?.certificates }
       const certificates = hasTls(this.protocol) ? await loadCertificates(setup) : undefined
-      // A renewed certificate keeps the cached keys and tokens of the identity provider.
+      // If only the certificate changed, keep the mechanisms and their cached identity provider keys and tokens.
       if (previous?.settings.fingerprint === settings.fingerprint) return { ...previous, certificates }
       const userOfSubject = certificateMapping(settings.values.sslPrincipalMappingRules)
       return { settings, certificates, userOfSubject, ...(await this.#loadSasl(settings)) }
@@ -178,7 +181,7 @@ export class SecuredListener implements ListenerSecurity, SessionListener {
     }
     const mechanisms =
       hasSasl(protocol) && isListening ? await serverMechanismsOf(settings, platform, hooks) : new Map()
-    // A node that is alone connects to no other, so it starts without a login of its own.
+    // A standalone node connects to no other node, so it needs no login of its own.
     if (hasSasl(protocol) && peers !== undefined && hasOthers(config)) await ownMechanism()
     return { mechanisms, ownMechanism }
   }

@@ -28,7 +28,7 @@ const builders = new Map<string, (setup: MechanismSetup) => Acceptors | Promise<
   ['GSSAPI', kerberosMechanism],
 ])
 
-/** The mechanisms of `sasl.enabled.mechanisms`. Throws a `SecurityConfigError` if one of them cannot work. */
+/** Sets up the mechanisms in `sasl.enabled.mechanisms`. Throws a `SecurityConfigError` if one is misconfigured. */
 export async function serverMechanismsOf(
   listener: ListenerSettings,
   platform: Platform,
@@ -73,7 +73,7 @@ function scramMechanism(name: ScramName): Acceptors {
   return { accept: (node) => new ScramAcceptor(name, (request) => accounts.lookUp(request, node), node.random) }
 }
 
-/** GSSAPI is Kafka's default, so an operator who has named no mechanism ends up here. */
+/** Sets up GSSAPI. It is Kafka's default mechanism, so the error also guides operators who have configured none. */
 async function kerberosMechanism({ listener, settings, options }: MechanismSetup): Promise<Acceptors> {
   if (listener.loginFor('GSSAPI') === undefined) {
     const example = listener.exampleLogin(

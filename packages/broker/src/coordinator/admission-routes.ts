@@ -17,7 +17,7 @@ export interface AdmissionRoutesOptions {
   readonly meter: VerificationMeter
 }
 
-/** Asks the coordinator of a transaction, which may be on another broker, whether a producer may write as part of it. */
+/** Verifies or adds the partitions of a transaction at its coordinator, which may be on this broker or another. */
 export class AdmissionRoutes implements TransactionAdmission {
   readonly #options: AdmissionRoutesOptions
 

@@ -2,7 +2,7 @@ import { findCoordinatorApi } from '@ottla/protocol/messages'
 import { expect, it } from 'vitest'
 import { ServedBroker } from '../testing/served-broker.ts'
 
-it('says in one line of the log that all partitions are loaded, at their making and at each start', async () => {
+it('logs one line when all partitions are loaded, on topic creation and at each start', async () => {
   const served = await ServedBroker.start('coordinator host', { 'offsets.topic.num.partitions': '7' })
   const { world, simulated } = served
   const told = () =>

@@ -36,7 +36,7 @@ interface Led<State extends Shard> {
   readonly runtime: PartitionRuntime<State>
 }
 
-/** One coordinator of this broker: a runtime for each partition of its topic that this broker leads. */
+/** Hosts one kind of coordinator: a runtime for each partition of its internal topic that this broker leads. */
 export class CoordinatorHost<State extends Shard> {
   readonly #options: CoordinatorHostOptions<State>
   readonly #led = new Map<number, Led<State>>()
@@ -51,7 +51,7 @@ export class CoordinatorHost<State extends Shard> {
     return this.#options.topic
   }
 
-  /** Takes up and gives up partitions as published metadata says. Loading goes on in the background. */
+  /** Loads and unloads partitions to match the metadata image. Loading continues in the background. */
   apply(image: MetadataImage): void {
     if (this.#isStopped) return
     const topic = image.topicsByName.get(this.#options.topic)
@@ -67,11 +67,11 @@ export class CoordinatorHost<State extends Shard> {
       if (partition.leader !== this.#options.brokerId || this.#led.has(index)) continue
       loading.push(this.#take(topic.id, index, partition.leaderEpoch))
     }
-    if (loading.length > 0) void this.#tellOfLoaded(loading)
+    if (loading.length > 0) void this.#logLoaded(loading)
   }
 
-  /** One line for all that are taken up together. Those that could not be loaded have lines of their own. */
-  async #tellOfLoaded(loading: readonly Promise<number | undefined>[]): Promise<void> {
+  /** Logs one line for partitions that were loaded together. Each failed load is logged separately. */
+  async #logLoaded(loading: readonly Promise<number | undefined>[]): Promise<void> {
     const { topic, clock, logger } = this.#options
     const startedMs = clock.monotonicMs()
     const loaded = (await Promise.all(loading)).filter((records) => records !== undefined)
@@ -87,21 +87,21 @@ export class CoordinatorHost<State extends Shard> {
     this.#led.clear()
   }
 
-  /** Which partition is in charge of a key; `undefined` while there is no topic. */
+  /** Returns the partition that owns a key, or `undefined` until the internal topic exists. */
   partitionOf(key: string, image: MetadataImage = this.#options.image()): number | undefined {
     const topic = image.topicsByName.get(this.#options.topic)
     return topic === undefined ? undefined : coordinatorPartition(key, topic.partitions.length)
   }
 
-  /** The runtime in charge of a key. Throws a `KafkaError` where that is not on this broker. */
+  /** Returns the runtime that owns a key. Throws a `KafkaError` if this broker is not the key's coordinator. */
   runtimeOf(key: string): PartitionRuntime<State> {
     const partition = this.partitionOf(key)
-    // Kafka, too, does not tell one that is elsewhere from one that is nowhere yet.
+    // The internal topic does not exist yet, so no broker is the coordinator.
     if (partition === undefined) throw new KafkaError('COORDINATOR_NOT_AVAILABLE')
     return this.runtimeAt(partition)
   }
 
-  /** The same without an error where there is none. */
+  /** Like `runtimeOf`, but returns `undefined` if this broker is not the key's coordinator. */
   runtimeIfLed(key: string): PartitionRuntime<State> | undefined {
     const partition = this.partitionOf(key)
     return partition === undefined ? undefined : this.#led.get(partition)?.runtime
@@ -113,14 +113,17 @@ export class CoordinatorHost<State extends Shard> {
     return led.runtime
   }
 
-  /** Runs an operation on the shard of a key. Rejects with a `KafkaError` where that is not here, or not yet. */
+  /**
+   * Runs an operation on the shard that owns a key. Rejects with a `KafkaError` if the shard is on another broker or is
+   * still loading.
+   */
   async run<Response>(key: string, operation: Operation<State, Response>): Promise<Response> {
     return this.runtimeOf(key).run(operation)
   }
 
   /**
-   * Runs one operation for each partition that has some of the keys. Answers in the order of the keys; where a partition
-   * cannot answer, `failed` does for each of its keys.
+   * Runs the operation once for each partition that owns some of the keys. Returns the responses in key order. If a
+   * partition fails, `failed` builds the response for each of its keys.
    */
   async runForEach<Response>(
     keys: readonly string[],
@@ -149,12 +152,12 @@ export class CoordinatorHost<State extends Shard> {
     return answers
   }
 
-  /** Runs an operation on all partitions that are led here; the first that cannot answer fails it. */
+  /** Runs an operation on all partitions that this broker leads. Rejects if any of them fails. */
   runOnAll<Response>(operation: Operation<State, Response>): Promise<Response[]> {
     return Promise.all([...this.runtimes()].map((runtime) => runtime.run(operation)))
   }
 
-  /** Those of all partitions that are led here. */
+  /** The runtimes of all partitions that this broker leads. */
   *runtimes(): IterableIterator<PartitionRuntime<State>> {
     for (const { runtime } of this.#led.values()) yield runtime
   }
@@ -183,7 +186,10 @@ export class CoordinatorHost<State extends Shard> {
     return runtime.load()
   }
 
-  /** Asked for each operation, and the settings of a topic are put together from many: so once for each state of them. */
+  /**
+   * Returns the topic's `max.message.bytes`. Every operation needs it and resolving a topic config is expensive, so it
+   * is cached per image and broker config.
+   */
   #batchBytesMax(): number {
     const [image, config] = [this.#options.image(), this.#options.config()]
     if (image !== this.#limit?.image || config !== this.#limit.config) {

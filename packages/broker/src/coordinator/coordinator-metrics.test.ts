@@ -23,7 +23,7 @@ beforeAll(async () => {
   await served.world.advance(1_000)
 })
 
-/** Series of one metric, by their labels. */
+/** Returns the values of one metric, keyed by labels. */
 function series(name: string): Record<string, number> {
   const found = served.simulated.node.platform.metrics.snapshot().filter((sample) => sample.name === name)
   return Object.fromEntries(found.map(({ labels, value }) => [Object.values(labels).join(' '), value]))
@@ -40,8 +40,8 @@ async function joinAlone(groupId: string): Promise<{ memberId: string; generatio
   return { memberId, generationId }
 }
 
-describe('metrics of coordinators', () => {
-  it('tell which partitions are there, and how long they took', () => {
+describe('coordinator metrics', () => {
+  it('report partitions by state, and their load time', () => {
     expect(series('kafka_coordinator_partitions')).toEqual({
       'share loading': 0,
       'share active': 0,

@@ -10,7 +10,7 @@ import type {
 import { type Clock, counter, defineMetrics, gauge, histogram, type Metrics } from '@ottla/platform'
 import type { CoordinatorHost } from './coordinator-host.ts'
 
-/** What the coordinators of a broker say about themselves. `coordinator` is `group`, `transaction` or `share`. */
+/** The metrics of a broker's coordinators. The `coordinator` label is `group`, `transaction` or `share`. */
 export const coordinatorMetrics = defineMetrics({
   partitions: {
     name: 'kafka_coordinator_partitions',
@@ -25,7 +25,7 @@ export const coordinatorMetrics = defineMetrics({
     kind: 'histogram',
     unit: 'ms',
     labels: ['coordinator'],
-    text: 'How long a partition of the internal topic was read before its requests were taken.',
+    text: 'Time to load a partition of the internal topic before it serves requests.',
     kafkaName: 'kafka.server:type=group-coordinator-metrics,name=partition-load-time-avg',
   },
   batchFlushTimeMs: {
@@ -33,7 +33,7 @@ export const coordinatorMetrics = defineMetrics({
     kind: 'histogram',
     unit: 'ms',
     labels: ['coordinator'],
-    text: 'From handing gathered records to the log until they were committed.',
+    text: 'Time from appending a batch of coordinator records until it is committed.',
     kafkaName: 'kafka.server:type=group-coordinator-metrics,name=batch-flush-time-ms-p99',
   },
   groups: {
@@ -57,7 +57,7 @@ export const coordinatorMetrics = defineMetrics({
     kind: 'gauge',
     unit: 'count',
     labels: ['state'],
-    text: 'Groups of the consumer protocol by state.',
+    text: 'Groups that use the consumer protocol, by state.',
     kafkaName: 'kafka.server:type=group-coordinator-metrics,name=consumer-group-count',
   },
   streamsGroups: {
@@ -71,7 +71,7 @@ export const coordinatorMetrics = defineMetrics({
   streamsRebalances: counter(
     'kafka_coordinator_streams_group_rebalances_total',
     [],
-    'Changes of streams groups that called for a new assignment.',
+    'Changes to streams groups that required a new assignment.',
     'kafka.server:type=group-coordinator-metrics,name=streams-group-rebalance-count',
   ),
   offsets: {
@@ -115,7 +115,7 @@ export const coordinatorMetrics = defineMetrics({
   shareRebalances: counter(
     'kafka_coordinator_share_group_rebalances_total',
     [],
-    'Changes of share groups that called for a new assignment.',
+    'Changes to share groups that required a new assignment.',
     'kafka.server:type=group-coordinator-metrics,name=share-group-rebalance-count',
   ),
   classicRebalances: {
@@ -131,7 +131,7 @@ export const coordinatorMetrics = defineMetrics({
     kind: 'counter',
     unit: 'count',
     labels: [],
-    text: 'Changes of consumer groups that called for a new assignment.',
+    text: 'Changes to consumer groups that required a new assignment.',
     kafkaName: 'kafka.server:type=group-coordinator-metrics,name=consumer-group-rebalance-count',
   },
   transactions: {
@@ -150,12 +150,12 @@ export const coordinatorMetrics = defineMetrics({
   verificationFailures: counter(
     'kafka_server_transaction_verification_failures_total',
     [],
-    'Partitions for which that verification failed.',
+    'Partitions that failed transaction verification.',
     'kafka.server:type=AddPartitionsToTxnManager,name=VerificationFailureRate',
   ),
 })
 
-/** Kafka's names of states, and each has a series: a gauge that comes and goes cannot be told from one that is broken. */
+/** Kafka's state names. Every state always has a series, because a missing gauge looks the same as a broken one. */
 const CLASSIC_STATES = ['Empty', 'PreparingRebalance', 'CompletingRebalance', 'Stable', 'Dead'] as const
 const CONSUMER_STATES = ['Empty', 'Assigning', 'Reconciling', 'Stable', 'Dead'] as const
 const SHARE_STATES = ['Empty', 'Stable', 'Dead'] as const
@@ -166,7 +166,7 @@ const TRANSACTION_STATES = [
 ] as const
 const PARTITION_STATES = ['loading', 'active', 'failed'] as const
 
-/** One look at everything answers all gauges that are read within this time. */
+/** How long the counts from one scan of the shards are reused for gauges. */
 const TALLY_MS = 1_000
 
 export type CoordinatorName = 'group' | 'transaction' | 'share'
@@ -201,7 +201,7 @@ export function groupMeter(metrics: Metrics): GroupMeter {
 
 type Runtimes<State extends Shard> = Pick<CoordinatorHost<State>, 'runtimes'>
 
-/** Gauges of all coordinators, read only when metrics are collected. */
+/** Registers the gauges of all coordinators. They are computed only when metrics are collected. */
 export function observeCoordinators(
   metrics: Metrics,
   clock: Pick<Clock, 'monotonicMs'>,

@@ -20,7 +20,7 @@ interface Stage {
   readonly client: Client
 }
 
-/** Three nodes that are broker and controller each, with Kafka's default time-outs and a topic of two partitions. */
+/** Runs a test on three combined nodes, with Kafka's default timeouts and a topic of two partitions. */
 async function play(seed: string, body: (stage: Stage) => Promise<void>, own = {}): Promise<void> {
   const world = new World(seed)
   const settings = { ...SETTINGS, ...own }
@@ -35,7 +35,7 @@ async function play(seed: string, body: (stage: Stage) => Promise<void>, own = {
   })
 }
 
-test('no commit of a group or a transaction takes a simulated second during a rolling restart', () =>
+test('offset and transaction commits take less than a simulated second during a rolling restart', () =>
   play('rolling restart', async ({ world, cluster, client }) => {
     const names = ['a', 'b', 'c']
     const producers = names.map((transactionalId) => client.producer({ transactionalId }))
@@ -70,10 +70,11 @@ test('no commit of a group or a transaction takes a simulated second during a ro
     expect(longestMs).toBeLessThan(1_000)
   }))
 
-test('a member that waits to join finds the next coordinator when its own loses power', () =>
+test('a joining member finds the new coordinator when the old one loses power', () =>
   play('power loss during a join', async ({ world, cluster, client }) => {
     const options = { groupId: 'shop', topics: ['orders'], maxPollIntervalMs: 3_600_000 }
-    // The first member falls silent, so that the coordinator holds the join of the second until its session is over.
+    // The first member stops responding, so the coordinator delays the second member's join until the first one's
+    // session expires.
     const platform = world.node('first').platform
     const first = new Client({ bootstrapServers: 'node-1:9092', platform }).consumer(options)
     while (first.assigned.length === 0) await first.poll({ timeoutMs: 100 })
@@ -97,14 +98,14 @@ test.for(['classic', 'consumer'] as const)(
       await consumer.poll({ timeoutMs: 10_000 })
       expect(consumer.assigned).toHaveLength(2)
       cluster.node((await client.cluster.coordinator('group', 'shop')).nodeId).crash()
-      // Longer than a session of 45 s.
+      // Poll for longer than the 45 s session timeout.
       await consumer.poll({ timeoutMs: 60_000 })
       expect(lost).toEqual([])
       expect(consumer.assigned).toHaveLength(2)
     }),
 )
 
-test('a transaction ends as soon as a leader that lost power with its marker is replaced', () =>
+test('a transaction completes as soon as a leader that lost power during the marker write is replaced', () =>
   play(
     'power loss with a marker',
     async ({ world, cluster, client }) => {
@@ -125,9 +126,9 @@ test('a transaction ends as soon as a leader that lost power with its marker is 
         connection.close()
         return transactionStates[0]!.transactionState === 'CompleteCommit'
       })
-      // The session of a broker ends after 9 simulated seconds, a request to it after 30.
+      // The broker session expires after 9 simulated seconds, whereas the request would time out after 30.
       expect(world.nowMs - startedMs).toBeLessThan(20_000)
     },
-    // The decision does not wait for the broker without power.
+    // With one replica, committing the transaction's decision does not depend on the failed broker.
     { 'transaction.state.log.replication.factor': '1', 'transaction.state.log.min.isr': '1' },
   ))

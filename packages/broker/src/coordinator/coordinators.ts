@@ -29,7 +29,7 @@ import { TransactionMarkers } from './transaction-markers.ts'
 export interface CoordinatorsOptions extends Pick<ShareParts, 'quotas' | 'schemaTopics' | 'schemaIds'> {
   readonly brokerId: number
   readonly network: Network
-  /** TLS and SASL towards the other nodes. */
+  /** TLS and SASL for connections to other nodes. */
   readonly protection?: ConnectionProtection
   readonly clock: Clock
   readonly random: Random
@@ -39,20 +39,20 @@ export interface CoordinatorsOptions extends Pick<ShareParts, 'quotas' | 'schema
   readonly metadata: MetadataPublisher
   readonly replicas: ShareParts['replicas']
   readonly config: () => BrokerConfig
-  /** The simulated world needs the synchronous ones. */
+  /** Compression codecs. The simulator passes synchronous ones. */
   readonly codecs: Codecs | undefined
 }
 
-/** Most that the records of one batch of a coordinator may inflate to. */
+/** The maximum decompressed size of one batch in a coordinator's log. */
 const BATCH_BYTES_MAX = 64 * 1024 * 1024
 
-/** The coordinators of one broker. They take up their partitions when they are started, and not before. */
+/** The group, transaction and share coordinators of one broker. They load no partitions until `start` is called. */
 export class Coordinators {
   readonly topics: InternalTopics
   readonly groups: CoordinatorHost<GroupShard>
   readonly transactions: TransactionCoordinator
   readonly #transactionHost: CoordinatorHost<TransactionShard>
-  /** Of a transaction, wherever its coordinator is. */
+  /** Verifies or adds transaction partitions at the coordinator, on whichever broker it runs. */
   readonly admission: TransactionAdmission
   readonly others: OtherBrokers
   readonly shares: ShareHost
@@ -155,10 +155,10 @@ export class Coordinators {
     this.#unsubscribe = this.#metadata.subscribe((image, delta) => this.#onMetadata(image, delta))
   }
 
-  /** Answers all waiting requests, and asks nothing more of the logs and of other brokers. */
+  /** Completes all waiting requests, and stops using the logs and other brokers. */
   async stop(): Promise<void> {
     this.#unsubscribe?.()
-    // Transactions first: what ends here is not to send markers to groups any more.
+    // Stop the transaction coordinator first, so that it sends no more markers to the group coordinator.
     this.#transactionHost.stop()
     this.shares.stop()
     this.groups.stop()
@@ -170,20 +170,26 @@ export class Coordinators {
     this.groups.apply(image)
     this.#transactionHost.apply(image)
     this.shares.onMetadata(image, delta)
-    this.#tellGroupsOutOfLimits(image, delta)
-    this.#tellOfTopics(image, delta)
+    this.#warnOfGroupLimits(image, delta)
+    this.#notifyTopicChanges(image, delta)
     if (delta.removedTopics.size === 0) return
     const names = [...delta.removedTopics.values()].map(({ name }) => name)
-    // Publishing does not wait for it: what is left now goes when offsets expire.
+    // Metadata publishing does not wait for the deletion. Offsets that it misses are removed when they expire.
     this.groups
       .runOnAll((shard) => shard.deleteTopics(names))
       .catch((error: unknown) => {
-        this.#logger.warn({ topics: names, error }, 'removing offsets of deleted topics failed; they stay for now')
+        this.#logger.warn(
+          { topics: names, error },
+          'failed to remove the offsets of deleted topics; they remain until they expire',
+        )
       })
   }
 
-  /** Groups read their settings at each heartbeat: what is left to say of a change is that it does not count as it is. */
-  #tellGroupsOutOfLimits(image: MetadataImage, delta: ImageChanges): void {
+  /**
+   * Warns about changed group configs that are outside the broker's limits. Nothing has to be applied here, because
+   * groups read their configs at each heartbeat.
+   */
+  #warnOfGroupLimits(image: MetadataImage, delta: ImageChanges): void {
     for (const key of delta.changedConfigs) {
       const own = image.configs.get(key)
       if (own === undefined || !key.startsWith(GROUP_KEYS)) continue
@@ -196,8 +202,11 @@ export class Coordinators {
     }
   }
 
-  /** Groups read some of them. Partitions that are being loaded see the topics as they are when that is done. */
-  #tellOfTopics(image: MetadataImage, delta: ImageChanges): void {
+  /**
+   * Notifies the groups of created, changed and deleted topics. A partition that is still loading sees the current
+   * topics when it finishes.
+   */
+  #notifyTopicChanges(image: MetadataImage, delta: ImageChanges): void {
     const names: string[] = []
     let hasNew = false
     for (const topicId of delta.changedPartitions.keys()) {

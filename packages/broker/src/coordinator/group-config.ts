@@ -4,7 +4,7 @@ import { ConfigResourceType, configKey, groupVersionOf, type MetadataImage } fro
 import { resolveShareGroupConfig } from './share-group-config.ts'
 import { resolveStreamsGroupConfig } from './streams-group-config.ts'
 
-/** What the settings of a broker and published metadata mean to its groups. */
+/** Builds the group coordinator's config from the broker config and the metadata image. */
 export function groupConfigOf(config: BrokerConfig, image: MetadataImage): GroupConfig {
   return {
     initialRebalanceDelayMs: config.groupInitialRebalanceDelayMs,

@@ -14,8 +14,8 @@ import { createTopicsRequest } from '@ottla/protocol/messages'
 
 export type CoordinatorTopic = typeof CONSUMER_OFFSETS | typeof TRANSACTION_STATE | typeof SHARE_GROUP_STATE
 
-/** Where a group or a transactional id is kept. */
-export interface CoordinatorPlace {
+/** The internal topic partition that stores a group or transactional id, and its leader. */
+export interface CoordinatorLocation {
   readonly partition: number
   /** -1 while no broker leads the partition. */
   readonly brokerId: number
@@ -24,7 +24,7 @@ export interface CoordinatorPlace {
 /** How long the controller may take to create a topic that a request needs. */
 const CREATE_TIMEOUT_MS = 30_000
 const CREATE_VERSION = 7
-/** Clients ask for their coordinator several times a second. */
+/** Limits repeated failure logs, because clients retry FindCoordinator several times a second. */
 const LOG_INTERVAL_MS = 60_000
 
 const replicationSettings: Readonly<Record<CoordinatorTopic, string>> = {
@@ -42,8 +42,9 @@ export interface InternalTopicsOptions {
 }
 
 /**
- * The topics in which coordinators keep their state. They are made when the first client asks for a coordinator, with
- * what `offsets.topic.*`, `transaction.state.log.*` and `share.coordinator.state.topic.*` say at that time.
+ * Creates the internal topics in which coordinators store their state. Each is created by the first FindCoordinator
+ * request that needs it, with the current `offsets.topic.*`, `transaction.state.log.*` or
+ * `share.coordinator.state.topic.*` settings.
  */
 export class InternalTopics {
   readonly #clock: Clock
@@ -62,8 +63,10 @@ export class InternalTopics {
     this.#config = options.config
   }
 
-  /** Rejects with the `KafkaError` that kept the topic from being made. */
-  async placeOf(topic: CoordinatorTopic, key: string): Promise<CoordinatorPlace> {
+  /**
+   * Returns the partition that owns a key, and its leader. Rejects with a `KafkaError` if the topic cannot be created.
+   */
+  async placeOf(topic: CoordinatorTopic, key: string): Promise<CoordinatorLocation> {
     const image = await this.#ensure(topic).catch((error: unknown) => {
       if (error instanceof KafkaError) this.#logFailure(topic, error)
       throw error
@@ -87,10 +90,14 @@ export class InternalTopics {
       this.#creating.set(topic, creating)
       await creating
     }
-    // The controller may be elsewhere, and its answer have come before the metadata.
+    // A remote controller's response can arrive before the metadata that contains the topic.
     const wait = { metadata: this.#metadata, clock: this.#clock, timeoutMs: CREATE_TIMEOUT_MS }
     const image = await imageWhere(wait, ({ topicsByName }) => topicsByName.has(topic))
-    if (image === undefined) throw new KafkaError('COORDINATOR_NOT_AVAILABLE', `${topic} does not get here`)
+    if (image === undefined)
+      throw new KafkaError(
+        'COORDINATOR_NOT_AVAILABLE',
+        `${topic} was created but has not appeared in this broker's metadata`,
+      )
     return image
   }
 
@@ -131,7 +138,10 @@ function topicFor(topic: CoordinatorTopic, config: BrokerConfig) {
   }
 }
 
-/** Not compacted: updates share their key. The share coordinator deletes what a snapshot has replaced. */
+/**
+ * The share state topic is not compacted, because updates have the same key. Instead, the share coordinator deletes the
+ * records that a snapshot replaces.
+ */
 function shareStateTopic(config: BrokerConfig) {
   return {
     name: SHARE_GROUP_STATE,

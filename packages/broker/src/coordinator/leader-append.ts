@@ -12,7 +12,10 @@ interface AppendParts {
 
 const REQUEST = { acks: -1, timeoutMs: 10_000 } as const
 
-/** Appends a batch of this broker's own with acks=all, whichever broker leads the partition. Rejects with a `KafkaError`. */
+/**
+ * Appends a batch that this broker created, with acks=all, on whichever broker leads the partition. Rejects with a
+ * `KafkaError`.
+ */
 export async function appendToLeader(
   { brokerId, replicas, others }: AppendParts,
   { id: topicId, name, partitions }: TopicImage,

@@ -12,10 +12,10 @@ export interface MarkerRoutesOptions {
   readonly others: OtherBrokers
 }
 
-/** What clients of transaction version 2 want to know of a marker. */
+/** The transaction version whose markers bump the producer epoch (KIP-890). */
 const RAISING_VERSION = 2
 
-/** Brings the markers of a transaction to the brokers that lead its partitions. */
+/** Routes transaction markers to the leaders of the transaction's partitions. */
 export class MarkerRoutes implements Pick<TransactionMarkers, 'write'> {
   readonly #options: MarkerRoutesOptions
 
@@ -41,7 +41,10 @@ export class MarkerRoutes implements Pick<TransactionMarkers, 'write'> {
     return topics.map(({ topic, partitions }) => partitions.map((partition) => outcomes.get(`${topic}-${partition}`)!))
   }
 
-  /** What has no leader now is asked of this broker, which says why it cannot be done. */
+  /**
+   * Groups partitions by leader. Leaderless partitions are assigned to this broker, whose local append returns the
+   * right error.
+   */
   #byLeader(topics: readonly TopicPartitions[]): Map<number, { topic: string; partitions: number[] }[]> {
     const { brokerId, image } = this.#options
     const { topicsByName } = image()

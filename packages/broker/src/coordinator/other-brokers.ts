@@ -6,7 +6,7 @@ import { type ApiSpec, KafkaError, type MessageInput } from '@ottla/protocol'
 
 export interface OtherBrokersOptions {
   readonly network: Network
-  /** TLS and SASL towards the other nodes. */
+  /** TLS and SASL for connections to other nodes. */
   readonly protection?: ConnectionProtection
   readonly clock: Clock
   readonly logger: Logger
@@ -14,19 +14,19 @@ export interface OtherBrokersOptions {
   readonly image: () => MetadataImage
 }
 
-/** A request without an answer yet. */
-interface Question {
-  /** As it was registered when it was asked. */
+/** An in-flight request. */
+interface PendingRequest {
+  /** The target broker's registration at the time that the request was sent. */
   readonly broker: BrokerImage
   readonly reject: (error: KafkaError) => void
   connection?: Connection
 }
 
-/** What coordinators and leaders of partitions ask each other for the sake of transactions and share groups. */
+/** Sends requests to other brokers on behalf of transactions and share groups. */
 export class OtherBrokers {
   readonly #options: OtherBrokersOptions
   readonly #pool: ConnectionPool
-  readonly #questions = new Set<Question>()
+  readonly #pending = new Set<PendingRequest>()
 
   constructor(options: OtherBrokersOptions) {
     const { network, clock, logger, config } = options
@@ -45,7 +45,7 @@ export class OtherBrokers {
     })
   }
 
-  /** Rejects with BROKER_NOT_AVAILABLE or NETWORK_EXCEPTION where there is no answer. */
+  /** Sends a request. Rejects with BROKER_NOT_AVAILABLE or NETWORK_EXCEPTION if no response arrives. */
   async ask<Request, Response>(
     brokerId: number,
     api: ApiSpec<Request, Response>,
@@ -59,36 +59,37 @@ export class OtherBrokers {
       throw new KafkaError('BROKER_NOT_AVAILABLE', `broker ${brokerId} has no listener ${name}`)
     try {
       return await new Promise((resolve, reject) => {
-        const question: Question = { broker, reject }
-        this.#questions.add(question)
+        const pending: PendingRequest = { broker, reject }
+        this.#pending.add(pending)
         this.#pool
           .get(endpoint.host, endpoint.port, api.name)
           .then((connection) => {
-            question.connection = connection
-            // The caller of an abandoned request has moved on, so it must not be sent any more.
-            if (this.#questions.has(question)) return connection.send(api, request).then(resolve)
+            pending.connection = connection
+            // Do not send a request that was abandoned while connecting: its caller has already moved on.
+            if (this.#pending.has(pending)) return connection.send(api, request).then(resolve)
           })
           .catch(reject)
-          .finally(() => this.#questions.delete(question))
+          .finally(() => this.#pending.delete(pending))
       })
     } catch (error) {
       if (!(error instanceof ConnectionError)) throw error
-      throw new KafkaError('NETWORK_EXCEPTION', `broker ${brokerId} does not answer`, { cause: error })
+      throw new KafkaError('NETWORK_EXCEPTION', `broker ${brokerId} does not respond`, { cause: error })
     }
   }
 
   /**
-   * Abandons requests to brokers that are fenced or have restarted. A machine without power closes no connection, and the request
-   * would hold its transaction up until `request.timeout.ms`, long after the partition has another leader.
+   * Abandons requests to brokers that are fenced or have restarted. A machine that loses power does not close its
+   * connections, so the request would block its transaction until `request.timeout.ms`, long after the partition has a
+   * new leader.
    */
   apply({ brokers }: MetadataImage): void {
-    for (const question of this.#questions) {
-      const { id, epoch } = question.broker
+    for (const pending of this.#pending) {
+      const { id, epoch } = pending.broker
       const now = brokers.get(id)
       if (now?.epoch === epoch && !now.isFenced) continue
-      this.#questions.delete(question)
-      question.reject(new KafkaError('NETWORK_EXCEPTION', `broker ${id} has left the cluster without an answer`))
-      question.connection?.close()
+      this.#pending.delete(pending)
+      pending.reject(new KafkaError('NETWORK_EXCEPTION', `broker ${id} left the cluster before responding`))
+      pending.connection?.close()
     }
   }
 

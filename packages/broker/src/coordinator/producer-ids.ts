@@ -8,8 +8,8 @@ export interface ProducerIdsOptions {
 }
 
 /**
- * Hands out producer ids from the block that the controller gave to this broker. What is left of a block at
- * a stop is lost, on purpose: an id is never given twice.
+ * Allocates producer ids from the block that the controller assigned to this broker. The rest of a block is discarded
+ * at shutdown, so that an id is never reused.
  */
 export class ProducerIds {
   readonly #options: ProducerIdsOptions
@@ -21,14 +21,14 @@ export class ProducerIds {
     this.#options = options
   }
 
-  /** A number where the block has one left. */
+  /** Returns the next producer id, synchronously unless a new block is needed. */
   next(): number | Promise<number> {
     if (this.#nextId < this.#endId) return this.#take()
     return this.#nextAfterLoad()
   }
 
   async #nextAfterLoad(): Promise<number> {
-    // Others may have waited for the same block and taken all of it.
+    // Loop, because other callers waiting for the same block may use it up.
     while (this.#nextId >= this.#endId) {
       this.#loading ??= this.#load().finally(() => {
         this.#loading = undefined

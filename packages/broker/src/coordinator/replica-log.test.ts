@@ -7,7 +7,7 @@ import { SimulatedCluster } from '../testing/simulated-cluster.ts'
 const BROKERS = [1, 2, 3]
 const GROUP = 'shop'
 
-it('a coordinator that takes over knows all that the one before has answered', async () => {
+it('a new coordinator has every commit that the previous one acknowledged', async () => {
   const world = new World('coordinators move')
   const settings = {
     'offsets.topic.replication.factor': '3',
@@ -47,7 +47,7 @@ it('a coordinator that takes over knows all that the one before has answered', a
   })
 })
 
-/** -1 while there is none. */
+/** Returns the group's coordinator according to the given broker, or -1 if there is none yet. */
 async function coordinatorOn(cluster: SimulatedCluster, id: number): Promise<number> {
   const connection = await cluster.connect(id)
   const { coordinators } = await connection.send(findCoordinatorApi, { keyType: 0, coordinatorKeys: [GROUP] })
@@ -64,7 +64,7 @@ async function commit(cluster: SimulatedCluster, id: number, committedOffset: nu
   return errorNameOf(answer.topics[0]!.partitions[0]!.errorCode)
 }
 
-/** `undefined` where it does not say. */
+/** Returns the committed offset according to the given broker, or `undefined` on an error. */
 async function committedOn(cluster: SimulatedCluster, id: number): Promise<number | undefined> {
   const connection = await cluster.connect(id)
   const groups = [{ groupId: GROUP, topics: [{ name: 'orders', partitionIndexes: [0] }] }]

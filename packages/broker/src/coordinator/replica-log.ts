@@ -3,10 +3,13 @@ import { KafkaError } from '@ottla/protocol'
 import type { FetchResult, PartitionId, Replicas } from '../replica/replicas.ts'
 
 const READ_BYTES = 4 * 1024 * 1024
-/** Followers find a new leader within a fetch. Where too few are in sync it takes longer, and the load begins anew. */
+/**
+ * How long a load waits for the high watermark to reach the log end. Followers normally need one fetch to find a new
+ * leader. With too few in-sync replicas the wait times out and the load restarts.
+ */
 const COMMIT_WAIT_MS = 10_000
 
-/** A partition of this broker as the log of a coordinator. */
+/** Adapts a local partition to the log interface that a coordinator uses. */
 export class ReplicaLog implements CoordinatorLog {
   readonly #replicas: Replicas
   readonly #partition: PartitionId
@@ -35,15 +38,19 @@ export class ReplicaLog implements CoordinatorLog {
   }
 
   /**
-   * A leader that has just been elected does not know yet that all is committed that the one before has answered. It is the end
-   * of the log that counts, and so this waits until the followers have come as far.
+   * Reads committed batches for loading. A new leader's high watermark may still be below records that the previous
+   * leader acknowledged. The coordinator must load up to the log end offset, so this waits for the followers to reach
+   * it.
    */
   async read(offset: number): Promise<readonly Uint8Array[]> {
     const first = await this.#readCommitted(offset, 0)
     if (first.length > 0 || (await this.#isAllCommitted())) return first
     const later = await this.#readCommitted(offset, COMMIT_WAIT_MS)
     if (later.length > 0 || (await this.#isAllCommitted())) return later
-    throw new KafkaError('NOT_ENOUGH_REPLICAS', 'followers have not copied yet what the leader before has written')
+    throw new KafkaError(
+      'NOT_ENOUGH_REPLICAS',
+      'the followers have not yet replicated the records of the previous leader',
+    )
   }
 
   async #isAllCommitted(): Promise<boolean> {
@@ -116,5 +123,5 @@ export class ReplicaLog implements CoordinatorLog {
 
 const EARLIEST = -2
 const LATEST = -1
-/** Not the id of a connection: `endWaits` is never called for this owner. */
+/** An owner id that no connection has, so `endWaits` never cancels these fetches. */
 const NOBODY = -1

@@ -1,7 +1,7 @@
 import { type BrokerConfig, ownValue, valueInForce } from '@ottla/broker-config'
 import type { SettingTexts } from '@ottla/platform/config'
 
-/** What one share group lives by. */
+/** The timeouts, limits and delivery settings of one share group. */
 export interface ShareGroupConfig {
   readonly sessionTimeoutMs: number
   readonly heartbeatIntervalMs: number
@@ -13,7 +13,7 @@ export interface ShareGroupConfig {
   readonly autoOffsetReset: string
   readonly isReadCommitted: boolean
   readonly isRenewEnabled: boolean
-  /** Empty where the group has none. */
+  /** The dead letter topic, or an empty string if the group has none. */
   readonly deadLetterTopic: string
   readonly copiesDeadRecords: boolean
   readonly delayMs: number
@@ -21,7 +21,9 @@ export interface ShareGroupConfig {
   readonly priorityKeyPrefixes: readonly string[]
 }
 
-/** The settings of a share group with these texts of its own. A number beyond this broker's limits counts as the nearest within. */
+/**
+ * Resolves a share group's config from its overrides and the broker config. Numbers are clamped to the broker's limits.
+ */
 export function resolveShareGroupConfig(broker: BrokerConfig, own: SettingTexts | undefined): ShareGroupConfig {
   return {
     sessionTimeoutMs: valueInForce(broker, own, 'share.session.timeout.ms'),
@@ -41,7 +43,7 @@ export function resolveShareGroupConfig(broker: BrokerConfig, own: SettingTexts 
   }
 }
 
-/** Whether the leader has to look at records before a worker gets them. */
+/** Whether the leader must inspect records before delivery, for delays or priorities. */
 export function looksAhead({ delayMs, readsDelayHeaders, priorityKeyPrefixes }: ShareGroupConfig): boolean {
   return delayMs > 0 || readsDelayHeaders || priorityKeyPrefixes.length > 0
 }

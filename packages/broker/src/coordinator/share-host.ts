@@ -14,7 +14,7 @@ import { runtimeMeter } from './coordinator-metrics.ts'
 import type { InternalTopics } from './internal-topics.ts'
 import type { OtherBrokers } from './other-brokers.ts'
 
-/** What share groups need of a broker. */
+/** The broker services that share groups need. */
 export interface ShareParts {
   readonly brokerId: number
   readonly clock: Clock
@@ -33,17 +33,17 @@ export interface ShareParts {
   readonly schemaIds: SchemaIds | undefined
 }
 
-/** What serves share consumers, as far as the broker has to tell it of events. */
+/** The lifecycle events that the broker sends to the share group service. */
 export interface ShareService {
-  /** No more requests come on this connection. */
+  /** Completes the waiting fetches of a connection that will send no more requests. */
   endWaits(connectionId: number): void
   connectionClosed(connectionId: number): void
   stop(): void
 }
 
 /**
- * The share coordinator of a broker, and the place of the service for share consumers. The first handler that needs the
- * service brings its code, so a broker without share groups never loads it.
+ * Hosts a broker's share coordinator and holds its share group service. The first handler that needs the service loads
+ * it, so a broker without share groups never loads that code.
  */
 export class ShareHost {
   readonly parts: ShareParts

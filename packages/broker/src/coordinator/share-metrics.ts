@@ -2,7 +2,7 @@ import { counter, defineMetrics, gauge, histogram } from '@ottla/platform'
 
 const OF_PARTITION = ['group', 'topic', 'partition']
 
-/** What the leaders of partitions say of share groups. The series appear with the first request of a share consumer. */
+/** The share group metrics of partition leaders. The series appear after the first request from a share consumer. */
 export const shareMetrics = defineMetrics({
   acknowledgements: counter(
     'kafka_server_share_record_acknowledgements_total',
@@ -13,13 +13,13 @@ export const shareMetrics = defineMetrics({
   lockTimeouts: counter(
     'kafka_server_share_acquisition_lock_timeouts_total',
     [],
-    'Records whose lock expired before an acknowledgement came.',
+    'Records whose acquisition lock expired before they were acknowledged.',
     'kafka.server:type=SharePartitionMetrics,name=AcquisitionLockTimeoutPerSec',
   ),
   exhausted: counter(
     'kafka_server_share_records_exhausted_total',
     [],
-    'Records that were set aside because they had reached the delivery limit.',
+    'Records that were archived because they reached the delivery limit.',
   ),
   deadLetters: counter('kafka_server_share_dead_letters_total', [], 'Records that were written to dead letter topics.'),
   deadLetterFailures: counter(
@@ -48,7 +48,7 @@ export const shareMetrics = defineMetrics({
   inFlight: gauge(
     'kafka_server_share_in_flight_records',
     OF_PARTITION,
-    'Records that workers have acquired and not acknowledged yet.',
+    'Records that share consumers have acquired and not yet acknowledged.',
     'kafka.server:type=SharePartitionMetrics,name=InFlightMessageCount',
   ),
   delayed: gauge('kafka_server_share_delayed_records', OF_PARTITION, 'Records that wait for their delivery time.'),

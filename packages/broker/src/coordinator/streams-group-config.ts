@@ -2,7 +2,10 @@ import { type BrokerConfig, ownValue, valueInForce } from '@ottla/broker-config'
 import type { StreamsGroupConfig } from '@ottla/coordinator'
 import type { SettingTexts } from '@ottla/platform/config'
 
-/** The settings of a streams group. A value of its own beyond the broker's limits counts as the nearest that they allow. */
+/**
+ * Resolves a streams group's config from its overrides and the broker config. Overrides are clamped to the broker's
+ * limits.
+ */
 export function resolveStreamsGroupConfig(broker: BrokerConfig, own: SettingTexts | undefined): StreamsGroupConfig {
   return {
     sessionTimeoutMs: valueInForce(broker, own, 'streams.session.timeout.ms'),

@@ -1,7 +1,7 @@
 import type { TopicView } from '@ottla/coordinator'
 import type { MetadataImage } from '@ottla/metadata'
 
-/** Published metadata as groups look at it. */
+/** Adapts the metadata image to the view of topics that the group coordinator uses. */
 export function topicViewOf(image: MetadataImage): TopicView {
   return {
     version: image.offset,

@@ -15,7 +15,10 @@ import type { CoordinatorHost } from './coordinator-host.ts'
 import type { ProducerIds } from './producer-ids.ts'
 import type { TransactionMarkers } from './transaction-markers.ts'
 
-/** Later clients leave it to what they write to add a partition to their transaction. */
+/**
+ * Whether a write adds its partition to the transaction (transaction version 2) or only verifies that the client has
+ * added it.
+ */
 export type Admittance = 'add' | 'verify'
 
 export interface AdmissionRequest extends Omit<AddRequest, 'clientVersion'> {
@@ -24,17 +27,18 @@ export interface AdmissionRequest extends Omit<AddRequest, 'clientVersion'> {
 
 export interface TransactionAdmission {
   /**
-   * Whether a producer may write to partitions as part of its transaction: an error for each topic and partition, or
-   * `undefined` at once where all of them belong to it. The transaction may end before the caller has the answer, so the
-   * logs have to guard what is written: see `Replicas.beginVerification`.
+   * Checks that a producer may write to the partitions as part of its transaction. Resolves to an error code per topic
+   * and partition, or returns `undefined` synchronously if all partitions are already in the transaction. The
+   * transaction may end before the caller gets the result, so the append must also be guarded: see
+   * `Replicas.beginVerification`.
    */
   admit(request: AdmissionRequest): Promise<ErrorName[][]> | undefined
 }
 
-/** Transaction version of the clients that leave adding to their writes. */
+/** The transaction version from which a write adds its partition to the transaction implicitly. */
 const ADDING_VERSION = 2
 
-/** What takes more of transactions than one operation on the shard that keeps them. */
+/** Transaction operations that need more than one step on the shard that owns the transactional id. */
 export class TransactionCoordinator implements TransactionAdmission {
   readonly markers: TransactionMarkers
   readonly host: CoordinatorHost<TransactionShard>
@@ -99,7 +103,10 @@ export class TransactionCoordinator implements TransactionAdmission {
   }
 }
 
-/** The previous transaction may still be completing. A short wait here saves the producer its own, longer backoff. */
+/**
+ * Retries on CONCURRENT_TRANSACTIONS, which means that the previous transaction is still completing. A short wait on
+ * the broker saves the producer its own, longer backoff.
+ */
 export async function retryWhileConcurrent(
   add: () => Promise<ErrorName[][]>,
   clock: Clock,

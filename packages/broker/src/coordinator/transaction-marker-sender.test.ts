@@ -18,7 +18,7 @@ const end: DecidedEnd = {
   ],
 }
 
-/** A sender whose markers meet these errors, one try after the other, and then none. */
+/** Creates a sender whose successive attempts get the given errors, and then succeed. */
 function scene(tries: ErrorName[][][]) {
   const world = new World(1)
   const { clock, logger } = world.node('broker').platform
@@ -46,8 +46,8 @@ function scene(tries: ErrorName[][][]) {
   return { world, topics, asked, completed, sender }
 }
 
-describe('markers of a transaction', () => {
-  it('go to each partition until it has taken its own, and then the transaction is complete', async () => {
+describe('transaction markers', () => {
+  it('are retried per partition until all are written, and then the transaction completes', async () => {
     const { world, asked, completed, sender } = scene([
       [['NONE', 'NOT_ENOUGH_REPLICAS'], ['COORDINATOR_LOAD_IN_PROGRESS']],
       [['NONE'], ['NOT_LEADER_OR_FOLLOWER']],
@@ -69,7 +69,7 @@ describe('markers of a transaction', () => {
     expect(completed).toEqual([end])
   })
 
-  it('are not needed where there is no partition, or not any more', async () => {
+  it('are skipped for deleted partitions and for empty transactions', async () => {
     const { world, topics, asked, completed, sender } = scene([[['NONE', 'NONE'], ['UNKNOWN_TOPIC_OR_PARTITION']]])
     topics.delete('payments')
     await world.run(async () => {
@@ -82,7 +82,7 @@ describe('markers of a transaction', () => {
   })
 
   it.each(['INVALID_PRODUCER_EPOCH', 'TRANSACTION_COORDINATOR_FENCED'] as const)(
-    'end with %s: a newer epoch has the transaction',
+    'are not retried after %s, because a newer epoch owns the transaction',
     async (errorName) => {
       const { world, asked, completed, sender } = scene([[['NONE', errorName], ['NONE']]])
       await world.run(async () => {
@@ -98,7 +98,7 @@ describe('markers of a transaction', () => {
     { isReplaced: true, levels: [] },
     { isReplaced: false, levels: ['error'] },
   ])(
-    'that are refused are an error only for a coordinator that stays in charge: %j',
+    'that are rejected cause an error log only if the coordinator is not replaced: %j',
     async ({ isReplaced, levels }) => {
       const { world, sender } = scene([[['NONE', 'TRANSACTION_COORDINATOR_FENCED'], ['NONE']]])
       await world.run(async () => {
@@ -112,7 +112,7 @@ describe('markers of a transaction', () => {
     },
   )
 
-  it.each([0, 50])('end with the life of the shard, %i ms after they were sent', async (afterMs) => {
+  it.each([0, 50])('are abandoned when the shard is unloaded, %i ms after they were sent', async (afterMs) => {
     const { world, asked, completed, sender } = scene([[['NOT_ENOUGH_REPLICAS', 'NONE'], ['NONE']]])
     await world.run(async () => {
       sender.writeMarkers(end)

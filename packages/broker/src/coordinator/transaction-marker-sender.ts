@@ -4,9 +4,12 @@ import type { Clock, Logger, Timer } from '@ottla/platform'
 import { type ErrorName, KafkaError } from '@ottla/protocol'
 import type { TransactionMarkers } from './transaction-markers.ts'
 
-/** How long a partition that could not take its marker is left alone. */
+/** The backoff before a failed marker write is retried. */
 const RETRY_MS = 100
-/** A coordinator that was replaced while it was cut off learns of that within this time, once it reaches other brokers again. */
+/**
+ * The time within which a coordinator that was replaced during a network partition finds out, once it can reach other
+ * brokers again.
+ */
 const REPLACED_WITHIN_MS = 60_000
 
 export interface TransactionMarkerSenderOptions {
@@ -15,11 +18,14 @@ export interface TransactionMarkerSenderOptions {
   readonly markers: Pick<TransactionMarkers, 'write'>
   readonly image: () => MetadataImage
   readonly coordinatorEpoch: number
-  /** Takes it to the shard that all markers are written. */
+  /** Tells the shard that all markers are written. */
   readonly complete: (end: DecidedEnd) => Promise<void>
 }
 
-/** Sends the markers of the transactions of one shard, for one life of it, and again until every partition has its own. */
+/**
+ * Sends the transaction markers of one shard during one coordinator epoch, and retries until every partition has its
+ * marker.
+ */
 export class TransactionMarkerSender implements TransactionEffects {
   readonly #options: TransactionMarkerSenderOptions
   readonly #refusalTimers = new Set<Timer>()
@@ -60,7 +66,7 @@ export class TransactionMarkerSender implements TransactionEffects {
       }
       left = this.#withoutDone(left, outcomes)
       if (left.length === 0) break
-      logger.debug({ transactionalId, partitions: left }, 'partitions could not take a marker yet')
+      logger.debug({ transactionalId, partitions: left }, 'some partitions did not accept a transaction marker yet')
       await clock.sleep(RETRY_MS)
       if (this.#isAbandoned) return
     }
@@ -68,16 +74,20 @@ export class TransactionMarkerSender implements TransactionEffects {
   }
 
   /**
-   * A later coordinator has ended the transaction, which is normal after a failover. Only a refused coordinator that stays in
-   * charge needs an operator: its transactional id cannot begin another transaction.
+   * Logs a fenced marker. Normally a newer coordinator has completed the transaction after a failover. An operator is
+   * needed only if this coordinator is not replaced, because the transactional id then cannot begin another
+   * transaction.
    */
   #reportRefusal({ transactionalId, producerId, producerEpoch }: DecidedEnd, errorName: ErrorName): void {
     const { clock, logger, coordinatorEpoch } = this.#options
     const facts = { transactionalId, producerId, producerEpoch, coordinatorEpoch, errorName }
-    logger.info(facts, 'transaction markers are refused: the partition has seen a later epoch')
+    logger.info(facts, 'transaction markers were rejected: the partition has seen a newer epoch')
     const timer = clock.setTimer(REPLACED_WITHIN_MS, () => {
       this.#refusalTimers.delete(timer)
-      logger.error(facts, 'a transaction cannot end: its markers were refused, and no other coordinator has taken over')
+      logger.error(
+        facts,
+        'a transaction cannot end: its markers were rejected, and no other coordinator has taken over',
+      )
     })
     this.#refusalTimers.add(timer)
   }
@@ -88,7 +98,7 @@ export class TransactionMarkerSender implements TransactionEffects {
     for (const [index, { topic, partitions }] of topics.entries()) {
       const known = topicsByName.get(topic)
       const undone = partitions.filter((partition, place) => {
-        // What was deleted needs no end.
+        // A deleted partition needs no marker.
         return outcomes[index]![place] !== 'NONE' && known?.partitions[partition] !== undefined
       })
       if (undone.length > 0) left.push({ topic, partitions: undone })

@@ -11,7 +11,7 @@ export interface TransactionMarker {
   readonly producerEpoch: number
   readonly coordinatorEpoch: number
   readonly result: 'COMMIT' | 'ABORT'
-  /** It bears an epoch that no record of the transaction bears (KIP-890). */
+  /** Whether the marker has a higher producer epoch than the transaction's records (KIP-890). */
   readonly raisesEpoch?: boolean
 }
 
@@ -20,7 +20,10 @@ export interface TransactionMarkersOptions {
   readonly replicas: Replicas
   readonly image: () => MetadataImage
   readonly timeoutMs: () => number
-  /** The only writer of a partition of a coordinator. Throws a `KafkaError` where that is not here. */
+  /**
+   * Returns the coordinator runtime of an internal topic partition, which is its only writer. Throws a `KafkaError` if
+   * this broker does not lead it.
+   */
   readonly coordinatorPartition: (
     topic: CoordinatorTopic,
     partition: number,
@@ -28,8 +31,9 @@ export interface TransactionMarkersOptions {
 }
 
 /**
- * Writes markers into the partitions of this broker. Only a coordinator writes to its partition, so it writes the markers
- * there too: once `__consumer_offsets` has answered, the offsets of the transaction can be read.
+ * Writes transaction markers to the partitions of this broker. Markers for an internal topic go through its
+ * coordinator, the partition's only writer. So once a write to `__consumer_offsets` succeeds, the transaction's offsets
+ * can be fetched.
  */
 export class TransactionMarkers {
   readonly #options: TransactionMarkersOptions
@@ -38,7 +42,7 @@ export class TransactionMarkers {
     this.#options = options
   }
 
-  /** An error for each partition, in the order that they are asked in. All are handed over before the first wait. */
+  /** Returns an error code per partition, in request order. All appends start before the first `await`. */
   async write(marker: TransactionMarker, topics: readonly TopicPartitions[]): Promise<ErrorName[][]> {
     return Promise.all(
       topics.map(({ topic, partitions }) =>
@@ -79,7 +83,7 @@ export class TransactionMarkers {
       timeoutMs: timeoutMs(),
       origin: 'coordinator',
       raisesEpoch,
-      // Each log writes its offset and its epoch into the batch, so none can be shared.
+      // Each partition needs its own batch, because the log writes its offset and leader epoch into it.
       partitions: partitions.map((partition) => ({
         topicId: topic.id,
         partition,

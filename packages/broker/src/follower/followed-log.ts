@@ -1,16 +1,18 @@
 import { BatchCursor } from '@ottla/protocol/record'
 import type { PartitionLog } from '@ottla/storage'
 
-/** What a follower's log has to say when it is compared with that of its leader. */
+/** The parts of a follower's log that are needed to compare it with the leader's. */
 export type ComparedLog = Pick<PartitionLog, 'logEndOffset' | 'endOffsetForEpoch'>
 
 /**
- * Up to where a follower keeps its log when the leader has answered that theirs part: the leader's log knows no later epoch than
- * `diverging.epoch` that the follower has records of, and that one ends at `diverging.endOffset` (KIP-101, KIP-279).
+ * Returns the offset to which a follower truncates after the leader reports a diverging epoch (KIP-101, KIP-279).
+ * `diverging.epoch` is the leader's largest epoch that is not above the follower's last epoch, and it ends at
+ * `diverging.endOffset`.
  *
- * Where the follower has nothing of that epoch, it goes back to the end of the one before. The next fetch then compares again.
+ * If the follower has no records in that epoch, it truncates to the end of its previous epoch, and the next fetch
+ * compares again.
  */
-export function keptOffset(
+export function truncationOffset(
   log: ComparedLog,
   diverging: { readonly epoch: number; readonly endOffset: number },
 ): number {
@@ -20,9 +22,9 @@ export function keptOffset(
 }
 
 /**
- * The whole batches at the beginning of what a leader has sent, up to the first one of a later epoch than the leader's own. A
- * leader may send a part of the last batch. And one that is deposed while it reads may send what came to its log afterwards,
- * which need not fit what it has sent before.
+ * Returns the leading complete batches of a fetch response, stopping before the first one with an epoch above
+ * `leaderEpoch`. The last batch may be partial. Also, a leader that is deposed during the read may send batches from
+ * its successor, which need not continue the earlier ones.
  */
 export function acceptableBatches(records: Uint8Array, leaderEpoch: number): Uint8Array {
   const cursor = new BatchCursor(records)

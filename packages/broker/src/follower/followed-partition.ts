@@ -3,18 +3,18 @@ import type { Uuid } from '@ottla/protocol'
 import type { PartitionLog } from '@ottla/storage'
 import type { Partition } from '../replica/partition.ts'
 
-/** One partition for as long as this broker follows one leader in one epoch. */
+/** The state of one partition while this broker follows one leader in one leader epoch. */
 export class FollowedPartition {
   readonly partition: Partition
   readonly leaderId: number
   readonly leaderEpoch: number
-  /** What is being done to its log; the next role has to wait for it. */
+  /** The append or truncation in progress. The replica's next role change must wait for it. */
   work: Promise<void> | undefined
-  /** After an error, until it is asked for again. */
+  /** The backoff timer after which the partition is fetched again. */
   retry: Timer | undefined
-  /** As the leader has told it. */
+  /** The high watermark in the leader's last response. */
   leaderHighWatermark = 0
-  /** Errors in a row. */
+  /** The number of consecutive errors. */
   failureCount = 0
   #isOver = false
 
@@ -32,12 +32,12 @@ export class FollowedPartition {
     return this.partition.topicId
   }
 
-  /** Committed records that are not here yet. */
+  /** The number of committed records that this replica does not have yet. */
   get lag(): number {
     return Math.max(0, this.leaderHighWatermark - this.log.logEndOffset)
   }
 
-  /** Nothing that its leader sends from now on may come into the log. */
+  /** Whether following has ended. From then on, no records from this leader may be appended. */
   get isOver(): boolean {
     return this.#isOver
   }

@@ -8,7 +8,7 @@ function followed(topicId: string, partition = 0, logEndOffset = 0): FollowedPar
   return new FollowedPartition({ topicId, partition, leaderId: 2, leaderEpoch: 5, log } as Partition)
 }
 
-/** The next request in short: session, what is asked, what is forgotten. */
+/** Summarizes the next request: session id and epoch, fetched partitions, forgotten partitions. */
 function next(session: FollowerSession) {
   const { sessionId, sessionEpoch, topics, forgottenTopicsData } = session.next()
   const asked = topics!.flatMap(({ topicId, partitions }) =>
@@ -18,8 +18,8 @@ function next(session: FollowerSession) {
   return [sessionId, sessionEpoch, asked, gone]
 }
 
-describe('the session of a follower', () => {
-  it('names all partitions at first, and then those that are new, have moved or have gone', () => {
+describe("a follower's fetch session", () => {
+  it('lists all partitions at first, and then only added, advanced and removed ones', () => {
     const session = new FollowerSession(1_000)
     const [a, b] = [followed('a'), followed('b', 1)]
     session.add(a)
@@ -37,7 +37,7 @@ describe('the session of a follower', () => {
     expect(next(session)).toEqual([77, 3, [], []])
   })
 
-  it('begins a new session where it has not used an answer about a partition that it still follows', () => {
+  it('starts a new session after ignoring a response for a partition that it still follows', () => {
     const session = new FollowerSession(1_000)
     const [a, b] = [followed('a'), followed('b')]
     session.add(a)
@@ -56,7 +56,7 @@ describe('the session of a follower', () => {
     expect(next(session)).toEqual([78, 1, [], []])
   })
 
-  it('says what the follower has, and in which epoch it follows', () => {
+  it("sends the follower's log offsets and current leader epoch", () => {
     const session = new FollowerSession(1_000)
     session.add(followed('a', 2, 9))
     expect(session.next().topics).toEqual([
@@ -76,7 +76,7 @@ describe('the session of a follower', () => {
     ])
   })
 
-  it('ends the session that it had when it does not know what the leader knows', () => {
+  it("closes the old session when the leader's state is unknown", () => {
     const session = new FollowerSession(1_000)
     session.add(followed('a'))
     session.next()
@@ -87,7 +87,7 @@ describe('the session of a follower', () => {
     expect(next(session)).toEqual([0, 0, ['a-0@0'], []])
   })
 
-  it('knows the answer to what it asked from one to what it asks next', () => {
+  it('does not match a response to a partition that was re-added after the request', () => {
     const session = new FollowerSession(1_000)
     const before = followed('a')
     session.add(before)

@@ -7,20 +7,21 @@ type SessionFields = Pick<MessageInput<FetchRequest>, 'sessionId' | 'sessionEpoc
 type AskedTopic = NonNullable<MessageInput<FetchRequest>['topics']>[number]
 
 /**
- * The partitions that are fetched over one connection, and what the leader has been told of them (KIP-227). A request names what
- * is new or has another offset since the last one, so partitions in which nothing happens cost nothing.
+ * The follower's side of an incremental fetch session (KIP-227): the partitions fetched over one connection, and what
+ * the leader has been told about them. A request lists only partitions that are new or whose offset changed, so idle
+ * partitions cost nothing.
  */
 export class FollowerSession {
   readonly #partitionMaxBytes: number
   #sessionId = NO_SESSION
-  /** Of the next request; 0 begins a new session. */
+  /** The epoch of the next request. 0 starts a new session. */
   #sessionEpoch = 0
   readonly #partitions = new Map<string, FollowedPartition>()
-  /** As of the last request. */
-  readonly #told = new Map<string, FollowedPartition>()
+  /** The partitions in the leader's session, as of the last request. */
+  readonly #inLeaderSession = new Map<string, FollowedPartition>()
   readonly #changed = new Set<FollowedPartition>()
   readonly #forgotten = new Map<string, FollowedPartition>()
-  /** Partitions of which the last answer was not used. */
+  /** Partitions whose data in the last response was ignored. */
   readonly #missed = new Set<string>()
 
   constructor(partitionMaxBytes: number) {
@@ -45,26 +46,26 @@ export class FollowerSession {
     if (this.#partitions.get(key) !== followed) return
     this.#partitions.delete(key)
     this.#changed.delete(followed)
-    const told = this.#told.get(key)
-    if (told !== undefined) this.#forgotten.set(key, told)
+    const sent = this.#inLeaderSession.get(key)
+    if (sent !== undefined) this.#forgotten.set(key, sent)
   }
 
-  /** Its log ends elsewhere than the leader has been told. */
+  /** Marks a partition whose offsets changed, so that the next request lists it. */
   moved(followed: FollowedPartition): void {
     if (this.#partitions.get(partitionKey(followed.topicId, followed.partition.partition)) === followed) {
       this.#changed.add(followed)
     }
   }
 
-  /** What the next request says. */
+  /** Builds the session fields of the next request. */
   next(): SessionFields {
     for (const key of this.#missed) if (this.#partitions.has(key)) this.restart()
     this.#missed.clear()
     const isFull = this.#sessionEpoch === 0
-    if (isFull) this.#told.clear()
+    if (isFull) this.#inLeaderSession.clear()
     const topics = this.#asked(isFull ? this.#partitions.values() : this.#changed)
     const forgotten = isFull ? [] : grouped(this.#forgotten.values())
-    for (const key of this.#forgotten.keys()) this.#told.delete(key)
+    for (const key of this.#forgotten.keys()) this.#inLeaderSession.delete(key)
     this.#changed.clear()
     this.#forgotten.clear()
     return {
@@ -78,29 +79,34 @@ export class FollowerSession {
     }
   }
 
-  /** The partition as it was in the last request; `undefined` where it has gone since. */
+  /** Returns the partition that the last request fetched, or `undefined` if it has been removed or replaced since. */
   asked(topicId: Uuid, partition: number): FollowedPartition | undefined {
     const key = partitionKey(topicId, partition)
-    const told = this.#told.get(key)
-    return told !== undefined && this.#partitions.get(key) === told ? told : undefined
+    const sent = this.#inLeaderSession.get(key)
+    return sent !== undefined && this.#partitions.get(key) === sent ? sent : undefined
   }
 
   /**
-   * The high watermark in this answer was not used. The leader repeats it only in a new session, and without it consumers of this
-   * replica would not get the last records.
+   * Notes that a partition's high watermark in the response was ignored. The leader repeats it only in a new session,
+   * and without it consumers of this replica would not get the last records.
    */
   missed(topicId: Uuid, partition: number): void {
     this.#missed.add(partitionKey(topicId, partition))
   }
 
-  /** The leader has answered; without a session the next request is a full one again. */
+  /**
+   * Advances the session after a response. If the leader created no session, the next request is a full fetch again.
+   */
   answered(sessionId: number): void {
     this.#sessionId = sessionId
     if (sessionId === NO_SESSION) this.#sessionEpoch = 0
     else this.#sessionEpoch = this.#sessionEpoch === EPOCH_MAX ? 1 : this.#sessionEpoch + 1
   }
 
-  /** It is unknown what the leader knows. The next request ends the session, if there still is one, and begins another. */
+  /**
+   * Makes the next request close the current session and start a new one. Used when the leader's session state is
+   * unknown.
+   */
   restart(): void {
     this.#sessionEpoch = 0
   }
@@ -110,7 +116,7 @@ export class FollowerSession {
       topicId,
       partitions: all.map((followed) => {
         const { log, partition, leaderEpoch } = followed
-        this.#told.set(partitionKey(topicId, partition.partition), followed)
+        this.#inLeaderSession.set(partitionKey(topicId, partition.partition), followed)
         return {
           partition: partition.partition,
           currentLeaderEpoch: leaderEpoch,

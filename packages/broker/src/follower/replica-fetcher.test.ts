@@ -32,12 +32,12 @@ const BYTES_PER_SECOND = 10
 
 type Answer = MessageInput<FetchResponse['responses'][number]['partitions'][number]>
 
-/** A leader that says what a test has it say, and then nothing new. */
+/** A fake leader that sends the scripted responses, and then empty ones. */
 class ScriptedLeader {
   readonly answers: Answer[] = []
-  /** What it was asked: offset and epoch of each fetch that names the partition. */
+  /** The fetch offset and last fetched epoch of each request that listed the partition. */
   readonly asked: [offset: number, lastEpoch: number][] = []
-  /** By special timestamp; where there is none it never answers. */
+  /** ListOffsets results by special timestamp. If undefined, ListOffsets never gets a response. */
   offsets: Readonly<Record<number, number>> | undefined
   readonly #hanging: ((error: ConnectionError) => void)[] = []
   readonly #world: World
@@ -83,7 +83,7 @@ interface Bench {
   readonly fetcher: ReplicaFetcher
 }
 
-/** Broker 1, which opens logs and follows other brokers. */
+/** Runs a test as broker 1, which opens logs and follows other brokers. */
 async function withFollower(
   body: (follower: {
     readonly world: World
@@ -150,7 +150,7 @@ async function withFollower(
   })
 }
 
-/** It follows with a log that has three records of epoch 0. */
+/** Runs a test with a follower whose log has three records of epoch 0. */
 function withFetcher(body: (bench: Bench) => Promise<void>): Promise<void> {
   return withFollower(async ({ world, follow, fetchFrom }) => {
     const followed = await follow(TOPIC, 1)
@@ -165,7 +165,7 @@ const conversations = JSON.parse(
   readFileSync(new URL('../../testdata/fetch-conversations.json', import.meta.url), 'utf8'),
 ) as Conversation[]
 
-it.each(conversations)('asks as followers of Apache Kafka ask: $name', (conversation) =>
+it.each(conversations)('sends the same requests as an Apache Kafka follower: $name', (conversation) =>
   withFollower(async ({ world, follow, fetchFrom }) => {
     const leader = new RecordedLeader(conversation, world)
     const fetcher = fetchFrom(leader.connection)
@@ -185,7 +185,7 @@ it.each(conversations)('asks as followers of Apache Kafka ask: $name', (conversa
   }),
 )
 
-it('writes what the leader sends, and takes over how much of it is committed', () =>
+it("appends the leader's records and adopts its high watermark", () =>
   withFetcher(async ({ world, leader, log, followed, fetcher }) => {
     leader.answers.push({ highWatermark: 3, logStartOffset: 1, records: batch(3, 1) }, { highWatermark: 4 })
     fetcher.add(followed)
@@ -197,7 +197,7 @@ it('writes what the leader sends, and takes over how much of it is committed', (
     ])
   }))
 
-it('leaves a throttled partition out until the quota allows more', () =>
+it('skips a throttled partition until the quota allows more', () =>
   withFetcher(async ({ world, leader, followed, fetcher }) => {
     followed.partition.setSettings({ minInsyncReplicas: 1, followerReplicationThrottledReplicas: ['0:1'] })
     const records = batch(3, 1)
@@ -210,7 +210,7 @@ it('leaves a throttled partition out until the quota allows more', () =>
     expect(leader.asked).toHaveLength(2)
   }))
 
-it('truncates where the logs part, and asks from there', () =>
+it('truncates at the point of divergence, and fetches from there', () =>
   withFetcher(async ({ world, leader, log, followed, fetcher }) => {
     leader.answers.push({ highWatermark: 1, divergingEpoch: { epoch: 0, endOffset: 1 } })
     fetcher.add(followed)
@@ -218,7 +218,7 @@ it('truncates where the logs part, and asks from there', () =>
     expect([log.logEndOffset, leader.asked.at(-1)]).toEqual([1, [1, 0]])
   }))
 
-it('takes no high watermark from an answer that says where the logs part (KAFKA-14704)', () =>
+it('ignores the high watermark in a response with a diverging epoch (KAFKA-14704)', () =>
   withFetcher(async ({ world, leader, log, followed, fetcher }) => {
     const { logEndOffset, highWatermark } = log
     leader.answers.push({ highWatermark: logEndOffset, divergingEpoch: { epoch: 0, endOffset: 1 } })
@@ -228,7 +228,7 @@ it('takes no high watermark from an answer that says where the logs part (KAFKA-
     expect(highWatermark).toBeLessThan(1)
   }))
 
-it('begins anew where the log of the leader begins, also within a batch', () =>
+it("restarts its log at the leader's log start offset, even within a batch", () =>
   withFetcher(async ({ world, leader, log, followed, fetcher }) => {
     leader.offsets = { [-1]: 20, [-2]: 12 }
     leader.answers.push(refusal('OFFSET_OUT_OF_RANGE'), {
@@ -246,7 +246,7 @@ it('begins anew where the log of the leader begins, also within a batch', () =>
     expect([log.logStartOffset, log.logEndOffset, log.highWatermark]).toEqual([12, 15, 15])
   }))
 
-it('cuts what it has more than a leader that was elected without being in sync', () =>
+it('truncates to the log end offset of an uncleanly elected leader', () =>
   withFetcher(async ({ world, leader, log, followed, fetcher }) => {
     leader.offsets = { [-1]: 2, [-2]: 0 }
     leader.answers.push(refusal('OFFSET_OUT_OF_RANGE'))
@@ -255,7 +255,7 @@ it('cuts what it has more than a leader that was elected without being in sync',
     expect([log.logEndOffset, leader.asked.at(-1)]).toEqual([2, [2, 0]])
   }))
 
-it('asks soon again where the leader does not know yet that it leads, and later after other errors', () =>
+it('retries quickly if the leader has not seen its election yet, and backs off after other errors', () =>
   withFetcher(async ({ world, leader, followed, fetcher }) => {
     leader.answers.push(refusal('UNKNOWN_LEADER_EPOCH'), refusal('UNKNOWN_LEADER_EPOCH'))
     fetcher.add(followed)
@@ -271,7 +271,7 @@ it('asks soon again where the leader does not know yet that it leads, and later 
     expect(leader.asked).toHaveLength(5)
   }))
 
-it('does not make the next role wait for a leader that hangs', () =>
+it('does not block a role change on an unresponsive leader', () =>
   withFetcher(async ({ world, leader, log, followed, fetcher }) => {
     leader.answers.push(refusal('OFFSET_OUT_OF_RANGE'))
     fetcher.add(followed)

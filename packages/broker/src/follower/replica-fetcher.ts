@@ -7,12 +7,12 @@ import { BatchView, CorruptBatchError } from '@ottla/protocol/record'
 import { StorageError } from '@ottla/storage'
 import type { ReplicationCounters } from '../replica/replication-metrics.ts'
 import type { ReplicationQuota } from '../replica/replication-quota.ts'
-import { acceptableBatches, keptOffset } from './followed-log.ts'
+import { acceptableBatches, truncationOffset } from './followed-log.ts'
 import type { FollowedPartition } from './followed-partition.ts'
 import { FollowerSession } from './follower-session.ts'
 
 type PartitionData = FetchResponse['responses'][number]['partitions'][number]
-/** As much of a connection as a fetcher uses. */
+/** The part of a connection that a fetcher uses. */
 export type LeaderConnection = Pick<Connection, 'send' | 'isOpen' | 'close'>
 
 export interface ReplicaFetcherOptions {
@@ -22,29 +22,30 @@ export interface ReplicaFetcherOptions {
   readonly logger: Logger
   readonly config: BrokerConfig
   readonly brokerEpoch: () => number
-  /** Shared by all fetchers of this broker. */
+  /** The follower replication quota, shared by all fetchers of this broker. */
   readonly quota: ReplicationQuota
   readonly counters?: Pick<ReplicationCounters, 'bytesIn' | 'reassignmentBytesIn'>
 }
 
 /**
- * Fetches partitions from one leader, one request after the other: the offset in a request says that all below is written
- * here, which is what the leader counts for acks=all. What comes goes into the log as it is, in one write per partition.
+ * Fetches partitions from one leader, one request at a time. The fetch offset tells the leader that all earlier records
+ * are written here, which is what acks=all waits for. Fetched batches are appended unchanged, in one write per
+ * partition.
  */
 export class ReplicaFetcher {
   readonly #options: ReplicaFetcherOptions
   readonly #session: FollowerSession
-  readonly #troubleLogger: Logger
+  readonly #warningLogger: Logger
   #connection: LeaderConnection | undefined
   #partitionCount = 0
   #isClosed = false
-  /** Ends a pause. */
+  /** Wakes the fetch loop from its backoff or idle wait. */
   #wake: (() => void) | undefined
 
   constructor(options: ReplicaFetcherOptions) {
     this.#options = options
     this.#session = new FollowerSession(options.config.replicaFetchMaxBytes)
-    this.#troubleLogger = rateLimited(options.logger, options.clock, TROUBLE_INTERVAL_MS)
+    this.#warningLogger = rateLimited(options.logger, options.clock, WARNING_INTERVAL_MS)
     void this.#run()
   }
 
@@ -52,15 +53,19 @@ export class ReplicaFetcher {
     return this.#partitionCount
   }
 
-  /** Begins with the next request. That the leader leads something is known by now, so there is no reason to pause. */
+  /**
+   * Adds a partition to the next request. This also ends any backoff of the fetcher, since the leader is evidently
+   * active.
+   */
   add(followed: FollowedPartition): void {
     this.#partitionCount += 1
-    const { restMs } = followed.partition
-    if (restMs > 0) followed.retry = this.#options.clock.setTimer(restMs, () => this.#begin(followed))
+    const { backoffRemainingMs } = followed.partition
+    if (backoffRemainingMs > 0)
+      followed.retry = this.#options.clock.setTimer(backoffRemainingMs, () => this.#begin(followed))
     else this.#begin(followed)
   }
 
-  /** Resolves when nothing that this leader has sent is on its way into the log; `undefined` where nothing is. */
+  /** Stops following a partition. Returns a promise for its append or truncation in progress, if there is one. */
   remove(followed: FollowedPartition): Promise<void> | undefined {
     this.#partitionCount -= 1
     followed.end()
@@ -68,7 +73,10 @@ export class ReplicaFetcher {
     return followed.work
   }
 
-  /** Waits for nothing: an attempt to connect to a machine that is gone takes long. To be called when nothing is followed any more. */
+  /**
+   * Closes the fetcher after all its partitions are removed. Does not wait, because a connection attempt to a dead
+   * machine can take long.
+   */
   close(): void {
     this.#isClosed = true
     this.#connection?.close()
@@ -88,13 +96,13 @@ export class ReplicaFetcher {
         this.#connection?.close()
         if (this.#isClosed) return
         this.#session.restart()
-        this.#troubleLogger.warn({ leaderId: this.#options.leaderId, error }, 'no answer from a leader; retrying')
+        this.#warningLogger.warn({ leaderId: this.#options.leaderId, error }, 'fetching from a leader failed; retrying')
         await this.#pause(this.#options.config.replicaFetchBackoffMs)
       }
     }
   }
 
-  /** Until there is a partition more, and at the most for so long. */
+  /** Waits until a partition is added, or for at most `maxMs`. */
   #pause(maxMs?: number): Promise<void> {
     return new Promise((resolve) => {
       const timer = maxMs === undefined ? undefined : this.#options.clock.setTimer(maxMs, () => this.#wake?.())
@@ -107,16 +115,18 @@ export class ReplicaFetcher {
   }
 
   #begin(followed: FollowedPartition): void {
-    // A log can also go offline without its directory. A fetch would claim records that it cannot serve.
+    // A log can go offline while its directory stays online. Fetching would then claim records that this replica cannot
+    // serve.
     if (followed.isOver || followed.log.failure !== undefined) return
-    void this.#unlessItFails(followed, this.#prepare(followed))
+    void this.#retryOnFailure(followed, this.#prepare(followed))
   }
 
   async #prepare(followed: FollowedPartition): Promise<void> {
     const { log } = followed
-    // What this broker has appended as a leader may be on its way to the file.
+    // Appends from this broker's time as leader may still be in flight.
     await log.whenWritten()
-    // Nothing tells where such a log and the leader's part. What is committed is the same in both.
+    // Without a leader epoch, divergence cannot be detected. Truncate to the high watermark, below which both logs are
+    // the same.
     if (!followed.isOver && log.leaderEpoch === -1 && log.highWatermark < log.logEndOffset) {
       await this.#truncate(followed, log.highWatermark)
     }
@@ -144,23 +154,23 @@ export class ReplicaFetcher {
     if (errorName !== 'NONE') {
       this.#session.restart()
       if (SESSION_ERRORS.includes(errorName)) return
-      throw new KafkaError(errorName, `the leader refuses a fetch`)
+      throw new KafkaError(errorName, `the leader rejected a fetch`)
     }
     this.#session.answered(response.sessionId)
-    await this.#take(response)
+    await this.#applyResponse(response)
   }
 
   async #connected(): Promise<LeaderConnection> {
     if (this.#connection?.isOpen) return this.#connection
     const connection = await this.#options.connect()
     this.#connection = connection
-    // Nothing that was told over another connection holds here.
+    // A fetch session from a previous connection cannot be trusted.
     this.#session.restart()
     if (this.#isClosed) connection.close()
     return connection
   }
 
-  async #take(response: FetchResponse): Promise<void> {
+  async #applyResponse(response: FetchResponse): Promise<void> {
     const works: Promise<void>[] = []
     for (const { topicId, partitions } of response.responses) {
       for (const data of partitions) {
@@ -176,10 +186,10 @@ export class ReplicaFetcher {
     if (works.length > 0) await Promise.all(works)
   }
 
-  /** What it gives resolves when the log has what the leader sent. */
+  /** Applies one partition's fetch response. Returns a promise if the log has to be appended to or truncated. */
   #apply(followed: FollowedPartition, data: PartitionData): Promise<void> | undefined {
     const errorName = errorNameOf(data.errorCode)
-    if (errorName === 'OFFSET_OUT_OF_RANGE') return this.#done(followed, this.#findPlace(followed))
+    if (errorName === 'OFFSET_OUT_OF_RANGE') return this.#finishWork(followed, this.#handleOutOfRange(followed))
     if (errorName !== 'NONE') {
       this.#retryLater(followed, errorName)
       return undefined
@@ -187,35 +197,38 @@ export class ReplicaFetcher {
     followed.failureCount = 0
     followed.leaderHighWatermark = data.highWatermark
     if (data.divergingEpoch.endOffset >= 0) {
-      return this.#done(followed, this.#truncate(followed, keptOffset(followed.log, data.divergingEpoch)))
+      return this.#finishWork(followed, this.#truncate(followed, truncationOffset(followed.log, data.divergingEpoch)))
     }
     if (data.records === null || data.records.length === 0) {
       const { logStartOffset } = followed.log
       followed.partition.follow(data)
-      // The leader may wait for it to delete records as well.
+      // Report the new log start offset, because a DeleteRecords request on the leader may be waiting for it.
       if (followed.log.logStartOffset !== logStartOffset) this.#session.moved(followed)
       return undefined
     }
-    return this.#done(followed, this.#append(followed, data, data.records))
+    return this.#finishWork(followed, this.#append(followed, data, data.records))
   }
 
-  async #done(followed: FollowedPartition, work: Promise<void>): Promise<void> {
-    await this.#unlessItFails(followed, work)
+  async #finishWork(followed: FollowedPartition, work: Promise<void>): Promise<void> {
+    await this.#retryOnFailure(followed, work)
     this.#session.moved(followed)
   }
 
-  async #unlessItFails(followed: FollowedPartition, work: Promise<void>): Promise<void> {
+  async #retryOnFailure(followed: FollowedPartition, work: Promise<void>): Promise<void> {
     try {
       await work
     } catch (error) {
-      // The storage has logged what is wrong with a disk. Where that is full there may be room later.
+      // The storage layer has already logged the disk error. Retry, because a full disk may have space later.
       if (error instanceof StorageError) this.#retryLater(followed, 'KAFKA_STORAGE_ERROR')
       else if (error instanceof ConnectionError) this.#retryLater(followed, 'NETWORK_EXCEPTION', error.message)
       else throw error
     }
   }
 
-  /** Does something to the log. The next role of the replica waits for that, and for nothing that a leader has to say. */
+  /**
+   * Runs an append or truncation and records it in `followed.work`. A role change waits for such disk work, but never
+   * for the leader.
+   */
   async #change<Result>(followed: FollowedPartition, change: () => Promise<Result>): Promise<Result> {
     const changing = change()
     const ended = () => {
@@ -237,7 +250,8 @@ export class ReplicaFetcher {
     }
     let appended = await this.#change(followed, () => log.appendAsFollower(batches))
     if (appended.errorName === 'OFFSET_OUT_OF_RANGE' && !followed.isOver) {
-      // The log was begun, or cut, within this batch: where records are deleted, the leader's begins anywhere.
+      // The log ends inside this batch, because it was restarted or truncated there. After DeleteRecords, the leader's
+      // log start offset can be in the middle of a batch.
       await this.#truncate(followed, new BatchView(batches).baseOffset)
       if (followed.isOver) return
       appended = await this.#change(followed, () => log.appendAsFollower(batches))
@@ -251,17 +265,17 @@ export class ReplicaFetcher {
     this.#options.counters?.bytesIn.add(batches.length)
     if (partition.isBeingAdded) this.#options.counters?.reassignmentBytesIn.add(batches.length)
     partition.follow(data, batches.length)
-    if (partition.isThrottledFollower) this.#count(followed, data, batches.length)
+    if (partition.isThrottledFollower) this.#chargeQuota(followed, data, batches.length)
   }
 
-  /** A partition that is behind stays out of the requests until the quota allows more. */
-  #count(followed: FollowedPartition, { highWatermark }: PartitionData, sizeBytes: number): void {
+  /** Charges the replication quota. A lagging partition is left out of requests until the quota allows more. */
+  #chargeQuota(followed: FollowedPartition, { highWatermark }: PartitionData, sizeBytes: number): void {
     const { clock, quota } = this.#options
     quota.record(sizeBytes)
     const { waitMs } = quota
     if (waitMs === 0 || highWatermark <= followed.log.logEndOffset) return
     this.#session.remove(followed)
-    // The rate may be raised meanwhile.
+    // Check periodically, because the quota may be raised during the wait.
     followed.retry = clock.setTimer(Math.min(waitMs, QUOTA_CHECK_MS), () => this.#resume(followed))
   }
 
@@ -278,12 +292,12 @@ export class ReplicaFetcher {
     const { logEndOffset, highWatermark } = log
     const facts = { topic, partition: index, leaderId, leaderEpoch, offset, logEndOffset, highWatermark }
     if (offset < highWatermark) this.#options.logger.warn(facts, 'truncating committed records: the leader lacks them')
-    else if (offset < logEndOffset) this.#options.logger.info(facts, 'truncating what the leader has not')
+    else if (offset < logEndOffset) this.#options.logger.info(facts, 'truncating records that the leader does not have')
     await this.#change(followed, () => log.truncateTo(offset))
   }
 
-  /** The leader has nothing at the end of this log: it ends before, or begins behind. */
-  async #findPlace(followed: FollowedPartition): Promise<void> {
+  /** Handles OFFSET_OUT_OF_RANGE: the leader's log either ends before this log's end, or starts after it. */
+  async #handleOutOfRange(followed: FollowedPartition): Promise<void> {
     const { log, partition } = followed
     const leaderEnd = await this.#leaderOffset(followed, LATEST)
     if (leaderEnd === undefined || followed.isOver) return
@@ -295,11 +309,11 @@ export class ReplicaFetcher {
     if (leaderStart === undefined || followed.isOver || leaderStart <= log.logEndOffset) return
     const { topic, partition: index } = partition
     const facts = { topic, partition: index, offset: leaderStart, logEndOffset: log.logEndOffset }
-    this.#options.logger.info(facts, 'restarting a log where that of the leader begins')
+    this.#options.logger.info(facts, "restarting a log at the leader's log start offset")
     await this.#change(followed, () => log.truncateFullyAndStartAt(leaderStart))
   }
 
-  /** `undefined` where the leader does not say; it is asked again later. */
+  /** Sends ListOffsets to the leader. On an error, schedules a retry of the partition and returns `undefined`. */
   async #leaderOffset(followed: FollowedPartition, timestamp: number): Promise<number | undefined> {
     const { partition, leaderEpoch: currentLeaderEpoch } = followed
     const asked = { partitionIndex: partition.partition, currentLeaderEpoch, timestamp }
@@ -317,20 +331,20 @@ export class ReplicaFetcher {
   }
 
   /**
-   * Leaves the partition out for a while. A leader that has not heard yet that it leads, as a follower may hear sooner, will know
-   * within some milliseconds.
+   * Leaves the partition out of requests for a backoff. The backoff starts short for transient errors: a follower can
+   * learn of an election a few milliseconds before the new leader does.
    */
   #retryLater(followed: FollowedPartition, errorName: ErrorName, detail: string | null = null): void {
     if (followed.isOver) return
     const { clock, config } = this.#options
     const { topic, partition } = followed.partition
-    const isPassing = PASSING_ERRORS.includes(errorName)
+    const isTransient = TRANSIENT_ERRORS.includes(errorName)
     const facts = { topic, partition, leaderId: followed.leaderId, errorName, detail }
-    if (isPassing) this.#options.logger.debug(facts, 'the leader does not serve a follower yet')
-    else this.#troubleLogger.warn(facts, 'a partition cannot be followed; retrying')
+    if (isTransient) this.#options.logger.debug(facts, 'the leader is not ready to serve this follower yet')
+    else this.#warningLogger.warn(facts, 'cannot replicate a partition; retrying')
     followed.failureCount += 1
-    const backoff = { backoffMs: PASSING_RETRY_MS, backoffMaxMs: config.replicaFetchBackoffMs }
-    const delayMs = isPassing ? backoffAfter(followed.failureCount, backoff) : backoff.backoffMaxMs
+    const backoff = { backoffMs: TRANSIENT_RETRY_MS, backoffMaxMs: config.replicaFetchBackoffMs }
+    const delayMs = isTransient ? backoffAfter(followed.failureCount, backoff) : backoff.backoffMaxMs
     this.#session.remove(followed)
     followed.retry = clock.setTimer(delayMs, () => this.#begin(followed))
   }
@@ -342,17 +356,17 @@ const SESSION_ERRORS: readonly ErrorName[] = [
   'FETCH_SESSION_TOPIC_ID_ERROR',
 ]
 
-/** Errors between the moments in which two brokers hear of the same change. */
-const PASSING_ERRORS: readonly ErrorName[] = [
+/** Transient errors that occur while only one of the two brokers has seen a metadata change. */
+const TRANSIENT_ERRORS: readonly ErrorName[] = [
   'UNKNOWN_LEADER_EPOCH',
   'NOT_LEADER_OR_FOLLOWER',
   'FENCED_LEADER_EPOCH',
   'UNKNOWN_TOPIC_ID',
   'UNKNOWN_TOPIC_OR_PARTITION',
 ]
-const PASSING_RETRY_MS = 20
+const TRANSIENT_RETRY_MS = 20
 const QUOTA_CHECK_MS = 1_000
-const TROUBLE_INTERVAL_MS = 60_000
+const WARNING_INTERVAL_MS = 60_000
 /** Special timestamps of ListOffsets. */
 const LATEST = -1
 const EARLIEST = -2

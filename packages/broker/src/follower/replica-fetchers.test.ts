@@ -6,7 +6,7 @@ import { RecordBatchBuilder } from '@ottla/protocol/record'
 import { expect, it } from 'vitest'
 import { SimulatedCluster } from '../testing/simulated-cluster.ts'
 
-it('copies what is written, goes on without a broker that dies, and takes it back', async () => {
+it('replicates records, continues after a broker dies, and takes the broker back into the ISR', async () => {
   const world = new World('replication')
   const settings = { 'min.insync.replicas': '2' }
   const cluster = await SimulatedCluster.prepare(world, { controllerIds: [1, 2, 3], brokerIds: [1, 2, 3], settings })
@@ -36,7 +36,7 @@ it('copies what is written, goes on without a broker that dies, and takes it bac
   })
 })
 
-it('hands a partition on from a leader whose disk is full, as long as enough replicas are left', async () => {
+it('moves leadership away from a leader whose disk is full, if enough replicas remain', async () => {
   const world = new World('full disk')
   const settings = { 'min.insync.replicas': '2' }
   const cluster = await SimulatedCluster.prepare(world, { controllerIds: [9], brokerIds: [1, 2, 3], settings })
@@ -73,7 +73,7 @@ it('hands a partition on from a leader whose disk is full, as long as enough rep
   })
 })
 
-it('hands a new partition on from a leader that has no room for its log', async () => {
+it('moves leadership of a new partition away from a leader that has no space for its log', async () => {
   const world = new World('no room for a log')
   const settings = { 'min.insync.replicas': '2' }
   const cluster = await SimulatedCluster.prepare(world, { controllerIds: [9], brokerIds: [1, 2, 3], settings })

@@ -12,7 +12,7 @@ import { ReplicaFetcher } from './replica-fetcher.ts'
 
 export interface ReplicaFetchersOptions {
   readonly network: Network
-  /** TLS and SASL towards the other nodes. */
+  /** TLS and SASL for connections to other nodes. */
   readonly protection?: ConnectionProtection
   readonly clock: Clock
   readonly logger: Logger
@@ -22,7 +22,7 @@ export interface ReplicaFetchersOptions {
   readonly counters: Pick<ReplicationCounters, 'bytesIn' | 'reassignmentBytesIn'>
 }
 
-/** Who follows what: `num.replica.fetchers` connections to each broker that leads a partition of which this one has a copy. */
+/** Assigns this broker's follower replicas to fetchers, with `num.replica.fetchers` connections per leader. */
 export class ReplicaFetchers implements Followers {
   readonly #options: ReplicaFetchersOptions
   readonly #fetchers = new Map<string, ReplicaFetcher>()
@@ -41,19 +41,19 @@ export class ReplicaFetchers implements Followers {
     this.#fetchersPerLeader = options.config().numReplicaFetchers
   }
 
-  /** Committed records that the replica farthest behind its leader lacks. */
+  /** The largest lag of any follower replica, in committed records. */
   get maxLag(): number {
     let max = 0
     for (const { followed } of this.#followed.values()) max = Math.max(max, followed.lag)
     return max
   }
 
-  /** Replicas whose last fetch failed. */
+  /** The number of replicas whose last fetch failed. */
   get failedCount(): number {
     return [...this.#followed.values()].filter(({ followed }) => followed.failureCount > 0).length
   }
 
-  /** Undefined where the replica does not follow. */
+  /** Returns a replica's lag, or `undefined` if it is not a follower. */
   lagOf(partition: Partition): number | undefined {
     return this.#followed.get(partition)?.followed.lag
   }
@@ -77,8 +77,8 @@ export class ReplicaFetchers implements Followers {
   }
 
   /**
-   * Stops fetching for replicas whose log is offline. On an idle partition no write fails, so their fetches would go on telling
-   * the leader that they are in sync. They take no other role before a restart, so nothing has to wait for them.
+   * Stops fetching for replicas whose log is offline. On an idle partition no write fails, so their fetches would keep
+   * them in the ISR. They take no other role before a restart, so nothing has to wait for them.
    */
   leaveOffline(): void {
     for (const partition of [...this.#followed.keys()]) {
@@ -87,7 +87,7 @@ export class ReplicaFetchers implements Followers {
     this.closeUnused()
   }
 
-  /** Spreads what is followed over as many connections as `num.replica.fetchers` says by now. */
+  /** Redistributes the partitions over the fetchers after `num.replica.fetchers` changes. */
   async spread(): Promise<void> {
     const { numReplicaFetchers } = this.#options.config()
     if (numReplicaFetchers === this.#fetchersPerLeader) return
@@ -101,7 +101,7 @@ export class ReplicaFetchers implements Followers {
     this.closeUnused()
   }
 
-  /** Ends connections over which nothing is followed any more. */
+  /** Closes the fetchers that have no partitions left. */
   closeUnused(): void {
     for (const [key, fetcher] of this.#fetchers) {
       if (fetcher.partitionCount > 0) continue
@@ -153,7 +153,10 @@ export class ReplicaFetchers implements Followers {
   }
 }
 
-/** Spreads the partitions of a topic, and the first ones of many topics, over the fetchers. */
+/**
+ * Hashes a partition, so that both the partitions of one topic and the first partitions of many topics spread over the
+ * fetchers.
+ */
 function numberFor(topicId: Uuid, partition: number): number {
   let hash = partition
   for (let index = 0; index < topicId.length; index += 1) hash = (hash * 31 + topicId.charCodeAt(index)) >>> 0

@@ -36,7 +36,7 @@ async function formatted(more: Partial<FormatClusterOptions>) {
   })
 }
 
-it('puts the first records into every directory', async () => {
+it('writes the bootstrap records to every directory', async () => {
   const files = await formatted({})
   expect([...files.keys()]).toEqual([
     '/meta/bootstrap.checkpoint',
@@ -52,7 +52,7 @@ it('puts the first records into every directory', async () => {
   }
 })
 
-it('puts the members of a quorum into the log', async () => {
+it('writes the initial voters to the metadata log', async () => {
   const voter = {
     nodeId: 1,
     directoryId: 'JEXY6aqzQY-32P5TStzaFg',
@@ -62,7 +62,7 @@ it('puts the members of a quorum into the log', async () => {
   }
   const files = await formatted({ voters: [voter] })
   const snapshot = files.get('/meta/__cluster_metadata-0/00000000000000000000-0000000000.checkpoint')!
-  // As many bytes as Kafka's tool writes.
+  // Kafka's storage tool writes a snapshot of the same size.
   expect(snapshot.length).toBe(241)
   expect([...files.keys()].filter((path) => path.includes('__cluster'))).toHaveLength(1)
 })
@@ -74,7 +74,7 @@ async function finalizedFeatures(simulated: SimulatedBroker): Promise<Record<str
   return Object.fromEntries(features.map(({ name, maxVersionLevel }) => [name, maxVersionLevel]))
 }
 
-it('is what a broker then begins with', async () => {
+it('produces directories that a broker starts from', async () => {
   const world = new World('formatted before')
   const simulated = await SimulatedBroker.prepare(world)
   await world.run(async () => {
@@ -97,7 +97,7 @@ it('is what a broker then begins with', async () => {
 })
 
 it.each(Array.from({ length: 25 }, (_, index) => index))(
-  'that a broker does for itself can be cut off anywhere: the next start has a whole cluster (seed %i)',
+  'by the broker itself can be interrupted at any point, and the next start has a complete cluster (seed %i)',
   async (seed) => {
     const world = new World(seed)
     const simulated = await SimulatedBroker.prepare(world, { settings: { 'log.dirs': '/data,/other' } })

@@ -36,7 +36,7 @@ describe('Produce', () => {
     [1, 0],
     [2, 0],
     [2, 1],
-  ] as const)('takes what old producers send: version %i, magic %i', async (version, magic) => {
+  ] as const)('accepts legacy message sets: version %i, magic %i', async (version, magic) => {
     const { baseOffset, errorCode } = await served.produce('orders', messageSet(magic), { version })
     expect(errorCode).toBe(0)
     const { partition } = await served.fetch('orders', baseOffset)
@@ -49,7 +49,7 @@ describe('Produce', () => {
     })
   })
 
-  it('answers acks 0 with silence, and closes the connection where it fails', async () => {
+  it('sends no response for acks=0, and closes the connection on failure', async () => {
     const { connection } = served
     const send = (topicId: string) =>
       served.world.run(async () => {
@@ -71,12 +71,12 @@ describe('Produce', () => {
   it.each([
     ['a number of acks that there is not', { acks: 2 }, 'INVALID_REQUIRED_ACKS'],
     ['a partition that there is not', { partition: 7 }, 'UNKNOWN_TOPIC_OR_PARTITION'],
-  ] as const)('refuses %s', async (_what, options, errorName) => {
+  ] as const)('rejects %s', async (_what, options, errorName) => {
     const answer = await served.produce('orders', batchOf(1), options)
     expect(answer).toMatchObject({ errorCode: errorCodes[errorName], baseOffset: -1, logStartOffset: -1 })
   })
 
-  it('refuses topics that there are not, by name and by id', async () => {
+  it('rejects unknown topics, by name and by id', async () => {
     expect((await served.produce('nobody', batchOf(1))).errorCode).toBe(errorCodes.UNKNOWN_TOPIC_OR_PARTITION)
     expect((await served.produce('nobody', batchOf(1), { version: 13 })).errorCode).toBe(errorCodes.UNKNOWN_TOPIC_ID)
   })
@@ -91,7 +91,7 @@ describe('Produce', () => {
     ['a control batch', batchOf(1, { isControl: true }), 'INVALID_RECORD'],
     ['a damaged batch', changed(batchOf(1), (bytes) => (bytes[bytes.length - 1]! ^= 1)), 'CORRUPT_MESSAGE'],
     ['an unknown format', changed(batchOf(1), (bytes) => (bytes[16] = 5)), 'CORRUPT_MESSAGE'],
-  ] as const)('refuses %s', async (_what, records, errorName) => {
+  ] as const)('rejects %s', async (_what, records, errorName) => {
     expect((await served.produce('orders', records)).errorCode).toBe(errorCodes[errorName])
   })
 
@@ -103,11 +103,11 @@ describe('Produce', () => {
       () => changed(batchOf(1), (b) => b.set([0x7f, 255, 255, 255], 8)),
       'UNKNOWN_SERVER_ERROR',
     ],
-  ] as const)('answers %s as Kafka does', async (_what, records, errorName) => {
+  ] as const)('responds to %s as Kafka does', async (_what, records, errorName) => {
     expect((await served.produce('orders', records())).errorCode).toBe(errorCodes[errorName])
   })
 
-  it('refuses a request as a whole where records begin with what is no batch', async () => {
+  it('rejects the whole request if the records do not start with a valid batch', async () => {
     const nonsense = changed(batchOf(1), (bytes) => (bytes[16] = 9))
     const request = {
       acks: -1,
@@ -130,7 +130,7 @@ describe('Produce', () => {
     }
   })
 
-  it('gives a text where single records are at fault, and none otherwise', async () => {
+  it('includes an error message only for errors in individual records', async () => {
     const late = new RecordBatchBuilder()
     late.append(4_000_000_000_000, null, null)
     const answer = await served.produce('orders', late.buildSync())
@@ -138,19 +138,19 @@ describe('Produce', () => {
     expect((await served.produce('orders', batchOf(1, { baseOffset: 5 }))).errorMessage).toBeNull()
   })
 
-  it('stores the bit of a transaction where there is no producer to have one', async () => {
+  it('accepts a batch with the transactional flag but no producer id', async () => {
     const records = batchOf(1, { isTransactional: true })
     expect((await served.produce('orders', records, { transactionalId: 'tx' })).errorCode).toBe(0)
   })
 
-  it('refuses zstd before version 7', async () => {
+  it('rejects zstd before version 7', async () => {
     const batch = batchOf(1, { compression: 'zstd' })
     expect((await served.produce('orders', batch, { version: 6 })).errorCode).toBe(
       errorCodes.UNSUPPORTED_COMPRESSION_TYPE,
     )
   })
 
-  it('refuses a codec that there is none of, before version 7 without a look at the log', async () => {
+  it('rejects an unknown codec, before version 7 without consulting the log', async () => {
     for (const [version, logStartOffset] of [
       [6, -1],
       [7, 0],
@@ -163,14 +163,14 @@ describe('Produce', () => {
     }
   })
 
-  it('cuts off what follows a batch and is none', async () => {
+  it('drops a partial batch after a complete one', async () => {
     const records = Buffer.concat([batchOf(3), batchOf(3).subarray(0, 30)])
     const { errorCode, baseOffset } = await served.produce('orders', records)
     expect(errorCode).toBe(0)
     expect([...batches((await served.fetch('orders', baseOffset)).partition!.records!)]).toHaveLength(1)
   })
 
-  it('names the records that a compacted topic cannot take', async () => {
+  it('reports the records that a compacted topic rejects', async () => {
     await served.createTopic('compacted', 1, { 'cleanup.policy': 'compact' })
     const builder = new RecordBatchBuilder()
     builder.append(RECORD_MS, Buffer.from('k'), Buffer.from('v'))
@@ -180,7 +180,7 @@ describe('Produce', () => {
     expect(answer.recordErrors.map(({ batchIndex }) => batchIndex)).toEqual([1])
   })
 
-  it('stamps the append time where the topic says so', async () => {
+  it('sets the append time on a LogAppendTime topic', async () => {
     await served.createTopic('stamped', 1, { 'message.timestamp.type': 'LogAppendTime' })
     const { logAppendTimeMs } = await served.produce('stamped', batchOf(2))
     expect(logAppendTimeMs).toBeGreaterThan(RECORD_MS)
@@ -189,7 +189,7 @@ describe('Produce', () => {
     expect(new BatchView(batch!.batchBytes).isCrcValid()).toBe(true)
   })
 
-  it('appends once what an idempotent producer sends twice, and refuses gaps and old epochs', async () => {
+  it("deduplicates an idempotent producer's retries, and rejects sequence gaps and old epochs", async () => {
     const producer = { producerId: 77, producerEpoch: 1 }
     const send = (baseSequence: number, epoch = 1) =>
       served.produce('orders', batchOf(2, { ...producer, producerEpoch: epoch, baseSequence }))
@@ -201,7 +201,7 @@ describe('Produce', () => {
     expect(await send(2)).toMatchObject({ errorCode: 0, baseOffset: first.baseOffset + 2 })
   })
 
-  it('refuses transactions that no coordinator can vouch for', async () => {
+  it('rejects transactional batches that no coordinator can verify', async () => {
     const batch = () => batchOf(1, { isTransactional: true, producerId: 5, producerEpoch: 0, baseSequence: 0 })
     const errorOf = async (options: object) => (await served.produce('orders', batch(), options)).errorCode
     expect(await errorOf({})).toBe(errorCodes.TRANSACTIONAL_ID_AUTHORIZATION_FAILED)
@@ -210,7 +210,7 @@ describe('Produce', () => {
     }
   })
 
-  it('answers a partition that is named twice once, and appends its last records', async () => {
+  it('responds once for a duplicate partition, and appends its last records', async () => {
     await served.createTopic('twice')
     const { responses } = await served.send(
       produceApi,
@@ -254,7 +254,7 @@ describe('Produce', () => {
     expect(offsets).toEqual(Array.from({ length: 20 }, (_, index) => (index * (index + 1)) / 2))
   })
 
-  it('says at once why nothing can be written, and in the log what helps', async () => {
+  it('reports a full disk immediately, and logs the remedy', async () => {
     const full = await ServedBroker.start('a full disk')
     await full.createTopic('t', 2)
     const { faults } = full.simulated.node.disk

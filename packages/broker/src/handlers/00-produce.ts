@@ -18,25 +18,25 @@ import { CloseConnection, defineHandler, NO_RESPONSE } from '../server/handler.t
 import { LeaderHints } from './partitions/current-leader.ts'
 import { isTransactional, refusalOfFirstBatch, refusalOfRecords } from './partitions/produced-records.ts'
 import { checkSchemas } from './partitions/produced-schemas.ts'
-import { admitTransaction, tellOfEndedTransaction } from './partitions/produced-transaction.ts'
+import { admitTransaction, reportEndedTransaction } from './partitions/produced-transaction.ts'
 import type { RequestedPartition } from './partitions/requested-partition.ts'
 
 /**
- * Produce. Every batch is handed to the log of its partition in the order of the request; then the next request of the
- * connection may start, and batches of one producer stay in order. There is no wait before that, but for the first
- * batches of a transaction, whose coordinator is asked whether they belong to it, and for schemas that are not known yet.
+ * Handles Produce. Each batch is passed to its partition's log in request order before the connection's next request
+ * starts, so a producer's batches stay in order. That step is synchronous, except when the transaction coordinator must
+ * verify a partition or a schema must be looked up.
  */
 export const handler = defineHandler<ProduceRequest, ProduceResponse>({
   api: produceApi,
 
   handle(request, context) {
     const asked = partitionsOf(request, context)
-    refuseNonsense(asked, request)
+    validateBatchHeaders(asked, request)
     return append(asked, request, context).then(() => {
       if (request.acks !== 0) return responseOf(asked, context)
       const failed = asked.find(({ result }) => result!.errorName !== 'NONE')
       if (failed === undefined) return NO_RESPONSE
-      // The producer reads no answer to acks=0: only a lost connection tells it of the loss.
+      // With acks=0 the producer reads no response, so closing the connection is the only way to report the failure.
       const { name, index, result } = failed
       throw new CloseConnection(`Produce with acks=0 to ${name}-${index} failed: ${result!.errorName}`)
     })
@@ -55,12 +55,12 @@ export const handler = defineHandler<ProduceRequest, ProduceResponse>({
   },
 })
 
-/** Throws for the whole request. */
-function refuseNonsense(asked: readonly RequestedPartition[], { acks }: ProduceRequest): void {
+/** Fails the whole request if any partition's records do not start with a valid batch header. */
+function validateBatchHeaders(asked: readonly RequestedPartition[], { acks }: ProduceRequest): void {
   for (const { name, index, records } of asked) {
     const refusal = records === null ? undefined : refusalOfFirstBatch(records)
     if (refusal === undefined) continue
-    const detail = `the records for ${name}-${index} begin with no batch`
+    const detail = `the records for ${name}-${index} do not start with a valid batch`
     if (acks === 0) throw new CloseConnection(detail)
     throw new KafkaError(refusal, detail)
   }
@@ -81,7 +81,7 @@ function partitionsOf(request: ProduceRequest, context: RequestContext): Request
   return asked.length > 1 ? withoutRepeats(asked) : asked
 }
 
-/** A partition that is named twice is written and answered once, with its last records. */
+/** Merges duplicate partitions. Each is appended and reported once, with the last records given for it. */
 function withoutRepeats(asked: RequestedPartition[]): RequestedPartition[] {
   const byPartition = new Map<string, RequestedPartition>()
   for (const partition of asked) {
@@ -93,7 +93,10 @@ function withoutRepeats(asked: RequestedPartition[]): RequestedPartition[] {
   return byPartition.size === asked.length ? asked : [...byPartition.values()]
 }
 
-/** Resolves when all partitions have their result. Tells the connection when their place in the logs is fixed. */
+/**
+ * Appends the records, and resolves when every partition has a result. The connection is notified as soon as their
+ * order in the logs is fixed.
+ */
 function append(asked: readonly RequestedPartition[], request: ProduceRequest, context: RequestContext): Promise<void> {
   const wholeRefusal = refusalOfRequest(asked, request, context.access.rights)
   for (const partition of asked) {
@@ -115,7 +118,7 @@ function admitAndAppend(
   return admitted.then(() => appendAdmitted(asked, request, context))
 }
 
-/** Calls every log before it returns. */
+/** Passes the records to every log synchronously, before it returns. */
 function appendAdmitted(
   asked: readonly RequestedPartition[],
   request: ProduceRequest,
@@ -128,11 +131,11 @@ function appendAdmitted(
     if (result !== undefined) continue
     waiting.push(partition)
     partitions.push({ topicId: topic!.id, partition: index, records: records!, guard })
-    // They belong to the log from here on, which lets go of them when it likes.
+    // From here on the log owns the buffer and may release it at any time.
     partition.records = null
   }
   const acks = request.acks as -1 | 0 | 1
-  // The frame of this request has been decoded: nothing else of it will be looked at any more.
+  // The request is fully decoded, so the logs may take ownership of the frame's memory.
   const toReplicas = { acks, timeoutMs: request.timeoutMs, partitions, ownsMemory: true }
   const produced = partitions.length === 0 ? Promise.resolve([]) : context.access.topics.replicas.produce(toReplicas)
   context.accepted()
@@ -140,7 +143,7 @@ function appendAdmitted(
     for (const [position, result] of results.entries()) {
       const partition = waiting[position]!
       partition.result = result
-      if (partition.guard !== undefined) tellOfEndedTransaction(partition, context.apiVersion)
+      if (partition.guard !== undefined) reportEndedTransaction(partition, context.apiVersion)
     }
   })
 }
@@ -197,13 +200,13 @@ function partitionResponseOf(
   const currentLeader = apiVersion >= 10 ? hints.of(errorName, topic, index) : undefined
   return {
     ...response,
-    // As in Kafka, errors of single records and of transactions carry a text, and other codes speak for themselves. A
-    // storage error has many causes, so it carries one too: clients show their users nothing else.
+    // As in Kafka, only record errors and transaction errors have a message. Ottla adds one for storage errors, because
+    // they have many causes and clients show users nothing else.
     errorMessage: recordErrors.length > 0 || errorName === 'KAFKA_STORAGE_ERROR' ? errorMessage : (refusalText ?? null),
     recordErrors: recordErrors.map(({ batchIndex, message }) => ({ batchIndex, batchIndexErrorMessage: message })),
     ...(currentLeader === undefined ? {} : { currentLeader }),
   }
 }
 
-/** How Kafka's own administration client calls itself: the only one that may write to internal topics. */
+/** The client id of Kafka's internal admin client, the only client that may write to internal topics. */
 const ADMIN_CLIENT_ID = '__admin_client'

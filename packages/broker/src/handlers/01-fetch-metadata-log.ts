@@ -9,7 +9,7 @@ const NODE_ENDPOINTS_FROM = 16
 
 const quorum = quorumHandler<FetchRequest, FetchResponse>(fetchApi, (errorCode) => ({ errorCode }), NODE_ENDPOINTS_FROM)
 
-/** Fetch, as controllers serve it: the metadata log for the other nodes. */
+/** Handles Fetch on a controller listener, where other nodes use it to replicate the metadata log. */
 export const handler = defineNodeHandler<FetchRequest, FetchResponse>({
   ...quorum,
   handle(request, context) {

@@ -18,13 +18,13 @@ function offsetsIn(records: Uint8Array | null): number[] {
 
 describe('Fetch', () => {
   it.each([4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17, 18])(
-    'gives whole batches in version %i',
+    'returns complete batches in version %i',
     async (version) => {
       const { partition, errorCode } = await served.fetch('orders', 25, { version })
       expect(errorCode).toBe(0)
       expect(partition).toMatchObject({ errorCode: 0, highWatermark: 30, lastStableOffset: 30 })
       expect(partition!.logStartOffset).toBe(version >= 5 ? 0 : -1)
-      // The batch that holds the offset begins before it.
+      // The first batch starts before the fetch offset and contains it.
       expect(offsetsIn(partition!.records)).toEqual([24, 27])
     },
   )
@@ -34,7 +34,7 @@ describe('Fetch', () => {
     [1, 0],
     [2, 1],
     [3, 1],
-  ])('rewrites records for consumers of version %i, which read magic %i', async (version, magic) => {
+  ])('down-converts records for version %i, which reads magic %i', async (version, magic) => {
     const { partition } = await served.fetch('orders', 25, { version })
     const messages = [...batches(partition!.records!)]
     expect(messages.map((message) => [message.magic, message.baseOffset])).toEqual(
@@ -43,7 +43,7 @@ describe('Fetch', () => {
     expect(messages.at(-1)!.maxTimestamp).toBe(magic === 0 ? -1 : RECORD_MS + 2)
   })
 
-  it('gives large batches as they were sent, however often their memory is used again', async () => {
+  it('returns large batches intact although their buffers are reused', async () => {
     await served.createTopic('large', 2)
     const sent: [Buffer[], Buffer[]] = [[], []]
     for (let round = 0; round < 30; round += 1) {
@@ -54,7 +54,7 @@ describe('Fetch', () => {
       const { baseOffset, errorCode } = await served.produce('large', builder.buildSync(), { partition })
       expect([baseOffset, errorCode]).toEqual([sent[partition]!.length, 0])
       sent[partition]!.push(value)
-      // One reader at the end, in what has just been written, and one far behind, in the file.
+      // Read once at the log end, from memory, and once far behind, from the file.
       for (const offset of [baseOffset, Math.max(0, baseOffset - 11)]) {
         const { partition: answer } = await served.fetch('large', offset, {
           partition,
@@ -71,7 +71,7 @@ describe('Fetch', () => {
     }
   })
 
-  it('cannot rewrite zstd, nor anything where the topic forbids it', async () => {
+  it('does not down-convert zstd, or a topic that disables conversion', async () => {
     await served.createTopic('zstd')
     const builder = new RecordBatchBuilder({ compression: 'zstd' })
     for (let index = 0; index < 50; index += 1) builder.append(RECORD_MS, null, Buffer.from('the same again'))
@@ -94,7 +94,7 @@ describe('Fetch', () => {
     )
   })
 
-  it('keeps to the limits, but always gives one batch', async () => {
+  it('respects the size limits, but always returns at least one batch', async () => {
     const batchBytes = batchOf(3).length
     const few = await served.fetch('orders', 0, { target: { partitionMaxBytes: 2 * batchBytes + 10 } })
     expect(offsetsIn(few.partition!.records)).toEqual([0, 3])
@@ -114,22 +114,22 @@ describe('Fetch', () => {
     ['an epoch to come', 0, { target: { currentLeaderEpoch: 9 } }, 'UNKNOWN_LEADER_EPOCH'],
     ['a follower', 0, { request: { replicaId: 5 } }, 'NOT_LEADER_OR_FOLLOWER'],
     ['an epoch that the log never had', 25, { target: { lastFetchedEpoch: 9 } }, 'OFFSET_OUT_OF_RANGE'],
-  ] as const)('refuses %s', async (_what, offset, options, errorName) => {
+  ] as const)('rejects %s', async (_what, offset, options, errorName) => {
     const { partition } = await served.fetch('orders', offset, options)
     expect(partition).toMatchObject({ errorCode: errorCodes[errorName], highWatermark: -1 })
     expect(partition!.records).toHaveLength(0)
   })
 
-  it('does not look at a leader epoch below zero', async () => {
+  it('ignores a negative leader epoch', async () => {
     expect((await served.fetch('orders', 0, { target: { currentLeaderEpoch: -2 } })).partition!.errorCode).toBe(0)
   })
 
-  it('tells where a log went another way', async () => {
+  it('reports a diverging epoch', async () => {
     const { partition } = await served.fetch('orders', 31, { target: { lastFetchedEpoch: 0 } })
     expect(partition).toMatchObject({ errorCode: 0, divergingEpoch: { epoch: 0, endOffset: 30 } })
   })
 
-  it('answers an isolation level that there is not with an error of the whole', async () => {
+  it('fails the whole request for an unknown isolation level', async () => {
     const request = { isolationLevel: 2 }
     const old = await served.fetch('orders', 0, { request })
     expect(old.partition!.errorCode).toBe(errorCodes.UNKNOWN_SERVER_ERROR)
@@ -137,12 +137,12 @@ describe('Fetch', () => {
     expect(byId).toMatchObject({ errorCode: errorCodes.UNKNOWN_SERVER_ERROR, responses: [] })
   })
 
-  it('says which topics it does not know, by name and by id', async () => {
+  it('reports unknown topics, by name and by id', async () => {
     expect((await served.fetch('nobody', 0)).partition!.errorCode).toBe(errorCodes.UNKNOWN_TOPIC_OR_PARTITION)
     expect((await served.fetch('nobody', 0, { version: 13 })).partition!.errorCode).toBe(errorCodes.UNKNOWN_TOPIC_ID)
   })
 
-  it('waits for records as long as it was asked to', async () => {
+  it('waits up to maxWaitMs for records', async () => {
     const startedMs = served.world.nowMs
     const { partition } = await served.fetch('empty', 0, { request: { maxWaitMs: 5_000 } })
     expect(partition!.records).toHaveLength(0)
@@ -150,7 +150,7 @@ describe('Fetch', () => {
     expect(served.world.nowMs - startedMs).toBeLessThan(5_100)
   })
 
-  it('is woken by records, once there are enough', async () => {
+  it('completes as soon as minBytes are available', async () => {
     await served.createTopic('woken')
     const startedMs = served.world.nowMs
     const recordBytes = batchOf(3).length
@@ -172,7 +172,7 @@ describe('Fetch', () => {
     expect(served.world.nowMs - startedMs).toBeLessThan(1_000)
   })
 
-  it('does not wait for more than an answer may hold', async () => {
+  it('does not wait for more bytes than fit in the response', async () => {
     await served.createTopic('backlog', 2)
     const batchBytes = batchOf(3).length
     for (let count = 0; count < 5; count += 1) await served.produce('backlog', batchOf(3), { partition: 1 })
@@ -185,7 +185,7 @@ describe('Fetch', () => {
     expect(served.world.nowMs - startedMs).toBeLessThan(1_000)
   })
 
-  it('answers at once when the topic is deleted while it waits', async () => {
+  it('responds immediately if the topic is deleted during the wait', async () => {
     await served.createTopic('deleted')
     const { responses } = await served.world.run(async () => {
       const other = await served.simulated.connect()
@@ -205,7 +205,7 @@ describe('Fetch', () => {
     expect(responses[0]!.partitions[0]!.errorCode).toBe(errorCodes.UNKNOWN_TOPIC_OR_PARTITION)
   })
 
-  it('forgets a wait whose connection has gone', async () => {
+  it('cancels the wait when the connection closes', async () => {
     await served.world.run(async () => {
       const other = await served.simulated.connect()
       const fetched = other
@@ -224,7 +224,7 @@ describe('Fetch', () => {
     })
   })
 
-  it('reads a partition that is named twice once, as its last entry says', async () => {
+  it('reads a duplicate partition once, using its last entry', async () => {
     const partitions = [0, 27].map((fetchOffset) => ({ partition: 0, fetchOffset, partitionMaxBytes: 1_000_000 }))
     const request = { maxWaitMs: 0, minBytes: 1, topics: [{ topic: 'orders', partitions }] }
     const { responses } = await served.send(fetchApi, request, { versionMax: 12 })
@@ -232,12 +232,12 @@ describe('Fetch', () => {
     expect(offsetsIn(responses[0]!.partitions[0]!.records)).toEqual([27])
   })
 
-  it('opens a session of nothing', async () => {
+  it('opens a session with no partitions', async () => {
     const answer = await served.send(fetchApi, { maxWaitMs: 0, sessionId: 0, sessionEpoch: 0 }, { versionMax: 13 })
     expect(answer.sessionId).toBeGreaterThan(0)
   })
 
-  it('tells in a session what became of a topic id', async () => {
+  it('reports a deleted or recreated topic in a session', async () => {
     const topicId = await served.createTopic('passing')
     const partitions = [{ partition: 0, fetchOffset: 0, partitionMaxBytes: 1_000_000 }]
     const step = (sessionId: number, sessionEpoch: number, topics: object[] = [], maxWaitMs = 0) =>
@@ -256,7 +256,7 @@ describe('Fetch', () => {
     expect(without.responses[0]!.partitions[0]!.errorCode).toBe(errorCodes.UNKNOWN_TOPIC_ID)
   })
 
-  it('points a consumer to the leader, and a replica not', async () => {
+  it('sends leader endpoints to consumers but not to replicas', async () => {
     const asReplica = { replicaState: { replicaId: 5, replicaEpoch: 1 } }
     const { partition, nodeEndpoints } = await served.fetch('orders', 0, { version: 16, request: asReplica })
     expect(partition).toMatchObject({ errorCode: errorCodes.NOT_LEADER_OR_FOLLOWER, currentLeader: { leaderId: 1 } })
@@ -265,7 +265,7 @@ describe('Fetch', () => {
     expect(old.partition!.currentLeader).toMatchObject({ leaderId: -1, leaderEpoch: -1 })
   })
 
-  it('continues a session with changes alone', async () => {
+  it('returns only changes in an incremental session', async () => {
     const step = (sessionId: number, sessionEpoch: number, topics: object[] = []) =>
       served.send(fetchApi, { maxWaitMs: 0, minBytes: 1, sessionId, sessionEpoch, topics }, { versionMax: 12 })
     const target = (fetchOffset: number) => [

@@ -15,7 +15,10 @@ import { convertForOldConsumer } from './partitions/down-conversion.ts'
 
 type PartitionData = MessageInput<FetchResponse['responses'][number]['partitions'][number]>
 
-/** Fetch: what to read comes from the session, the records go out as they lie in the file. */
+/**
+ * Handles Fetch. The fetch session determines which partitions to read, and batches are sent exactly as they are
+ * stored.
+ */
 export const handler = defineHandler<FetchRequest, FetchResponse>({
   api: fetchApi,
 
@@ -36,7 +39,7 @@ export const handler = defineHandler<FetchRequest, FetchResponse>({
       reader.kind === 'follower' ? Number.POSITIVE_INFINITY : context.broker.quotas.fetchBytesMax(context)
     return replicas
       .fetch({
-        maxWaitMs: context.connection.isClosing || asked.some(isNews) ? 0 : request.maxWaitMs,
+        maxWaitMs: context.connection.isClosing || asked.some(isUrgentError) ? 0 : request.maxWaitMs,
         minBytes: Math.min(request.minBytes, request.maxBytes, quotaBytes, memoryBytes),
         maxBytes: Math.min(
           request.maxBytes,
@@ -46,7 +49,7 @@ export const handler = defineHandler<FetchRequest, FetchResponse>({
           memoryBytes,
         ),
         reader,
-        // Records for older versions are converted, so they have to be read.
+        // Versions below 4 need down-conversion, so their records cannot be sent straight from the file.
         takesRanges: context.apiVersion >= 4 && context.takesRanges && context.broker.config.socketSendfileEnable,
         ownerId: context.connection.id,
         partitions: readable.map(({ toReplica }) => toReplica!),
@@ -63,7 +66,7 @@ export const handler = defineHandler<FetchRequest, FetchResponse>({
   },
 
   failed(request, errorCode, context) {
-    // From version 13 on the error of the whole stands alone; before, clients look for it at each partition.
+    // From version 13, the top-level error code is enough. Older clients look for the error on each partition.
     if (context.apiVersion >= 13) return { errorCode }
     return {
       errorCode,
@@ -80,22 +83,22 @@ export const handler = defineHandler<FetchRequest, FetchResponse>({
   },
 })
 
-/** One partition of the fetch, on its way from the session to the response. */
+/** The state of one partition while a fetch is being handled. */
 interface AskedFetch {
   readonly session: SessionPartition
   readonly topic: AuthorizedTopic | undefined
-  /** An outcome that needs no look at the replica. */
+  /** An error that was determined without reading the replica. */
   readonly early: ErrorName | undefined
   readonly toReplica: WithAuthorizedIds<FetchFromReplicas['partitions'][number]> | undefined
   result: FetchResult | undefined
 }
 
-/** The session has noted nothing, so the next fetch gets the same partitions. */
+/** Builds an empty response. The session is not updated, so the next fetch returns the same partitions. */
 function withoutRecords(fetch: FetchContext): MessageInput<FetchResponse> {
   return { sessionId: fetch.isFull ? 0 : fetch.sessionIdOf() }
 }
 
-/** Returns whether the consumer may have these records now. */
+/** Charges the fetch quota, and returns whether the consumer may have these records now. */
 function chargeQuota(results: readonly FetchResult[], context: RequestContext): boolean {
   const sizeBytes = results.reduce((sum, result) => sum + fetchedBytesOf(result), 0)
   const { isAllowed, throttleMs } = context.broker.quotas.chargeFetch(context, sizeBytes)
@@ -149,7 +152,7 @@ function beginSession(request: FetchRequest, context: RequestContext): FetchCont
   })
 }
 
-/** Below zero for a consumer. */
+/** Returns the fetching broker's id, which is negative for a consumer. */
 function replicaIdOf(request: FetchRequest, context: RequestContext): number {
   return context.apiVersion >= 15 ? request.replicaState.replicaId : request.replicaId
 }
@@ -162,7 +165,7 @@ function askedOf(session: SessionPartition, request: FetchRequest, context: Requ
   const topic = byId ? topics.withId(operation, target.topicId) : topics.named(operation, target.topic)
   if (typeof topic === 'string') {
     const isGone = topic === 'UNKNOWN_TOPIC_ID' && session.topicName !== undefined
-    const early = isGone ? outcomeOfGone(topics.named(operation, session.topicName!)) : topic
+    const early = isGone ? errorForDeletedTopic(topics.named(operation, session.topicName!)) : topic
     return { session, topic: undefined, early, toReplica: undefined, result: undefined }
   }
   if (byId) session.topicName = topic.name
@@ -171,7 +174,7 @@ function askedOf(session: SessionPartition, request: FetchRequest, context: Requ
   const toReplica = {
     topicId: topic.id,
     partition: target.partition,
-    // Anything below zero means that the client does not know.
+    // Any negative epoch means that the client does not know the epoch.
     currentLeaderEpoch: Math.max(-1, target.currentLeaderEpoch),
     fetchOffset: target.fetchOffset,
     lastFetchedEpoch: Math.max(-1, target.lastFetchedEpoch),
@@ -181,8 +184,11 @@ function askedOf(session: SessionPartition, request: FetchRequest, context: Requ
   return { session, topic, early, toReplica, result: undefined }
 }
 
-/** The session has seen the topic: it was deleted since, and maybe made anew under another id. */
-function outcomeOfGone(named: AuthorizedTopic | ErrorName): ErrorName {
+/**
+ * Returns the error for a topic id that the session knew but that was since deleted, and possibly recreated with a new
+ * id.
+ */
+function errorForDeletedTopic(named: AuthorizedTopic | ErrorName): ErrorName {
   return typeof named === 'string' ? named : 'INCONSISTENT_TOPIC_ID'
 }
 
@@ -204,21 +210,21 @@ function responseOf(
 ): MessageInput<FetchResponse> {
   const hints = new LeaderHints(context)
   const byId = context.apiVersion >= 13
-  // A replica knows the brokers without being told.
+  // Followers get no leader endpoints, because they have them from the metadata log.
   const isReplica = replicaIdOf(request, context) >= 0
   const responses: { topic: string; topicId: string; partitions: PartitionData[] }[] = []
   for (const [index, partition] of asked.entries()) {
     const { session, result, early } = partition
     const errorName = early ?? result!.errorName
     const sizeBytes = result === undefined ? 0 : fetchedBytesOf(result)
-    const mustAnswer = fetch.mustAnswer(index, {
+    const mustInclude = fetch.mustInclude(index, {
       hasRecords: sizeBytes > 0,
       hasError: errorName !== 'NONE',
       isDiverging: result?.divergingEpoch !== undefined || result?.preferredReadReplica !== undefined,
       highWatermark: result?.highWatermark ?? -1,
       logStartOffset: result?.logStartOffset ?? -1,
     })
-    if (!mustAnswer) continue
+    if (!mustInclude) continue
     if (errorName === 'NONE') context.recordBytes += sizeBytes
     if (!isReplica && result !== undefined) context.broker.topicMeter?.sentToConsumer(partition.topic!.name, sizeBytes)
     const { topic, topicId } = session.target
@@ -240,13 +246,13 @@ function partitionDataOf(
 ): PartitionData {
   const partitionIndex = session.target.partition
   if (result === undefined || errorName !== 'NONE') {
-    // The field is older than its use: only from version 16 on a client looks for a leader here (KIP-951).
+    // The field exists in earlier versions, but clients read the leader hint only from version 16 (KIP-951).
     const currentLeader = context.apiVersion >= 16 ? hints.of(errorName, topic, partitionIndex) : undefined
     return {
       partitionIndex,
       errorCode: errorCodes[errorName],
       highWatermark: -1,
-      abortedTransactions: isOutOfReach(errorName) && result === undefined ? [] : null,
+      abortedTransactions: isUnknownOrDenied(errorName) && result === undefined ? [] : null,
       records: errorName === 'UNSUPPORTED_COMPRESSION_TYPE' ? null : NO_RECORDS,
       ...(currentLeader === undefined ? {} : { currentLeader }),
     }
@@ -260,23 +266,29 @@ function partitionDataOf(
     logStartOffset,
     abortedTransactions,
     records: range === undefined ? result.records : context.blankFor(range),
-    // A session may have been opened in a later version than it is continued in.
+    // A session can be continued in an older version than it was opened with, and `divergingEpoch` needs version 12.
     ...(divergingEpoch === undefined || context.apiVersion < 12 ? {} : { divergingEpoch }),
     ...(preferredReadReplica === undefined ? {} : { preferredReadReplica }),
   }
 }
 
-/** What the client has to act on first. Of a topic that it has not it hears when there is something to read, as in Kafka. */
-function isNews({ early }: AskedFetch): boolean {
-  return early !== undefined && !isOutOfReach(early)
+/**
+ * Whether a partition's error must be returned without waiting. As in Kafka, an unknown or unauthorized topic does not
+ * end the wait.
+ */
+function isUrgentError({ early }: AskedFetch): boolean {
+  return early !== undefined && !isUnknownOrDenied(early)
 }
 
-/** Kafka lists no aborted transactions where there is nothing to fetch from, and null where a fetch failed. */
-function isOutOfReach(errorName: ErrorName): boolean {
-  return OUT_OF_REACH.includes(errorName)
+/**
+ * Whether the topic is unknown or unauthorized. Kafka returns an empty list of aborted transactions for these errors,
+ * and null for others.
+ */
+function isUnknownOrDenied(errorName: ErrorName): boolean {
+  return UNKNOWN_OR_DENIED.includes(errorName)
 }
 
-const OUT_OF_REACH: readonly ErrorName[] = [
+const UNKNOWN_OR_DENIED: readonly ErrorName[] = [
   'UNKNOWN_TOPIC_OR_PARTITION',
   'UNKNOWN_TOPIC_ID',
   'TOPIC_AUTHORIZATION_FAILED',

@@ -37,14 +37,21 @@ const LATEST = -1
 const EARLIEST = -2
 
 describe('ListOffsets', () => {
-  it.each([1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11])('finds both ends and a time in version %i', async (version) => {
-    const leaderEpoch = version >= 4 ? 0 : -1
-    expect(await list(LATEST, { version })).toMatchObject({ errorCode: 0, offset: 9, timestamp: -1, leaderEpoch })
-    expect(await list(EARLIEST, { version })).toMatchObject({ errorCode: 0, offset: 0, timestamp: -1, leaderEpoch })
-    expect(await list(RECORD_MS + 3, { version })).toMatchObject({ offset: 3, timestamp: RECORD_MS + 100, leaderEpoch })
-  })
+  it.each([1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11])(
+    'finds the earliest offset, the latest offset and a timestamp in version %i',
+    async (version) => {
+      const leaderEpoch = version >= 4 ? 0 : -1
+      expect(await list(LATEST, { version })).toMatchObject({ errorCode: 0, offset: 9, timestamp: -1, leaderEpoch })
+      expect(await list(EARLIEST, { version })).toMatchObject({ errorCode: 0, offset: 0, timestamp: -1, leaderEpoch })
+      expect(await list(RECORD_MS + 3, { version })).toMatchObject({
+        offset: 3,
+        timestamp: RECORD_MS + 100,
+        leaderEpoch,
+      })
+    },
+  )
 
-  it('finds nothing after the last time', async () => {
+  it('finds no offset after the last timestamp', async () => {
     expect(await list(RECORD_MS + 103)).toMatchObject({ errorCode: 0, offset: -1, timestamp: -1, leaderEpoch: -1 })
   })
 
@@ -58,16 +65,16 @@ describe('ListOffsets', () => {
     [-4, 8],
     [-5, 9],
     [-6, 11],
-  ])('knows the special timestamp %i from version %i on', async (timestamp, oldest) => {
+  ])('supports the special timestamp %i from version %i', async (timestamp, oldest) => {
     expect((await list(timestamp, { version: oldest })).errorCode).toBe(0)
     expect((await list(timestamp, { version: oldest - 1 })).errorCode).toBe(errorCodes.UNSUPPORTED_VERSION)
   })
 
-  it('knows no other negative timestamp', async () => {
+  it('rejects other negative timestamps', async () => {
     expect((await list(-7)).errorCode).toBe(errorCodes.UNSUPPORTED_VERSION)
   })
 
-  it('answers version 0 with a list, highest first', async () => {
+  it('returns a descending list of offsets in version 0', async () => {
     const old = async (timestamp: number, maxNumOffsets: number) =>
       (await list(timestamp, { version: 0, target: { maxNumOffsets } })).oldStyleOffsets
     expect(await old(LATEST, 1)).toEqual([9])
@@ -81,7 +88,7 @@ describe('ListOffsets', () => {
     expect((await list(-3, { version: 0 })).errorCode).toBe(errorCodes.UNSUPPORTED_VERSION)
   })
 
-  it('tells the epoch that leads where there is no record yet', async () => {
+  it('returns the current leader epoch for an empty partition', async () => {
     for (const timestamp of [LATEST, EARLIEST]) {
       expect(await list(timestamp, { topic: 'empty' })).toMatchObject({ errorCode: 0, offset: 0, leaderEpoch: 0 })
     }
@@ -93,11 +100,11 @@ describe('ListOffsets', () => {
     ['an unknown topic', { topic: 'nobody' }, 'UNKNOWN_TOPIC_OR_PARTITION'],
     ['an unknown partition', { target: { partitionIndex: 4 } }, 'UNKNOWN_TOPIC_OR_PARTITION'],
     ['an isolation level that there is not', { request: { isolationLevel: 2 } }, 'UNKNOWN_SERVER_ERROR'],
-  ] as const)('refuses %s', async (_what, options, errorName) => {
+  ] as const)('rejects %s', async (_what, options, errorName) => {
     expect(await list(LATEST, options)).toMatchObject({ errorCode: errorCodes[errorName], offset: -1 })
   })
 
-  it('refuses a partition that is named twice, once', async () => {
+  it('returns one error for a duplicate partition', async () => {
     const { topics } = await served.send(listOffsetsApi, {
       replicaId: -1,
       topics: [
@@ -107,7 +114,7 @@ describe('ListOffsets', () => {
     expect(topics[0]!.partitions.map(({ errorCode }) => errorCode)).toEqual([errorCodes.INVALID_REQUEST])
   })
 
-  it('gathers a topic that is named twice, and leaves out one without partitions', async () => {
+  it('merges duplicate topics, and omits a topic without partitions', async () => {
     const entry = (partitionIndex: number) => ({ name: 'orders', partitions: [{ partitionIndex, timestamp: LATEST }] })
     const { topics } = await served.send(listOffsetsApi, {
       replicaId: -1,

@@ -10,7 +10,9 @@ import { defineHandler } from '../server/handler.ts'
 
 type PartitionResponse = MessageInput<ListOffsetsResponse['topics'][number]['partitions'][number]>
 
-/** ListOffsets: where a partition begins, where it ends, and which record first bears a timestamp. */
+/**
+ * Handles ListOffsets: returns a partition's earliest or latest offset, or the first offset at or after a timestamp.
+ */
 export const handler = defineHandler<ListOffsetsRequest, ListOffsetsResponse>({
   api: listOffsetsApi,
 
@@ -61,7 +63,7 @@ interface AskedOffset {
   readonly partitionIndex: number
   readonly maxNumOffsets: number
   readonly refusal: ErrorName | undefined
-  /** Absent where the partition is refused. */
+  /** The lookup for the replica. Undefined if the partition already has an error. */
   readonly toReplica: WithAuthorizedIds<ListOffset> | undefined
 }
 
@@ -82,7 +84,7 @@ function isolationOf({ replicaId, isolationLevel: level }: ListOffsetsRequest): 
   throw new KafkaError('UNKNOWN_SERVER_ERROR', `isolation level ${level}`)
 }
 
-/** Each topic once, and each of its partitions: one that is named twice is answered once, with an error. */
+/** Merges duplicate topics and partitions. A duplicate partition is flagged, and gets a single error response. */
 function partitionsByTopic({ topics }: ListOffsetsRequest) {
   type Partition = ListOffsetsRequest['topics'][number]['partitions'][number]
   const byTopic = new Map<string, Map<number, Partition & { isRepeated: boolean }>>()
@@ -96,7 +98,7 @@ function partitionsByTopic({ topics }: ListOffsetsRequest) {
   return [...byTopic].map(([name, partitions]) => ({ name, partitions: [...partitions.values()] }))
 }
 
-/** The version that brought each special timestamp. */
+/** The version that introduced each special timestamp. */
 const oldestVersions: ReadonlyMap<number, number> = new Map([
   [ListOffsetsTimestamp.LATEST, 0],
   [ListOffsetsTimestamp.EARLIEST, 0],
@@ -118,22 +120,22 @@ function newResponse(
 ): PartitionResponse {
   if (result === undefined) return { partitionIndex, errorCode: errorCodes[refusal ?? 'NONE'] }
   const { errorName, offset, timestampMs, leaderEpoch } = result
-  // Older clients know no better word for it.
-  const isUnknownWord = errorName === 'OFFSET_NOT_AVAILABLE' && context.apiVersion < 5
+  // Clients before version 5 do not know OFFSET_NOT_AVAILABLE.
+  const isUnknownToClient = errorName === 'OFFSET_NOT_AVAILABLE' && context.apiVersion < 5
   return {
     partitionIndex,
-    errorCode: errorCodes[isUnknownWord ? 'LEADER_NOT_AVAILABLE' : errorName],
+    errorCode: errorCodes[isUnknownToClient ? 'LEADER_NOT_AVAILABLE' : errorName],
     offset,
     timestamp: timestampMs,
-    // Version 4 brought the field, and older ones cannot carry it.
+    // The leader epoch field was added in version 4.
     leaderEpoch: context.apiVersion >= 4 ? leaderEpoch : -1,
   }
 }
 
 /**
- * Version 0 wants up to `maxNumOffsets` offsets below a time, highest first. It knew where files begin and when
- * they were last written; the answer here is made of record timestamps: the end of what lies before that time,
- * then the start of the log.
+ * Builds a version 0 response: up to `maxNumOffsets` offsets before a time, in descending order. Kafka used segment
+ * base offsets and modification times. Ottla uses record timestamps, and returns the offset after the last earlier
+ * record, then the log start offset.
  */
 async function oldResponse(
   asked: AskedOffset,

@@ -27,7 +27,7 @@ const outcomes = ({ topics }: Awaited<ReturnType<typeof ask>>) =>
 
 describe('Metadata', () => {
   it.each(Array.from({ length: 14 }, (_, version) => version))(
-    'tells topic and brokers in version %i',
+    'describes the topic and the brokers in version %i',
     async (version) => {
       const { brokers, topics, clusterId, controllerId } = await ask([{ name: 'orders' }], version)
       expect(brokers).toMatchObject([{ nodeId: 1, host: 'broker', port: 9092, rack: null }])
@@ -49,7 +49,7 @@ describe('Metadata', () => {
     },
   )
 
-  it('takes an empty list for all in version 0, and for none later', async () => {
+  it('treats an empty list as all topics in version 0, and as no topics later', async () => {
     expect(outcomes(await ask([], 0))).toEqual([
       ['orders', 'NONE'],
       ['payments', 'NONE'],
@@ -71,13 +71,13 @@ describe('Metadata', () => {
     [11, { name: 'orders', topicId: UNKNOWN_ID }],
     [11, { name: null }],
     [12, { name: null }],
-  ])('refuses in version %i to look for %j', async (version, topic) => {
+  ])('rejects a version %i request for %j', async (version, topic) => {
     const response = await ask([topic], version)
     expect(response.brokers).toEqual([])
     expect(response.topics.map(({ errorCode }) => errorNameOf(errorCode))).toEqual(['INVALID_REQUEST'])
   })
 
-  it('answers a topic once that is asked for twice, and each that is not there', async () => {
+  it('reports a duplicate topic once, and reports each unknown topic', async () => {
     const topics = [{ name: 'orders' }, { name: 'orders' }, { name: 'nope' }, { name: 'a b' }, { name: '' }]
     expect(outcomes(await ask(topics))).toEqual([
       ['orders', 'NONE'],
@@ -87,7 +87,7 @@ describe('Metadata', () => {
     ])
   })
 
-  it('tells what the caller may do only where it is asked', async () => {
+  it('returns authorized operations only on request', async () => {
     const asked = { includeTopicAuthorizedOperations: true }
     expect(await ask([{ name: 'orders' }], 8, { ...asked, includeClusterAuthorizedOperations: true })).toMatchObject({
       clusterAuthorizedOperations: 8096,
@@ -100,14 +100,14 @@ describe('Metadata', () => {
     })
   })
 
-  it('creates a topic on demand, and says so with the next answer', async () => {
+  it('auto-creates a topic, and describes it in the next response', async () => {
     const demand = () => ask([{ name: 'fresh' }], 12, { allowAutoTopicCreation: true })
     expect(outcomes(await demand())).toEqual([['fresh', 'UNKNOWN_TOPIC_OR_PARTITION']])
     await served.world.advance(100)
     expect((await demand()).topics).toMatchObject([{ errorCode: 0, name: 'fresh', partitions: [{ leaderId: 1 }] }])
   })
 
-  it('creates no topic that the brokers keep their own state in, and none with a bad name', async () => {
+  it('does not auto-create internal topics or topics with invalid names', async () => {
     const topics = [{ name: '__consumer_offsets' }, { name: 'a b' }]
     const demand = () => ask(topics, 12, { allowAutoTopicCreation: true })
     expect((await demand()).topics[0]).toMatchObject({ isInternal: true, partitions: [] })
@@ -118,7 +118,7 @@ describe('Metadata', () => {
     ])
   })
 
-  it('creates nothing where the broker does not allow it', async () => {
+  it('creates no topic if auto-creation is disabled', async () => {
     const strict = await ServedBroker.start('strict metadata', { 'auto.create.topics.enable': 'false' })
     const demand = () => strict.send(metadataApi, { topics: [{ name: 'fresh' }], allowAutoTopicCreation: true })
     await demand()

@@ -16,7 +16,7 @@ import {
   type MetadataResponse,
   metadataApi,
 } from '@ottla/protocol/messages'
-import { sift } from '../access/authorized.ts'
+import { partitionByAuthorization } from '../access/authorized.ts'
 import { CLUSTER_NAME } from '../security/authorizer.ts'
 import type { RequestContext } from '../server/context.ts'
 import { defineHandler } from '../server/handler.ts'
@@ -30,9 +30,8 @@ type WantedTopic = NonNullable<MetadataRequest['topics']>[number]
 const AUTO_CREATE_TIMEOUT_MS = 30_000
 
 /**
- * Metadata: the brokers, as they are reached on the listener that the request came on, and the topics that
- * are asked for. A topic that is not there may be created by that; the answer still says that it is unknown,
- * and the client asks again.
+ * Handles Metadata: returns the requested topics, and the brokers' endpoints for the listener that received the
+ * request. A missing topic may be auto-created. The response still reports it as unknown, and the client retries.
  */
 export const handler = defineHandler<MetadataRequest, MetadataResponse>({
   api: metadataApi,
@@ -44,7 +43,7 @@ export const handler = defineHandler<MetadataRequest, MetadataResponse>({
     return {
       brokers: brokers.map(({ broker: { id, rack }, endpoint: { host, port } }) => ({ nodeId: id, host, port, rack })),
       clusterId: broker.clusterId,
-      // Any broker hands on what is the controller's to do, so this one will do.
+      // Every broker forwards requests to the controller, so this broker can name itself as the controller.
       controllerId:
         liveEndpoint(image, broker.brokerId, connection.listenerName) === undefined
           ? (brokers[0]?.broker.id ?? -1)
@@ -60,7 +59,7 @@ export const handler = defineHandler<MetadataRequest, MetadataResponse>({
   failed(request, errorCode) {
     const topics = (request.topics ?? []).map(({ name, topicId }) => ({
       errorCode,
-      // Before v12 a name cannot be null.
+      // The topic name is not nullable before version 12.
       name: name ?? '',
       topicId,
     }))
@@ -79,7 +78,7 @@ function describeTopics(request: MetadataRequest, context: RequestContext): Topi
   const wanted = request.topics!
   const byId = wanted.filter(({ topicId }) => topicId !== ZERO_UUID)
   refuseMalformed(wanted, byId, context)
-  // Any id makes all names ignored.
+  // If any topic is requested by id, all names are ignored.
   if (byId.length > 0) {
     const ids = new Set(byId.map(({ topicId }) => topicId))
     return [...ids].map((topicId) => {
@@ -141,7 +140,7 @@ interface MissingTopic {
   readonly errorName: ErrorName
 }
 
-/** Of one that is refused nothing is said but that. */
+/** Builds the response for a topic that cannot be described. An unauthorized topic reveals nothing but the error. */
 function missing({ name, topicId, errorName }: MissingTopic, operations: number): TopicResponse {
   const isRefused = errorName === 'TOPIC_AUTHORIZATION_FAILED'
   return {
@@ -155,8 +154,8 @@ function missing({ name, topicId, errorName }: MissingTopic, operations: number)
 }
 
 /**
- * Asks the controller for topics with the default number of partitions and replicas, and does not wait for
- * them. Internal topics are left to their coordinators, which create them with settings of their own.
+ * Asks the controller to create topics with the default partition count and replication factor, without waiting.
+ * Internal topics are skipped, because their coordinators create them with their own settings.
  */
 function autoCreate(names: readonly string[], context: RequestContext): void {
   const wanted = names
@@ -164,17 +163,17 @@ function autoCreate(names: readonly string[], context: RequestContext): void {
     .map((name) => ({ name, numPartitions: -1, replicationFactor: -1 }))
   const request = createTopicsRequest.create({ topics: wanted, timeoutMs: AUTO_CREATE_TIMEOUT_MS })
   const { access, broker } = context
-  const { allowed } = sift(request.topics, ({ name }) => access.topics.refusalOf('CREATE', name))
+  const { allowed } = partitionByAuthorization(request.topics, ({ name }) => access.topics.refusalOf('CREATE', name))
   if (allowed.length === 0) return
   const { logger } = broker
-  // The version of the client's request is that of another API.
+  // The context's version is that of the Metadata request, so replace it with a CreateTopics version.
   const asked = { ...controllerContext(context, AUTO_CREATE_TIMEOUT_MS), apiVersion: createTopicsApi.latestStable }
   access.controller
     .createTopics({ ...request, topics: allowed }, asked)
     .then((response) => {
       context.reportCreatedTopics(request, response)
       for (const { name, errorCode, errorMessage } of response.topics) {
-        // Several clients ask for a new topic at the same time: all but the first find it there.
+        // TOPIC_ALREADY_EXISTS is normal when several clients request a new topic at the same time.
         if (errorCode === errorCodes.NONE || errorCode === errorCodes.TOPIC_ALREADY_EXISTS) continue
         logger.warn({ topic: name, errorCode, detail: errorMessage }, 'auto-creating a topic failed')
       }

@@ -10,7 +10,7 @@ import { groupContext } from './groups/group-context.ts'
 
 const TOPIC_IDS_FROM = 10
 
-/** OffsetCommit: how far a group has come in the partitions that it reads. */
+/** Handles OffsetCommit: stores a group's offsets. */
 export const handler = defineHandler<OffsetCommitRequest, OffsetCommitResponse>({
   api: offsetCommitApi,
 

@@ -15,13 +15,13 @@ import { mapInChunks } from './admin/map-in-chunks.ts'
 
 const GROUPS_FROM = 8
 const TOPIC_IDS_FROM = 10
-/** Before it there is no error for the request as a whole: each partition bears it. */
+/** The first version with a top-level error code. Earlier versions repeat the error on each partition. */
 const ERROR_CODE_FROM = 2
 
 type Group = MessageInput<OffsetFetchResponseGroup>
 type GroupTopic = NonNullable<Group['topics']>[number]
 
-/** OffsetFetch: where groups have come to. One group before version 8, several from then on. */
+/** Handles OffsetFetch: returns committed offsets, for one group before version 8 and for several from then on. */
 export const handler = defineHandler<OffsetFetchRequest, OffsetFetchResponse>({
   api: offsetFetchApi,
 
@@ -61,28 +61,31 @@ async function fetchGroup(
     for (const topic of group.topics ?? []) {
       const found = hasIds ? topics.withId('DESCRIBE', topic.topicId) : topics.named('DESCRIBE', topic.name)
       if (typeof found !== 'string') known.push({ ...topic, name: found.name })
-      // What was committed for a topic that is gone is still told by its name.
+      // Offsets of a deleted topic can still be fetched by name.
       else if (found === 'UNKNOWN_TOPIC_OR_PARTITION') known.push(topic)
       else refused.push(refusedTopic(topic, errorCodes[found]))
     }
     const wanted = { group: { ...group, topics: group.topics === null ? null : known }, requireStable }
     const answer = await authorized.run<Group>((shard) => {
-      // A group can be named any number of times, each time for all its offsets.
+      // Limit the response size, because a request can list the same group many times, each time for all its offsets.
       if (budget.isExceeded) return { records: [], response: {} }
       const outcome = shard.fetchOffsets(wanted)
-      // A read has its response at once.
+      // A read-only operation returns its response synchronously.
       for (const { partitions = [] } of (outcome.response as Group).topics ?? []) budget.add(partitions.length)
       return outcome
     })
-    const told = (answer.topics ?? []).filter(({ name }) => rights.sees('DESCRIBE', 'TOPIC', name ?? ''))
-    return { ...answer, topics: [...(hasIds ? told.flatMap((topic) => withId(topic, topics)) : told), ...refused] }
+    const visible = (answer.topics ?? []).filter(({ name }) => rights.sees('DESCRIBE', 'TOPIC', name ?? ''))
+    return {
+      ...answer,
+      topics: [...(hasIds ? visible.flatMap((topic) => withId(topic, topics)) : visible), ...refused],
+    }
   } catch (error) {
     if (!(error instanceof KafkaError)) throw error
     return { groupId: group.groupId, errorCode: error.code }
   }
 }
 
-/** None where the topic is gone: it cannot be told of by an id. */
+/** Adds the topic id. A deleted topic has no id, so it is dropped. */
 function withId(topic: GroupTopic, topics: TopicAccess): GroupTopic[] {
   const found = topics.named('DESCRIBE', topic.name ?? '')
   return typeof found === 'string' ? [] : [{ ...topic, topicId: found.id }]

@@ -14,13 +14,13 @@ describe('FindCoordinator', () => {
     [1, 0],
     [1, 1],
     [3, 1],
-  ])('says in version %i where the coordinator of type %i is', async (version, keyType) => {
+  ])('returns the coordinator in version %i for key type %i', async (version, keyType) => {
     const request = { key: 'group', ...(version >= 1 ? { keyType } : {}) }
     const answer = await served.send(findCoordinatorApi, request, { versionMax: version })
     expect(answer).toMatchObject({ errorCode: 0, nodeId: 1, host: 'broker', port: 9092 })
   })
 
-  it('knows no coordinator of a type that there is not', async () => {
+  it('rejects an unknown key type', async () => {
     const answer = await served.send(findCoordinatorApi, { key: 'group', keyType: 5 }, { versionMax: 3 })
     expect(answer).toMatchObject({ nodeId: -1, host: '', port: -1 })
     expect(errorNameOf(answer.errorCode)).toBe('INVALID_REQUEST')
@@ -38,7 +38,7 @@ describe('FindCoordinator', () => {
       [`g:${UNKNOWN_ID}:0`, `a:b:${UNKNOWN_ID}:12`, 'g', 'g:abc:0', `g:${UNKNOWN_ID}:x`],
       ['NONE', 'NONE', 'INVALID_REQUEST', 'INVALID_REQUEST', 'INVALID_REQUEST'],
     ],
-  ])('answers each key in version %i, type %i: %j', async (version, keyType, coordinatorKeys, errorNames) => {
+  ])('responds for each key in version %i, type %i: %j', async (version, keyType, coordinatorKeys, errorNames) => {
     const { coordinators } = await served.send(
       findCoordinatorApi,
       { keyType, coordinatorKeys },
@@ -48,7 +48,7 @@ describe('FindCoordinator', () => {
     expect(coordinators.map(({ errorCode }) => errorNameOf(errorCode))).toEqual(errorNames)
   })
 
-  it('has made the topics in which coordinators keep what they know', async () => {
+  it('has created the internal topics of the coordinators', async () => {
     const { topics } = await served.send(metadataApi, { topics: null })
     expect(topics.map(({ name }) => name).sort()).toEqual([
       '__consumer_offsets',

@@ -12,8 +12,8 @@ const MANY_KEYS_FROM = 4
 const SHARE_FROM = 6
 
 /**
- * FindCoordinator: the broker that is in charge of a group, a transactional id or a share partition. The topic in which coordinators keep
- * their state is made when the first one is asked for.
+ * Handles FindCoordinator: returns the coordinator of a group, a transactional id or a share partition. The first
+ * request creates the coordinator's internal topic.
  */
 export const handler = defineHandler<FindCoordinatorRequest, FindCoordinatorResponse>({
   api: findCoordinatorApi,
@@ -37,16 +37,16 @@ export const handler = defineHandler<FindCoordinatorRequest, FindCoordinatorResp
 
 async function find(key: string, keyType: number, { access, broker, connection, apiVersion }: RequestContext) {
   const isForMany = apiVersion >= MANY_KEYS_FROM
-  let kept: KeptByCoordinator | undefined
+  let kept: CoordinatorLookup | undefined
   try {
-    kept = keptByCoordinator(key, keyType, access, apiVersion)
+    kept = coordinatorLookupFor(key, keyType, access, apiVersion)
   } catch (error) {
     if (!(error instanceof KafkaError)) throw error
     return nowhere(error.errorName, !isForMany)
   }
   if (kept === undefined) {
     const isShare = keyType === KeyType.SHARE
-    // As in Kafka, a key that is no share partition is told by the code alone.
+    // As in Kafka, a malformed share partition key gets an error code without a message.
     return nowhere('INVALID_REQUEST', !isShare || !isForMany)
   }
   try {
@@ -54,7 +54,7 @@ async function find(key: string, keyType: number, { access, broker, connection, 
     const endpoint = liveEndpoint(broker.metadata.image, brokerId, connection.listenerName)
     if (endpoint === undefined) return nowhere('COORDINATOR_NOT_AVAILABLE')
     const { host, port } = endpoint
-    // Kafka fills the text in where the answer is for one key.
+    // Kafka sets the message to "NONE" in single-key responses.
     const errorMessage = apiVersion >= 1 && !isForMany ? 'NONE' : ''
     return { errorCode: errorCodes.NONE, errorMessage, nodeId: brokerId, host, port }
   } catch (error) {
@@ -64,15 +64,18 @@ async function find(key: string, keyType: number, { access, broker, connection, 
   }
 }
 
-type KeptByCoordinator = Pick<AuthorizedGroup, 'findCoordinator'>
+type CoordinatorLookup = Pick<AuthorizedGroup, 'findCoordinator'>
 
-/** `undefined` where no broker coordinates anything of the kind. Throws what the caller hears that may not know. */
-function keptByCoordinator(
+/**
+ * Authorizes the key and returns its coordinator lookup, or `undefined` if the key or its type is invalid. Throws if
+ * the caller is not authorized.
+ */
+function coordinatorLookupFor(
   key: string,
   keyType: number,
   access: Access,
   apiVersion: number,
-): KeptByCoordinator | undefined {
+): CoordinatorLookup | undefined {
   if (keyType === KeyType.GROUP) return access.groups.withId('DESCRIBE', key)
   if (keyType === KeyType.TRANSACTION) return access.transactions.withId('DESCRIBE', key)
   if (keyType !== KeyType.SHARE) return undefined
@@ -81,7 +84,7 @@ function keptByCoordinator(
   return { findCoordinator: () => coordinatorTopics.placeOf(SHARE_GROUP_STATE, key) }
 }
 
-/** GROUP:TOPIC-ID:PARTITION; the group may hold colons itself. */
+/** Whether a key has the form GROUP:TOPIC-ID:PARTITION. The group id may itself contain colons. */
 function isSharePartition(key: string): boolean {
   const match = /^.+:([^:]+):(\d+)$/.exec(key)
   return match !== null && isUuid(match[1]!)

@@ -3,7 +3,7 @@ import { type JoinGroupRequest, type JoinGroupResponse, joinGroupApi } from '@ot
 import { defineHandler } from '../server/handler.ts'
 import { groupContext } from './groups/group-context.ts'
 
-/** JoinGroup: answered when the generation that the member joins has begun, so possibly much later. */
+/** Handles JoinGroup. The response is delayed until the new generation begins, which can take long. */
 export const handler = defineHandler<JoinGroupRequest, JoinGroupResponse>({
   api: joinGroupApi,
   handle: (request, context) =>

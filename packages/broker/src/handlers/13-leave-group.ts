@@ -2,7 +2,10 @@ import { type LeaveGroupRequest, type LeaveGroupResponse, leaveGroupApi } from '
 import { defineHandler } from '../server/handler.ts'
 import { groupContext } from './groups/group-context.ts'
 
-/** LeaveGroup: members, from version 3 on several of them, leave a group without waiting for their sessions to end. */
+/**
+ * Handles LeaveGroup: removes members without waiting for their sessions to expire. From version 3, a request can list
+ * several members.
+ */
 export const handler = defineHandler<LeaveGroupRequest, LeaveGroupResponse>({
   api: leaveGroupApi,
   handle: (request, context) =>

@@ -2,7 +2,7 @@ import { type SyncGroupRequest, type SyncGroupResponse, syncGroupApi } from '@ot
 import { defineHandler } from '../server/handler.ts'
 import { groupContext } from './groups/group-context.ts'
 
-/** SyncGroup: the leader brings the assignment of a generation, and each member gets its part. */
+/** Handles SyncGroup: the group leader sends the assignment, and each member receives its part. */
 export const handler = defineHandler<SyncGroupRequest, SyncGroupResponse>({
   api: syncGroupApi,
   handle: (request, context) =>

@@ -4,13 +4,13 @@ import { groupOperations } from './groups/authorized-operations.ts'
 import { groupContext } from './groups/group-context.ts'
 import { lagHistoryFor } from './groups/lag-history.ts'
 
-/** DescribeGroups: the state and the members of classic groups. */
+/** Handles DescribeGroups: returns the state and members of classic groups. */
 export const handler = defineHandler<DescribeGroupsRequest, DescribeGroupsResponse>({
   api: describeGroupsApi,
 
   async handle(request, context) {
     const { groups, includeAuthorizedOperations: isAsked } = request
-    // A group that is named often would be described as often.
+    // Remove duplicates, so that repeating a group id cannot inflate the response.
     const described = await context.access.groups.each('DESCRIBE', [...new Set(groups)], {
       run: (shard, groupIds) => shard.describeGroups(groupIds, groupContext(context)),
       failed: (groupId, { code }) => ({ groupId, errorCode: code }),

@@ -1,7 +1,7 @@
 import { type ListGroupsRequest, type ListGroupsResponse, listGroupsApi } from '@ottla/protocol/messages'
 import { defineHandler } from '../server/handler.ts'
 
-/** ListGroups: the groups of this broker, of every type. */
+/** Handles ListGroups: returns the groups of every type that this broker coordinates. */
 export const handler = defineHandler<ListGroupsRequest, ListGroupsResponse>({
   api: listGroupsApi,
 

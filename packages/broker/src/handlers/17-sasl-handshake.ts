@@ -2,7 +2,9 @@ import { errorCodes } from '@ottla/protocol'
 import { type SaslHandshakeRequest, type SaslHandshakeResponse, saslHandshakeApi } from '@ottla/protocol/messages'
 import { defineNodeHandler } from '../server/handler.ts'
 
-/** SaslHandshake: reaches the router only outside a login, where it is out of place. See `authentication/sasl-login.ts`. */
+/**
+ * Rejects a SaslHandshake that arrives outside a login. Valid handshakes are handled in `authentication/sasl-login.ts`.
+ */
 export const handler = defineNodeHandler<SaslHandshakeRequest, SaslHandshakeResponse>({
   api: saslHandshakeApi,
 

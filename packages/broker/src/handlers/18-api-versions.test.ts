@@ -4,7 +4,7 @@ import { expect, it } from 'vitest'
 import { ServedBroker } from '../testing/served-broker.ts'
 import { handlers } from './index.ts'
 
-it('offers what is in the handler table, and nothing else', async () => {
+it('advertises exactly the APIs in the handler table', async () => {
   const served = await ServedBroker.start('api versions', {}, { telemetry: { clientMetrics() {} } })
   for (const version of [0, 1, 2, 3, 4]) {
     const request = version >= 3 ? { clientSoftwareName: 'test', clientSoftwareVersion: '1.0' } : {}
@@ -21,13 +21,13 @@ it('offers what is in the handler table, and nothing else', async () => {
   }
 })
 
-it('offers unstable versions where they are enabled', async () => {
+it('advertises unstable versions if they are enabled', async () => {
   const served = await ServedBroker.start('unstable versions', { 'unstable.api.versions.enable': 'true' })
   const { apiKeys } = await served.send(apiVersionsApi, { clientSoftwareName: 'a', clientSoftwareVersion: '1' })
   expect(apiKeys.find(({ apiKey }) => apiKey === 22)!.maxVersion).toBe(6)
 })
 
-it('checks how a client calls itself', async () => {
+it('validates the client software name and version', async () => {
   const served = await ServedBroker.start('software names')
   const errorOf = async (clientSoftwareName: string, clientSoftwareVersion: string) =>
     (await served.send(apiVersionsApi, { clientSoftwareName, clientSoftwareVersion })).errorCode

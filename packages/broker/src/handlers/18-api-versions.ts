@@ -4,7 +4,9 @@ import { type ApiVersionsRequest, type ApiVersionsResponse, apiVersionsApi } fro
 import type { NodeContext } from '../server/context.ts'
 import { defineNodeHandler } from '../server/handler.ts'
 
-/** ApiVersions: computed from the handler table. A version that is not served is answered by the router. */
+/**
+ * Handles ApiVersions, using the handler table. The router itself responds to an unsupported version of this request.
+ */
 export const handler = defineNodeHandler<ApiVersionsRequest, ApiVersionsResponse>({
   api: apiVersionsApi,
 
@@ -41,11 +43,13 @@ export const handler = defineNodeHandler<ApiVersionsRequest, ApiVersionsResponse
 
 function supportedFeaturesFor(context: NodeContext) {
   const features = [...supportedFeatures].map(([name, { min, max }]) => ({ name, minVersion: min, maxVersion: max }))
-  // Clients of version 3 take a range that begins at 0 for an error (KIP-1022).
+  // Version 3 clients treat a feature range that starts at 0 as an error (KIP-1022).
   return context.apiVersion >= 4 ? features : features.filter(({ minVersion }) => minVersion > 0)
 }
 
-/** KIP-511: letters and digits, and inside also dots and hyphens. */
+/**
+ * Validates a client software name or version (KIP-511): letters and digits, with dots and hyphens allowed in between.
+ */
 function isSoftwareName(text: string): boolean {
   return /^[a-zA-Z0-9](?:[a-zA-Z0-9\-.]*[a-zA-Z0-9])?$/.test(text)
 }

@@ -29,7 +29,7 @@ describe('CreateTopics', () => {
     },
   )
 
-  it('answers topic by topic', async () => {
+  it('returns a result per topic', async () => {
     await create('there', 7)
     const { topics } = await create('there', 7)
     expect(topics.map(({ errorCode, errorMessage }) => [errorNameOf(errorCode), typeof errorMessage])).toEqual([
@@ -37,7 +37,7 @@ describe('CreateTopics', () => {
     ])
   })
 
-  it('says of a whole request that failed what failed, for each topic once', async () => {
+  it('reports a request-level error once per topic', async () => {
     const topics = ['late', 'late', 'later'].map((name) => ({ name, numPartitions: 1, replicationFactor: 1 }))
     const answer = await served.send(createTopicsApi, { topics, timeoutMs: 0 })
     expect(answer.topics.map(({ name, errorCode }) => [name, errorNameOf(errorCode)])).toEqual([

@@ -1,6 +1,6 @@
 import { errorCodes, ZERO_UUID } from '@ottla/protocol'
 import { type CreateTopicsRequest, type CreateTopicsResponse, createTopicsApi } from '@ottla/protocol/messages'
-import { sift } from '../access/authorized.ts'
+import { partitionByAuthorization } from '../access/authorized.ts'
 import type { Rights } from '../security/rights.ts'
 import { defineNodeHandler } from '../server/handler.ts'
 import { duplicateNames } from './admin/duplicate-names.ts'
@@ -8,14 +8,14 @@ import { controllerContext } from './controller/controller-context.ts'
 
 type CreatedTopic = CreateTopicsResponse['topics'][number]
 
-/** CreateTopics: the controller's to do. */
+/** Handles CreateTopics: authorizes the topics and forwards them to the controller. */
 export const handler = defineNodeHandler<CreateTopicsRequest, CreateTopicsResponse>({
   api: createTopicsApi,
 
   async handle(request, context) {
     const { access } = context
     const repeated = duplicateNames(request.topics.map(({ name }) => name))
-    const { allowed, refused } = sift(request.topics, ({ name }) =>
+    const { allowed, refused } = partitionByAuthorization(request.topics, ({ name }) =>
       repeated.has(name) ? undefined : access.topics.refusalOf('CREATE', name),
     )
     const answer = await access.controller.createTopics(
@@ -43,7 +43,7 @@ function refusedTopic(name: string): CreatedTopic {
   }
 }
 
-/** A caller without the right to see the settings of the new topic learns only that the controller has created it. */
+/** Removes the configs of a new topic from the response if the caller may not describe them. */
 function withoutHiddenConfigs(topic: CreatedTopic, rights: Rights): CreatedTopic {
   if (topic.errorCode !== errorCodes.NONE || rights.sees('DESCRIBE_CONFIGS', 'TOPIC', topic.name)) return topic
   return { ...topic, ...NO_CONFIGS, topicConfigErrorCode: errorCodes.TOPIC_AUTHORIZATION_FAILED }

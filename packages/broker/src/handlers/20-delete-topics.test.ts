@@ -37,7 +37,7 @@ describe('DeleteTopics', () => {
     [1, 'INVALID_REQUEST'],
     [3, 'TOPIC_DELETION_DISABLED'],
     [6, 'TOPIC_DELETION_DISABLED'],
-  ])('refuses in version %i by %s where the broker does not allow it', async (version, errorName) => {
+  ])('fails in version %i with %s if topic deletion is disabled', async (version, errorName) => {
     const strict = await ServedBroker.start('no deletion', { 'delete.topic.enable': 'false' })
     await strict.createTopic('a')
     const request = version >= 6 ? { topics: [{ name: 'a' }] } : { topicNames: ['a'] }

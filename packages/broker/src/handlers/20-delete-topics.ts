@@ -1,7 +1,7 @@
 import { errorCodes, ZERO_UUID } from '@ottla/protocol'
 import { type DeleteTopicsRequest, type DeleteTopicsResponse, deleteTopicsApi } from '@ottla/protocol/messages'
 import type { NodeAccess } from '../access/access.ts'
-import { sift } from '../access/authorized.ts'
+import { partitionByAuthorization } from '../access/authorized.ts'
 import { defineNodeHandler } from '../server/handler.ts'
 import { duplicateNames } from './admin/duplicate-names.ts'
 import { controllerContext } from './controller/controller-context.ts'
@@ -9,7 +9,7 @@ import { controllerContext } from './controller/controller-context.ts'
 type Wanted = DeleteTopicsRequest['topics'][number]
 type DeletedTopic = DeleteTopicsResponse['responses'][number]
 
-/** DeleteTopics: the controller's to do. */
+/** Handles DeleteTopics: authorizes the topics and forwards them to the controller. */
 export const handler = defineNodeHandler<DeleteTopicsRequest, DeleteTopicsResponse>({
   api: deleteTopicsApi,
 
@@ -21,9 +21,9 @@ export const handler = defineNodeHandler<DeleteTopicsRequest, DeleteTopicsRespon
     ])
     const refusalOf = (topic: Wanted) =>
       repeated.has(topic.name ?? topic.topicId) ? undefined : refusalToDelete(topic, topics)
-    // Versions before 6 know names alone.
-    const wanted = sift(request.topics, refusalOf)
-    const named = sift(request.topicNames, (name) => refusalOf(onlyNamed(name)))
+    // Versions before 6 identify topics only by name.
+    const wanted = partitionByAuthorization(request.topics, refusalOf)
+    const named = partitionByAuthorization(request.topicNames, (name) => refusalOf(onlyNamed(name)))
     const answer = await controller.deleteTopics(
       { ...request, topics: wanted.allowed, topicNames: named.allowed },
       controllerContext(context, request.timeoutMs),
@@ -33,7 +33,7 @@ export const handler = defineNodeHandler<DeleteTopicsRequest, DeleteTopicsRespon
   },
 
   failed(request, errorCode, { apiVersion }, errorMessage) {
-    // Clients of those versions do not know the code.
+    // Clients before version 3 do not know TOPIC_DELETION_DISABLED.
     const isUnknownCode = errorCode === errorCodes.TOPIC_DELETION_DISABLED && apiVersion < 3
     const known = isUnknownCode ? errorCodes.INVALID_REQUEST : errorCode
     const topics = [...request.topics, ...request.topicNames.map(onlyNamed)]
@@ -47,12 +47,15 @@ function onlyNamed(name: string): Wanted {
 
 function refusalToDelete({ name, topicId }: Wanted, topics: NodeAccess['topics']) {
   const refusal = topics.refusalOf('DELETE', name ?? { id: topicId })
-  // A caller that has the right to see the topic learns from the controller that it does not exist.
+  // A caller that may describe the topic is allowed to learn from the controller that it does not exist.
   const isKnownToBeGone = name !== null && topics.named('DESCRIBE', name) === 'UNKNOWN_TOPIC_OR_PARTITION'
   return refusal === undefined || isKnownToBeGone ? undefined : refusal
 }
 
-/** Of a topic that the request gives by its id, only a caller with the right to see it learns the name. */
+/**
+ * Builds the response for an unauthorized topic. If the request used the topic id, the name is revealed only to a
+ * caller that may describe it.
+ */
 function refusedTopic({ name, topicId }: Wanted, topics: NodeAccess['topics']): DeletedTopic {
   const seen = name === null ? topics.withId('DESCRIBE', topicId) : { name }
   return {

@@ -16,7 +16,7 @@ async function deleteUpTo(offset: number, topic = 'orders', partition = 0) {
 }
 
 describe('DeleteRecords', () => {
-  it('moves the start of a log, and never back', async () => {
+  it('advances the log start offset, and never moves it back', async () => {
     expect(await deleteUpTo(4)).toMatchObject({ errorCode: 0, lowWatermark: 4 })
     expect((await served.fetch('orders', 3)).partition!.errorCode).toBe(errorCodes.OFFSET_OUT_OF_RANGE)
     expect((await served.fetch('orders', 4)).partition).toMatchObject({ errorCode: 0, logStartOffset: 4 })
@@ -24,11 +24,11 @@ describe('DeleteRecords', () => {
     expect(await deleteUpTo(-1)).toMatchObject({ errorCode: 0, lowWatermark: 12 })
   })
 
-  it.each([[13], [-2], [2 ** 62]])('refuses offset %i', async (offset) => {
+  it.each([[13], [-2], [2 ** 62]])('rejects offset %i', async (offset) => {
     expect(await deleteUpTo(offset)).toMatchObject({ errorCode: errorCodes.OFFSET_OUT_OF_RANGE, lowWatermark: -1 })
   })
 
-  it('answers a partition that is named twice once, as its last entry says', async () => {
+  it('responds once for a duplicate partition, using its last entry', async () => {
     await served.createTopic('twice')
     await served.produce('twice', batchOf(9))
     const entry = (offset: number) => ({ name: 'twice', partitions: [{ partitionIndex: 0, offset }] })
@@ -36,7 +36,7 @@ describe('DeleteRecords', () => {
     expect(topics.map(({ partitions }) => partitions.map(({ lowWatermark }) => lowWatermark))).toEqual([[3]])
   })
 
-  it('refuses what is not there, and logs that keep every key', async () => {
+  it('rejects unknown partitions and compact-only topics', async () => {
     expect((await deleteUpTo(0, 'nobody')).errorCode).toBe(errorCodes.UNKNOWN_TOPIC_OR_PARTITION)
     expect((await deleteUpTo(0, 'orders', 5)).errorCode).toBe(errorCodes.UNKNOWN_TOPIC_OR_PARTITION)
     await served.createTopic('compacted', 1, { 'cleanup.policy': 'compact' })
@@ -50,7 +50,7 @@ describe('DeleteRecords', () => {
     expect(await deleteUpTo(2, name)).toMatchObject({ errorCode: 0, lowWatermark: 2 })
   })
 
-  it('holds after a crash of the process', async () => {
+  it('survives a process crash', async () => {
     await deleteUpTo(-1)
     await served.world.run(async () => {
       served.simulated.kill()

@@ -6,7 +6,7 @@ import type { TopicAccess } from '../access/topics.ts'
 import type { DeleteRecords } from '../replica/replicas.ts'
 import { defineHandler } from '../server/handler.ts'
 
-/** DeleteRecords: moves the start of logs forward. */
+/** Handles DeleteRecords: advances the log start offset of partitions. */
 export const handler = defineHandler<DeleteRecordsRequest, DeleteRecordsResponse>({
   api: deleteRecordsApi,
 
@@ -50,7 +50,7 @@ export const handler = defineHandler<DeleteRecordsRequest, DeleteRecordsResponse
   },
 })
 
-/** Each topic once, and each of its partitions, as its last entry says. */
+/** Merges duplicate topics and partitions. The last entry for a partition wins. */
 function partitionsByTopic({ topics }: DeleteRecordsRequest) {
   type Partition = DeleteRecordsRequest['topics'][number]['partitions'][number]
   const byTopic = new Map<string, Map<number, Partition>>()
@@ -64,6 +64,6 @@ function partitionsByTopic({ topics }: DeleteRecordsRequest) {
 
 function refusalOf(topic: AuthorizedTopic, topics: TopicAccess): ErrorName | undefined {
   if (isInternalTopic(topic.name)) return 'INVALID_TOPIC_EXCEPTION'
-  // A log that keeps the newest value of every key must not lose any of them by age.
+  // A compact-only topic must keep the latest value of every key, however old it is.
   return topics.configOf(topic).cleanupPolicy.join() === 'compact' ? 'POLICY_VIOLATION' : undefined
 }

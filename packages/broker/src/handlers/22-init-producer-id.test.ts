@@ -3,7 +3,7 @@ import { findCoordinatorApi, initProducerIdApi } from '@ottla/protocol/messages'
 import { expect, it } from 'vitest'
 import { ServedBroker } from '../testing/served-broker.ts'
 
-it('gives every producer an id of its own, over restarts too', async () => {
+it('gives every producer a unique id, also across restarts', async () => {
   const served = await ServedBroker.start('producer ids')
   const next = async (version: number) => {
     const request = { transactionalId: null, transactionTimeoutMs: 1_000 }
@@ -13,7 +13,7 @@ it('gives every producer an id of its own, over restarts too', async () => {
   }
   const ids: number[] = []
   for (let version = 0; version <= 5; version += 1) ids.push(await next(version))
-  // More than a block at once.
+  // Request more than one block of ids concurrently.
   const many = await served.world.run(() =>
     Promise.all(
       Array.from({ length: 2_500 }, () =>
@@ -31,7 +31,7 @@ it('gives every producer an id of its own, over restarts too', async () => {
   expect(new Set(ids).size).toBe(ids.length)
 })
 
-it('refuses what it cannot honour', async () => {
+it('rejects invalid requests', async () => {
   const served = await ServedBroker.start('producer ids refused')
   const errorOf = async (fields: object) =>
     (await served.send(initProducerIdApi, { transactionalId: null, transactionTimeoutMs: 1_000, ...fields })).errorCode
@@ -44,7 +44,7 @@ it('refuses what it cannot honour', async () => {
 it.each([
   ['false', 'TRANSACTIONAL_ID_AUTHORIZATION_FAILED'],
   ['true', 'NONE'],
-] as const)('lets others decide on the end only where that is allowed: %s', async (isAllowed, expected) => {
+] as const)('accepts two-phase commit only if it is enabled: %s', async (isAllowed, expected) => {
   const served = await ServedBroker.start(`two phases ${isAllowed}`, {
     'transaction.two.phase.commit.enable': isAllowed,
     'unstable.api.versions.enable': 'true',

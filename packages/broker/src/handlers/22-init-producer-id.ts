@@ -3,11 +3,14 @@ import { errorCodes } from '@ottla/protocol'
 import { type InitProducerIdRequest, type InitProducerIdResponse, initProducerIdApi } from '@ottla/protocol/messages'
 import type { RequestContext } from '../server/context.ts'
 import { defineHandler } from '../server/handler.ts'
-import { asKnownBefore } from './partitions/transaction-errors.ts'
+import { mapFencedError } from './partitions/transaction-errors.ts'
 
 const FENCED_FROM = 4
 
-/** InitProducerId: an id for an idempotent producer; an id and an epoch, from the coordinator, for a transactional one. */
+/**
+ * Handles InitProducerId: allocates an id for an idempotent producer, or gets the id and epoch of a transactional
+ * producer from its coordinator.
+ */
 export const handler = defineHandler<InitProducerIdRequest, InitProducerIdResponse>({
   api: initProducerIdApi,
 
@@ -15,8 +18,8 @@ export const handler = defineHandler<InitProducerIdRequest, InitProducerIdRespon
     const { transactionalId, producerId, producerEpoch } = request
     if ((producerId === -1) !== (producerEpoch === -1)) return failure(errorCodes.INVALID_REQUEST)
     if (transactionalId !== null) return beginTransactions(transactionalId, request, context)
-    // A producer without a transactional id that asks to keep its id gets a new one all the same: no other
-    // producer has the new one, so nothing has to be fenced.
+    // A non-transactional producer gets a new id even if it asks to keep its old one. No other producer has the new id,
+    // so nothing has to be fenced.
     const next = context.access.nextProducerId()
     return next instanceof Promise ? next.then(success) : success(next)
   },
@@ -36,14 +39,14 @@ async function beginTransactions(
     access.rights.require('TWO_PHASE_COMMIT', 'TRANSACTIONAL_ID', transactionalId)
     if (!broker.config.transactionTwoPhaseCommitEnable) return failure(errorCodes.TRANSACTIONAL_ID_AUTHORIZATION_FAILED)
   }
-  // As in Kafka 4.3: a producer may go on for as long as another system takes to decide, but it does not get back what
-  // it had prepared (KIP-939).
+  // As in Kafka 4.3, a two-phase transaction may stay open until the external system decides, but a restarted producer
+  // cannot resume a prepared transaction (KIP-939).
   if (keepPreparedTxn) return failure(errorCodes.UNSUPPORTED_VERSION)
   const expected = producerId === -1 ? undefined : { producerId, producerEpoch }
   const answer = await transactions.begin({ timeoutMs: enable2Pc ? 'unlimited' : timeoutMs, expected })
   if (answer.kind === 'done') return { producerId: answer.producerId, producerEpoch: answer.producerEpoch }
   const errorName = answer.kind === 'failed' ? answer.errorName : 'COORDINATOR_NOT_AVAILABLE'
-  return failure(errorCodes[asKnownBefore(errorName, apiVersion, FENCED_FROM)])
+  return failure(errorCodes[mapFencedError(errorName, apiVersion, FENCED_FROM)])
 }
 
 function success(producerId: number) {

@@ -8,7 +8,7 @@ beforeAll(async () => {
   served = await ServedBroker.start('leader epochs')
   await served.createTopic('orders')
   await served.produce('orders', batchOf(3))
-  // A clean stop hands leadership over, so each start is an epoch of its own.
+  // A clean shutdown gives up leadership, so each start has a new leader epoch.
   for (let count = 0; count < 2; count += 1) {
     await served.world.run(async () => {
       await served.simulated.stop()
@@ -28,7 +28,7 @@ async function endOf(
 }
 
 describe('OffsetForLeaderEpoch', () => {
-  it.each([0, 1, 2, 3, 4])('tells where an epoch ended in version %i', async (version) => {
+  it.each([0, 1, 2, 3, 4])('returns the end offset of an epoch in version %i', async (version) => {
     expect(await endOf(0, { version })).toMatchObject({
       errorCode: 0,
       leaderEpoch: version >= 1 ? 0 : -1,
@@ -36,7 +36,7 @@ describe('OffsetForLeaderEpoch', () => {
     })
   })
 
-  it('knows epochs that have no record', async () => {
+  it('handles epochs that have no records', async () => {
     const { partition } = await served.fetch('orders', 3)
     expect(partition!.errorCode).toBe(0)
     const current = await served.leaderEpochOf('orders')
@@ -49,7 +49,7 @@ describe('OffsetForLeaderEpoch', () => {
     expect(await endOf(0)).toMatchObject({ leaderEpoch: 0, endOffset: 3 })
   })
 
-  it('refuses a client that has missed a change of leader, or runs ahead', async () => {
+  it('rejects a current leader epoch that is too old or too new', async () => {
     expect((await endOf(0, { currentLeaderEpoch: 0 })).errorCode).toBe(errorCodes.FENCED_LEADER_EPOCH)
     expect((await endOf(0, { currentLeaderEpoch: 99 })).errorCode).toBe(errorCodes.UNKNOWN_LEADER_EPOCH)
     expect((await endOf(0, { topic: 'nobody' })).errorCode).toBe(errorCodes.UNKNOWN_TOPIC_OR_PARTITION)

@@ -9,13 +9,15 @@ import type { EndOffsetForEpoch } from '../replica/replicas.ts'
 import { CLUSTER_NAME } from '../security/authorizer.ts'
 import { defineHandler } from '../server/handler.ts'
 
-/** OffsetForLeaderEpoch: where an epoch ended, so that a reader can tell whether what it read still stands. */
+/**
+ * Handles OffsetForLeaderEpoch: returns the end offset of a leader epoch, so that a client can detect log truncation.
+ */
 export const handler = defineHandler<OffsetForLeaderEpochRequest, OffsetForLeaderEpochResponse>({
   api: offsetForLeaderEpochApi,
 
   async handle(request, { access }) {
     const { topics, rights } = access
-    // Brokers ask for all topics that they have replicas of.
+    // A broker's CLUSTER_ACTION permission covers every topic that it replicates.
     const operation = rights.sees('CLUSTER_ACTION', 'CLUSTER', CLUSTER_NAME) ? 'CLUSTER_ACTION' : 'DESCRIBE'
     const known: WithAuthorizedIds<EndOffsetForEpoch>[] = []
     const asked = request.topics.map(({ topic: name, partitions }) => {

@@ -12,18 +12,21 @@ import {
 import type { TopicAccess } from '../access/topics.ts'
 import type { RequestContext } from '../server/context.ts'
 import { defineHandler } from '../server/handler.ts'
-import { asKnownBefore } from './partitions/transaction-errors.ts'
+import { mapFencedError } from './partitions/transaction-errors.ts'
 
 const MANY_FROM = 4
 const FENCED_FROM = 2
-/** Only brokers send the versions for many transactions, for clients of transaction version 2. */
+/** The transaction version assumed for batched requests, which only brokers send. */
 const BATCHED_CLIENT_VERSION = 2
 
 type Transaction = Omit<AddPartitionsToTxnRequestAddPartitionsToTxnTransaction, 'unknownTags'>
 type Topic = AddPartitionsToTxnRequestAddPartitionsToTxnTopic
 type TopicResult = MessageInput<AddPartitionsToTxnResponseAddPartitionsToTxnTopicResult>
 
-/** AddPartitionsToTxn: clients of before say what they will write to; brokers verify what clients write (KIP-890). */
+/**
+ * Handles AddPartitionsToTxn. Older clients use it to register the partitions that they will write to. Brokers use it
+ * to verify or add partitions for a client's write (KIP-890).
+ */
 export const handler = defineHandler<AddPartitionsToTxnRequest, AddPartitionsToTxnResponse>({
   api: addPartitionsToTxnApi,
 
@@ -62,7 +65,7 @@ async function resultsOf(transaction: Transaction, { access, apiVersion }: Reque
   const operation = apiVersion < MANY_FROM ? 'WRITE' : 'CLUSTER_ACTION'
   const transactions = access.transactions.withId(operation, transactionalId)
   const refusals = topics.map((topic) => refusalsOf(topic, operation, access.topics))
-  // One partition that cannot be added keeps all of them out.
+  // If any partition cannot be added, none is.
   if (refusals.flat().some((refusal) => refusal !== undefined)) {
     return answerTopics(topics, (topic, place) => errorCodes[refusals[topic]![place] ?? 'OPERATION_NOT_ATTEMPTED'])
   }
@@ -74,12 +77,12 @@ async function resultsOf(transaction: Transaction, { access, apiVersion }: Reque
   try {
     if (verifyOnly) {
       const found = await transactions.run((shard) => shard.verifyPartitions(request))
-      // Nothing is said of a topic of which nothing was asked.
+      // Topics without partitions are omitted from the response.
       return answerTopics(topics, (topic, place) => errorCodes[found[topic]![place]!]).filter(hasPartitions)
     }
     const clientVersion = apiVersion >= MANY_FROM ? BATCHED_CLIENT_VERSION : 0
     const errorName = await transactions.run((shard) => shard.addPartitions({ ...request, clientVersion }))
-    return answerTopics(topics, () => errorCodes[asKnownBefore(errorName, apiVersion, FENCED_FROM)])
+    return answerTopics(topics, () => errorCodes[mapFencedError(errorName, apiVersion, FENCED_FROM)])
   } catch (error) {
     if (!(error instanceof KafkaError)) throw error
     return answerTopics(topics, () => error.code)
@@ -91,7 +94,7 @@ function refusalsOf(
   operation: 'WRITE' | 'CLUSTER_ACTION',
   topics: TopicAccess,
 ): (ErrorName | undefined)[] {
-  // Brokers verify what groups write to their own topic, too.
+  // Clients may not add internal topics. Brokers may, because they verify transactional offset commits.
   if (operation === 'WRITE' && isInternalTopic(name)) return partitions.map(() => 'TOPIC_AUTHORIZATION_FAILED')
   const topic = topics.named(operation, name)
   if (typeof topic === 'string') return partitions.map(() => topic)

@@ -2,11 +2,14 @@ import { CONSUMER_OFFSETS } from '@ottla/metadata'
 import { errorCodes } from '@ottla/protocol'
 import { type AddOffsetsToTxnRequest, type AddOffsetsToTxnResponse, addOffsetsToTxnApi } from '@ottla/protocol/messages'
 import { defineHandler } from '../server/handler.ts'
-import { asKnownBefore } from './partitions/transaction-errors.ts'
+import { mapFencedError } from './partitions/transaction-errors.ts'
 
 const FENCED_FROM = 2
 
-/** AddOffsetsToTxn: a transaction will also commit offsets of a group, so their partition belongs to it. */
+/**
+ * Handles AddOffsetsToTxn: adds a group's `__consumer_offsets` partition to the transaction, so that the transaction
+ * can commit offsets.
+ */
 export const handler = defineHandler<AddOffsetsToTxnRequest, AddOffsetsToTxnResponse>({
   api: addOffsetsToTxnApi,
 
@@ -17,7 +20,7 @@ export const handler = defineHandler<AddOffsetsToTxnRequest, AddOffsetsToTxnResp
     const errorName = await transactions.run((shard) =>
       shard.addPartitions({ transactionalId, producerId, producerEpoch, partitions, clientVersion: 0 }),
     )
-    return { errorCode: errorCodes[asKnownBefore(errorName, apiVersion, FENCED_FROM)] }
+    return { errorCode: errorCodes[mapFencedError(errorName, apiVersion, FENCED_FROM)] }
   },
 
   failed: (_request, errorCode) => ({ errorCode }),

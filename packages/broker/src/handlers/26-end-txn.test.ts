@@ -26,7 +26,7 @@ beforeAll(async () => {
     'transaction.abort.timed.out.transaction.cleanup.interval.ms': '1000',
   })
   for (const name of TOPICS) await served.createTopic(name, 2)
-  // This is what makes the topics of the coordinators.
+  // FindCoordinator creates the internal topics.
   for (const keyType of [0, 1]) {
     const { coordinators } = await served.send(findCoordinatorApi, { keyType, coordinatorKeys: ['t'] })
     expect(coordinators[0]).toMatchObject({ key: 't', errorCode: 0, nodeId: 1 })
@@ -64,7 +64,8 @@ async function end(producer: Producer, committed: boolean, version = 4) {
   const { transactionalId, producerId, producerEpoch } = producer
   const request: MessageInput<EndTxnRequest> = { transactionalId, producerId, producerEpoch, committed }
   const { errorCode, ...rest } = await served.send(endTxnApi, request, { versionMax: version })
-  // The markers follow the answer, and the first write to a partition syncs its folder.
+  // Wait for the markers, which are written after the response. The first write to a partition also syncs its
+  // directory.
   await served.world.advance(100)
   return { error: nameOf(errorCode), producerId: rest.producerId, producerEpoch: rest.producerEpoch }
 }
@@ -81,7 +82,7 @@ async function describeOne(transactionalId: string) {
   return transactionStates[0]!
 }
 
-/** How far a consumer of committed records gets. */
+/** Returns the offset up to which a read_committed consumer can read. */
 async function lastStableOffset(topic: string): Promise<number> {
   return (await served.fetch(topic, 0, { request: READ_COMMITTED })).partition!.lastStableOffset
 }
@@ -93,7 +94,7 @@ async function endOffset(topic: string): Promise<number> {
 const nameOf = (code: number) => errorNameOf(code)
 
 describe('a transactional producer', () => {
-  it('writes what is read when it is committed', async () => {
+  it('makes its records visible when it commits', async () => {
     const producer = await begin('commits')
     expect(producer).toMatchObject({ error: 'NONE', producerEpoch: 0 })
     expect(await write(producer)).toBe('TRANSACTION_ABORTABLE')
@@ -112,7 +113,7 @@ describe('a transactional producer', () => {
     expect(await end(producer, false)).toMatchObject({ error: 'INVALID_TXN_STATE' })
   })
 
-  it('leaves nothing behind of what it aborts', async () => {
+  it('has its aborted transaction listed in fetch responses', async () => {
     const producer = await begin('aborts')
     await add(producer)
     const offset = await endOffset('orders')
@@ -122,17 +123,17 @@ describe('a transactional producer', () => {
     expect(partition!.abortedTransactions).toEqual([{ producerId: producer.producerId, firstOffset: offset }])
   })
 
-  it('adds partitions with what it writes, and gets a new epoch at the end, in later versions', async () => {
+  it('adds partitions implicitly and gets a new epoch per transaction, in later versions', async () => {
     const one = await begin('later')
     expect(await write(one, { version: 12 })).toBe('NONE')
     expect(await write(one, { version: 12, topic: 'payments' })).toBe('NONE')
     const two = { ...one, ...(await end(one, true, 5)) }
     expect(two).toMatchObject({ error: 'NONE', producerEpoch: 1 })
-    // The end is answered before the markers are written, and a simulated disk may take its time.
+    // EndTxn responds before the markers are written, and the simulated disk may be slow.
     while ((await describeOne('later')).transactionState === 'PrepareCommit') await served.world.advance(10)
     expect(await describeOne('later')).toMatchObject({ transactionState: 'CompleteCommit', producerEpoch: 1 })
     expect(await write(two, { version: 12 })).toBe('NONE')
-    // A record and an end that come too late do not hit the next transaction.
+    // A delayed Produce or EndTxn from the old epoch must not affect the next transaction.
     expect(await write(one, { version: 12, baseSequence: 1 })).toBe('INVALID_PRODUCER_EPOCH')
     expect(await end(one, true, 5)).toMatchObject({ error: 'PRODUCER_FENCED' })
     expect(await end(two, false, 5)).toMatchObject({ error: 'NONE', producerEpoch: 2 })
@@ -153,7 +154,7 @@ describe('a transactional producer', () => {
   it.each([
     [3, 'INVALID_PRODUCER_EPOCH'],
     [5, 'PRODUCER_FENCED'],
-  ] as const)('is fenced by the next one, as InitProducerId in version %i says: %s', async (version, errorName) => {
+  ] as const)('is fenced by its successor, as InitProducerId version %i reports: %s', async (version, errorName) => {
     const transactionalId = `fenced ${version}`
     const old = await begin(transactionalId)
     await add(old)
@@ -171,7 +172,7 @@ describe('a transactional producer', () => {
     expect(await write(old, { baseSequence: 1 })).toBe('INVALID_PRODUCER_EPOCH')
   })
 
-  it('is aborted when it takes too long', async () => {
+  it('is aborted when its transaction times out', async () => {
     const slow = await begin('slow', { transactionTimeoutMs: 2_000 })
     await add(slow)
     expect(await write(slow)).toBe('NONE')
@@ -230,7 +231,7 @@ describe('offsets in a transaction', () => {
     return nameOf((await served.send(addOffsetsToTxnApi, request)).errorCode)
   }
 
-  it('count when it is committed, and are there when it is complete', async () => {
+  it('take effect on commit, and can be fetched once it is complete', async () => {
     const producer = await begin('offsets')
     expect(await commit(producer, 'readers', 5, 3)).toBe('INVALID_TXN_STATE')
     expect(await commit(producer, 'readers', 5, 4)).toBe('TRANSACTION_ABORTABLE')
@@ -243,7 +244,7 @@ describe('offsets in a transaction', () => {
     expect(await commit(producer, 'readers', 9, 4)).toBe('TRANSACTION_ABORTABLE')
   })
 
-  it('are forgotten when it is aborted, and need no adding in later versions', async () => {
+  it('are discarded on abort, and need no AddOffsetsToTxn in later versions', async () => {
     const producer = await begin('offsets aborted')
     expect(await commit(producer, 'others', 7, 5)).toBe('NONE')
     expect((await end(producer, false, 5)).error).toBe('NONE')
@@ -252,8 +253,8 @@ describe('offsets in a transaction', () => {
   })
 })
 
-describe('a broker that is started again', () => {
-  it.each(['stop', 'kill'] as const)('goes on with open transactions after a %s', async (how) => {
+describe('a restarted broker', () => {
+  it.each(['stop', 'kill'] as const)('continues open transactions after a %s', async (how) => {
     const transactionalId = `restart ${how}`
     const producer = await begin(transactionalId)
     await add(producer)
@@ -266,7 +267,7 @@ describe('a broker that is started again', () => {
   })
 
   it.each(Array.from({ length: 12 }, (_, step) => step))(
-    'finishes what was decided, killed at step %i',
+    'completes a decided transaction when killed at step %i',
     async (step) => {
       const transactionalId = `decided ${step}`
       const producer = await begin(transactionalId)
@@ -275,7 +276,7 @@ describe('a broker that is started again', () => {
       const { producerId, producerEpoch } = producer
       await served.world.run(async () => {
         const request = { transactionalId, producerId, producerEpoch, committed: true }
-        // Its answer may never come.
+        // The response may never arrive.
         void served.connection.send(endTxnApi, request, { versionMax: 4 }).catch(() => undefined)
         await served.world.sleep(step)
       })
@@ -288,7 +289,7 @@ describe('a broker that is started again', () => {
   )
 })
 
-describe('tools', () => {
+describe('admin tools', () => {
   it('list transactions', async () => {
     await begin('listed')
     const list = async (stateFilters: string[]) => {
@@ -301,7 +302,7 @@ describe('tools', () => {
     expect(nameOf((await describeOne('never heard of')).errorCode)).toBe('TRANSACTIONAL_ID_NOT_FOUND')
   })
 
-  it('list transactions whose whole id matches a pattern, however long that takes', async () => {
+  it('list transactions whose whole id matches a pattern, even an expensive one', async () => {
     for (let index = 0; index < 50; index += 1) await begin(`pattern-${'a'.repeat(200)}-${index}`)
     const list = async (transactionalIdPattern: string | null) => {
       const answer = await served.send(listTransactionsApi, { transactionalIdPattern })
@@ -317,7 +318,7 @@ describe('tools', () => {
     expect(await list('(a?){100}')).toEqual({ count: 0, error: 'INVALID_REGULAR_EXPRESSION' })
   })
 
-  it('end a transaction that hangs', async () => {
+  it('abort a hanging transaction', async () => {
     const producer = await begin('hangs')
     await add(producer, 'payments')
     await write(producer, { topic: 'payments' })

@@ -2,13 +2,16 @@ import { NO_PRODUCER } from '@ottla/coordinator'
 import { errorCodes } from '@ottla/protocol'
 import { type EndTxnRequest, type EndTxnResponse, endTxnApi } from '@ottla/protocol/messages'
 import { defineHandler } from '../server/handler.ts'
-import { asKnownBefore } from './partitions/transaction-errors.ts'
+import { mapFencedError } from './partitions/transaction-errors.ts'
 
 const FENCED_FROM = 2
-/** From here on, the answer tells the producer the epoch that it goes on with (KIP-890). */
+/** From this version, the response carries the producer's next epoch (KIP-890). */
 const RAISING_FROM = 5
 
-/** EndTxn: commits or aborts. Answered when the decision is in the log; markers go to the partitions after that. */
+/**
+ * Handles EndTxn: commits or aborts a transaction. Responds once the decision is in the transaction log. The markers
+ * are written afterwards.
+ */
 export const handler = defineHandler<EndTxnRequest, EndTxnResponse>({
   api: endTxnApi,
 
@@ -19,7 +22,7 @@ export const handler = defineHandler<EndTxnRequest, EndTxnResponse>({
     const answer = await transactions.end({ producerId, producerEpoch, result, clientVersion })
     if (answer.kind === 'done') return { producerId: answer.producerId, producerEpoch: answer.producerEpoch }
     const errorName = answer.kind === 'failed' ? answer.errorName : 'COORDINATOR_NOT_AVAILABLE'
-    return { errorCode: errorCodes[asKnownBefore(errorName, apiVersion, FENCED_FROM)], ...NO_PRODUCER }
+    return { errorCode: errorCodes[mapFencedError(errorName, apiVersion, FENCED_FROM)], ...NO_PRODUCER }
   },
 
   failed: (_request, errorCode) => ({ errorCode, ...NO_PRODUCER }),

@@ -27,7 +27,7 @@ beforeAll(async () => {
 
 const group = (groupId: string) => ({ groupId, topics: [{ name: 'orders', partitionIndexes: [0] }] })
 
-/** Offsets of a transaction that no coordinator of transactions knows. */
+/** Commits offsets in a transaction that the transaction coordinator does not know. */
 async function commitOffsets(groupId: string, producer: { producerId: number; producerEpoch: number }, offset: number) {
   const topics = [
     { name: 'orders', partitions: [{ partitionIndex: 0, committedOffset: offset, committedMetadata: '' }] },
@@ -54,8 +54,8 @@ async function write(...markers: MessageInput<WriteTxnMarkersRequestWritableTxnM
   }))
 }
 
-describe('a marker of a group', () => {
-  it('is answered when the offsets that it ends can be read, and not before', async () => {
+describe('a marker for __consumer_offsets', () => {
+  it("is acknowledged only once the transaction's offsets can be fetched", async () => {
     const { connection, world } = served
     for (let producerId = 100; producerId < 120; producerId += 1) {
       const producer = { producerId, producerEpoch: 0 }
@@ -71,7 +71,7 @@ describe('a marker of a group', () => {
     }
   })
 
-  it('that comes too late is refused by itself, and others are served meanwhile', async () => {
+  it('with an old epoch is rejected without affecting other requests', async () => {
     const { connection, world } = served
     const { producerId } = await served.send(initProducerIdApi, { transactionalId: null, transactionTimeoutMs: 1_000 })
     expect(await commitOffsets('late', { producerId, producerEpoch: 5 }, 1)).toBe('NONE')
@@ -93,7 +93,7 @@ describe('a marker of a group', () => {
 })
 
 describe('a marker for a partition of the transaction coordinator', () => {
-  it('ends nothing there, and leaves the coordinator its log', async () => {
+  it('ends no transaction, and leaves the coordinator working', async () => {
     const topics = [{ name: '__transaction_state', partitionIndexes: Array.from({ length: 4 }, (_, index) => index) }]
     const begin = async () => {
       const request = { transactionalId: 'mine', transactionTimeoutMs: 1_000 }
@@ -115,7 +115,7 @@ describe('a marker for a partition of the transaction coordinator', () => {
 })
 
 describe('markers', () => {
-  it('of one producer are answered together, and each partition once', async () => {
+  it('of one producer get one result, with each partition listed once', async () => {
     const orders = (partitionIndexes: number[]) => [{ name: 'orders', partitionIndexes }]
     const producer = { producerId: 7, producerEpoch: 0 }
     const before = (await served.fetch('orders', 0)).partition!.highWatermark
@@ -127,7 +127,7 @@ describe('markers', () => {
     expect((await served.fetch('orders', 0)).partition!.highWatermark).toBe(before + 1)
   })
 
-  it('of one producer may be very many: each is looked at once', async () => {
+  it('of one producer are processed in linear time', async () => {
     const many = Array.from({ length: 40_000 }, (_, index) =>
       marker({ producerId: 7, producerEpoch: 0, topics: [{ name: 'missing', partitionIndexes: [index] }] }),
     )

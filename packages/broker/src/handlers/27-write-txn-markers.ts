@@ -9,14 +9,17 @@ import type { TransactionMarker, TransactionMarkers } from '../coordinator/trans
 import { defineHandler } from '../server/handler.ts'
 import { mapInChunks } from './admin/map-in-chunks.ts'
 
-/** Clients of this transaction version raise the epoch with each transaction. */
+/** From this transaction version, every transaction bumps the producer epoch. */
 const RAISING_VERSION = 2
 
 type Marker = WriteTxnMarkersRequestWritableTxnMarker
 /** Error codes by topic and partition. */
 type Outcomes = Map<string, Map<number, number>>
 
-/** WriteTxnMarkers: coordinators end transactions in the partitions of this broker; tools end those that hang (KIP-664). */
+/**
+ * Handles WriteTxnMarkers. Coordinators use it to end transactions in this broker's partitions, and admin tools to
+ * abort hanging ones (KIP-664).
+ */
 export const handler = defineHandler<WriteTxnMarkersRequest, WriteTxnMarkersResponse>({
   api: writeTxnMarkersApi,
 
@@ -48,7 +51,7 @@ async function write(marker: Marker, to: TransactionMarkers, apiVersion: number)
     producerEpoch,
     coordinatorEpoch,
     result: transactionResult ? 'COMMIT' : 'ABORT',
-    // Earlier versions of the request do not have the field.
+    // `transactionVersion` was added in version 2 of the request.
     ...(apiVersion >= 2 && { raisesEpoch: transactionVersion >= RAISING_VERSION }),
   }
   const errors = await to.write(end, topics)
@@ -60,7 +63,7 @@ async function write(marker: Marker, to: TransactionMarkers, apiVersion: number)
   return asked
 }
 
-/** Each partition once, however often it is named: a second marker would say nothing new. */
+/** Builds the result map with one entry per distinct partition, so that a duplicate does not write a second marker. */
 function outcomesOf({ topics }: Marker, codeOf: () => number): Outcomes {
   const outcomes: Outcomes = new Map()
   for (const { name, partitionIndexes } of topics) {
@@ -72,7 +75,10 @@ function outcomesOf({ topics }: Marker, codeOf: () => number): Outcomes {
   return outcomes
 }
 
-/** One answer for each producer of which anything was asked; of two markers in one place the later one counts. */
+/**
+ * Merges the results into one response entry per producer. If two markers name the same partition, the later result
+ * wins.
+ */
 function answerByProducer(written: readonly (readonly [producerId: number, Outcomes])[]) {
   const byProducer = new Map<number, Outcomes>()
   for (const [producerId, outcomes] of written) {

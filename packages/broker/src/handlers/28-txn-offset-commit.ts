@@ -10,14 +10,14 @@ import type { AuthorizedGroup } from '../access/groups.ts'
 import type { AuthorizedTransactions } from '../access/transactions.ts'
 import type { RequestContext } from '../server/context.ts'
 import { defineHandler } from '../server/handler.ts'
-import { ofVerification } from './partitions/transaction-errors.ts'
+import { mapVerificationError } from './partitions/transaction-errors.ts'
 
 const LOADING_FROM = 2
 const ABORTABLE_FROM = 4
-/** From here on, this request adds the group's partition to the transaction itself. */
+/** From this version, the request implicitly adds the group's partition to the transaction. */
 const ADDING_FROM = 5
 
-/** TxnOffsetCommit: offsets of a group that count when the transaction is committed. */
+/** Handles TxnOffsetCommit: stores group offsets that take effect when the transaction commits. */
 export const handler = defineHandler<TxnOffsetCommitRequest, TxnOffsetCommitResponse>({
   api: txnOffsetCommitApi,
 
@@ -39,7 +39,7 @@ export const handler = defineHandler<TxnOffsetCommitRequest, TxnOffsetCommitResp
 
   failed: ({ topics }, errorCode, { apiVersion }) => {
     const isTooNew = errorCode === errorCodes.COORDINATOR_LOAD_IN_PROGRESS && apiVersion < LOADING_FROM
-    const known = errorCodes[ofVerification(errorNameOf(errorCode), apiVersion >= ABORTABLE_FROM)]
+    const known = errorCodes[mapVerificationError(errorNameOf(errorCode), apiVersion >= ABORTABLE_FROM)]
     const code = isTooNew ? errorCodes.COORDINATOR_NOT_AVAILABLE : known
     return { topics: topics.map((topic) => failedTopic(topic, code)) }
   },

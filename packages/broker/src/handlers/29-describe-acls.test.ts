@@ -7,7 +7,7 @@ const filter = { resourceTypeFilter: 1, patternTypeFilter: 1, operation: 1, perm
 const any = { ...filter, resourceNameFilter: null, principalFilter: null, hostFilter: null }
 const rule = { resourceType: 2, resourceName: 'a', principal: 'User:a', host: '*', operation: 3, permissionType: 3 }
 
-it('and changes of rules are refused by a broker without an authorizer', async () => {
+it('rejects ACL requests on a broker without an authorizer', async () => {
   const served = await ServedBroker.start('acls')
   const refused = { errorCode: errorCodes.SECURITY_DISABLED, errorMessage: 'the broker has no authorizer' }
   expect(await served.send(describeAclsApi, any)).toMatchObject({ ...refused, resources: [] })
@@ -15,7 +15,7 @@ it('and changes of rules are refused by a broker without an authorizer', async (
   expect((await served.send(deleteAclsApi, { filters: [any] })).filterResults).toMatchObject([refused])
 })
 
-it('ends the connection where the kind of rule is left open', async () => {
+it('closes the connection if an ACL field is UNKNOWN', async () => {
   const served = await ServedBroker.start('acls of no kind')
   await expect(served.send(describeAclsApi, { ...any, operation: 0 })).rejects.toThrow()
   await served.reconnect()

@@ -3,7 +3,7 @@ import { matchesFilter } from '@ottla/security/acl'
 import { defineNodeHandler } from '../server/handler.ts'
 import { enforcesAcls, noAuthorizer, refuseUnknownFilter } from './admin/acl-requests.ts'
 
-/** DescribeAcls: the rules that a filter matches, grouped by resource pattern. */
+/** Handles DescribeAcls: returns the ACLs that match a filter, grouped by resource pattern. */
 export const handler = defineNodeHandler<DescribeAclsRequest, DescribeAclsResponse>({
   api: describeAclsApi,
 

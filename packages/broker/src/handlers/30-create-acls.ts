@@ -3,7 +3,7 @@ import { defineNodeHandler } from '../server/handler.ts'
 import { enforcesAcls, noAuthorizer, refuseUnknownKinds } from './admin/acl-requests.ts'
 import { controllerContext } from './controller/controller-context.ts'
 
-/** CreateAcls: the controller validates each rule and writes it to the metadata log. */
+/** Handles CreateAcls. The controller validates each ACL and writes it to the metadata log. */
 export const handler = defineNodeHandler<CreateAclsRequest, CreateAclsResponse>({
   api: createAclsApi,
 

@@ -3,7 +3,7 @@ import { defineNodeHandler } from '../server/handler.ts'
 import { enforcesAcls, noAuthorizer, refuseUnknownFilter } from './admin/acl-requests.ts'
 import { controllerContext } from './controller/controller-context.ts'
 
-/** DeleteAcls: the controller removes the rules that the filters match, and lists them. */
+/** Handles DeleteAcls. The controller removes the ACLs that match the filters, and returns them. */
 export const handler = defineNodeHandler<DeleteAclsRequest, DeleteAclsResponse>({
   api: deleteAclsApi,
 

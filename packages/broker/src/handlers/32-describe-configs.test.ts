@@ -24,7 +24,7 @@ async function ask(
 }
 
 describe('DescribeConfigs', () => {
-  it.each([1, 2, 3, 4])('tells value and source in version %i', async (version) => {
+  it.each([1, 2, 3, 4])('returns the value and its source in version %i', async (version) => {
     const { errorCode, configs } = await ask(TOPIC, 'orders', ['cleanup.policy', 'retention.ms'], { version })
     expect(errorCode).toBe(0)
     expect(configs).toMatchObject([
@@ -34,7 +34,7 @@ describe('DescribeConfigs', () => {
     expect(configs.map(({ configType }) => configType)).toEqual(version >= 3 ? [7, 5] : [0, 0])
   })
 
-  it('tells in version 0 whether a value is a default', async () => {
+  it('reports in version 0 whether a value is a default', async () => {
     const { configs } = await ask(TOPIC, 'orders', ['cleanup.policy', 'flush.ms'], { version: 0 })
     expect(configs.map(({ name, isDefault }) => [name, isDefault])).toEqual([
       ['cleanup.policy', false],
@@ -42,13 +42,13 @@ describe('DescribeConfigs', () => {
     ])
   })
 
-  it('tells all where no names are given, or an empty list of them', async () => {
+  it('returns all configs if the list of names is null or empty', async () => {
     expect((await ask(TOPIC, 'orders')).configs).toHaveLength(33)
     expect((await ask(TOPIC, 'orders', [])).configs).toHaveLength(33)
     expect((await ask(TOPIC, 'orders', ['nope'])).configs).toEqual([])
   })
 
-  it('tells synonyms and documentation where they are asked for', async () => {
+  it('returns synonyms and documentation on request', async () => {
     const [plain] = (await ask(TOPIC, 'orders', ['cleanup.policy'])).configs
     expect(plain).toMatchObject({ synonyms: [], documentation: null })
     const [full] = (
@@ -61,13 +61,13 @@ describe('DescribeConfigs', () => {
     expect(full!.documentation!.length).toBeGreaterThan(20)
   })
 
-  it('tells of a topic that is not there by the code alone, and knows itself however its number is written', async () => {
+  it('reports an unknown topic without a message, and accepts any spelling of its broker id', async () => {
     expect((await ask(TOPIC, 'nope')).errorMessage).toBe('')
     for (const name of ['1', '01', '+1']) expect((await ask(BROKER, name, ['num.io.threads'])).errorCode).toBe(0)
     expect((await ask(BROKER, '1x')).errorMessage).not.toBe('')
   })
 
-  it('tells the settings of this broker, and those of all brokers', async () => {
+  it('returns the configs of this broker and the cluster-wide defaults', async () => {
     const [minimum, hours] = (
       await ask(BROKER, '1', ['log.retention.hours', 'min.insync.replicas'])
     ).configs.toReversed()
@@ -78,7 +78,7 @@ describe('DescribeConfigs', () => {
     ])
   })
 
-  it('shows a change at once, for a topic that has it from the broker too', async () => {
+  it('shows a change immediately, also for a topic that inherits it', async () => {
     const configs = [{ name: 'log.retention.ms', configOperation: 0, value: '777' }]
     await served.send(incrementalAlterConfigsApi, { resources: [{ resourceType: BROKER, resourceName: '1', configs }] })
     expect((await ask(TOPIC, 'orders', ['retention.ms'])).configs).toMatchObject([
@@ -86,14 +86,14 @@ describe('DescribeConfigs', () => {
     ])
   })
 
-  it('tells the level of the log', async () => {
+  it('returns logger levels', async () => {
     const [root] = (await ask(BROKER_LOGGER, '1')).configs
     expect(root).toMatchObject({ name: 'root', configSource: 6 })
     expect(['TRACE', 'DEBUG', 'INFO', 'WARN', 'ERROR', 'OFF']).toContain(root!.value)
     expect((await ask(BROKER_LOGGER, '1', ['no.such.logger'])).configs).toEqual([])
   })
 
-  it('tells what groups and metric subscriptions have, whether or not there are any', async () => {
+  it('returns configs for groups and metrics subscriptions, even if they do not exist', async () => {
     expect((await ask(GROUP, 'g', ['consumer.session.timeout.ms'])).configs).toMatchObject([{ value: '45000' }])
     expect((await ask(CLIENT_METRICS, 'm', ['interval.ms'])).configs).toMatchObject([{ value: '300000' }])
   })
@@ -108,7 +108,7 @@ describe('DescribeConfigs', () => {
     [CLIENT_METRICS, '', 'INVALID_REQUEST'],
     [GROUP, '', 'INVALID_REQUEST'],
     [99, 'x', 'INVALID_REQUEST'],
-  ])('refuses resource %i %j by %s', async (resourceType, resourceName, errorName) => {
+  ])('rejects resource %i %j with %s', async (resourceType, resourceName, errorName) => {
     const { errorCode, configs } = await ask(resourceType, resourceName)
     expect([errorNameOf(errorCode), configs]).toEqual([errorName, []])
   })

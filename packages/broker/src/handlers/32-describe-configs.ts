@@ -21,10 +21,12 @@ import { describeLoggers, isBrokerId } from './admin/broker-logger.ts'
 type Resource = DescribeConfigsRequest['resources'][number]
 type Result = DescribeConfigsResponse['results'][number]
 
-/** Of the query for times, which has no other elements. */
+/**
+ * The element limit when decoding Ottla's extension that asks for change times. Its only elements are tagged fields.
+ */
 const TAGS_MAX = 100
 
-/** DescribeConfigs: settings with their value, where it comes from, and what they are. */
+/** Handles DescribeConfigs: returns each config's value, source and type. */
 export const handler = defineNodeHandler<DescribeConfigsRequest, DescribeConfigsResponse>({
   api: describeConfigsApi,
 
@@ -64,7 +66,7 @@ function result(resource: Resource, entries: Entries, context: NodeContext, time
     return { ...who, errorCode: errorCodes.NONE, errorMessage: '', configs }
   } catch (error) {
     if (!(error instanceof KafkaError)) throw error
-    // As in Kafka, a topic that is not there is told by the code alone.
+    // As in Kafka, an unknown topic gets an error code without a message.
     const errorMessage = error.errorName === 'UNKNOWN_TOPIC_OR_PARTITION' ? '' : error.message
     return { ...who, errorCode: error.code, errorMessage, configs: [] }
   }
@@ -72,11 +74,11 @@ function result(resource: Resource, entries: Entries, context: NodeContext, time
 
 function settingsOf(resource: Resource, entries: Entries, context: NodeContext): DescribedSetting[] {
   const { access, broker } = context
-  // The broker's own settings have the dynamic ones of this image in them.
+  // `broker.config` already includes the dynamic configs of the current metadata image.
   const { config } = broker
   const { resourceType, resourceName } = resource
   const { own } = access.settings('DESCRIBE_CONFIGS', resource)
-  // An empty list of names asks for all, as null does.
+  // An empty list of names means all configs, as null does.
   const names = resource.configurationKeys?.length ? resource.configurationKeys : null
   const shared = (describe: () => DescribedSetting[]) =>
     own.size === 0 && names === null ? entries.defaultsOf(resourceType, describe) : describe()
@@ -106,7 +108,10 @@ function settingsOf(resource: Resource, entries: Entries, context: NodeContext):
   }
 }
 
-/** The value in force may be the resource's own, or one that it inherits from a dynamic setting of the brokers. */
+/**
+ * Returns when a config's effective value was set. The value may be the resource's own, or inherited from a dynamic
+ * broker config.
+ */
 function timeOf({ synonyms: [inForce] }: DescribedSetting, resource: Resource, brokerId: number, times: SettingTimes) {
   switch (inForce?.source) {
     case configSources.dynamicTopic:
@@ -122,7 +127,10 @@ function timeOf({ synonyms: [inForce] }: DescribedSetting, resource: Resource, b
   }
 }
 
-/** The entries of one response. Most resources inherit most settings, and share one object for each of them. */
+/**
+ * Builds the config entries of one response. Inherited configs are the same for most resources, so their entries are
+ * shared.
+ */
 class Entries {
   readonly #request: DescribeConfigsRequest
   readonly #apiVersion: number
@@ -134,7 +142,7 @@ class Entries {
     this.#apiVersion = apiVersion
   }
 
-  /** All settings of a resource that has none of its own. */
+  /** Returns the cached configs of a resource that has no overrides. */
   defaultsOf(resourceType: number, describe: () => DescribedSetting[]): DescribedSetting[] {
     const settings = this.#defaults.get(resourceType) ?? describe()
     this.#defaults.set(resourceType, settings)
@@ -163,7 +171,7 @@ function entry(
     name: setting.name,
     value: setting.value,
     readOnly: setting.isReadOnly,
-    // Later versions say more, by the source.
+    // From version 1, `configSource` replaces `isDefault`.
     isDefault: apiVersion === 0 && setting.isDefault,
     configSource: setting.source,
     isSensitive: setting.isSensitive,

@@ -5,7 +5,7 @@ import { alterResources, failedResources, refuseBrokenListeners, refuseOtherBrok
 import { authorizeDeadLetters } from './admin/dead-letter-settings.ts'
 import { controllerContext } from './controller/controller-context.ts'
 
-/** AlterConfigs: replaces all settings of a resource. */
+/** Handles AlterConfigs: replaces all configs of a resource. */
 export const handler = defineNodeHandler<AlterConfigsRequest, AlterConfigsResponse>({
   api: alterConfigsApi,
 

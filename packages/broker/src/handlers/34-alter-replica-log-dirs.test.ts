@@ -18,7 +18,7 @@ function alter(served: ServedBroker, path: string, name: string, partitions: num
   return served.send(alterReplicaLogDirsApi, { dirs: [{ path, topics: [{ name, partitions }] }] }, { versionMax })
 }
 
-it('moves a replica to another folder while it serves, in every version', async () => {
+it('moves a replica to another log directory while serving it, in every version', async () => {
   const served = await ServedBroker.start('alter log dirs', settings)
   await served.createTopic('orders')
   await served.produce('orders', batchOf(3))
@@ -37,7 +37,7 @@ it('moves a replica to another folder while it serves, in every version', async 
   }
 })
 
-it('says what cannot be moved', async () => {
+it('reports replicas that cannot be moved', async () => {
   const served = await ServedBroker.start('alter log dirs', settings)
   await served.createTopic('orders')
   const errorOf = async (path: string, name: string, partition: number) =>
@@ -47,7 +47,7 @@ it('says what cannot be moved', async () => {
   expect(await errorOf('/data', 'orders', 7)).toBe(errorCodes.UNKNOWN_TOPIC_OR_PARTITION)
 })
 
-it('keeps to a rate that is altered while replicas move', async () => {
+it('applies a throttle that is changed during a move', async () => {
   const served = await ServedBroker.start('alter log dirs', settings)
   await served.createTopic('orders')
   await served.produce('orders', batchOf(3))

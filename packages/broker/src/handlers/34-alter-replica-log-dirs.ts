@@ -7,7 +7,10 @@ import {
 import type { AlterLogDir } from '../replica/replicas.ts'
 import { defineHandler } from '../server/handler.ts'
 
-/** AlterReplicaLogDirs: moves replicas of this broker to other folders. Answered when the moves have begun. */
+/**
+ * Handles AlterReplicaLogDirs: moves this broker's replicas to other log directories. Responds once the moves have
+ * started.
+ */
 export const handler = defineHandler<AlterReplicaLogDirsRequest, AlterReplicaLogDirsResponse>({
   api: alterReplicaLogDirsApi,
 
@@ -38,7 +41,7 @@ interface Wanted {
   readonly path: string
 }
 
-/** Each partition once, and where the last mention of it wants it. */
+/** Returns the target directory of each partition. The last entry for a partition wins. */
 function wantedFolders({ dirs }: AlterReplicaLogDirsRequest): Wanted[] {
   const wanted = new Map<string, Wanted>()
   for (const { path, topics } of dirs) {

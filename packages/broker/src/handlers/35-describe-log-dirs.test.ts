@@ -2,7 +2,7 @@ import { describeLogDirsApi } from '@ottla/protocol/messages'
 import { expect, it } from 'vitest'
 import { batchOf, ServedBroker } from '../testing/served-broker.ts'
 
-it('shows the folders and what is in them', async () => {
+it('lists the log directories and their replicas', async () => {
   const served = await ServedBroker.start('log dirs')
   await served.createTopic('orders', 2)
   await served.createTopic('other')

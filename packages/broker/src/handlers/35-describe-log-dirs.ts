@@ -4,13 +4,13 @@ import { type DescribeLogDirsRequest, type DescribeLogDirsResponse, describeLogD
 import type { LogDirDescription, PartitionId } from '../replica/replicas.ts'
 import { defineHandler } from '../server/handler.ts'
 
-/** DescribeLogDirs: the folders of this broker and the replicas in them. */
+/** Handles DescribeLogDirs: returns this broker's log directories and the replicas in them. */
 export const handler = defineHandler<DescribeLogDirsRequest, DescribeLogDirsResponse>({
   api: describeLogDirsApi,
 
   async handle(request, context) {
     const { metadata, replicas } = context.access.cluster('DESCRIBE')
-    const tellsCordons = hasCordonedDirectories(metadata.image.features)
+    const reportsCordons = hasCordonedDirectories(metadata.image.features)
     const directories = await replicas.describeLogDirs(wantedPartitions(request, metadata.image))
     return {
       results: directories.map((directory) => ({
@@ -19,7 +19,7 @@ export const handler = defineHandler<DescribeLogDirsRequest, DescribeLogDirsResp
         topics: topicsOf(directory, metadata.image),
         totalBytes: directory.totalBytes,
         usableBytes: directory.usableBytes,
-        isCordoned: tellsCordons && directory.isCordoned,
+        isCordoned: reportsCordons && directory.isCordoned,
       })),
     }
   },
@@ -27,7 +27,7 @@ export const handler = defineHandler<DescribeLogDirsRequest, DescribeLogDirsResp
   failed: (_request, errorCode) => ({ errorCode }),
 })
 
-/** `undefined`: all. Unknown names are skipped, as in Kafka. */
+/** Returns the requested partitions, or `undefined` for all. Unknown topics are skipped, as in Kafka. */
 function wantedPartitions(
   { topics }: DescribeLogDirsRequest,
   { topicsByName }: MetadataImage,

@@ -6,7 +6,9 @@ import {
 } from '@ottla/protocol/messages'
 import { defineNodeHandler } from '../server/handler.ts'
 
-/** SaslAuthenticate: reaches the router only outside a login, like SaslHandshake. */
+/**
+ * Rejects a SaslAuthenticate that arrives outside a login. Valid ones are handled in `authentication/sasl-login.ts`.
+ */
 export const handler = defineNodeHandler<SaslAuthenticateRequest, SaslAuthenticateResponse>({
   api: saslAuthenticateApi,
 

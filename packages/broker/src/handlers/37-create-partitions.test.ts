@@ -4,7 +4,7 @@ import { describe, expect, it } from 'vitest'
 import { ServedBroker } from '../testing/served-broker.ts'
 
 describe('CreatePartitions', () => {
-  it('adds partitions, which have a leader when it answers', async () => {
+  it('adds partitions, which have a leader by the time it responds', async () => {
     const served = await ServedBroker.start('create partitions')
     await served.createTopic('a')
     for (const version of [0, 1, 2, 3]) {

@@ -4,19 +4,19 @@ import {
   type CreatePartitionsResponse,
   createPartitionsApi,
 } from '@ottla/protocol/messages'
-import { sift } from '../access/authorized.ts'
+import { partitionByAuthorization } from '../access/authorized.ts'
 import { defineNodeHandler } from '../server/handler.ts'
 import { duplicateNames } from './admin/duplicate-names.ts'
 import { controllerContext } from './controller/controller-context.ts'
 
-/** CreatePartitions: the controller's to do. */
+/** Handles CreatePartitions: authorizes the topics and forwards them to the controller. */
 export const handler = defineNodeHandler<CreatePartitionsRequest, CreatePartitionsResponse>({
   api: createPartitionsApi,
 
   async handle(request, context) {
     const { topics, controller } = context.access
     const repeated = duplicateNames(request.topics.map(({ name }) => name))
-    const { allowed, refused } = sift(request.topics, ({ name }) =>
+    const { allowed, refused } = partitionByAuthorization(request.topics, ({ name }) =>
       repeated.has(name) ? undefined : topics.refusalOf('ALTER', name),
     )
     const answer = await controller.createPartitions(

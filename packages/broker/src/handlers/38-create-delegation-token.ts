@@ -9,14 +9,15 @@ import { defineNodeHandler } from '../server/handler.ts'
 import { tokensFor } from './admin/token-requests.ts'
 import { controllerContext } from './controller/controller-context.ts'
 
-/** CreateDelegationToken: a password that acts as its owner for a limited time (KIP-48). */
+/** Handles CreateDelegationToken: creates a temporary credential that authenticates as its owner (KIP-48). */
 export const handler = defineNodeHandler<CreateDelegationTokenRequest, CreateDelegationTokenResponse>({
   api: createDelegationTokenApi,
 
   handle(request, context) {
     const owner = ownerOf(request, context.principal)
     const controller = tokensFor(context).creatingFor(owner)
-    // A token logs in as `User:NAME`, so an owner of another type would gain the rights of the user with its name.
+    // A token authenticates as `User:NAME`, so an owner of another principal type would gain the permissions of the
+    // user with that name.
     if (!owner.startsWith('User:') || request.renewers.some(({ principalType }) => principalType !== 'User')) {
       throw new KafkaError('INVALID_PRINCIPAL_TYPE')
     }

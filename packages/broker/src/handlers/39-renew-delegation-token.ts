@@ -7,7 +7,7 @@ import { defineNodeHandler } from '../server/handler.ts'
 import { failedExpiry, tokensFor } from './admin/token-requests.ts'
 import { controllerContext } from './controller/controller-context.ts'
 
-/** RenewDelegationToken: postpones the expiry of a token, up to its maximum lifetime. */
+/** Handles RenewDelegationToken: extends a token's expiry, up to its maximum lifetime. */
 export const handler = defineNodeHandler<RenewDelegationTokenRequest, RenewDelegationTokenResponse>({
   api: renewDelegationTokenApi,
 

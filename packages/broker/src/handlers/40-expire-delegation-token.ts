@@ -7,7 +7,7 @@ import { defineNodeHandler } from '../server/handler.ts'
 import { failedExpiry, tokensFor } from './admin/token-requests.ts'
 import { controllerContext } from './controller/controller-context.ts'
 
-/** ExpireDelegationToken: removes a token, or sets its expiry. */
+/** Handles ExpireDelegationToken: removes a token, or sets its expiry. */
 export const handler = defineNodeHandler<ExpireDelegationTokenRequest, ExpireDelegationTokenResponse>({
   api: expireDelegationTokenApi,
 

@@ -7,7 +7,10 @@ import {
 import { defineNodeHandler } from '../server/handler.ts'
 import { tokensFor } from './admin/token-requests.ts'
 
-/** DescribeDelegationToken: the tokens that the caller may see. As in Kafka, `owners` matches requesters and renewers too. */
+/**
+ * Handles DescribeDelegationToken: returns the tokens that the caller may see. As in Kafka, `owners` also matches
+ * requesters and renewers.
+ */
 export const handler = defineNodeHandler<DescribeDelegationTokenRequest, DescribeDelegationTokenResponse>({
   api: describeDelegationTokenApi,
 

@@ -2,7 +2,7 @@ import { type DeleteGroupsRequest, type DeleteGroupsResponse, deleteGroupsApi } 
 import { ShareAccess } from '../access/share-groups.ts'
 import { defineHandler } from '../server/handler.ts'
 
-/** DeleteGroups: groups without members go, and their offsets with them. */
+/** Handles DeleteGroups: deletes empty groups and their offsets. */
 export const handler = defineHandler<DeleteGroupsRequest, DeleteGroupsResponse>({
   api: deleteGroupsApi,
 

@@ -3,7 +3,7 @@ import { electLeadersApi } from '@ottla/protocol/messages'
 import { expect, it } from 'vitest'
 import { ServedBroker } from '../testing/served-broker.ts'
 
-it('is answered in every version', async () => {
+it('responds in every version', async () => {
   const served = await ServedBroker.start('elections')
   await served.createTopic('t', 2)
   for (const versionMax of [0, 1, 2]) {

@@ -3,7 +3,7 @@ import { type ElectLeadersRequest, type ElectLeadersResponse, electLeadersApi } 
 import { defineNodeHandler } from '../server/handler.ts'
 import { controllerContext } from './controller/controller-context.ts'
 
-/** ElectLeaders: the controller's to do. */
+/** Handles ElectLeaders by forwarding it to the controller. */
 export const handler = defineNodeHandler<ElectLeadersRequest, ElectLeadersResponse>({
   api: electLeadersApi,
 
@@ -15,7 +15,7 @@ export const handler = defineNodeHandler<ElectLeadersRequest, ElectLeadersRespon
 
   failed({ topicPartitions }, errorCode, { apiVersion }, detail) {
     const replicaElectionResults = failedElections(topicPartitions, errorCode, detail)
-    // Version 0 has no place for the error of the whole.
+    // Version 0 has no top-level error code.
     return apiVersion === 0 ? { replicaElectionResults } : { errorCode, replicaElectionResults }
   },
 })

@@ -39,7 +39,7 @@ async function ownSettings() {
 }
 
 describe('IncrementalAlterConfigs', () => {
-  it.each([0, 1])('changes single settings in version %i', async (version) => {
+  it.each([0, 1])('changes individual configs in version %i', async (version) => {
     expect(await alter([resource(TOPIC, 'orders', 'retention.ms', SET, '5')], version)).toEqual(['NONE'])
     expect(await alter([resource(TOPIC, 'orders', 'cleanup.policy', APPEND, 'compact')], version)).toEqual(['NONE'])
     expect(await ownSettings()).toEqual({ 'retention.ms': '5', 'cleanup.policy': 'delete,compact' })
@@ -48,7 +48,7 @@ describe('IncrementalAlterConfigs', () => {
     expect(await ownSettings()).toEqual({})
   })
 
-  it('answers in the order of the request, whether the broker or the controller decides', async () => {
+  it('returns results in request order, whether the broker or the controller handles them', async () => {
     expect(
       await alter([
         resource(BROKER_LOGGER, '1', 'no.such.logger', SET, 'INFO'),
@@ -70,7 +70,7 @@ describe('IncrementalAlterConfigs', () => {
     ])
   })
 
-  it('needs no controller where nothing is left for it', async () => {
+  it('does not contact the controller if no resource needs it', async () => {
     expect(await alter([resource(BROKER, '2', 'log.retention.ms', SET, '5')])).toEqual(['INVALID_REQUEST'])
     expect(await alter([])).toEqual([])
   })

@@ -14,7 +14,7 @@ import { controllerContext } from './controller/controller-context.ts'
 
 type Resource = IncrementalAlterConfigsRequest['resources'][number]
 
-/** IncrementalAlterConfigs: sets, removes, appends to and subtracts from single settings. */
+/** Handles IncrementalAlterConfigs: sets, deletes, appends to or subtracts from individual configs. */
 export const handler = defineNodeHandler<IncrementalAlterConfigsRequest, IncrementalAlterConfigsResponse>({
   api: incrementalAlterConfigsApi,
 
@@ -26,7 +26,7 @@ export const handler = defineNodeHandler<IncrementalAlterConfigsRequest, Increme
       (resource, own) => {
         const change = { own, apply: (target: ConfigTarget) => applyIncremental(target, operationsOf(resource)) }
         authorizeDeadLetters(resource, context, change)
-        return alterHere(resource, request.validateOnly, context) ?? refuseBrokenListeners(resource, context, change)
+        return alterLocally(resource, request.validateOnly, context) ?? refuseBrokenListeners(resource, context, change)
       },
       async (resources) =>
         (await access.controller.incrementalAlterConfigs({ ...request, resources }, controllerContext(context)))
@@ -38,8 +38,8 @@ export const handler = defineNodeHandler<IncrementalAlterConfigsRequest, Increme
   failed: (request, errorCode, _context, detail) => failedResources(request.resources, errorCode, detail),
 })
 
-/** Levels of loggers are not metadata: the node that is asked changes its own. */
-function alterHere(resource: Resource, validateOnly: boolean, context: NodeContext): 'done' | undefined {
+/** Applies logger level changes locally, because they are not stored in the metadata log. */
+function alterLocally(resource: Resource, validateOnly: boolean, context: NodeContext): 'done' | undefined {
   refuseOtherBroker(resource, context)
   if (resource.resourceType !== ConfigResourceType.BROKER_LOGGER) return undefined
   alterLoggers(resource, validateOnly, context)

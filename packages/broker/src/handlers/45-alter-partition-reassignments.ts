@@ -7,7 +7,7 @@ import {
 import { defineNodeHandler } from '../server/handler.ts'
 import { controllerContext } from './controller/controller-context.ts'
 
-/** AlterPartitionReassignments: the controller's to do. */
+/** Handles AlterPartitionReassignments by forwarding it to the controller. */
 export const handler = defineNodeHandler<AlterPartitionReassignmentsRequest, AlterPartitionReassignmentsResponse>({
   api: alterPartitionReassignmentsApi,
 

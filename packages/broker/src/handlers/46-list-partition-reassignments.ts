@@ -6,7 +6,7 @@ import {
 import { defineNodeHandler } from '../server/handler.ts'
 import { lenientControllerContext } from './controller/controller-context.ts'
 
-/** ListPartitionReassignments: the controller's to tell. */
+/** Handles ListPartitionReassignments by forwarding it to the controller. */
 export const handler = defineNodeHandler<ListPartitionReassignmentsRequest, ListPartitionReassignmentsResponse>({
   api: listPartitionReassignmentsApi,
 

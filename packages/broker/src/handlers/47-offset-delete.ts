@@ -2,7 +2,7 @@ import { errorCodes } from '@ottla/protocol'
 import { type OffsetDeleteRequest, type OffsetDeleteResponse, offsetDeleteApi } from '@ottla/protocol/messages'
 import { defineHandler } from '../server/handler.ts'
 
-/** OffsetDelete: committed offsets of topics that the group does not read any more. */
+/** Handles OffsetDelete: deletes committed offsets of topics that the group no longer subscribes to. */
 export const handler = defineHandler<OffsetDeleteRequest, OffsetDeleteResponse>({
   api: offsetDeleteApi,
 

@@ -79,6 +79,6 @@ it.each<[string, Parameters<typeof ask>[0], number]>([
     ],
     errorCodes.INVALID_REQUEST,
   ],
-])('refuses %s', async (_words, components, code) => {
+])('rejects %s', async (_words, components, code) => {
   expect(await ask(components)).toMatchObject({ errorCode: code, entries: null })
 })

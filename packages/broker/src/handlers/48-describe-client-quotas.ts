@@ -14,7 +14,7 @@ const ENTITY_TYPES: readonly string[] = [USER, CLIENT_ID, IP]
 
 type Component = DescribeClientQuotasRequest['components'][number]
 
-/** DescribeClientQuotas: the quotas that the metadata holds, by the entities that they are for (KIP-546). */
+/** Handles DescribeClientQuotas: returns the quotas of the entities that match a filter (KIP-546). */
 export const handler = defineHandler<DescribeClientQuotasRequest, DescribeClientQuotasResponse>({
   api: describeClientQuotasApi,
 
@@ -49,7 +49,7 @@ function checkFilter(components: readonly Component[]): void {
       throw new KafkaError('INVALID_REQUEST', `match type ${matchType} is unknown`)
     }
     if (matchType === MatchType.EXACT && match === null) {
-      throw new KafkaError('INVALID_REQUEST', `an exact match of ${entityType} names nothing`)
+      throw new KafkaError('INVALID_REQUEST', `an exact match on ${entityType} requires a name`)
     }
     if (matchType !== MatchType.EXACT && match !== null) {
       throw new KafkaError('INVALID_REQUEST', `match type ${matchType} of ${entityType} takes no name`)
@@ -59,11 +59,11 @@ function checkFilter(components: readonly Component[]): void {
     if (!ENTITY_TYPES.includes(type)) throw new KafkaError('UNSUPPORTED_VERSION', `entity type ${type} is unknown`)
   }
   if (seen.has(IP) && (seen.has(USER) || seen.has(CLIENT_ID))) {
-    throw new KafkaError('INVALID_REQUEST', 'addresses cannot be asked for together with users or clients')
+    throw new KafkaError('INVALID_REQUEST', 'an IP filter cannot be combined with a user or client id filter')
   }
 }
 
-/** Each component has to be met; with `strict` there is nothing else in the entity. */
+/** Whether an entity matches every filter component. With `strict`, it must have no other components. */
 function isMatch(entity: ClientQuotaImage['entity'], components: readonly Component[], strict: boolean): boolean {
   if (strict && entity.length !== components.length) return false
   return components.every(({ entityType, matchType, match }) => {

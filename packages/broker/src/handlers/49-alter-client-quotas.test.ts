@@ -2,7 +2,7 @@ import { alterClientQuotasApi, describeClientQuotasApi } from '@ottla/protocol/m
 import { expect, it } from 'vitest'
 import { ServedBroker } from '../testing/served-broker.ts'
 
-it('keeps quotas over a restart', async () => {
+it('keeps quotas across a restart', async () => {
   const served = await ServedBroker.start('quotas')
   const entity = [{ entityType: 'user', entityName: 'al' }]
   const ops = [{ key: 'producer_byte_rate', value: 1024, remove: false }]

@@ -6,7 +6,10 @@ import {
 import { defineNodeHandler } from '../server/handler.ts'
 import { controllerContext } from './controller/controller-context.ts'
 
-/** AlterClientQuotas: the controller keeps them, and each broker enforces them once it has the metadata. */
+/**
+ * Handles AlterClientQuotas. The controller stores the quotas, and each broker enforces them once it has applied the
+ * metadata.
+ */
 export const handler = defineNodeHandler<AlterClientQuotasRequest, AlterClientQuotasResponse>({
   api: alterClientQuotasApi,
 

@@ -6,7 +6,7 @@ import { expect, it } from 'vitest'
 import { ServedBroker } from '../testing/served-broker.ts'
 import { handler } from './50-describe-user-scram-credentials.ts'
 
-it('tells of mechanisms and iterations, and of users who have none', async () => {
+it('returns mechanisms and iterations, and reports users without credentials', async () => {
   const { image } = new TestState([
     metadataRecord('userScramCredential', 0, { name: 'al', mechanism: 2, iterations: 4096 }),
     metadataRecord('userScramCredential', 0, { name: 'al', mechanism: 1, iterations: 8192 }),
@@ -31,12 +31,12 @@ it('tells of mechanisms and iterations, and of users who have none', async () =>
     { user: 'no', errorCode: errorCodes.RESOURCE_NOT_FOUND },
     al,
   ])
-  // Looking through all of them for each would take minutes.
+  // A quadratic implementation would take minutes for this many users.
   const many = Array.from({ length: 200_000 }, (_, index) => `user ${index}`)
   expect((await ask([...many, 'al'])).results).toHaveLength(many.length + 1)
 })
 
-it('and tokens can be asked for on a listener without authentication', async () => {
+it('responds to credential and token requests on an unauthenticated listener', async () => {
   const served = await ServedBroker.start('credentials')
   const none = await served.send(describeUserScramCredentialsApi, { users: null })
   expect(none).toMatchObject({ errorCode: 0, results: [] })

@@ -7,7 +7,7 @@ import {
 } from '@ottla/protocol/messages'
 import { defineNodeHandler } from '../server/handler.ts'
 
-/** DescribeUserScramCredentials: which mechanisms users have, and never their secrets. */
+/** Handles DescribeUserScramCredentials: returns each user's mechanisms and iteration counts, never the secrets. */
 export const handler = defineNodeHandler<DescribeUserScramCredentialsRequest, DescribeUserScramCredentialsResponse>({
   api: describeUserScramCredentialsApi,
 
@@ -19,7 +19,7 @@ export const handler = defineNodeHandler<DescribeUserScramCredentialsRequest, De
     const names = asked.length === 0 ? [...byUser.keys()] : [...seen]
     const results = names.map((user) => {
       if (twice.has(user)) {
-        return problem(user, errorCodes.DUPLICATE_RESOURCE, `user ${user} is asked for twice`)
+        return problem(user, errorCodes.DUPLICATE_RESOURCE, `user ${user} is in the request twice`)
       }
       const credentialInfos = byUser.get(user)
       if (credentialInfos !== undefined) return { user, errorCode: errorCodes.NONE, credentialInfos }

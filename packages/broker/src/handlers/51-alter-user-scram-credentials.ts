@@ -6,13 +6,14 @@ import {
 import { defineNodeHandler } from '../server/handler.ts'
 import { controllerContext } from './controller/controller-context.ts'
 
-/** AlterUserScramCredentials: by way of the controller, which keeps them. */
+/** Handles AlterUserScramCredentials by forwarding it to the controller. */
 export const handler = defineNodeHandler<AlterUserScramCredentialsRequest, AlterUserScramCredentialsResponse>({
   api: alterUserScramCredentialsApi,
 
   async handle(request, context) {
     const { controller } = context.access.cluster('ALTER')
-    // Copies: the controller may look at them when the connection, and with it the memory of the request, is gone.
+    // Copy the bytes, because the controller may read them after the connection has closed and the request's memory is
+    // reused.
     const upsertions = request.upsertions.map(({ salt, saltedPassword, ...upsertion }) => ({
       ...upsertion,
       salt: salt.slice(),

@@ -1,5 +1,5 @@
 import { voteApi } from '@ottla/protocol/messages'
 import { quorumHandler } from './controller/quorum-handler.ts'
 
-/** Vote: a controller wants to lead the quorum, or asks whether it could. */
+/** Handles Vote: a controller requests a vote, or a pre-vote, to become the quorum leader. */
 export const handler = quorumHandler(voteApi, (errorCode) => ({ errorCode }))

@@ -1,5 +1,5 @@
 import { beginQuorumEpochApi } from '@ottla/protocol/messages'
 import { quorumHandler } from './controller/quorum-handler.ts'
 
-/** BeginQuorumEpoch: a controller has been elected. */
+/** Handles BeginQuorumEpoch: a newly elected quorum leader announces itself. */
 export const handler = quorumHandler(beginQuorumEpochApi, (errorCode) => ({ errorCode }))

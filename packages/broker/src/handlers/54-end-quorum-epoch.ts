@@ -1,5 +1,5 @@
 import { endQuorumEpochApi } from '@ottla/protocol/messages'
 import { quorumHandler } from './controller/quorum-handler.ts'
 
-/** EndQuorumEpoch: a controller does not lead any more. */
+/** Handles EndQuorumEpoch: the quorum leader resigns. */
 export const handler = quorumHandler(endQuorumEpochApi, (errorCode) => ({ errorCode }))

@@ -2,7 +2,7 @@ import { describeQuorumApi } from '@ottla/protocol/messages'
 import { expect, it } from 'vitest'
 import { ServedBroker } from '../testing/served-broker.ts'
 
-it('is answered in every version', async () => {
+it('responds in every version', async () => {
   const served = await ServedBroker.start('quorum')
   const topics = [{ topicName: '__cluster_metadata', partitions: [{ partitionIndex: 0 }] }]
   for (const versionMax of [0, 1, 2]) {

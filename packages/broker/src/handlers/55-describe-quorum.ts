@@ -3,7 +3,7 @@ import { type DescribeQuorumRequest, type DescribeQuorumResponse, describeQuorum
 import { defineNodeHandler } from '../server/handler.ts'
 import { controllerContext } from './controller/controller-context.ts'
 
-/** DescribeQuorum: the voters of the metadata log, as the controller knows them. */
+/** Handles DescribeQuorum: returns the active controller's view of the metadata quorum. */
 export const handler = defineNodeHandler<DescribeQuorumRequest, DescribeQuorumResponse>({
   api: describeQuorumApi,
 

@@ -1,7 +1,7 @@
 import { alterPartitionApi } from '@ottla/protocol/messages'
 import { nodeRequestHandler } from './controller/node-request-handler.ts'
 
-/** AlterPartition: the leader of a partition says which replicas are in sync. */
+/** Handles AlterPartition: a partition leader asks the controller to change the ISR. */
 export const handler = nodeRequestHandler(
   alterPartitionApi,
   ({ alterPartition }) => alterPartition,

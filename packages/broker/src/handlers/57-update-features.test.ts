@@ -15,7 +15,7 @@ async function finalized(served: ServedBroker): Promise<Record<string, number>> 
   return Object.fromEntries(answer.finalizedFeatures.map(({ name, maxVersionLevel }) => [name, maxVersionLevel]))
 }
 
-it('changes levels that ApiVersions shows at once', async () => {
+it('changes feature levels, and ApiVersions shows them immediately', async () => {
   const served = await ServedBroker.start('levels')
   for (const versionMax of [1, 2]) {
     const feature = 'transaction.version'
@@ -28,7 +28,7 @@ it('changes levels that ApiVersions shows at once', async () => {
   }
 })
 
-it('keeps levels over a restart, and says what was wrong where nothing changes', async () => {
+it('keeps feature levels across a restart, and explains a rejected update', async () => {
   const served = await ServedBroker.start('a restart')
   const featureUpdates = [{ feature: 'group.version', maxVersionLevel: 0, upgradeType: SAFE_DOWNGRADE }]
   expect((await served.send(updateFeaturesApi, { featureUpdates, validateOnly: true })).errorCode).toBe(0)
@@ -45,7 +45,7 @@ it('keeps levels over a restart, and says what was wrong where nothing changes',
   ])
 })
 
-it('takes a folder of an old release to the newest without a restart', async () => {
+it('upgrades from an old release to the newest without a restart', async () => {
   const world = new World('old folder')
   const simulated = await SimulatedBroker.prepare(world, {})
   const { disk, random, clock } = simulated.node.restart()
@@ -72,7 +72,7 @@ it('takes a folder of an old release to the newest without a restart', async () 
       ],
     })
     expect(raised).toMatchObject({ errorCode: 0, errorMessage: null })
-    // Until the directories of the replicas are told.
+    // Wait until the broker has reported its replicas' directories.
     await world.sleep(100)
     await create('after')
     await simulated.stop()
@@ -86,7 +86,7 @@ it('takes a folder of an old release to the newest without a restart', async () 
   ])
 })
 
-/** What the metadata log of a stopped broker says. */
+/** Reads the metadata image from a stopped broker's log. */
 async function metadataOf(simulated: SimulatedBroker): Promise<MetadataImage> {
   const { disk } = simulated.node.restart()
   const bytes = await disk.readFile(`${simulated.directory}/__cluster_metadata-0/00000000000000000000.log`)

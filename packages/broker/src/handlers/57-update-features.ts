@@ -3,7 +3,7 @@ import { type UpdateFeaturesRequest, type UpdateFeaturesResponse, updateFeatures
 import { defineNodeHandler } from '../server/handler.ts'
 import { lenientControllerContext } from './controller/controller-context.ts'
 
-/** UpdateFeatures: the finalised levels of features, by way of the controller. */
+/** Handles UpdateFeatures: asks the controller to change finalized feature levels. */
 export const handler = defineNodeHandler<UpdateFeaturesRequest, UpdateFeaturesResponse>({
   api: updateFeaturesApi,
 

@@ -4,8 +4,8 @@ import { type EnvelopeRequest, type EnvelopeResponse, envelopeApi } from '@ottla
 import { defineNodeHandler } from '../server/handler.ts'
 
 /**
- * Envelope: the request of a client that a broker forwards. It is answered as if the client had sent it here. Where this controller
- * does not act, the envelope says so, and the broker asks the next one.
+ * Handles Envelope: runs a client request that a broker has forwarded, as if the client had sent it here. If this
+ * controller is not active, the envelope itself fails with NOT_CONTROLLER, and the broker tries another.
  */
 export const handler = defineNodeHandler<EnvelopeRequest, EnvelopeResponse>({
   api: envelopeApi,
@@ -14,11 +14,11 @@ export const handler = defineNodeHandler<EnvelopeRequest, EnvelopeResponse>({
     context.access.cluster('CLUSTER_ACTION')
     const clientHost = decodeAddress(clientHostAddress)
     if (clientHost === undefined || requestPrincipal === null || !isForwardable(requestData)) {
-      throw new KafkaError('INVALID_REQUEST', 'the envelope holds nothing that brokers forward')
+      throw new KafkaError('INVALID_REQUEST', 'the envelope does not contain a forwardable request')
     }
     const client = { principal: principalIn(requestPrincipal), clientHost }
     const running = context.runFor(client, requestData)
-    // Brokers forward for many clients, who need not wait for each other.
+    // Let the connection's next request start, because a broker forwards for many unrelated clients.
     context.accepted()
     const { errorCode, response, reason } = await running
     if (errorCode === errorCodes.NOT_CONTROLLER) return { errorCode }

@@ -1,5 +1,5 @@
 import { fetchSnapshotApi } from '@ottla/protocol/messages'
 import { quorumHandler } from './controller/quorum-handler.ts'
 
-/** FetchSnapshot: a part of a metadata snapshot, for a node that the log does not reach back to. */
+/** Handles FetchSnapshot: returns part of a metadata snapshot to a node that is behind the log start offset. */
 export const handler = quorumHandler(fetchSnapshotApi, (errorCode) => ({ errorCode }))

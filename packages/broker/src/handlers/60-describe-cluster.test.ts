@@ -9,7 +9,7 @@ beforeAll(async () => {
 })
 
 describe('DescribeCluster', () => {
-  it.each([0, 1, 2])('tells the brokers in version %i', async (version) => {
+  it.each([0, 1, 2])('lists the brokers in version %i', async (version) => {
     const answer = await served.send(describeClusterApi, {}, { versionMax: version })
     expect(answer).toMatchObject({
       errorCode: 0,
@@ -20,7 +20,7 @@ describe('DescribeCluster', () => {
     })
   })
 
-  it('tells what the caller may do where it is asked', async () => {
+  it('returns authorized operations on request', async () => {
     const answer = await served.send(describeClusterApi, { includeClusterAuthorizedOperations: true })
     expect(answer.clusterAuthorizedOperations).toBe(8096)
   })
@@ -28,7 +28,7 @@ describe('DescribeCluster', () => {
   it.each([
     [2, 'MISMATCHED_ENDPOINT_TYPE'],
     [3, 'UNSUPPORTED_ENDPOINT_TYPE'],
-  ])('knows no endpoints of type %i', async (endpointType, errorName) => {
+  ])('rejects endpoint type %i', async (endpointType, errorName) => {
     const answer = await served.send(describeClusterApi, { endpointType })
     expect([errorNameOf(answer.errorCode), answer.brokers, answer.clusterId]).toEqual([errorName, [], ''])
   })

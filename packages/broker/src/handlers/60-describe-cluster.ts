@@ -9,14 +9,17 @@ import { OPERATIONS_NOT_ASKED } from './groups/authorized-operations.ts'
 const EndpointType = { BROKER: 1, CONTROLLER: 2 } as const
 const VERSION_WITH_TYPES = 1
 
-/** DescribeCluster: the brokers, or the controllers, as they are reached on the listener that the request came on. */
+/**
+ * Handles DescribeCluster: returns the endpoints of the brokers, or of the controllers, for the listener that received
+ * the request.
+ */
 export const handler = defineNodeHandler<DescribeClusterRequest, DescribeClusterResponse>({
   api: describeClusterApi,
 
   handle(request, context) {
     const { access, broker } = context
     const { listener } = broker.apis
-    // Every client needs to find the brokers; only an operator's tools need to find the controllers.
+    // Every client may list the brokers, but only admin tools may list the controllers.
     if (listener === 'controller') access.cluster('ALTER')
     const endpointType = listener === 'broker' ? EndpointType.BROKER : EndpointType.CONTROLLER
     if (request.endpointType !== endpointType) return wrongEndpoint(request.endpointType, context)
@@ -48,7 +51,7 @@ function describeBrokers({ includeFencedBrokers }: DescribeClusterRequest, { bro
   }
 }
 
-/** KIP-919. A node that is alone is the active controller. */
+/** Lists the controllers (KIP-919). A standalone node reports itself as the active controller. */
 function describeControllers({ access, broker, connection }: NodeContext) {
   const { quorum } = access.cluster('ALTER')
   const brokers = [...broker.metadata.image.controllers.values()].flatMap((registered) => {

@@ -4,7 +4,7 @@ import { RecordBatchBuilder } from '@ottla/protocol/record'
 import { beforeAll, describe, expect, it } from 'vitest'
 import { batchOf, ServedBroker } from '../testing/served-broker.ts'
 
-/** When the simulated world begins. */
+/** The simulator's start time. */
 const NOW_MS = Date.UTC(2026, 0, 1)
 
 let served: ServedBroker
@@ -14,7 +14,7 @@ beforeAll(async () => {
   const producer = { producerId: 4711, producerEpoch: 3 }
   for (const baseSequence of [0, 1, 2, 3, 4]) {
     const builder = new RecordBatchBuilder({ ...producer, baseSequence })
-    // Not long ago, or the producer would be forgotten at the next start.
+    // Use a recent timestamp, or the producer would expire at the next start.
     builder.append(NOW_MS + baseSequence, null, Buffer.from('v'))
     await served.produce('orders', builder.buildSync())
   }
@@ -33,14 +33,14 @@ const known = {
 }
 
 describe('DescribeProducers', () => {
-  it('tells who has written to each partition', async () => {
+  it('lists the producers of each partition', async () => {
     const [first, second] = await describeOf('orders', [0, 1])
     expect(first).toMatchObject({ partitionIndex: 0, errorCode: 0, errorMessage: null, activeProducers: [known] })
     expect(first!.activeProducers[0]!.lastTimestamp).toBe(NOW_MS + 4)
     expect(second).toMatchObject({ partitionIndex: 1, errorCode: 0, activeProducers: [] })
   })
 
-  it('says of each partition what is wrong', async () => {
+  it('returns an error per partition', async () => {
     const { UNKNOWN_TOPIC_OR_PARTITION, INVALID_TOPIC_EXCEPTION } = errorCodes
     expect((await describeOf('orders', [7, 0])).map(({ errorCode }) => errorCode)).toEqual([
       UNKNOWN_TOPIC_OR_PARTITION,
@@ -52,7 +52,7 @@ describe('DescribeProducers', () => {
     expect(invalid!.errorMessage).not.toBeNull()
   })
 
-  it('forgets them when a setting says so, which may change at any time', async () => {
+  it('expires producers according to a dynamic setting', async () => {
     const other = await ServedBroker.start('forgotten', { 'producer.id.expiration.check.interval.ms': '1000' })
     await other.createTopic('orders')
     const builder = new RecordBatchBuilder({ producerId: 7, producerEpoch: 0, baseSequence: 0 })
@@ -70,7 +70,7 @@ describe('DescribeProducers', () => {
     expect(await countOf()).toBe(0)
   })
 
-  it('remembers them over a restart, and after a kill', async () => {
+  it('keeps producers across a restart and a kill', async () => {
     for (const end of ['stop', 'kill'] as const) {
       await served.world.run(async () => {
         await served.simulated[end]()

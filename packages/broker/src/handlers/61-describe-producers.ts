@@ -10,12 +10,15 @@ import type { PartitionId } from '../replica/replicas.ts'
 import { defineHandler } from '../server/handler.ts'
 import { ResponseBudget } from '../server/message-limits.ts'
 
-/** DescribeProducers: on any replica, who writes to a partition, and whose transaction has been open there since where (KIP-664). */
+/**
+ * Handles DescribeProducers on any replica: returns a partition's producers and the start offsets of their open
+ * transactions (KIP-664).
+ */
 export const handler = defineHandler<DescribeProducersRequest, DescribeProducersResponse>({
   api: describeProducersApi,
 
   async handle(request, { access }) {
-    // A partition that is named many times is read once.
+    // Duplicate partitions are read only once.
     const known = new Map<string, WithAuthorizedIds<PartitionId>>()
     const asked = request.topics.map(({ name, partitionIndexes }) => {
       const topic = access.topics.named('READ', name)
@@ -49,7 +52,7 @@ export const handler = defineHandler<DescribeProducersRequest, DescribeProducers
   },
 })
 
-/** What holds for all partitions of a topic that there is not, for this caller. */
+/** Returns the error for every partition of a topic that is unknown, invalid or unauthorized. */
 function faultOf(topic: string, refusal: ErrorName) {
   const problem = refusal === 'UNKNOWN_TOPIC_OR_PARTITION' ? topicNameProblem(topic) : undefined
   if (problem !== undefined) return { errorCode: errorCodes.INVALID_TOPIC_EXCEPTION, errorMessage: problem }

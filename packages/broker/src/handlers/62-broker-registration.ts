@@ -1,7 +1,7 @@
 import { brokerRegistrationApi } from '@ottla/protocol/messages'
 import { nodeRequestHandler } from './controller/node-request-handler.ts'
 
-/** BrokerRegistration: a broker has started. */
+/** Handles BrokerRegistration: a starting broker registers with the controller. */
 export const handler = nodeRequestHandler(
   brokerRegistrationApi,
   ({ registerBroker }) => registerBroker,

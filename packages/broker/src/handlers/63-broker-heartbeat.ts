@@ -1,7 +1,7 @@
 import { brokerHeartbeatApi } from '@ottla/protocol/messages'
 import { nodeRequestHandler } from './controller/node-request-handler.ts'
 
-/** BrokerHeartbeat: a broker is alive, and says how far it has followed the metadata. */
+/** Handles BrokerHeartbeat: a broker renews its session and reports its metadata offset. */
 export const handler = nodeRequestHandler(
   brokerHeartbeatApi,
   ({ brokerHeartbeat }) => brokerHeartbeat,

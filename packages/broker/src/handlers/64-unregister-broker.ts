@@ -7,7 +7,7 @@ import {
 import { defineNodeHandler } from '../server/handler.ts'
 import { controllerContext } from './controller/controller-context.ts'
 
-/** UnregisterBroker: the controller's to do. */
+/** Handles UnregisterBroker by forwarding it to the controller. */
 export const handler = defineNodeHandler<UnregisterBrokerRequest, UnregisterBrokerResponse>({
   api: unregisterBrokerApi,
 

@@ -8,12 +8,12 @@ import type { RequestContext } from '../server/context.ts'
 import { defineHandler } from '../server/handler.ts'
 import { mapInChunks } from './admin/map-in-chunks.ts'
 
-/** DescribeTransactions: what the coordinator knows of each transactional id. */
+/** Handles DescribeTransactions: returns the coordinator's state for each transactional id. */
 export const handler = defineHandler<DescribeTransactionsRequest, DescribeTransactionsResponse>({
   api: describeTransactionsApi,
 
   async handle({ transactionalIds }, context) {
-    // One that is named often would be described as often.
+    // Remove duplicates, so that repeating an id cannot inflate the response.
     const asked = [...new Set(transactionalIds)]
     return { transactionStates: await mapInChunks(asked, (id) => describe(id, context)) }
   },

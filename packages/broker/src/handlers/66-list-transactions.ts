@@ -8,10 +8,13 @@ import {
 import type { RequestContext } from '../server/context.ts'
 import { defineHandler } from '../server/handler.ts'
 
-/** Most steps for one id, which nothing can be done in between: what the longest topic name takes of the largest expression. */
+/**
+ * The most regex steps for one id, since a single match cannot yield to the event loop. It equals the cost of the
+ * largest pattern on the longest topic name.
+ */
 const STEPS_PER_ID = 250 * MAX_PROGRAM_SIZE
 
-/** ListTransactions: the transactional ids that this broker coordinates. */
+/** Handles ListTransactions: returns the transactional ids that this broker coordinates. */
 export const handler = defineHandler<ListTransactionsRequest, ListTransactionsResponse>({
   api: listTransactionsApi,
 
@@ -43,7 +46,7 @@ export const handler = defineHandler<ListTransactionsRequest, ListTransactionsRe
 
 type Matcher = ReturnType<typeof compileLinearRegex>
 
-/** None, and an empty one, are patterns of all ids. */
+/** Compiles the pattern. Returns `undefined` for a null or empty pattern, which matches all ids. */
 function matcherOf(pattern: string | null): Matcher | undefined {
   return pattern === null || pattern === '' ? undefined : compileLinearRegex(pattern, 'Transactional id pattern')
 }

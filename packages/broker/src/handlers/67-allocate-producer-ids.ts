@@ -1,7 +1,7 @@
 import { allocateProducerIdsApi } from '@ottla/protocol/messages'
 import { nodeRequestHandler } from './controller/node-request-handler.ts'
 
-/** AllocateProducerIds: a broker wants ids for idempotent producers. */
+/** Handles AllocateProducerIds: a broker requests a block of producer ids. */
 export const handler = nodeRequestHandler(
   allocateProducerIdsApi,
   ({ allocateProducerIds }) => allocateProducerIds,

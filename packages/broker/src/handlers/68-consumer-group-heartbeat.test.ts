@@ -19,7 +19,7 @@ async function start(
 ): Promise<ServedBroker> {
   const served = await ServedBroker.start(seed, { 'group.consumer.assignment.interval.ms': '0', ...settings }, options)
   await served.send(findCoordinatorApi, { keyType: 0, coordinatorKeys: ['g'] })
-  // The partition of the group is loaded by then.
+  // Wait for the group's partition to load.
   await served.world.run(() => served.world.sleep(1_000))
   return served
 }
@@ -34,7 +34,7 @@ async function heartbeat(served: ServedBroker, request: MessageInput<ConsumerGro
 const joining = { memberEpoch: 0, rebalanceTimeoutMs: 60_000, subscribedTopicNames: ['t'], topicPartitions: [] }
 
 describe('ConsumerGroupHeartbeat', () => {
-  it('gives a member the partitions of its topics, and more when there are more', async () => {
+  it('assigns a member the partitions of its topics, including newly added ones', async () => {
     const served = await start('consumer group')
     await served.createTopic('t', 2)
     expect(await heartbeat(served, joining)).toMatchObject({
@@ -51,7 +51,7 @@ describe('ConsumerGroupHeartbeat', () => {
     ])
   })
 
-  it('matches an expression with the topics that its member may see', async () => {
+  it('matches a regex only against topics that the member may describe', async () => {
     const authorizer = new ScriptedAuthorizer()
     const served = await start('consumer group expression', {}, { authorizer })
     for (const name of ['ta', 'tb', 'other']) await served.createTopic(name)
@@ -64,7 +64,7 @@ describe('ConsumerGroupHeartbeat', () => {
     expect(assignment?.topicPartitions.map(({ topicId }) => topicId)).toEqual([await served.createTopic('tb')])
   })
 
-  it('says what is wrong in words', async () => {
+  it('includes a message with errors', async () => {
     const served = await start('consumer group words')
     expect(await heartbeat(served, { memberEpoch: 5 })).toMatchObject({
       error: 'GROUP_ID_NOT_FOUND',
@@ -76,7 +76,7 @@ describe('ConsumerGroupHeartbeat', () => {
     })
   })
 
-  it('is not for brokers that serve classic groups alone', async () => {
+  it('is rejected by a broker that serves only classic groups', async () => {
     const served = await start('consumer group gate', { 'group.coordinator.rebalance.protocols': 'classic' })
     expect(await heartbeat(served, joining)).toMatchObject({ error: 'UNSUPPORTED_VERSION', errorMessage: null })
     const { groups } = await served.send(consumerGroupDescribeApi, { groupIds: ['g'] })
@@ -85,7 +85,7 @@ describe('ConsumerGroupHeartbeat', () => {
 })
 
 describe('ConsumerGroupDescribe', () => {
-  it('shows members with what they have and are to have', async () => {
+  it('shows members with their current and target assignments', async () => {
     const served = await start('consumer group describe')
     const topicId = await served.createTopic('t', 1)
     await heartbeat(served, { ...joining, rackId: 'r', instanceId: 'i' })

@@ -7,7 +7,7 @@ import { defineHandler } from '../server/handler.ts'
 import { requireConsumerGroups } from './groups/consumer-group-gate.ts'
 import { groupContext } from './groups/group-context.ts'
 
-/** ConsumerGroupHeartbeat: all that a member of a group of the consumer protocol asks for (KIP-848). */
+/** Handles ConsumerGroupHeartbeat, with which a member joins, stays in and leaves a consumer group (KIP-848). */
 export const handler = defineHandler<ConsumerGroupHeartbeatRequest, ConsumerGroupHeartbeatResponse>({
   api: consumerGroupHeartbeatApi,
 

@@ -12,13 +12,13 @@ import { requireConsumerGroups } from './groups/consumer-group-gate.ts'
 
 type Group = MessageInput<ConsumerGroupDescribeResponseDescribedGroup>
 
-/** ConsumerGroupDescribe: the state and the members of groups of the consumer protocol (KIP-848). */
+/** Handles ConsumerGroupDescribe: returns the state and members of consumer protocol groups (KIP-848). */
 export const handler = defineHandler<ConsumerGroupDescribeRequest, ConsumerGroupDescribeResponse>({
   api: consumerGroupDescribeApi,
 
   async handle({ groupIds, includeAuthorizedOperations: isAsked }, { access, broker }) {
     requireConsumerGroups(broker)
-    // A group that is named often would be described as often.
+    // Remove duplicates, so that repeating a group id cannot inflate the response.
     const found = await access.groups.each<Group>('DESCRIBE', [...new Set(groupIds)], {
       run: (shard, ids) => shard.describeConsumerGroups(ids),
       failed: (groupId, { code }) => ({ groupId, errorCode: code }),

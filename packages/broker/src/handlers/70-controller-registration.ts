@@ -1,7 +1,7 @@
 import { controllerRegistrationApi } from '@ottla/protocol/messages'
 import { nodeRequestHandler } from './controller/node-request-handler.ts'
 
-/** ControllerRegistration: a controller says where it can be reached. */
+/** Handles ControllerRegistration: a controller registers its endpoints. */
 export const handler = nodeRequestHandler(
   controllerRegistrationApi,
   ({ registerController }) => registerController,

@@ -6,7 +6,10 @@ import {
 import { defineHandler } from '../server/handler.ts'
 import { telemetryClientOf } from './admin/telemetry-client.ts'
 
-/** GetTelemetrySubscriptions: which metrics the client is to push, and how often. As in Kafka it needs no right. */
+/**
+ * Handles GetTelemetrySubscriptions: returns which metrics the client should push, and how often. As in Kafka, no ACL
+ * is required.
+ */
 export const handler = defineHandler<GetTelemetrySubscriptionsRequest, GetTelemetrySubscriptionsResponse>({
   api: getTelemetrySubscriptionsApi,
 

@@ -2,7 +2,7 @@ import { type PushTelemetryRequest, type PushTelemetryResponse, pushTelemetryApi
 import { defineHandler } from '../server/handler.ts'
 import { telemetryClientOf } from './admin/telemetry-client.ts'
 
-/** PushTelemetry: takes the metrics of a client. As in Kafka it needs no right. */
+/** Handles PushTelemetry: receives a client's metrics. As in Kafka, no ACL is required. */
 export const handler = defineHandler<PushTelemetryRequest, PushTelemetryResponse>({
   api: pushTelemetryApi,
 

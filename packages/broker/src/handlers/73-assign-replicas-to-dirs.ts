@@ -1,7 +1,7 @@
 import { assignReplicasToDirsApi } from '@ottla/protocol/messages'
 import { nodeRequestHandler } from './controller/node-request-handler.ts'
 
-/** AssignReplicasToDirs: a broker says in which directories its replicas are. */
+/** Handles AssignReplicasToDirs: a broker reports the log directories of its replicas. */
 export const handler = nodeRequestHandler(
   assignReplicasToDirsApi,
   ({ assignReplicasToDirs }) => assignReplicasToDirs,

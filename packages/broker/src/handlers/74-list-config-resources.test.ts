@@ -3,7 +3,7 @@ import { incrementalAlterConfigsApi, listConfigResourcesApi } from '@ottla/proto
 import { expect, it } from 'vitest'
 import { ServedBroker } from '../testing/served-broker.ts'
 
-it('lists topics, brokers, and what has settings of its own', async () => {
+it('lists topics, brokers, and other resources that have config overrides', async () => {
   const served = await ServedBroker.start('resources')
   const list = async (resourceTypes: number[]) => {
     const { configResources, errorCode } = await served.send(listConfigResourcesApi, { resourceTypes })

@@ -8,8 +8,8 @@ import {
 import { defineHandler } from '../server/handler.ts'
 
 /**
- * ListConfigResources (KIP-1142): all topics and brokers, and the groups and client metrics that have settings of their
- * own. Version 0, which was made for client metrics (KIP-714), knows nothing else.
+ * Handles ListConfigResources (KIP-1142): returns all topics and brokers, and the groups and client metrics
+ * subscriptions that have config overrides. Version 0 (KIP-714) lists only the subscriptions.
  */
 export const handler = defineHandler<ListConfigResourcesRequest, ListConfigResourcesResponse>({
   api: listConfigResourcesApi,

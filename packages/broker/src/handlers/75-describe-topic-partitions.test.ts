@@ -16,7 +16,7 @@ const ask = (names: string[], limit: number, cursor: DescribeTopicPartitionsRequ
     cursor,
   })
 
-/** `a0-2` for partitions 0 to 2 of topic a. */
+/** Formats a response compactly: `a0-2` means partitions 0 to 2 of topic a. */
 const told = ({ topics }: Awaited<ReturnType<typeof ask>>) =>
   topics.map(({ name, errorCode, partitions }) => {
     const numbers = partitions.map(({ partitionIndex }) => partitionIndex)
@@ -24,7 +24,7 @@ const told = ({ topics }: Awaited<ReturnType<typeof ask>>) =>
   })
 
 describe('DescribeTopicPartitions', () => {
-  it('tells a partition with its eligible replicas', async () => {
+  it('describes a partition with its eligible leader replicas', async () => {
     const { topics } = await ask(['a'], 1)
     expect(topics[0]!.partitions).toEqual([
       {
@@ -42,7 +42,7 @@ describe('DescribeTopicPartitions', () => {
     expect(topics[0]).toMatchObject({ isInternal: false, topicAuthorizedOperations: 3576 })
   })
 
-  it('goes through topics by name, so many partitions at a time', async () => {
+  it('pages through topics in name order', async () => {
     const first = await ask(['c', 'a', 'b'], 4)
     expect([told(first), first.nextCursor]).toEqual([['a0-2', 'b0-0'], { topicName: 'b', partitionIndex: 1 }])
     const second = await ask(['c', 'a', 'b'], 4, first.nextCursor)
@@ -51,7 +51,7 @@ describe('DescribeTopicPartitions', () => {
     expect([told(third), third.nextCursor]).toEqual([['c2-2'], null])
   })
 
-  it('begins the next topic in the next answer where this one is just full', async () => {
+  it('starts the next topic on the next page if this page is exactly full', async () => {
     const answer = await ask(['a', 'b'], 3)
     expect([told(answer), answer.nextCursor]).toEqual([['a0-2'], { topicName: 'b', partitionIndex: 0 }])
     expect((await ask(['a'], 3)).nextCursor).toBeNull()
@@ -59,17 +59,17 @@ describe('DescribeTopicPartitions', () => {
     expect([told(unknown), unknown.nextCursor]).toEqual([['a0-2'], { topicName: 'aa', partitionIndex: 0 }])
   })
 
-  it('takes no names for all topics, and goes on behind one that is gone', async () => {
+  it('treats no names as all topics, and continues after a deleted cursor topic', async () => {
     const answer = await ask([], 100, { topicName: 'aa', partitionIndex: 2 })
     expect([told(answer), answer.nextCursor]).toEqual([['b0-2', 'c0-2'], null])
   })
 
-  it('gives at least one partition, and no more than the broker allows', async () => {
+  it('returns at least one partition, and no more than the broker allows', async () => {
     for (const limit of [0, -1]) expect(told(await ask(['a'], limit))).toEqual(['a0-0'])
     expect((await ask([], 1000)).nextCursor).toEqual({ topicName: 'c', partitionIndex: 2 })
   })
 
-  it('answers what is not there, and a cursor behind the last partition', async () => {
+  it('handles unknown topics, and a cursor after the last partition', async () => {
     expect(told(await ask(['nope', 'a b'], 10))).toEqual([
       'a b INVALID_TOPIC_EXCEPTION',
       'nope UNKNOWN_TOPIC_OR_PARTITION',
@@ -80,7 +80,7 @@ describe('DescribeTopicPartitions', () => {
   it.each([
     [['a'], { topicName: 'b', partitionIndex: 0 }],
     [['a'], { topicName: 'a', partitionIndex: -1 }],
-  ])('refuses for %j the cursor %j', async (names, cursor) => {
+  ])('rejects topics %j with the cursor %j', async (names, cursor) => {
     expect(told(await ask(names, 10, cursor))).toEqual(names.map((name) => `${name} INVALID_REQUEST`))
   })
 })

@@ -13,8 +13,8 @@ import { OPERATIONS_NOT_ASKED } from './groups/authorized-operations.ts'
 type TopicResponse = DescribeTopicPartitionsResponse['topics'][number]
 
 /**
- * DescribeTopicPartitions: topics in the order of their names, so many partitions at a time; the cursor
- * of a response is where the next request goes on.
+ * Handles DescribeTopicPartitions: returns topics in name order, with a limited number of partitions per response. The
+ * response's cursor is where the next request continues.
  */
 export const handler = defineHandler<DescribeTopicPartitionsRequest, DescribeTopicPartitionsResponse>({
   api: describeTopicPartitionsApi,
@@ -25,7 +25,7 @@ export const handler = defineHandler<DescribeTopicPartitionsRequest, DescribeTop
     const names = (isAll ? access.topics.all('DESCRIBE') : request.topics).map(({ name }) => name)
     const { cursor } = request
     if (cursor !== null) checkCursor(cursor, isAll ? undefined : names)
-    // At least one, or a client would ask for ever.
+    // Each page has at least one partition, or a client would never finish.
     const live = liveBrokerIds(metadata.image, connection.listenerName)
     const options = { image: metadata.image, live, saysListenerNotFound: true }
     let left = Math.max(1, Math.min(request.responsePartitionLimit, config.maxRequestPartitionSizeLimit))
@@ -56,16 +56,19 @@ export const handler = defineHandler<DescribeTopicPartitionsRequest, DescribeTop
   },
 })
 
-/** A cursor names one of the wanted topics; where all are wanted its topic may be gone since. */
+/**
+ * Throws unless the cursor names a requested topic. If all topics are requested, the cursor's topic may have been
+ * deleted since.
+ */
 function checkCursor(
   cursor: { readonly topicName: string; readonly partitionIndex: number },
   wanted: readonly string[] | undefined,
 ): void {
   if (cursor.partitionIndex < 0) {
-    throw new KafkaError('INVALID_REQUEST', `the cursor stands at partition ${cursor.partitionIndex}`)
+    throw new KafkaError('INVALID_REQUEST', `the cursor has the invalid partition ${cursor.partitionIndex}`)
   }
   if (wanted !== undefined && !wanted.includes(cursor.topicName)) {
-    throw new KafkaError('INVALID_REQUEST', `the cursor stands at topic ${cursor.topicName}, which is not asked for`)
+    throw new KafkaError('INVALID_REQUEST', `the cursor's topic ${cursor.topicName} is not in the request`)
   }
 }
 
@@ -80,7 +83,7 @@ function described(topic: TopicImage, partitions: PartitionView[], rights: Right
   }
 }
 
-/** Of a topic that the caller may not see nothing else is said. */
+/** Builds the response for a topic that cannot be described. An unauthorized topic reveals nothing but the error. */
 function missing(
   name: string,
   errorName: 'TOPIC_AUTHORIZATION_FAILED' | 'UNKNOWN_TOPIC_OR_PARTITION',

@@ -8,14 +8,17 @@ import { ShareAccess } from '../access/share-groups.ts'
 import { defineHandler } from '../server/handler.ts'
 import { groupContext } from './groups/group-context.ts'
 import { MEMBER_ID_LENGTH_MAX } from './groups/share-exchange.ts'
-import { orRefusal, requireShareGroups } from './groups/share-group-gate.ts'
+import { requireShareGroups, withErrorMessage } from './groups/share-group-gate.ts'
 
-/** ShareGroupHeartbeat: a member of a share group joins, stays or leaves, and hears of its partitions (KIP-932). */
+/**
+ * Handles ShareGroupHeartbeat, with which a member joins, stays in and leaves a share group, and receives its
+ * assignment (KIP-932).
+ */
 export const handler = defineHandler<ShareGroupHeartbeatRequest, ShareGroupHeartbeatResponse>({
   api: shareGroupHeartbeatApi,
 
   handle: (request, context) =>
-    orRefusal(async () => {
+    withErrorMessage(async () => {
       const { access, broker } = context
       const { groupId } = request
       requireShareGroups(broker)

@@ -12,7 +12,7 @@ import { requireShareGroups } from './groups/share-group-gate.ts'
 
 type Group = MessageInput<ShareGroupDescribeResponseDescribedGroup>
 
-/** ShareGroupDescribe: the state and the members of share groups. */
+/** Handles ShareGroupDescribe: returns the state and members of share groups. */
 export const handler = defineHandler<ShareGroupDescribeRequest, ShareGroupDescribeResponse>({
   api: shareGroupDescribeApi,
 

@@ -14,21 +14,21 @@ import type { SharePartition } from '../share/share-partition.ts'
 import { CLOSE_EPOCH, OPEN_EPOCH, type ShareSession } from '../share/share-sessions.ts'
 import { MEMORY_BACKOFF_MS, RESPONSE_BYTES_MAX } from './admin/response-size.ts'
 import { ShareExchange } from './groups/share-exchange.ts'
-import { errorFields, orRefusal } from './groups/share-group-gate.ts'
+import { errorFields, withErrorMessage } from './groups/share-group-gate.ts'
 
 type Exchange = ShareExchange<MessageInput<ShareFetchResponsePartitionData>>
 
 const RECORD_LIMIT = 1
 const QUERY_TAGS_MAX = 16
-/** A client that finds no room for its session asks again at once. */
+/** The longest delay before SHARE_SESSION_LIMIT_REACHED is returned. Clients retry that error without a backoff. */
 const FULL_PAUSE_MS_MAX = 1_000
 
-/** ShareFetch: acknowledges records and acquires the next ones, from the partitions of a share session (KIP-932). */
+/** Handles ShareFetch: acknowledges records and acquires new ones from the partitions of a share session (KIP-932). */
 export const handler = defineHandler<ShareFetchRequest, ShareFetchResponse>({
   api: shareFetchApi,
 
   handle: (request, context) =>
-    orRefusal(async () => {
+    withErrorMessage(async () => {
       const exchange: Exchange = new ShareExchange(request, context)
       checkRequest(request)
       let session: ShareSession
@@ -75,7 +75,7 @@ function checkRequest(request: ShareFetchRequest): void {
 function sessionOf(request: ShareFetchRequest, exchange: Exchange, { connection }: RequestContext): ShareSession {
   const { queues, groupId, memberId } = exchange
   const { shareSessionEpoch: epoch, topics, forgottenTopicsData } = request
-  // The end of the connection would not end a session that is opened after it.
+  // Do not open a session on a closing connection, because nothing would close the session afterwards.
   if (epoch === OPEN_EPOCH && connection.isClosing) throw new KafkaError('SHARE_SESSION_NOT_FOUND')
   const session =
     epoch === OPEN_EPOCH
@@ -110,7 +110,7 @@ async function fetchRecords(
     }
   }
   if (partitions.length === 0) return
-  // The first response of a session names all its partitions, later ones only those with news.
+  // The first response of a session lists all its partitions. Later ones list only partitions with records or errors.
   if (request.shareSessionEpoch === OPEN_EPOCH) for (const { id } of partitions) exchange.answer(id, {})
   const memoryBytes = context.recordBytesMax
   if (memoryBytes === 0) return broker.clock.sleep(Math.max(0, Math.min(request.maxWaitMs, MEMORY_BACKOFF_MS)))
@@ -137,11 +137,11 @@ async function fetchRecords(
   context.recordBytes += sizeBytes
   const lent = [...outcomes.values()].flatMap((outcome) => (outcome instanceof KafkaError ? [] : outcome.results))
   context.whenSent(() => access.topics.replicas.giveBack(lent))
-  // The records are locked already, so they go out even beyond the quota.
+  // The records are already acquired, so they are sent even if they exceed the quota.
   context.throttle(broker.quotas.chargeSent(context, sizeBytes))
 }
 
-/** Neighbours with one delivery count are joined until they are as many as the member wants in a batch. */
+/** Merges adjacent offset ranges with the same delivery count, up to the member's requested batch size. */
 function acquiredOf(runs: readonly OffsetRun[], batchSize: number): ShareFetchResponseAcquiredRecords[] {
   const acquired: ShareFetchResponseAcquiredRecords[] = []
   for (const { first, last, value } of runs) {

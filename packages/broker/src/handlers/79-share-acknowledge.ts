@@ -6,14 +6,14 @@ import {
 import { defineHandler } from '../server/handler.ts'
 import { CLOSE_EPOCH } from '../share/share-sessions.ts'
 import { ShareExchange } from './groups/share-exchange.ts'
-import { type ErrorFields, errorFields, orRefusal } from './groups/share-group-gate.ts'
+import { type ErrorFields, errorFields, withErrorMessage } from './groups/share-group-gate.ts'
 
-/** ShareAcknowledge: a member accepts, releases, rejects or renews records, and may close its session. */
+/** Handles ShareAcknowledge: a member accepts, releases, rejects or renews records, and may close its session. */
 export const handler = defineHandler<ShareAcknowledgeRequest, ShareAcknowledgeResponse>({
   api: shareAcknowledgeApi,
 
   handle: (request, context) =>
-    orRefusal(async () => {
+    withErrorMessage(async () => {
       const exchange = new ShareExchange<ErrorFields>(request, context)
       const { queues, groupId, memberId } = exchange
       const session = queues.sessions.next(groupId, memberId, request.shareSessionEpoch)

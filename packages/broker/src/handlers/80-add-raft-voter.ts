@@ -2,7 +2,7 @@ import { type AddRaftVoterRequest, type AddRaftVoterResponse, addRaftVoterApi } 
 import { defineNodeHandler } from '../server/handler.ts'
 import { controllerContext } from './controller/controller-context.ts'
 
-/** AddRaftVoter: the controller's to do. */
+/** Handles AddRaftVoter by forwarding it to the controller. */
 export const handler = defineNodeHandler<AddRaftVoterRequest, AddRaftVoterResponse>({
   api: addRaftVoterApi,
 

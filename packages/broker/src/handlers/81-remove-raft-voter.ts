@@ -2,7 +2,7 @@ import { type RemoveRaftVoterRequest, type RemoveRaftVoterResponse, removeRaftVo
 import { defineNodeHandler } from '../server/handler.ts'
 import { controllerContext } from './controller/controller-context.ts'
 
-/** RemoveRaftVoter: the controller's to do. */
+/** Handles RemoveRaftVoter by forwarding it to the controller. */
 export const handler = defineNodeHandler<RemoveRaftVoterRequest, RemoveRaftVoterResponse>({
   api: removeRaftVoterApi,
 

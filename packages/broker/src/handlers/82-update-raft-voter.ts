@@ -1,5 +1,5 @@
 import { updateRaftVoterApi } from '@ottla/protocol/messages'
 import { quorumHandler } from './controller/quorum-handler.ts'
 
-/** UpdateRaftVoter: a controller has other addresses than before, or knows other levels. */
+/** Handles UpdateRaftVoter: a controller reports new endpoints or supported `kraft.version` levels. */
 export const handler = quorumHandler(updateRaftVoterApi, (errorCode) => ({ errorCode }))

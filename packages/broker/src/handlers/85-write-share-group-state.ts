@@ -1,5 +1,5 @@
 import { writeShareGroupStateApi } from '@ottla/protocol/messages'
 import { shareStateHandler } from './groups/share-state-handler.ts'
 
-/** WriteShareGroupState: the leader of a partition stores what became of records. */
+/** Handles WriteShareGroupState: a partition leader stores the delivery state of records. */
 export const handler = shareStateHandler(writeShareGroupStateApi, (shard, id, change) => shard.write(id, change))

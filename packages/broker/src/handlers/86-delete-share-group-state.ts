@@ -1,5 +1,5 @@
 import { deleteShareGroupStateApi } from '@ottla/protocol/messages'
 import { shareStateHandler } from './groups/share-state-handler.ts'
 
-/** DeleteShareGroupState: a group coordinator deletes the state of share partitions. */
+/** Handles DeleteShareGroupState: a group coordinator deletes the state of share partitions. */
 export const handler = shareStateHandler(deleteShareGroupStateApi, (shard, id) => shard.delete(id))

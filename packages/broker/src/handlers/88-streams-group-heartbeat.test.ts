@@ -39,7 +39,7 @@ async function start(settings: Record<string, string> = {}, options: { authorize
 const reader = { subtopologyId: '0', sourceTopics: ['t'] }
 
 describe('StreamsGroupHeartbeat', () => {
-  it("creates internal topics with the member's rights, and then assigns tasks", async () => {
+  it("creates internal topics with the member's permissions, and then assigns tasks", async () => {
     const authorizer = new ScriptedAuthorizer()
     const { served, beat, join } = await start({}, { authorizer })
     const rights = ['READ GROUP g', 'DESCRIBE TOPIC t', 'DESCRIBE TOPIC log']
@@ -59,7 +59,7 @@ describe('StreamsGroupHeartbeat', () => {
     expect((await beat({ memberEpoch: 2 })).told![0]).toMatch(/missing: log; Creating log failed: .*3/)
   })
 
-  it('names what is wrong with a topology', async () => {
+  it('explains why a topology is invalid', async () => {
     const { join } = await start()
     const refusals: [string, ...Subtopology[]][] = [
       ['__consumer_offsets', { ...reader, repartitionSinkTopics: ['__consumer_offsets'] }],
@@ -75,14 +75,14 @@ describe('StreamsGroupHeartbeat', () => {
     }
   })
 
-  it('follows the settings of the group', async () => {
+  it("applies the group's config overrides", async () => {
     const { served, join } = await start()
     const configs = [{ name: 'streams.heartbeat.interval.ms', value: '7000' }]
     await served.send(incrementalAlterConfigsApi, { resources: [{ resourceType: 32, resourceName: 'g', configs }] })
     expect((await join(reader)).heartbeatIntervalMs).toBe(7000)
   })
 
-  it('is refused by a broker that does not serve streams groups', async () => {
+  it('is rejected by a broker that does not serve streams groups', async () => {
     const { served, join } = await start({ 'group.coordinator.rebalance.protocols': 'classic,consumer' })
     expect((await join(reader)).error).toBe('UNSUPPORTED_VERSION')
     const { groups } = await served.send(streamsGroupDescribeApi, { groupIds: ['g'] })

@@ -13,7 +13,7 @@ import { createStreamsTopics } from './groups/streams-topics.ts'
 
 const MISSING_INTERNAL_TOPICS = 3
 
-/** StreamsGroupHeartbeat: all that a stream thread asks of its group (KIP-1071). */
+/** Handles StreamsGroupHeartbeat, with which a stream thread joins, stays in and leaves its group (KIP-1071). */
 export const handler = defineHandler<StreamsGroupHeartbeatRequest, StreamsGroupHeartbeatResponse>({
   api: streamsGroupHeartbeatApi,
 

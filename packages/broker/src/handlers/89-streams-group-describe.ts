@@ -12,7 +12,7 @@ import { requireStreamsGroups, topicsOfTopology } from './groups/streams-group-r
 
 type Group = MessageInput<StreamsGroupDescribeResponseDescribedGroup>
 
-/** StreamsGroupDescribe: the state, the topology and the members of streams groups (KIP-1071). */
+/** Handles StreamsGroupDescribe: returns the state, topology and members of streams groups (KIP-1071). */
 export const handler = defineHandler<StreamsGroupDescribeRequest, StreamsGroupDescribeResponse>({
   api: streamsGroupDescribeApi,
 
@@ -28,7 +28,7 @@ export const handler = defineHandler<StreamsGroupDescribeRequest, StreamsGroupDe
   failed: ({ groupIds }, errorCode) => ({ groups: groupIds.map((groupId) => ({ groupId, errorCode })) }),
 })
 
-/** One topic that the caller may not see hides the whole group. */
+/** Replaces the whole group with an error if its topology has a topic that the caller may not describe. */
 function shownTo(access: Access, group: Group, withOperations: boolean): Group {
   if (topicsOfTopology(group.topology?.subtopologies).every((name) => access.rights.may('DESCRIBE', 'TOPIC', name))) {
     return { ...group, authorizedOperations: groupOperations(group, withOperations, access) }

@@ -15,7 +15,7 @@ import { errorFields, requireShareGroups } from './groups/share-group-gate.ts'
 
 type AskedGroup = DescribeShareGroupOffsetsRequest['groups'][number]
 
-/** DescribeShareGroupOffsets: where share groups stand in their partitions, and how many records they have left. */
+/** Handles DescribeShareGroupOffsets: returns the start offset and lag of each share partition. */
 export const handler = defineHandler<DescribeShareGroupOffsetsRequest, DescribeShareGroupOffsetsResponse>({
   api: describeShareGroupOffsetsApi,
 
@@ -46,7 +46,7 @@ async function topicsOf({ groupId, topics }: AskedGroup, access: Access) {
   return mapInChunks(topics, async ({ topicName, partitions }) => {
     const topic = access.topics.named('DESCRIBE', topicName)
     if (typeof topic !== 'string') return describe(admin, groupId, topic, partitions)
-    // As for committed offsets, a topic that does not exist is one without an offset.
+    // As with committed offsets, an unknown topic gets offset -1 rather than an error.
     const fields = errorFields(topic === 'TOPIC_AUTHORIZATION_FAILED' ? topic : undefined)
     return {
       topicName,

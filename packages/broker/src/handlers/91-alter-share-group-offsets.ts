@@ -7,16 +7,18 @@ import {
 import type { AuthorizedTopic } from '../access/authorized.ts'
 import { ShareAccess } from '../access/share-groups.ts'
 import { defineHandler } from '../server/handler.ts'
-import { errorFields, orRefusal, requireShareGroups } from './groups/share-group-gate.ts'
+import { errorFields, requireShareGroups, withErrorMessage } from './groups/share-group-gate.ts'
 
 type RequestedPartition = AlterShareGroupOffsetsRequest['topics'][number]['partitions'][number]
 
-/** AlterShareGroupOffsets: a share group without members begins again at these offsets, and forgets its deliveries. */
+/**
+ * Handles AlterShareGroupOffsets: resets an empty share group to the given offsets, and discards its delivery state.
+ */
 export const handler = defineHandler<AlterShareGroupOffsetsRequest, AlterShareGroupOffsetsResponse>({
   api: alterShareGroupOffsetsApi,
 
   handle: ({ groupId, topics }, { access, broker }) =>
-    orRefusal(async () => {
+    withErrorMessage(async () => {
       requireShareGroups(broker)
       const shares = access.part(ShareAccess)
       const { admin } = shares.forGroup('READ', groupId)

@@ -6,14 +6,14 @@ import {
 } from '@ottla/protocol/messages'
 import { ShareAccess } from '../access/share-groups.ts'
 import { defineHandler } from '../server/handler.ts'
-import { errorFields, orRefusal, requireShareGroups } from './groups/share-group-gate.ts'
+import { errorFields, requireShareGroups, withErrorMessage } from './groups/share-group-gate.ts'
 
-/** DeleteShareGroupOffsets: a share group without members forgets these topics. */
+/** Handles DeleteShareGroupOffsets: deletes an empty share group's state for the given topics. */
 export const handler = defineHandler<DeleteShareGroupOffsetsRequest, DeleteShareGroupOffsetsResponse>({
   api: deleteShareGroupOffsetsApi,
 
   handle: ({ groupId, topics }, { access, broker }) =>
-    orRefusal(async () => {
+    withErrorMessage(async () => {
       requireShareGroups(broker)
       const { admin } = access.part(ShareAccess).forGroup('DELETE', groupId)
       if (groupId === '') throw new KafkaError('INVALID_GROUP_ID')

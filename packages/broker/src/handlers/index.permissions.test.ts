@@ -57,8 +57,10 @@ const TOPICS = [
 ]
 const NAMES = [...TOPICS, 'readers', 'team', 'crew', 'till', 'open']
 
-/** The refusals in an answer, what it tells of by name, and what it says that the caller may do. */
-function heardIn(answer: unknown): { refusals: string[]; names: string[]; operations: number[] } {
+/**
+ * Extracts from a response its authorization errors, the resource names that it reveals, and its authorized operations.
+ */
+function inspectResponse(answer: unknown): { refusals: string[]; names: string[]; operations: number[] } {
   const refusals: string[] = []
   const operations: number[] = []
   const names = new Set<string>()
@@ -75,18 +77,18 @@ function heardIn(answer: unknown): { refusals: string[]; names: string[]; operat
   return { refusals, names: [...names].sort(), operations }
 }
 
-type Ask = (need: Need, rights?: readonly string[]) => Promise<ReturnType<typeof heardIn>>
+type Ask = (need: Need, rights?: readonly string[]) => Promise<ReturnType<typeof inspectResponse>>
 
-/** What a caller hears on a connection that has these rights; without a list, all of them. */
+/** Returns a function that sends a request with the given permissions, or with all permissions if none are given. */
 function askOn(connectionOf: () => Connection): Ask {
-  return async ({ api, version, request, takes, tellsRights }, rights) => {
+  return async ({ api, version, request, takes, listsOperations }, rights) => {
     authorizer.allowed = undefined
     if (takes !== undefined) topicIds.set(takes, await served.createTopic(takes))
     authorizer.allowed = rights
     const asked = request((topic) => topicIds.get(topic) ?? UNKNOWN_ID)
     const answer = await served.world.run(() => connectionOf().send(api, asked, { versionMax: version }))
-    const heard = heardIn(answer)
-    return tellsRights === true ? heard : { ...heard, operations: [] }
+    const heard = inspectResponse(answer)
+    return listsOperations === true ? heard : { ...heard, operations: [] }
   }
 }
 
@@ -105,15 +107,17 @@ async function expectNeeded(need: Need, ask: Ask): Promise<void> {
 
 const titled = (needs: readonly Need[]) => needs.map((need) => [`${need.name}, version ${need.version}`, need] as const)
 
-describe('what callers of a broker hear', () => {
-  it.each(titled(requiredPermissions.filter((need) => !onShareGroups.includes(need))))('to %s', (_name, need) =>
-    expectNeeded(
-      need,
-      askOn(() => served.connection),
-    ),
+describe('authorization on a broker', () => {
+  it.each(titled(requiredPermissions.filter((need) => !onShareGroups.includes(need))))(
+    'is enforced for %s',
+    (_name, need) =>
+      expectNeeded(
+        need,
+        askOn(() => served.connection),
+      ),
   )
 
-  it('to a Produce with acks=0: nothing, for the connection is closed', async () => {
+  it('closes the connection of an unauthorized Produce with acks=0', async () => {
     const topicData = [{ name: 'inbox', partitionData: [{ index: 0, records: batchOf(1) }] }]
     authorizer.allowed = []
     await served.reconnect()
@@ -123,7 +127,7 @@ describe('what callers of a broker hear', () => {
     await served.reconnect()
   })
 
-  it('depends on who they are, and from where', async () => {
+  it("receives the caller's principal and address", async () => {
     authorizer.asked.length = 0
     await served.send(metadataApi, { topics: [{ name: 'shop' }] })
     const { apiKey, principal, clientHost, listenerName } = authorizer.asked[0]!.request
@@ -135,13 +139,13 @@ describe('what callers of a broker hear', () => {
     expect(clientHost).toBe('client of broker')
   })
 
-  it('is known of every API that is served', () => {
+  it('is specified for every served API', () => {
     const keys = new Set(requiredPermissions.map(({ api }) => api.key))
     expect(handlers.filter(({ key }) => !keys.has(key))).toEqual([])
   })
 })
 
-describe('what callers of a controller hear', () => {
+describe('authorization on a controller', () => {
   const controllerKeys = new Set(
     nodeHandlers.map(({ key }) => key).filter((key) => apisByKey.get(key)!.listeners.includes('controller')),
   )
@@ -155,14 +159,14 @@ describe('what callers of a controller hear', () => {
   const needs = requiredPermissions.filter(
     ({ api }) => controllerKeys.has(api.key) && api.key !== describeClusterApi.key,
   )
-  it.each(titled(needs))('to %s', (_name, need) =>
+  it.each(titled(needs))('is enforced for %s', (_name, need) =>
     expectNeeded(
       need,
       askOn(() => connection),
     ),
   )
 
-  it('to DescribeCluster, which needs a right here', async () => {
+  it('is required for DescribeCluster', async () => {
     const ask = async (rights: readonly string[]) => {
       authorizer.allowed = rights
       const answer = await served.world.run(() => connection.send(describeClusterApi, { endpointType: 2 }))
@@ -173,8 +177,8 @@ describe('what callers of a controller hear', () => {
   })
 })
 
-// Last: share groups make an internal topic that the requests above expect to be missing.
-describe('what callers about share groups hear', () => {
+// These run last, because share groups create an internal topic that the tests above expect to be missing.
+describe('authorization for share groups', () => {
   beforeAll(async () => {
     authorizer.allowed = undefined
     const picker = { groupId: 'pickers', memberId: 'm', memberEpoch: 0, subscribedTopicNames: ['shop'] }
@@ -183,7 +187,7 @@ describe('what callers about share groups hear', () => {
     await served.send(shareGroupHeartbeatApi, picker)
   })
 
-  it.each(titled(onShareGroups))('to %s', (_name, need) =>
+  it.each(titled(onShareGroups))('is enforced for %s', (_name, need) =>
     expectNeeded(
       need,
       askOn(() => served.connection),

@@ -13,7 +13,7 @@ const listeners = [{ name: 'CONTROLLER', host: 'other', port: 9093 }]
 const hmac = Buffer.from('hmac')
 const salted = { salt: Buffer.from('salt'), saltedPassword: Buffer.from('password') }
 
-/** What admin clients may ask of a single node without authentication. */
+/** Builds a test case for an admin request to an unauthenticated single node. */
 const asked = <Request, Response>(
   errorName: string,
   api: ApiSpec<Request, Response>,
@@ -32,12 +32,12 @@ it.each([
   asked('UNSUPPORTED_VERSION', messages.removeRaftVoterApi, voter),
   asked('INCONSISTENT_CLUSTER_ID', messages.removeRaftVoterApi, { ...voter, clusterId: 'other' }),
   asked('NONE', messages.alterPartitionReassignmentsApi, { topics: [], timeoutMs: 1000 }),
-])('%s is answered with %s on a connection that lives on', async (_api, errorName, api, request) => {
+])('%s returns %s and keeps the connection open', async (_api, errorName, api, request) => {
   const answer = (await served.send(api, request)) as { errorCode: number }
   expect(errorNameOf(answer.errorCode)).toBe(errorName)
 })
 
-it('credentials of users are kept and described', async () => {
+it('stores and describes user credentials', async () => {
   const upsertions = [{ name: 'al', mechanism: 1, iterations: 4096, ...salted }]
   const { results } = await served.send(messages.alterUserScramCredentialsApi, { upsertions, deletions: [] })
   expect(results).toMatchObject([{ user: 'al', errorCode: 0 }])

@@ -2,12 +2,12 @@ import type { NodeContext, RequestContext } from '../server/context.ts'
 import type { ListedHandler } from '../server/served-apis.ts'
 
 /**
- * Every API that is served, and the only lists of them: the router finds handlers here and ApiVersions is computed from them.
- * Whether an API is offered on the listeners of brokers, of controllers, or of both, is a fact of its schema. A module, and
- * with it the codec of its messages, is loaded when its API is first used.
+ * The handler table, which is the only list of served APIs. The router, ApiVersions and `docs/reference/apis.md` are
+ * all derived from it. An API's schema says whether it is offered on broker listeners, controller listeners or both. A
+ * handler and its message codecs are loaded when the API is first used.
  */
 
-/** These run on every node. */
+/** The handlers that every node has. */
 export const nodeHandlers: readonly ListedHandler<NodeContext>[] = [
   { key: 17, effect: 'traffic', load: () => import('./17-sasl-handshake.ts') },
   { key: 18, effect: 'read', load: () => import('./18-api-versions.ts') },
@@ -39,7 +39,7 @@ export const nodeHandlers: readonly ListedHandler<NodeContext>[] = [
   { key: 81, effect: 'admin', load: () => import('./81-remove-raft-voter.ts') },
 ]
 
-/** These run on a controller that is one of several, or that has brokers elsewhere. */
+/** The handlers for Raft and for requests from other nodes, on controller listeners only. */
 export const quorumHandlers: readonly ListedHandler<NodeContext>[] = [
   { key: 1, effect: 'read', load: () => import('./01-fetch-metadata-log.ts') },
   { key: 52, effect: 'traffic', load: () => import('./52-vote.ts') },
@@ -56,7 +56,7 @@ export const quorumHandlers: readonly ListedHandler<NodeContext>[] = [
   { key: 82, effect: 'traffic', load: () => import('./82-update-raft-voter.ts') },
 ]
 
-/** These need a broker. */
+/** The handlers that need the broker role. */
 const brokerHandlers: readonly ListedHandler<RequestContext>[] = [
   { key: 0, effect: 'traffic', load: () => import('./00-produce.ts') },
   { key: 1, effect: 'read', load: () => import('./01-fetch.ts') },
@@ -109,12 +109,12 @@ const brokerHandlers: readonly ListedHandler<RequestContext>[] = [
   { key: 92, effect: 'admin', load: () => import('./92-delete-share-group-offsets.ts') },
 ]
 
-/** What a node that is a broker can serve. */
+/** All handlers for broker listeners. */
 export const handlers: readonly ListedHandler<RequestContext>[] = [...nodeHandlers, ...brokerHandlers]
 
 /**
- * Loads all of them, one at a time, so that requests are served in between. An upgrade may replace the files of a running
- * program, and Node does not look again for a module that is loaded.
+ * Preloads all handlers, one at a time so that requests are served in between. Once they are loaded, an upgrade can
+ * safely replace the files of the running process.
  */
 export async function loadHandlers(): Promise<void> {
   for (const { load } of [...handlers, ...quorumHandlers]) await load()

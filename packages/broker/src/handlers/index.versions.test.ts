@@ -93,7 +93,7 @@ beforeAll(async () => {
   })
 })
 
-it('serves consumers from a follower from Fetch version 11 on, without a replica selector', async () => {
+it('serves consumers from a follower from Fetch version 11, without a replica selector', async () => {
   const outcomes = await world.run(async () => {
     const leader = await cluster.connect(1)
     const topics = [{ name: 'near', assignments: [{ brokerIds: [1, 3] }], numPartitions: -1, replicationFactor: -1 }]

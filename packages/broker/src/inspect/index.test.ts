@@ -16,7 +16,7 @@ async function createTopic(simulated: SimulatedBroker, name: string) {
   connection.close()
 }
 
-it('follows the metadata of a node that runs, and reads its segment and its snapshots by themselves', async () => {
+it('follows the metadata of a running node, and reads a single segment or snapshot', async () => {
   const world = new World('stored metadata')
   const settings = { 'metadata.log.max.record.bytes.between.snapshots': '1' }
   const simulated = await SimulatedBroker.prepare(world, { settings })
@@ -40,7 +40,7 @@ it('follows the metadata of a node that runs, and reads its segment and its snap
   })
 })
 
-it('leaves out a batch of which the end is not there yet', async () => {
+it('ignores a partially written last batch', async () => {
   const world = new World('torn metadata')
   const simulated = await SimulatedBroker.prepare(world)
   await world.run(async () => {
@@ -57,7 +57,7 @@ it('leaves out a batch of which the end is not there yet', async () => {
   })
 })
 
-it('says what a path lacks', async () => {
+it('explains why a path has no metadata', async () => {
   const world = new World('no metadata')
   await world.run(async () => {
     const { disk } = world.node('a').platform

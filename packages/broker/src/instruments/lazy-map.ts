@@ -1,4 +1,7 @@
-/** Makes the value of a key when it is first asked for, and keeps it. The caller sees to it that there are few keys. */
+/**
+ * Returns a function that creates each key's value on first use and caches it forever. The caller must keep the number
+ * of keys small.
+ */
 export function lazyMap<Key, Value>(make: (key: Key) => Value): (key: Key) => Value {
   const values = new Map<Key, Value>()
   return (key) => {

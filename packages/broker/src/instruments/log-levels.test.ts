@@ -2,7 +2,7 @@ import { createLogger } from '@ottla/platform/node'
 import { expect, it } from 'vitest'
 import { LogLevels } from './log-levels.ts'
 
-it('changes the level of existing loggers, below that of the start too, and inherits along the dots', () => {
+it('changes the levels of existing loggers, even below the initial level, and inherits from parent loggers', () => {
   const lines: string[] = []
   const levels = new LogLevels(
     createLogger({ level: 'info', destination: { write: (line) => lines.push(JSON.parse(line).msg) } }),

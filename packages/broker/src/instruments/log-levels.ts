@@ -3,7 +3,9 @@ import type { LogFields, Logger, LogLevel } from '@ottla/platform'
 export const ROOT_LOGGER = 'root'
 export const REQUEST_LOGGER = 'kafka.request.logger'
 
-/** Kafka's names. A logger without a level of its own has that of the longest name in front of one of its dots, else that of the root. */
+/**
+ * Kafka's logger names. A logger without its own level inherits from its nearest dotted parent, or else from the root.
+ */
 export const loggerNames: readonly string[] = [
   ROOT_LOGGER,
   'kafka',
@@ -21,7 +23,7 @@ export const loggerNames: readonly string[] = [
   'state.change.logger',
 ]
 
-/** The most talkative first. Nothing is logged at FATAL, so it is as quiet as OFF. */
+/** The levels from most to least verbose. Nothing is logged at FATAL, so it is equivalent to OFF. */
 export const levelNames = ['TRACE', 'DEBUG', 'INFO', 'WARN', 'ERROR', 'FATAL', 'OFF'] as const
 export type LevelName = (typeof levelNames)[number]
 
@@ -32,8 +34,8 @@ interface Threshold {
 }
 
 /**
- * The levels of the loggers of one node, which BROKER_LOGGER changes while it runs (KIP-412).
- * `root.child({ logger: 'kafka.log' })` returns the logger of that name.
+ * The logger levels of one node, which can be changed at runtime through BROKER_LOGGER configs (KIP-412). `root.child({
+ * logger: 'kafka.log' })` returns the logger with that name.
  */
 export class LogLevels {
   readonly root: Logger
@@ -43,7 +45,7 @@ export class LogLevels {
   constructor(target: Logger) {
     const lowest = (Object.keys(ranks) as LogLevel[]).find((level) => target.isEnabled(level))
     this.set(ROOT_LOGGER, lowest === undefined ? 'OFF' : levelNames[ranks[lowest]])
-    // As in Kafka's own configuration: a talkative root logger does not bring a line for each request.
+    // As in Kafka's default configuration, a verbose root logger does not turn on request logging.
     if (target.isEnabled('warn')) this.set(REQUEST_LOGGER, 'WARN')
     this.root = this.#limited(target.withLevel?.('trace') ?? target, this.#thresholds.get(ROOT_LOGGER)!)
   }
@@ -53,7 +55,7 @@ export class LogLevels {
     return this.#own.get(name) ?? this.levelOf(dot === -1 ? ROOT_LOGGER : name.slice(0, dot))
   }
 
-  /** Without a level the logger inherits one again. The root always keeps a level. */
+  /** Sets a logger's level. `undefined` makes it inherit again, except for the root, which always has a level. */
   set(name: string, level: LevelName | undefined): void {
     if (level !== undefined) this.#own.set(name, level)
     else if (name !== ROOT_LOGGER) this.#own.delete(name)
@@ -77,7 +79,7 @@ export class LogLevels {
   }
 }
 
-/** The same platform, with the logger of this name. */
+/** Returns a copy of `parts` that uses the named logger. */
 export function loggingAs<Parts extends { readonly logger: Logger }>(name: string, parts: Parts): Parts {
   return { ...parts, logger: parts.logger.child({ logger: name }) }
 }

@@ -3,7 +3,9 @@ import { counter, defineMetrics, gauge, histogram } from '@ottla/platform'
 const REQUESTS = 'kafka.network:type=RequestMetrics,name='
 const SOCKETS = 'kafka.server:type=socket-server-metrics,name='
 
-/** Where the time of requests goes. As in Kafka, a Fetch counts a second time as FetchConsumer or FetchFollower. */
+/**
+ * The time that requests spend in each phase. As in Kafka, a Fetch is also counted as FetchConsumer or FetchFollower.
+ */
 export const requestPhaseMetrics = defineMetrics({
   errors: counter(
     'kafka_network_request_errors_total',
@@ -14,7 +16,7 @@ export const requestPhaseMetrics = defineMetrics({
   queueTimeMs: histogram(
     'kafka_network_request_queue_time_ms',
     ['request'],
-    'Time from reading a request until its start.',
+    'Time from reading a request until its handler starts.',
     `${REQUESTS}RequestQueueTimeMs`,
   ),
   localTimeMs: histogram(
@@ -32,13 +34,13 @@ export const requestPhaseMetrics = defineMetrics({
   throttleTimeMs: histogram(
     'kafka_network_request_throttle_time_ms',
     ['request'],
-    'Throttle time that the client was told.',
+    'Throttle time returned to the client.',
     `${REQUESTS}ThrottleTimeMs`,
   ),
   sendTimeMs: histogram(
     'kafka_network_response_send_time_ms',
     ['request'],
-    'Time from encoding a response until the socket had taken it.',
+    'Time from encoding a response until it is written to the socket.',
     `${REQUESTS}ResponseSendTimeMs`,
   ),
   fetchTimeMs: histogram(
@@ -125,7 +127,7 @@ export const listenerMetrics = defineMetrics({
   responseQueue: gauge(
     'kafka_network_response_queue_size',
     [],
-    'Connections with a response that the socket has not taken yet.',
+    'Connections with a response that is not yet written to the socket.',
     'kafka.network:type=RequestChannel,name=ResponseQueueSize',
   ),
 })

@@ -3,12 +3,15 @@ import { AssertionError, type Part, type Platform, type Timer } from '@ottla/pla
 export interface SamplerOptions {
   readonly name: string
   readonly intervalMs: () => number
-  /** Begins with a pause, and so takes nothing from the start of the node. */
+  /** Waits one interval before the first measurement, so that it does not slow down startup. */
   readonly isFirstDelayed?: boolean
   readonly measure: () => Promise<void>
 }
 
-/** Repeats a measurement that needs a disk or the network, with a pause after each. A failure is logged, and the next one follows. */
+/**
+ * Creates a lifecycle part that repeats a disk or network measurement, with an interval after each. A failure is logged
+ * and does not stop the loop.
+ */
 export function sampler({ clock, logger }: Platform, options: SamplerOptions): Part {
   const { name, intervalMs, isFirstDelayed = false, measure } = options
   let timer: Timer | undefined
@@ -19,7 +22,7 @@ export function sampler({ clock, logger }: Platform, options: SamplerOptions): P
     } catch (error) {
       if (error instanceof AssertionError) throw error
       if (!isStopped)
-        logger.warn({ measurement: name, error }, 'a measurement failed; its figures keep their last values')
+        logger.warn({ measurement: name, error }, 'a measurement failed; its metrics keep their last values')
     }
     if (!isStopped) timer = clock.setTimer(intervalMs(), () => void run())
   }

@@ -1,7 +1,7 @@
 import { matchesGlob } from './object-name.ts'
 
 export interface AbsentMetrics {
-  /** `TYPE/NAME`, where NAME is the `name` of the object or else the attribute, and `*` stands for any text. */
+  /** Patterns of the form `TYPE/NAME`. NAME is the MBean's `name` key or else the attribute, and `*` is a wildcard. */
   readonly names: readonly string[]
   readonly reason: string
 }
@@ -24,7 +24,7 @@ export const absentMetrics: readonly AbsentMetrics[] = [
   },
   {
     names: ['SharePartitionMetrics/AcquisitionLockTimeoutPerSec'],
-    reason: 'It exists as one total for the broker, without the tags `group`, `topic` and `partition`.',
+    reason: 'Reported as one total for the broker, without the tags `group`, `topic` and `partition`.',
   },
   { names: ['DelayedRemoteListOffsetsMetrics/*'], reason: 'There is no tiered storage yet.' },
   {
@@ -63,7 +63,7 @@ export const absentMetrics: readonly AbsentMetrics[] = [
   {
     names: of('RequestMetrics', 'ResponseQueueTimeMs'),
     reason:
-      'No queue lies between a handler and its socket. Waiting behind earlier responses is part of `kafka_network_response_send_time_ms`.',
+      'There is no queue between a handler and its socket. Waiting for earlier responses is part of `kafka_network_response_send_time_ms`.',
   },
   {
     names: of('socket-server-metrics', 'request-size-*', 'broker-connection-accept-rate'),
@@ -95,7 +95,7 @@ export const absentMetrics: readonly AbsentMetrics[] = [
         'uncommitted-voter-change',
       ),
     ],
-    reason: 'They would have a meaning here, and are not measured yet.',
+    reason: 'They apply to Ottla, but are not measured yet.',
   },
 ]
 

@@ -14,10 +14,10 @@ interface NamedView extends View {
   readonly name: ObjectName
 }
 
-/** The labels of the series that is the sum of the others. */
+/** A sentinel label set for the series that sums all others. */
 const OF_SUM = Object.freeze({})
 
-/** Shows the metrics of a registry as the JMX objects that Kafka has. */
+/** Presents the metrics of a registry as Kafka's JMX MBeans. */
 export class BeanReader {
   readonly #registry: MetricRegistry
   readonly #clock: Clock
@@ -26,14 +26,17 @@ export class BeanReader {
     viewsOf(definition).map((view) => ({ ...view, name: parseObjectName(view.object)! })),
   )
 
-  /** `startMs` is when the registry began to count, on the monotonic clock. */
+  /** `startMs` is when the registry started counting, on the monotonic clock. */
   constructor(registry: MetricRegistry, clock: Clock, startMs = clock.monotonicMs()) {
     this.#registry = registry
     this.#clock = clock
     this.#ratesOf = lazyMap(() => new MovingRates(startMs))
   }
 
-  /** The objects that match, by their canonical names. Only metrics that can match are read, and other work runs between them. */
+  /**
+   * Returns the matching MBeans by canonical name. Reads only metrics that can match, and yields to the event loop
+   * between them.
+   */
   async read(pattern: ObjectName): Promise<Map<string, Bean>> {
     const beans = new Map<string, Bean>()
     const wantedViews = (definition: MetricDefinition) =>

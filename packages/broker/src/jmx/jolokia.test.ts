@@ -50,7 +50,7 @@ it('searches and lists', async () => {
   })
 })
 
-it('follows the rate of a topic, drops it with the topic, and keeps the total of the broker', async () => {
+it("tracks a topic's rate, removes it with the topic, and keeps the broker total", async () => {
   await served.createTopic('b')
   for (let count = 0; count < 30; count++) {
     await served.produce('b', batchOf(50))
@@ -62,7 +62,7 @@ it('follows the rate of a topic, drops it with the topic, and keeps the total of
   expect(await get(`read/${TOPICS}MessagesInPerSec/Count`)).toBe(1_503)
 })
 
-it('answers each bad request of a bulk with its own status', async () => {
+it('gives each invalid request in a bulk request its own status', async () => {
   const read = (mbean: unknown, attribute?: string) => ({ type: 'read', mbean, attribute })
   const answers = await ask([
     null,

@@ -6,18 +6,18 @@ import type { Attributes } from './readings.ts'
 export interface JolokiaAgent {
   readonly beans: BeanReader
   readonly clock: Clock
-  /** Of Ottla. */
+  /** The Ottla version. */
   readonly version: string
 }
 
 type JolokiaRequest = Readonly<Record<string, unknown>>
 
 const BULK_SIZE_MAX = 1_000
-/** Objects in the answers of one bulk request, after which the rest of it is refused. */
+/** The most MBeans that one bulk request may read. Its remaining requests are rejected. */
 const BULK_OBJECTS_MAX = 200_000
 const NAME_LENGTH_MAX = 1_024
 
-/** Status and exception class, by which clients of Jolokia tell failures apart. */
+/** The status and Java exception class of each failure, which Jolokia clients use to tell them apart. */
 const failures = {
   badRequest: [400, 'java.lang.IllegalArgumentException'],
   badName: [400, 'javax.management.MalformedObjectNameException'],
@@ -35,26 +35,29 @@ class JolokiaError extends Error {
   }
 }
 
-/** The request that a GET stands for, from its path below `/jolokia/`. */
+/** Parses the path of a GET request, after `/jolokia/`, into a Jolokia request. */
 export function jolokiaRequestOf(path: string): JolokiaRequest {
   const [type = 'version', mbean, attribute] = partsOf(path)
   if (type === 'list') return { type, path: path.slice(path.indexOf(type) + type.length + 1) }
   return { type, mbean, attribute: attribute?.includes(',') ? attribute.split(',') : attribute }
 }
 
-/** Answers one request of Jolokia's protocol, or an array of them: read, search, list and version. Failures are answers too. */
+/**
+ * Handles one Jolokia request or an array of them. Supports read, search, list and version. Failures are returned as
+ * responses, not thrown.
+ */
 export async function answerJolokia(body: unknown, agent: JolokiaAgent): Promise<unknown> {
   let objectCount = 0
   const find: Find = async (name) => {
     if (objectCount > BULK_OBJECTS_MAX)
-      throw new JolokiaError('badRequest', `a bulk request may read ${BULK_OBJECTS_MAX} objects`)
+      throw new JolokiaError('badRequest', `a bulk request may read at most ${BULK_OBJECTS_MAX} objects`)
     const found = await agent.beans.read(name)
     objectCount += found.size
     return found
   }
   if (!Array.isArray(body)) return answerOne(body, agent, find)
   if (body.length > BULK_SIZE_MAX)
-    return failureOf(new JolokiaError('badRequest', `a bulk request may have ${BULK_SIZE_MAX} requests`))
+    return failureOf(new JolokiaError('badRequest', `a bulk request may have at most ${BULK_SIZE_MAX} requests`))
   const answers: unknown[] = []
   for (const request of body) answers.push(await answerOne(request, agent, find))
   return answers
@@ -122,7 +125,7 @@ function pick({ attributes }: Bean, wanted: ReadonlySet<string>): Attributes {
     : Object.fromEntries(Object.entries(attributes).filter(([key]) => wanted.has(key)))
 }
 
-/** Domains, their objects and the attributes of those, from the level that `path` names. */
+/** Returns the tree of domains, MBeans and attributes, starting at the level that the path names. */
 async function list([domain, properties, part]: readonly string[], find: Find): Promise<unknown> {
   const tree: Record<string, Record<string, { attr: object }>> = {}
   for (const [key, { name, attributes }] of await find(nameOf(`${domain ?? '*'}:${properties ?? '*'}`))) {
@@ -147,7 +150,7 @@ function nameOf(mbean: unknown): ObjectName {
   throw new JolokiaError('badName', `mbean must be DOMAIN:KEY=VALUE,... of at most ${NAME_LENGTH_MAX} characters`)
 }
 
-/** `!` takes the meaning from the next character, which is how a part has a slash in it. */
+/** Splits a Jolokia path at slashes. `!` escapes the next character, so that a part can contain a slash. */
 function partsOf(path: string): string[] {
   return Array.from(path.matchAll(/(?:[^/!]|!.)+/g), ([part]) => part.replace(/!(.)/g, '$1'))
 }

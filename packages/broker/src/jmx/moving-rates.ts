@@ -1,30 +1,33 @@
 import type { MetricLabels, MetricSample } from '@ottla/platform'
 
 export interface RatedSample extends MetricSample {
-  /** A second, averaged over one, five and fifteen minutes. */
+  /** The rate per second, averaged over one, five and fifteen minutes. */
   readonly rates: readonly number[]
-  /** A second, since the start. */
+  /** The mean rate per second since the start. */
   readonly meanRate: number
 }
 
 const SPANS_MS = [60_000, 300_000, 900_000]
 
 /**
- * Turns the totals of one metric into moving averages. They advance when they are read, so they cost nothing where no tool asks.
- * The first reading is the mean since the start.
+ * Computes moving averages from the totals of one metric. They are updated only when read, so they cost nothing if no
+ * tool reads them. The first reading is the mean since the start.
  */
 export class MovingRates {
   readonly #startMs: number
   #readMs: number | undefined
   #last = new Map<string, RatedSample>()
-  /** All that was ever counted, in series that are gone too. */
+  /** The total of all series, including those that have been removed. */
   #sum = 0
 
   constructor(startMs: number) {
     this.#startMs = startMs
   }
 
-  /** With `sumLabels` the result has one more series under these labels: the sum of the others, which never falls. */
+  /**
+   * Updates the rates from new samples. With `sumLabels`, the result has an extra series with those labels: the sum of
+   * all series, which never decreases.
+   */
   update(samples: readonly MetricSample[], nowMs: number, sumLabels?: MetricLabels): RatedSample[] {
     const next = new Map<string, RatedSample>()
     for (const sample of samples) {
@@ -50,7 +53,7 @@ export class MovingRates {
   }
 }
 
-/** A total that has fallen was started anew. */
+/** Returns the increase of a counter. A decrease means that the counter was reset. */
 function increase(before: MetricSample | undefined, { value }: MetricSample): number {
   return before === undefined || value < before.value ? value : value - before.value
 }

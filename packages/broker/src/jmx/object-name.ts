@@ -2,13 +2,13 @@
 export interface ObjectName {
   readonly domain: string
   readonly properties: Readonly<Record<string, string>>
-  /** A pattern that ends in `,*`: names with further properties match too. */
+  /** Whether this is a pattern that ends in `,*`, which also matches names with more properties. */
   readonly isOpen?: boolean
 }
 
 const PROPERTY = /(?:\*|([^,=:"*?]+)=("(?:[^"\\]|\\.)*"|[^,=:"]*))(?:,|$)/gy
 
-/** Undefined for text that is neither a name nor a pattern. */
+/** Parses an object name or pattern. Returns `undefined` if the string is malformed. */
 export function parseObjectName(text: string): ObjectName | undefined {
   const colon = text.indexOf(':')
   const list = text.slice(colon + 1)
@@ -18,7 +18,7 @@ export function parseObjectName(text: string): ObjectName | undefined {
   return { domain: text.slice(0, colon), properties: Object.fromEntries(pairs), isOpen: pairs.length < parts.length }
 }
 
-/** The canonical form, with sorted keys. */
+/** Formats a name in canonical form, with sorted keys. */
 export function formatObjectName({ domain, properties }: ObjectName): string {
   const pairs = Object.keys(properties)
     .sort()
@@ -26,7 +26,7 @@ export function formatObjectName({ domain, properties }: ObjectName): string {
   return `${domain}:${pairs.join()}`
 }
 
-/** Quotes a value where Kafka does: whenever it has more than plain characters. */
+/** Quotes a value if it contains special characters, as Kafka does. */
 export function quoted(value: string): string {
   if (/^[\w\-%. ]*$/.test(value)) return value
   return `"${value.replace(/["\\*?]/g, '\\$&').replaceAll('\n', '\\n')}"`
@@ -42,13 +42,13 @@ export function matches(pattern: ObjectName, name: ObjectName): boolean {
   return keys.every((key) => Object.hasOwn(name.properties, key)) && mayMatch(pattern, name)
 }
 
-/** Whether the name could match once it has its other properties. */
+/** Whether a name whose tags are not known yet could match the pattern. */
 export function mayMatch(pattern: ObjectName, { domain, properties }: ObjectName): boolean {
   const fits = ([key, value]: [string, string]) => matchesGlob(pattern.properties[key] ?? '*', value)
   return matchesGlob(pattern.domain, domain) && Object.entries(properties).every(fits)
 }
 
-/** `*` and `?`. It only ever returns to the last star, so no pattern takes exponential time. */
+/** Matches a glob with `*` and `?`. It backtracks only to the last star, so no pattern takes exponential time. */
 export function matchesGlob(glob: string, text: string): boolean {
   let [inGlob, inText, star, starText] = [0, 0, -1, 0]
   while (inText < text.length) {

@@ -3,7 +3,7 @@ import type { RatedSample } from './moving-rates.ts'
 
 export type Attributes = Record<string, number | string>
 
-/** One series of a metric. Of a histogram, the value is the number of observations. */
+/** One series of a metric. For a histogram, the value is the number of observations. */
 export interface Reading extends RatedSample {
   readonly distribution?: Distribution
 }
@@ -14,7 +14,7 @@ interface Bucket {
   readonly weight: number
 }
 
-/** The recent observations of a histogram. All figures but the mean are estimates from its buckets. */
+/** The recent observations of a histogram. All statistics except the mean are estimated from its buckets. */
 export class Distribution {
   readonly mean: number
   readonly #buckets: readonly Bucket[]
@@ -46,10 +46,12 @@ export class Distribution {
   }
 }
 
-/** A bucket with less of the weight no longer counts, so that the maximum recovers from an old outlier. */
+/** Buckets with a smaller share of the weight are ignored, so that the maximum recovers from an old outlier. */
 const FADED_SHARE = 1e-6
 
-/** The samples of a histogram come as its buckets, its sum and its count, one series after the other. */
+/**
+ * Groups a histogram's samples into readings. The samples of each series are its buckets, then its sum, then its count.
+ */
 export function histogramReadings(samples: readonly RatedSample[]): Reading[] {
   const readings: Reading[] = []
   let start = 0
@@ -88,7 +90,10 @@ export function histogramAttributes({ value, distribution }: Reading, scale = 1)
   }
 }
 
-/** Kafka's newer metrics are attributes of one object, told apart by a suffix: `commit-latency-avg`, `commit-latency-max`. */
+/**
+ * Builds attributes in the style of Kafka's newer metrics, which share one MBean and differ by suffix:
+ * `commit-latency-avg`, `commit-latency-max`.
+ */
 export function suffixedAttributes(name: string, { value, rates, distribution }: Reading): Attributes {
   const [rate] = rates
   if (rate === undefined) return { [name]: value }
@@ -110,7 +115,7 @@ const TAG_NAMES: Readonly<Record<string, string>> = {
   feature_name: 'feature-name',
 }
 
-/** Kafka's tags for our labels. It leaves out a tag whose value is empty. */
+/** Converts Ottla's labels to Kafka's tags. Like Kafka, omits tags with an empty value. */
 export function tagsOf(labels: MetricLabels): MetricLabels {
   const named = Object.entries(labels).filter(([, value]) => value !== '')
   return Object.fromEntries(named.map(([label, value]) => [TAG_NAMES[label] ?? camelCased(label), value]))

@@ -11,14 +11,14 @@ import {
 
 /** How one metric appears under one JMX object name. */
 export interface View {
-  /** Without the tags. */
+  /** The object name without tags. */
   readonly object: string
   readonly attributes: (reading: Reading) => Attributes
-  /** By default those of the labels. */
+  /** Maps labels to tags. Defaults to `tagsOf`. */
   readonly tags?: (labels: MetricLabels) => MetricLabels
-  /** Shows the sum of all series of a counter in place of each. */
+  /** Shows the sum of all series of a counter instead of each series. */
   readonly isSum?: boolean
-  /** By default all series appear. */
+  /** Selects the series that appear. Defaults to all. */
   readonly when?: (reading: Reading) => boolean
 }
 
@@ -26,12 +26,15 @@ export function viewsOf(definition: MetricDefinition): readonly View[] {
   const { name, kafkaName } = definition
   if (kafkaName === undefined) return []
   const plain = plainView(definition, kafkaName)
-  // Kafka has each metric of a topic once more without the tag, for the whole broker.
+  // Kafka also reports each topic metric without the topic tag, as a total for the broker.
   if (definition.labels.join() === 'topic') return [plain, { ...plain, isSum: true }]
   return specialViews[name]?.(plain) ?? [plain]
 }
 
-/** A type in small letters is one of Kafka's newer metrics, whose `name` is an attribute. The others have an object each. */
+/**
+ * Builds the default view of a metric. A lowercase type marks one of Kafka's newer metrics, whose `name` is an
+ * attribute. Older metrics have one MBean each.
+ */
 function plainView({ kind, unit }: MetricDefinition, kafkaName: string): View {
   const [, object, attribute] = /^(.*:type=[a-z][^,]*),name=(.*)$/.exec(kafkaName) ?? []
   if (object !== undefined && attribute !== undefined) {
@@ -56,7 +59,7 @@ const RATE_ATTRIBUTES = {
   Request: 'request-time',
   ControllerMutation: 'mutation-rate',
 }
-/** The event loop stands for Kafka's network threads. */
+/** The event loop is reported as Kafka's only network thread. */
 const ONLY_THREAD = { networkProcessor: '0' }
 const noTags = () => ({})
 
@@ -139,7 +142,10 @@ function oneSeriesView(object: string, label: string, wanted: string): View {
   return { ...valueView(object), tags: noTags, when: ({ labels }) => labels[label] === wanted }
 }
 
-/** Prometheus has text only in labels: the series whose value is 1 carries it. */
+/**
+ * Builds a view with a string attribute. Prometheus has strings only in labels, so the value comes from the series that
+ * equals 1.
+ */
 function labelView(object: string, attribute: string, label: string): View {
   return {
     object,
@@ -153,7 +159,7 @@ function withDashedFeature(plain: View): View[] {
   return [{ ...plain, tags: (labels) => ({ 'feature-name': labels.feature_name!.replaceAll('.', '-') }) }]
 }
 
-/** One event loop does the work of all of Kafka's thread pools. */
+/** Reports the event loop's idle ratio for each of Kafka's thread pools, whose work it does. */
 function idleViews(plain: View): View[] {
   const attributes = rateAs('Value')
   return [
@@ -179,7 +185,7 @@ function byCoordinator(plain: View): View[] {
   }))
 }
 
-/** Without an attribute, each kind of quota has its own name for its rate. */
+/** Builds one view per quota type. Without `attribute`, each type uses Kafka's name for its rate. */
 function byQuota(attribute: string | undefined): View[] {
   return Object.entries(RATE_ATTRIBUTES).map(([kind, rateAttribute]) => ({
     object: `${SERVER}${kind}`,

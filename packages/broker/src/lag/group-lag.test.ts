@@ -25,7 +25,7 @@ async function commit(connection: Connection, committedOffset: number): Promise<
   return response.topics[0]!.partitions[0]!.errorCode === 0
 }
 
-it.each([1, 2])('measures lag in records and seconds, and a stall, where broker %i leads', async (leader) => {
+it.each([1, 2])('measures lag in records and seconds, and a stall, when broker %i is the leader', async (leader) => {
   const world = new World('lag')
   const cluster = await SimulatedCluster.prepare(world, { controllerIds: [1], brokerIds: [1, 2], settings })
   await world.run(async () => {
@@ -47,7 +47,7 @@ it.each([1, 2])('measures lag in records and seconds, and a stall, where broker 
     }
     const lagAfter = (ms: number) => world.sleep(ms).then(() => lagOn(cluster.node(1)))
     await world.sleep(2_000)
-    // Of a record from before the first measurement, only its timestamp is known.
+    // For a record written before the first measurement, the age comes from its timestamp.
     await produce(3_600_000)
     await cluster.until('the offset is committed', () => commit(coordinator, 0))
     expect(await lagAfter(20_000)).toMatchObject({ lag: 1, lag_seconds: about(3_620), stalled_seconds: about(20) })
@@ -64,7 +64,7 @@ it.each([1, 2])('measures lag in records and seconds, and a stall, where broker 
   })
 })
 
-it('does not call a group stalled that has only a transaction marker left', async () => {
+it('does not report a stall if only a transaction marker is unread', async () => {
   const served = await ServedBroker.start('marker', settings)
   await served.createTopic('t')
   await served.send(messages.findCoordinatorApi, { coordinatorKeys: ['g'] })

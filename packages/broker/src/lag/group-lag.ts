@@ -19,33 +19,36 @@ export interface PartitionLag {
   readonly partition: number
   readonly committedOffset: number
   readonly records: number
-  /** Those of the records that have not been deleted. */
+  /** The lag without records that have already been deleted. */
   readonly readableRecords: number
   /** Age of the oldest record that the group has not committed. */
   readonly seconds: number
-  /** False while the log has yet to be read for that record. It may then be much older. */
+  /**
+   * False until the oldest uncommitted record has been read from the log. The real age may then be much greater than
+   * `seconds`.
+   */
   readonly isAgeKnown: boolean
-  /** How long the offset has not moved while records were waiting. */
+  /** How long the committed offset has not advanced while records were waiting. */
   readonly stalledSeconds: number
 }
 
 /** A partition that some group has committed an offset for. */
 interface Followed {
   led: LedPartition
-  /** `undefined` until the leader has answered. */
+  /** The history of end offsets. `undefined` until the leader has responded. */
   ends: OffsetHistory | undefined
   startOffset: number
   readonly positions: Map<string, Position>
 }
 
-/** One group at one offset of a partition. A commit of another offset makes a new position. */
+/** One group's committed offset in a partition. Committing a different offset creates a new position. */
 interface Position {
   readonly groupId: string
   readonly offset: number
   readonly followed: Followed
-  /** The last measurement that has found it. */
+  /** The last measurement round that saw this position. */
   round: number
-  /** False where the members of the group no longer subscribe to the topic. */
+  /** False if the group's members no longer subscribe to the topic. */
   isRead: boolean
   waitingSinceMs: number | undefined
   next: NextRecord | undefined
@@ -53,18 +56,18 @@ interface Position {
   lastRead: { readonly atMs: number; readonly timestampMs: number | undefined } | undefined
 }
 
-/** Reads of logs in one measurement, each of one batch. The positions that have waited longest come first. */
+/** The most log reads in one measurement, each of one batch. The positions that have waited longest are read first. */
 const READS_MAX = 100
-/** End offsets that are remembered, of all partitions together, and the fewest of each. */
+/** The most end offsets kept for all partitions together, and below, the minimum kept per partition. */
 const ENDS_MAX = 100_000
 const ENDS_OF_PARTITION_MIN = 3
 
-/** Measures how far the groups of this coordinator are behind. The fields hold the last measurement. */
+/** Measures the lag of the groups that this broker coordinates. The public fields hold the last measurement. */
 export class GroupLag {
-  /** The partitions of one group and topic follow each other. */
+  /** The lag per partition. Partitions of the same group and topic are adjacent. */
   partitions: readonly PartitionLag[] = []
   groups: readonly Omit<GroupProgress, 'offsets'>[] = []
-  /** Partitions whose leader gave no end offset. Their lag is based on the last one known. */
+  /** The number of partitions whose leader returned no end offset. Their lag is based on the last known one. */
   unansweredCount = 0
   readonly #options: GroupLagOptions
   readonly #followed = new Map<string, Followed>()
@@ -120,7 +123,10 @@ export class GroupLag {
     return followed
   }
 
-  /** Forgets the positions that this measurement has not found, and the partitions without any. */
+  /**
+   * Groups the tracked partitions by leader. First drops the positions that this round did not see, and partitions that
+   * have none left.
+   */
   async #followedByLeader(): Promise<Map<number, Followed[]>> {
     const byLeader = new Map<number, Followed[]>()
     await inTurns(this.#options.clock, this.#followed, ([key, followed]) => {
@@ -133,7 +139,9 @@ export class GroupLag {
     return byLeader
   }
 
-  /** Returns how many of the partitions got no answer. */
+  /**
+   * Fetches end offsets and log start offsets from one leader. Returns the number of partitions without an end offset.
+   */
   async #askLeader(leader: number, partitions: readonly Followed[]): Promise<number> {
     const { leaders, clock } = this.#options
     const offsetsOf = (some: readonly Followed[], at: 'LATEST' | 'EARLIEST') =>
@@ -196,12 +204,15 @@ function positionIn(followed: Followed, groupId: string, offset: number): Positi
   return position
 }
 
-/** Past deleted records and transaction markers, which no consumer gets. */
+/** Returns the offset of the next record for the group, skipping deleted records and transaction markers. */
 function firstUnread({ offset, next, followed }: Position): number {
   return Math.max(next?.offset ?? offset, followed.startOffset)
 }
 
-/** The log is read for an offset older than the known ends, and for one that stands still: only markers may be left there. */
+/**
+ * Whether the log must be read: either the offset is older than the end offset history, or it is not advancing and only
+ * markers may be left.
+ */
 function needsRead(position: Position): boolean {
   const { ends } = position.followed
   const offset = firstUnread(position)

@@ -32,7 +32,7 @@ async function write(client: Client, topic: string, count: number): Promise<void
 const commit = ({ admin }: Client, groupId: string, topic: string, offset: number) =>
   admin.groups.commit(groupId, [{ topic, partition: 0, offset }])
 
-/** The values of a chart in their order, without repetitions. */
+/** Returns a chart's values without consecutive duplicates. */
 const stepsOf = (values: readonly (number | null)[]) => values.filter((value, index) => value !== values[index - 1])
 
 async function recordsOf({ admin }: Client, groupId: string) {
@@ -57,7 +57,7 @@ async function withBroker(
 const filesOf = async ({ node, directory }: SimulatedBroker) =>
   (await node.platform.disk.list(directory)).map(({ name }) => name)
 
-it('puts the line of a group together from the brokers that have coordinated it, over a restart', async () => {
+it("merges a group's history from all brokers that coordinated it, across a restart", async () => {
   const world = new World('moving coordinator')
   const cluster = await SimulatedCluster.prepare(world, { controllerIds: [1], brokerIds: [1, 2, 3], settings })
   await world.run(async () => {
@@ -116,7 +116,7 @@ it('counts only the groups and topics that the reader may describe', () => {
   })
 })
 
-it('leaves deleted records out, and has what it had saved after a kill', () =>
+it('excludes deleted records, and keeps the saved history after a kill', () =>
   withBroker({}, async (client, broker, world) => {
     await write(client, 'open', 10)
     await commit(client, 'g', 'open', 0)
@@ -142,7 +142,7 @@ it('records the lag of a share group from its start offset', () =>
     expect([Math.max(...seconds.map(Number)) > 90, seconds.at(-1)]).toEqual([true, 0])
   }))
 
-it('starts empty where its file is corrupt', () =>
+it('starts empty if its file is corrupt', () =>
   withBroker({}, async (client, broker, world) => {
     const file = await broker.node.platform.disk.open(`${broker.directory}/lag-history`, 'create')
     await file.write([Buffer.from('{"format":1}\n')], 0)
@@ -153,7 +153,7 @@ it('starts empty where its file is corrupt', () =>
     expect(await recordsOf(client, 'g')).toEqual([2])
   }))
 
-it('writes no file without groups, and neither records nor answers once it is turned off', () =>
+it('writes no file without groups, and neither records nor responds when disabled', () =>
   withBroker({}, async (client, broker, world) => {
     await world.sleep(MINUTE_MS)
     const off = { name: 'group.lag.history.enable', operation: 'set', value: 'false' } as const
@@ -166,7 +166,7 @@ it('writes no file without groups, and neither records nor answers once it is tu
     expect(await filesOf(broker)).not.toContain('lag-history')
   }))
 
-it('refuses a query beyond its limits, and the client splits a long list of groups', () =>
+it('rejects a query beyond its limits, and the client splits a long list of groups', () =>
   withBroker({}, async (client, broker, world) => {
     await commit(client, 'g149', 'open', 0)
     await world.sleep(MINUTE_MS)

@@ -16,7 +16,7 @@ export interface LagHistoryOptions {
   readonly clusterId: string
 }
 
-/** What a reader may describe. */
+/** The DESCRIBE permissions of the caller that reads the history. */
 export interface LagReader {
   seesGroup(groupId: string): boolean
   seesTopic(topic: string): boolean
@@ -24,18 +24,24 @@ export interface LagReader {
 }
 
 const SAVE_EVERY_MS = 300_000
-/** While all lines go on as they were, a crash loses nothing but the proof of that. */
+/** The save interval while no value changes. A crash then loses only the evidence that the values stayed the same. */
 const SAVE_UNCHANGED_EVERY_MS = 3_600_000
-/** The line of all groups. Other lines are named by a topic, a space and a group; names of topics have no spaces. */
+/**
+ * The name of the series for all groups. Other series are named "TOPIC GROUP", which is unambiguous because topic names
+ * have no spaces.
+ */
 const TOTAL = ''
 
-/** The lag of the groups that this broker coordinates or has coordinated, over the last week: one line for each group and topic. */
+/**
+ * One week of lag history for the groups that this broker coordinates or has coordinated, with one series per group and
+ * topic.
+ */
 export class LagHistory {
   readonly #options: LagHistoryOptions
   readonly #history: History
   readonly #file: HistoryFile
   readonly #writes = new Lane()
-  /** A chart of many groups holds memory while it takes turns, so readers wait for each other. */
+  /** Serializes reads, because a chart of many groups holds memory while it yields to the event loop. */
   readonly #reads = new Lane()
   #saved: { readonly atMs: number; readonly changes: number }
   #hasUnsaved = false
@@ -70,7 +76,7 @@ export class LagHistory {
     return this.#writes.runExclusive(async () => (this.#hasUnsaved ? this.#save() : undefined))
   }
 
-  /** One chart for each group, of the topics that the reader sees. */
+  /** Returns one chart per group, covering the topics that the caller may describe. */
   chartsOf(groupIds: readonly string[], span: ChartSpan, reader: LagReader): Promise<Chart[]> {
     return this.#reads.runExclusive(async () => {
       const names = new Map(groupIds.filter((id) => reader.seesGroup(id)).map((id) => [id, [] as string[]]))
@@ -85,7 +91,7 @@ export class LagHistory {
     })
   }
 
-  /** One chart of all groups and topics that the reader sees. */
+  /** Returns one chart for all groups and topics that the caller may describe. */
   total(span: ChartSpan, reader: LagReader): Promise<Chart> {
     return this.#reads.runExclusive(async () => {
       const names: string[] = []
@@ -94,7 +100,8 @@ export class LagHistory {
         if (reader.seesGroup(groupId) && reader.seesTopic(topic)) names.push(name)
         else seesAll = false
       })
-      // The recorded total is exact. A sum of old points adds up peaks that did not happen at the same moment.
+      // Prefer the recorded total, which is exact. Summing downsampled series adds up peaks that did not happen at the
+      // same time.
       return seesAll ? this.#history.chart(TOTAL, span) : this.#history.sum(names, span)
     })
   }

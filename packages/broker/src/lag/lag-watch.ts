@@ -19,7 +19,7 @@ export interface LagWatchOptions {
   readonly logs: Pick<LogManager, 'clusterId' | 'directories'>
   /** Whether metrics are served or exported. */
   readonly hasMetrics: boolean
-  /** False where the history is kept only if `group.lag.history.enable` is set. */
+  /** If false, the history is kept only when `group.lag.history.enable` is set explicitly. */
   readonly keepsHistoryByDefault: boolean
 }
 
@@ -27,17 +27,23 @@ export type MeasuredLag = Pick<GroupLag, 'partitions' | 'groups' | 'unansweredCo
 
 const NOTHING_MEASURED: MeasuredLag = { partitions: [], groups: [], unansweredCount: 0 }
 const FILE_NAME = 'lag-history'
-/** For the history alone, a broker with very many offsets measures less often. An offset takes about 5 µs. */
+/**
+ * When only the history needs measurements, a broker with very many offsets measures less often. Measuring one offset
+ * takes about 5 µs.
+ */
 const PAUSE_PER_OFFSET_MS = 1
 const PAUSE_MAX_MS = 60_000
 
-/** The code that a broker needs once it has a group. */
+/** Loads the lag modules, which a broker needs only once it has a group. */
 export const loadLagModules = once(() =>
   Promise.all([import('./group-lag.ts'), import('./leader-reads.ts'), import('./lag-history.ts')]),
 )
 export const loadShareLag = once(() => import('./share-lag.ts'))
 
-/** Measures the lag of this broker's groups, for the metrics and for the history. Without groups it loads nothing. */
+/**
+ * Periodically measures the lag of this broker's groups, for the metrics and the history. Loads no code until there is
+ * a group.
+ */
 export class LagWatch {
   readonly #options: LagWatchOptions
   #lag: GroupLag | undefined
@@ -72,7 +78,7 @@ export class LagWatch {
     }
   }
 
-  /** `undefined` where this broker keeps none. */
+  /** Returns the lag history, or `undefined` if this broker keeps none. */
   history(): Promise<LagHistory> | undefined {
     if (!this.#isInHistory) return undefined
     const { platform, logs } = this.#options
@@ -94,8 +100,8 @@ export class LagWatch {
   }
 
   get #intervalMs(): number {
-    const restMs = this.#isInMetrics ? 0 : Math.min(this.#offsetCount * PAUSE_PER_OFFSET_MS, PAUSE_MAX_MS)
-    return Math.max(this.#options.config().metricsMeasureIntervalMs, restMs)
+    const pauseMs = this.#isInMetrics ? 0 : Math.min(this.#offsetCount * PAUSE_PER_OFFSET_MS, PAUSE_MAX_MS)
+    return Math.max(this.#options.config().metricsMeasureIntervalMs, pauseMs)
   }
 
   async #measure(): Promise<void> {

@@ -4,7 +4,7 @@ import type { ListOffsetsRequest } from '@ottla/protocol/messages'
 import { expect, it } from 'vitest'
 import { LeaderReads, type LeaderReadsOptions } from './leader-reads.ts'
 
-it('does not ask for a topic that it may not describe, until some minutes have passed', async () => {
+it('skips an unauthorized topic for a few minutes', async () => {
   const world = new World('refused')
   const asked: string[][] = []
   const ask = async (_leader: number, _api: unknown, { topics }: ListOffsetsRequest) => {

@@ -11,11 +11,11 @@ export interface LedPartition extends PartitionId {
   readonly leader: number
 }
 
-/** What a consumer at some offset gets next. */
+/** The next record that a consumer at a given offset would receive. */
 export interface NextRecord {
-  /** Past transaction markers, which no consumer gets. */
+  /** The offset after skipping transaction markers. */
   readonly offset: number
-  /** Of its batch; undefined where no record was found, or it has no timestamp. */
+  /** The timestamp of the record's batch. Undefined if no record was found or it has no timestamp. */
   readonly timestampMs: number | undefined
 }
 
@@ -27,16 +27,19 @@ export interface LeaderReadsOptions {
   readonly logger: Logger
 }
 
-/** Room for some dozens of markers. A larger first batch comes whole. */
+/** Enough for a few dozen transaction markers. A larger first batch is still returned in full. */
 const READ_BYTES = 4_096
 const AS_CONSUMER = -1
-/** Each refusal is a line in the leader's log of denials, so a refused topic is left alone for a while. */
+/** How long an unauthorized topic is skipped, because each denial is logged on the leader. */
 const REFUSED_PAUSE_MS = 300_000
 
-/** Asks the leaders of partitions, on this broker or another. An answer is undefined where the leader cannot give it now. */
+/**
+ * Reads offsets and records from partition leaders, local or remote. A result is undefined if the leader cannot provide
+ * it now.
+ */
 export class LeaderReads {
   readonly #options: LeaderReadsOptions
-  /** Topics that other brokers have refused to describe to this one. All are asked for again at the same time. */
+  /** Topics that other brokers did not authorize this broker to describe. All are retried at the same time. */
   readonly #refused = new Set<string>()
   #refusedUntilMs = 0
 
@@ -44,7 +47,7 @@ export class LeaderReads {
     this.#options = options
   }
 
-  /** The high watermarks or the start offsets of partitions with the same leader, in their order. */
+  /** Returns the high watermarks or log start offsets of partitions that have the same leader, in input order. */
   async offsets(
     leader: number,
     partitions: readonly LedPartition[],
@@ -134,7 +137,9 @@ function nextRecordIn(batches: Uint8Array, startOffset: number): NextRecord {
   return { offset, timestampMs: undefined }
 }
 
-/** The metrics show how many partitions got no answer. */
+/**
+ * Returns `undefined` if the request fails. The failure is not logged, because a metric counts the affected partitions.
+ */
 async function unlessUnreachable<Response>(answer: Promise<Response>): Promise<Response | undefined> {
   try {
     return await answer

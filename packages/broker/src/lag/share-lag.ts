@@ -7,7 +7,10 @@ import { GroupLag, type GroupLagOptions, type PartitionLag } from './group-lag.t
 
 const keyOf = (groupId: string, topic: string, partition: number) => `${topic}/${partition} ${groupId}`
 
-/** The lag of share groups, as DescribeShareGroupOffsets tells it. Its age is that of the record at the start offset. */
+/**
+ * Measures the lag of share groups, as DescribeShareGroupOffsets reports it. The age is that of the record at the start
+ * offset.
+ */
 export class ShareLag {
   readonly #shares: ShareHost
   readonly #ages: GroupLag
@@ -24,9 +27,10 @@ export class ShareLag {
     for (const groupId of groupIds) {
       const offsets = await outcomeOf(this.#offsetsOf(groupId))
       if (offsets instanceof KafkaError) {
-        // Each further group would wait as long for a coordinator that is away. Their lines get a gap.
+        // Stop here, because every other group would wait just as long for the unavailable coordinator. Their series
+        // get a gap.
         if (offsets.retriable) break
-        // The error is this group's own, as after its deletion.
+        // The error affects only this group, for example because it was deleted.
         continue
       }
       for (const { topic, partition, lag } of offsets) unfinished.set(keyOf(groupId, topic, partition), lag)

@@ -8,12 +8,12 @@ interface Measured {
 
 export const diskUsageMetrics: ReadMetrics<Measured> = {
   totalBytes: {
-    ...gauge('kafka_log_directory_total_bytes', ['directory'], 'Size of the disk of a data folder.'),
+    ...gauge('kafka_log_directory_total_bytes', ['directory'], 'Total size of the disk of a log directory.'),
     read: ({ directories }) =>
       directories.map(({ path, totalBytes }) => ({ labels: { directory: path }, value: totalBytes })),
   },
   usableBytes: {
-    ...gauge('kafka_log_directory_usable_bytes', ['directory'], 'Free space on the disk of a data folder.'),
+    ...gauge('kafka_log_directory_usable_bytes', ['directory'], 'Free space on the disk of a log directory.'),
     read: ({ directories }) =>
       directories.map(({ path, usableBytes }) => ({ labels: { directory: path }, value: usableBytes })),
   },
@@ -21,7 +21,7 @@ export const diskUsageMetrics: ReadMetrics<Measured> = {
     ...gauge(
       'kafka_server_replica_alter_log_dirs_max_lag',
       [],
-      'Records still to copy for the replica that is farthest behind in a move between data folders.',
+      'Largest number of records left to copy for a replica that is moving between log directories.',
       'kafka.server:type=ReplicaAlterLogDirsManager,name=MaxLag,clientId=ReplicaAlterLogDirs',
     ),
     read: ({ directories }) =>
@@ -31,7 +31,10 @@ export const diskUsageMetrics: ReadMetrics<Measured> = {
   },
 }
 
-/** Returns the function that measures anew. A scrape shows the last measurement, and so never waits for a disk. */
+/**
+ * Registers the disk usage metrics and returns the function that updates them. A scrape shows the last measurement, so
+ * it never waits for a disk.
+ */
 export function observeDiskUsage(metrics: Metrics, logs: LogManager): () => Promise<void> {
   const measured: Measured = { directories: [] }
   observeTable(metrics, diskUsageMetrics, measured)

@@ -39,7 +39,7 @@ test('a restarted broker is ready before it is in sync', () =>
     await untilInSync(cluster, [...BROKERS, 9])
   }))
 
-test('a replica that a reassignment is adding does not count', () =>
+test('a replica that a reassignment is adding does not affect sync health', () =>
   play([9], async (cluster, world) => {
     await createTopic(cluster, 't', [1])
     world.network.cut('node-3', 'node-1')

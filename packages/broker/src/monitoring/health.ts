@@ -9,17 +9,18 @@ export interface Health {
 
 export interface NodeFacts {
   readonly state: number
-  /** Undefined on a controller alone. */
+  /** Undefined on a controller-only node. */
   readonly brokerId: number | undefined
   readonly image: MetadataImage
   readonly knowsController: boolean
-  /** Why the metadata log cannot be stored, if so. */
+  /** The reason, if the metadata log cannot be written. */
   readonly storageFailure?: string | undefined
 }
 
 /**
- * A broker is ready while clients are sent to it. It stays ready without a controller, because it still serves its partitions then.
- * A controller alone is ready while it knows the leader of the quorum. No node is ready while it cannot store metadata.
+ * Computes readiness. A broker is ready while it is unfenced, even without a controller, because it still serves its
+ * partitions. A controller-only node is ready while it knows the quorum leader. No node is ready while it cannot store
+ * metadata.
  */
 export function healthOf({ state, brokerId, image, knowsController, storageFailure }: NodeFacts): Health {
   const reasons: string[] = []
@@ -51,7 +52,8 @@ function findLaggingPartitions(image: MetadataImage, brokerId: number): string[]
   const lagging: string[] = []
   for (const { name, partitions } of image.topicsByName.values()) {
     for (const [index, { leader, replicas, isr, addingReplicas }] of partitions.entries()) {
-      // Without a leader there is nothing to catch up with. A replica that a reassignment is still copying protects no data yet.
+      // A leaderless partition has nothing to catch up with. A replica that a reassignment is still adding protects no
+      // data yet.
       if (leader === -1 || addingReplicas.includes(brokerId)) continue
       if (replicas.includes(brokerId) && !isr.includes(brokerId)) lagging.push(`${name}-${index}`)
     }

@@ -5,14 +5,17 @@ import type { ReadMetrics } from './read-metric.ts'
 
 const LABELS = ['consumergroup', 'topic', 'partition']
 
-/** Kafka has none of these. Where kafka_exporter has one, its name and labels are used, so that its dashboards work. */
+/**
+ * Consumer lag metrics, which Kafka's brokers do not have. They use kafka_exporter's names and labels where possible,
+ * so that its dashboards work.
+ */
 export const lagMetrics: ReadMetrics<LagWatch> = {
   offset: {
     ...gauge('kafka_consumergroup_current_offset', LABELS, 'Offset that the group has committed.'),
     read: each(({ committedOffset }) => committedOffset),
   },
   records: {
-    ...gauge('kafka_consumergroup_lag', LABELS, 'Offsets between the committed one and the high watermark.'),
+    ...gauge('kafka_consumergroup_lag', LABELS, 'Offsets between the committed offset and the high watermark.'),
     read: each(({ records }) => records),
   },
   seconds: {
@@ -23,7 +26,7 @@ export const lagMetrics: ReadMetrics<LagWatch> = {
     ...gauge(
       'kafka_consumergroup_stalled_seconds',
       LABELS,
-      'How long the committed offset has not moved while records were waiting.',
+      'How long the committed offset has not advanced while records were waiting.',
     ),
     read: each(({ stalledSeconds }) => stalledSeconds),
   },
@@ -36,7 +39,7 @@ export const lagMetrics: ReadMetrics<LagWatch> = {
     ...gauge(
       'kafka_consumergroup_lag_unanswered_partitions',
       [],
-      'Partitions whose leader gave no end offset in the last measurement. Their lag is old or missing.',
+      'Partitions whose leader returned no end offset in the last measurement. Their lag is stale or missing.',
     ),
     read: ({ forMetrics }) => forMetrics.unansweredCount,
   },

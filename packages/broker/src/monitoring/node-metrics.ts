@@ -6,7 +6,7 @@ import { listenerMetrics } from '../instruments/request-metrics.ts'
 import type { Connection } from '../server/connection.ts'
 import { type ReadMetrics, sumOf } from './read-metric.ts'
 
-/** What the metrics read of any node. */
+/** The node state from which metrics are read. */
 export interface ObservedCluster {
   readonly config: BrokerConfig
   readonly metadata: { readonly image: MetadataImage }
@@ -20,7 +20,7 @@ const LOGS = 'kafka.log:type=LogManager,name='
 const SERVER = 'kafka.server:type=KafkaServer,name='
 const NODE = 'kafka.server:type=node-metrics,name='
 
-/** Kafka's numbers for the states of a broker. */
+/** Kafka's numeric codes for broker states. */
 export const NodeState = { STARTING: 1, RUNNING: 3, SHUTTING_DOWN: 7 } as const
 const RegistrationState = { FENCED: 10, CONTROLLED_SHUTDOWN: 20, ACTIVE: 30 } as const
 
@@ -31,7 +31,7 @@ export const nodeStateMetric = gauge(
   `${SERVER}BrokerState`,
 )
 
-/** Only the program around a broker knows these. */
+/** Process-level metrics, which the application that runs the broker must update. */
 export const processMetrics = defineMetrics({
   appInfo: gauge(
     'kafka_server_app_info',
@@ -48,7 +48,7 @@ export const processMetrics = defineMetrics({
   idleSeconds: counter(
     'kafka_server_request_handler_idle_seconds_total',
     [],
-    'Time in which the event loop had nothing to do. Its rate is the idle share, from 0 to 1.',
+    'Time that the event loop was idle. Its rate is the idle ratio, from 0 to 1.',
     'kafka.server:type=KafkaRequestHandlerPool,name=RequestHandlerAvgIdlePercent',
   ),
   diskReadBytes: counter(
@@ -84,7 +84,7 @@ export const nodeMetrics: ReadMetrics<ObservedCluster> = {
     ...gauge(
       'kafka_server_metadata_last_applied_record_timestamp_ms',
       [],
-      'Timestamp of the newest metadata record that this node acts on.',
+      'Timestamp of the last metadata record that this node has applied.',
       `${APPLIED}last-applied-record-timestamp`,
     ),
     read: ({ metadata }) => metadata.image.timestampMs,
@@ -93,7 +93,7 @@ export const nodeMetrics: ReadMetrics<ObservedCluster> = {
     ...gauge(
       'kafka_server_ignored_static_voters',
       [],
-      '1 where controller.quorum.voters is set although the metadata log names the voters.',
+      '1 if controller.quorum.voters is set but ignored, because the metadata log has the voters.',
       `${APPLIED}ignored-static-voters`,
     ),
     read: ({ metadata, config }) =>
@@ -116,7 +116,7 @@ export const nodeMetrics: ReadMetrics<ObservedCluster> = {
     ...gauge(
       'kafka_controller_controlled_shutdown_brokers',
       [],
-      'Brokers that are handing over their partitions.',
+      'Brokers in controlled shutdown.',
       `${CONTROLLER}ControlledShutdownBrokerCount`,
     ),
     read: ({ metadata }) =>
@@ -129,7 +129,7 @@ export const nodeMetrics: ReadMetrics<ObservedCluster> = {
     ...gauge(
       'kafka_server_feature_finalized_level',
       ['feature_name'],
-      'Level of a feature in the cluster.',
+      'Finalized level of a feature in the cluster.',
       'kafka.server:type=MetadataLoader,name=FinalizedLevel',
     ),
     read: ({ metadata }) => Array.from(metadata.image.features, ([name, level]) => ofFeature(name, level)),
@@ -156,7 +156,7 @@ export const nodeMetrics: ReadMetrics<ObservedCluster> = {
     ...gauge(
       'kafka_log_directory_offline',
       ['directory'],
-      '1 for a data folder that has failed.',
+      '1 for a log directory that has failed.',
       `${LOGS}LogDirectoryOffline`,
     ),
     read: eachDirectory(({ failure }) => failure !== undefined),
@@ -165,7 +165,7 @@ export const nodeMetrics: ReadMetrics<ObservedCluster> = {
     ...gauge(
       'kafka_log_directory_cordoned',
       ['directory'],
-      '1 for a data folder that takes no new partitions.',
+      '1 for a cordoned log directory, which accepts no new partitions.',
       `${LOGS}LogDirectoryCordoned`,
     ),
     read: eachDirectory(({ isCordoned }) => isCordoned),
@@ -174,20 +174,20 @@ export const nodeMetrics: ReadMetrics<ObservedCluster> = {
     ...gauge(
       'kafka_log_cordoned_directories',
       [],
-      'Data folders that take no new partitions.',
+      'Cordoned log directories, which accept no new partitions.',
       `${LOGS}CordonedLogDirectoryCount`,
     ),
     read: ({ logs }) => sumOf(logs.directories, ({ isCordoned }) => isCordoned),
   },
 }
 
-/** The readers of those `listenerMetrics` that look at the open connections. */
+/** The `listenerMetrics` that are computed from the open connections. */
 export const connectionGauges: ReadMetrics<ObservedCluster> = {
   connections: {
     ...listenerMetrics.connections,
     read({ config, connections }) {
       const open = connections()
-      // Connections tell of listeners that were added since the start.
+      // Listeners that were added after startup are known only through their connections.
       const names = new Set([...config.listeners.map(({ name }) => name), ...open.map((each) => each.listenerName)])
       return [...names].map((name) => ({
         labels: { listener: name },
@@ -206,7 +206,7 @@ export const connectionGauges: ReadMetrics<ObservedCluster> = {
   },
 }
 
-/** Clients choose these names. The most common ones are shown. */
+/** Limits the series to the most common software names, because clients choose them. */
 const SOFTWARE_SERIES_MAX = 200
 
 function bySoftware(connections: readonly Connection[]): MetricSeries[] {

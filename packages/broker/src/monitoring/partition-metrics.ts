@@ -3,7 +3,7 @@ import { type Clock, counter, gauge, type MetricSeries } from '@ottla/platform'
 import type { Partition } from '../replica/partition.ts'
 import { type ReadMetric, type ReadMetrics, sumOf } from './read-metric.ts'
 
-/** What the metrics read of the broker of a node. */
+/** The broker state from which metrics are read. */
 export interface ObservedBroker {
   readonly clock: Clock
   readonly config: () => BrokerConfig
@@ -17,21 +17,21 @@ export interface ObservedBroker {
 const LOG = 'kafka.log:type=Log,name='
 const PARTITION = 'kafka.cluster:type=Partition,name='
 const LABELS = ['topic', 'partition']
-/** The coordinator needs some time to abort a transaction that has timed out (KIP-664). */
+/** Extra time for the coordinator to abort a timed-out transaction before it counts as late (KIP-664). */
 const LATE_TRANSACTION_PADDING_MS = 300_000
 
-/** One series for each replica on this broker. As in Kafka, what only a leader knows is 0 on a follower. */
+/** Metrics with one series per replica on this broker. As in Kafka, leader-only values are 0 on a follower. */
 export const partitionMetrics: ReadMetrics<ObservedBroker> = {
   size: {
     ...gauge('kafka_log_size_bytes', LABELS, 'Size of the log.', `${LOG}Size`),
     read: each(({ log }) => log.sizeBytes),
   },
   startOffset: {
-    ...gauge('kafka_log_start_offset', LABELS, 'First offset of the log.', `${LOG}LogStartOffset`),
+    ...gauge('kafka_log_start_offset', LABELS, 'Log start offset.', `${LOG}LogStartOffset`),
     read: each(({ log }) => log.logStartOffset),
   },
   endOffset: {
-    ...gauge('kafka_log_end_offset', LABELS, 'Offset that the next record gets.', `${LOG}LogEndOffset`),
+    ...gauge('kafka_log_end_offset', LABELS, 'Log end offset.', `${LOG}LogEndOffset`),
     read: each(({ log }) => log.logEndOffset),
   },
   segments: {
@@ -53,7 +53,7 @@ export const partitionMetrics: ReadMetrics<ObservedBroker> = {
     ...gauge(
       'kafka_cluster_partition_replicas',
       LABELS,
-      'Replicas of a partition led here.',
+      'Replicas of a partition that this broker leads.',
       `${PARTITION}ReplicasCount`,
     ),
     read: each(({ isLeader, image }) => isLeader && image.replicas.length),
@@ -62,7 +62,7 @@ export const partitionMetrics: ReadMetrics<ObservedBroker> = {
     ...gauge(
       'kafka_cluster_partition_in_sync_replicas',
       LABELS,
-      'In-sync replicas of a partition led here.',
+      'In-sync replicas of a partition that this broker leads.',
       `${PARTITION}InSyncReplicasCount`,
     ),
     read: each(({ isLeader, image }) => isLeader && image.isr.length),
@@ -71,7 +71,7 @@ export const partitionMetrics: ReadMetrics<ObservedBroker> = {
     ...gauge(
       'kafka_cluster_partition_under_replicated',
       LABELS,
-      '1 where a partition led here has replicas out of sync.',
+      '1 if a partition that this broker leads has out-of-sync replicas.',
       `${PARTITION}UnderReplicated`,
     ),
     read: each(({ isLeader, image }) => isLeader && image.isr.length < image.replicas.length),
@@ -80,7 +80,7 @@ export const partitionMetrics: ReadMetrics<ObservedBroker> = {
     ...gauge(
       'kafka_cluster_partition_at_min_isr',
       LABELS,
-      '1 where exactly min.insync.replicas are in sync.',
+      '1 if the size of the ISR equals min.insync.replicas.',
       `${PARTITION}AtMinIsr`,
     ),
     read: each(({ spareReplicas }) => spareReplicas === 0),
@@ -89,7 +89,7 @@ export const partitionMetrics: ReadMetrics<ObservedBroker> = {
     ...gauge(
       'kafka_cluster_partition_under_min_isr',
       LABELS,
-      '1 where fewer than min.insync.replicas are in sync.',
+      '1 if the ISR is smaller than min.insync.replicas.',
       `${PARTITION}UnderMinIsr`,
     ),
     read: each(({ spareReplicas = 0 }) => spareReplicas < 0),
@@ -114,13 +114,13 @@ export const partitionMetrics: ReadMetrics<ObservedBroker> = {
   },
 }
 
-/** Over all replicas of this broker. */
+/** Metrics aggregated over all replicas of this broker. */
 export const replicaTotalMetrics: ReadMetrics<ObservedBroker> = {
   lateTransactions: {
     ...gauge(
       'kafka_server_partitions_with_late_transactions',
       [],
-      'Partitions led here with an open transaction whose last write is five minutes past transaction.max.timeout.ms.',
+      'Partitions that this broker leads with an open transaction whose last write is more than five minutes older than transaction.max.timeout.ms.',
       'kafka.server:type=ReplicaManager,name=PartitionsWithLateTransactionsCount',
     ),
     read({ replicas, clock, config }) {
@@ -132,7 +132,7 @@ export const replicaTotalMetrics: ReadMetrics<ObservedBroker> = {
     ...gauge(
       'kafka_server_replica_fetcher_failed_partitions',
       [],
-      'Followers here whose last fetch failed. They keep retrying.',
+      'Follower replicas on this broker whose last fetch failed. They keep retrying.',
       'kafka.server:type=ReplicaFetcherManager,name=FailedPartitionsCount,clientId=Replica',
     ),
     read: ({ followers }) => followers.failedCount,

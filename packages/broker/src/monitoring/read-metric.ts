@@ -1,6 +1,6 @@
 import type { MetricDefinition, MetricSeries, Metrics } from '@ottla/platform'
 
-/** A metric together with the way to read it from `Source`. It costs nothing until metrics are collected. */
+/** A metric definition with a function that reads it from `Source`. It costs nothing until metrics are collected. */
 export interface ReadMetric<Source> extends MetricDefinition {
   readonly read: (source: Source) => number | Iterable<MetricSeries>
 }

@@ -12,42 +12,54 @@ import type { TelemetrySink } from '../telemetry/telemetry-sink.ts'
 export interface BrokerOptions {
   readonly platform: Platform
   readonly config: BrokerConfig
-  /** What to do where no folder has a meta.properties: the first start of `npm start` formats them. */
+  /** Whether to format the log directories or fail if none has a `meta.properties`. `npm start` formats them. */
   readonly unformatted: 'format' | 'refuse'
-  /** The cluster that a folder has to be of, or is formatted for; where absent, whichever it says. */
+  /** The cluster id that the log directories must have, or are formatted with. If absent, any stored id is accepted. */
   readonly clusterId?: string
-  /** The simulated world needs the synchronous ones. */
+  /** Compression codecs. The simulator passes synchronous ones. */
   readonly codecs?: Codecs
-  /** Threads that know `compactionTasks`; without them compaction takes turns with everything else. */
+  /** Worker threads that can run `compactionTasks`. Without them, compaction shares the event loop. */
   readonly workers?: Workers
-  /** For the memory of large requests and answers. Tests give one that spoils what comes back. */
+  /** The buffer pool for large requests and responses. Tests pass one that overwrites released buffers. */
   readonly pool?: MemoryPool
-  /** How the coordinators of transactions are asked. A simulation puts a network in between. */
+  /** Replaces the route to the transaction coordinator for verification. Simulations use it to add network delays. */
   readonly admission?: (local: TransactionAdmission) => TransactionAdmission
-  /** Decides what clients may do. Where `authorizer.class.name` is set too, the ACLs must also allow a request. */
+  /** Decides what clients may do. If `authorizer.class.name` is set too, the ACLs must also allow a request. */
   readonly authorizer?: Authorizer | AuthorizeFunction
-  /** Functions in place of Kafka's callback handlers and principal builder. */
+  /** Callbacks that replace Kafka's callback handlers and principal builder. */
   readonly authentication?: AuthenticationHooks | undefined
-  /** Knows the schemas of a registry, for topics with `confluent.value.schema.validation` and its like. */
+  /**
+   * Looks up schemas in a registry, for topics with `confluent.value.schema.validation` or
+   * `confluent.key.schema.validation`.
+   */
   readonly schemaIds?: SchemaIds
-  /** Whether to measure topics, partitions, lag and the phases of requests. By default where settings serve or export metrics. */
+  /**
+   * Whether to collect topic, partition, lag and request phase metrics. Defaults to true if the settings serve or
+   * export metrics.
+   */
   readonly detailedMetrics?: boolean
-  /** With false, the lag history is kept only where `group.lag.history.enable` is set. Brokers in tests send no requests unasked. */
+  /**
+   * If false, the lag history is kept only when `group.lag.history.enable` is set explicitly. Test brokers use this to
+   * avoid background requests.
+   */
   readonly lagHistoryByDefault?: boolean
-  /** Takes the metrics that clients push, and sampled requests. */
+  /** Receives the metrics that clients push, and sampled requests. */
   readonly telemetry?: TelemetrySink | undefined
-  /** Sees each request before its handler does, and decides its outcome. Tests record requests and inject faults with it. */
+  /**
+   * Intercepts each request before its handler, and decides its outcome. Tests use it to record requests and inject
+   * faults.
+   */
   readonly intercept?: RequestInterceptor
   /**
-   * The clock of logs, groups and transactions; the platform's by default. A test can move it forward by days, and the nodes
-   * of the cluster do not take each other for dead.
+   * The clock for logs, groups and transactions. Defaults to the platform's clock. A test can advance it by days
+   * without expiring the sessions between nodes.
    */
   readonly expiryClock?: Clock
-  /** Ends a start that waits for other nodes, which then rejects with the reason of the signal. */
+  /** Aborts a start that is waiting for other nodes. The start then rejects with the signal's reason. */
   readonly stopSignal?: AbortSignal
   /**
-   * The broker cannot go on: the disk of the metadata log has failed, or all disks with replicas have. The process has to
-   * end, at once: a stop would have to write.
+   * Called when the broker cannot continue, for example because the metadata log's disk or all replica disks have
+   * failed. The process must exit immediately, because a clean shutdown would need to write.
    */
   readonly onFatal?: (error: Error) => void
 }

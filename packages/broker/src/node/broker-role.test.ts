@@ -14,7 +14,7 @@ test('a broker that stops while it creates logs reports no error, and has them a
     await cluster.start()
     const topics = [{ name: 'orders', numPartitions: PARTITIONS, replicationFactor: 1 }]
     const { disk } = cluster.node(1).node
-    // So slow that most logs still wait for their turn when the broker closes its folders.
+    // Make the disk so slow that most log creations are still queued when the broker closes its log directories.
     const { latency } = disk
     disk.latency = { ...latency, name: [400, 500] }
     await (await cluster.connect(9)).send(createTopicsApi, { topics, timeoutMs: 20_000 })
@@ -28,9 +28,9 @@ test('a broker that stops while it creates logs reports no error, and has them a
   })
 })
 
-test('acks=all and DeleteRecords are answered when the session of the only follower ends', async () => {
+test('acks=all and DeleteRecords complete when the session of the only follower expires', async () => {
   const world = new World('a follower is fenced')
-  // The periodic look at followers comes too late to help.
+  // With this setting, the periodic ISR check comes too late to complete the requests.
   const settings = { 'replica.lag.time.max.ms': '600000' }
   const cluster = await SimulatedCluster.prepare(world, { controllerIds: [9], brokerIds: [1, 2], settings })
   await world.run(async () => {
@@ -39,7 +39,7 @@ test('acks=all and DeleteRecords are answered when the session of the only follo
     const assignments = [{ partitionIndex: 0, brokerIds: [1, 2] }]
     const topics = [{ name: 'orders', numPartitions: -1, replicationFactor: -1, assignments }]
     const { topicId } = (await writing.send(createTopicsApi, { topics, timeoutMs: 20_000 })).topics[0]!
-    // The default session, and a little for the news to reach the leader.
+    // The default session timeout, plus time for the metadata to reach the leader.
     const timeoutMs = 9_200
     const produce = async () => {
       const builder = new RecordBatchBuilder()

@@ -41,7 +41,7 @@ import { suspendWithoutStorage } from './metadata-storage-guards.ts'
 import { NodeListeners, type OpenListener } from './node-listeners.ts'
 import type { NodeParts } from './node-parts.ts'
 
-/** The broker of a node: replicas, coordinators, the listeners for clients, and the registration with the controller. */
+/** The broker role of a node: its replicas, coordinators, client listeners and registration with the controller. */
 export class BrokerRole {
   readonly #parts: NodeParts
   readonly #logs: LogManager
@@ -112,7 +112,7 @@ export class BrokerRole {
     this.#fetchSessions = new FetchSessions({ slotCount, clock, random })
   }
 
-  /** Those for clients, with the ports that they got. */
+  /** The client listeners, with their bound ports. */
   get listeners(): readonly OpenListener[] {
     return this.#listeners?.open ?? []
   }
@@ -133,17 +133,17 @@ export class BrokerRole {
     return this.#fetchSessions
   }
 
-  /** Fetches that wait for records. */
+  /** The number of fetch requests that are waiting for records. */
   get waitingFetchCount(): number {
     return this.#replicas.waitCount
   }
 
-  /** For the mark of a clean stop; -1 where this broker was not registered. */
+  /** The broker epoch, which is stored in the clean shutdown file. -1 if this broker has not registered. */
   get brokerEpoch(): number {
     return this.#registration?.brokerEpoch ?? -1
   }
 
-  /** In the order in which they start. Requests wait for `serve`. */
+  /** The lifecycle parts in start order. Requests are not handled until `serve` is called. */
   get lifecycle(): readonly Part[] {
     return [
       {
@@ -152,7 +152,8 @@ export class BrokerRole {
         stop: async () => this.#listeners?.stop(),
       },
       {
-        // Before the replicas are opened: what they are is told by metadata that is not older than this broker was.
+        // Register before opening replicas, so that their roles come from metadata at least as new as this broker's
+        // previous run.
         name: 'registration',
         start: () => this.#register(),
         stop: async () => this.#registration?.stop(),
@@ -161,7 +162,7 @@ export class BrokerRole {
         name: 'replicas',
         start: () => this.#openReplicas(),
         stop: async () => {
-          // A log that is made from now on would have to be closed at once.
+          // Stop applying metadata, because any log created from now on would have to be closed immediately.
           this.#unsubscribe()
           this.#isrChanges.stop()
           await this.#fetchers.close()
@@ -175,7 +176,7 @@ export class BrokerRole {
       },
       {
         name: 'leadership',
-        start: () => this.#beginToLead(),
+        start: () => this.#unfence(),
         stop: async () => this.#registration?.shutdown(),
       },
       this.#suspension(),
@@ -188,7 +189,10 @@ export class BrokerRole {
     ]
   }
 
-  /** Measures partitions and groups, once the parts of `lifecycle` have started. */
+  /**
+   * Registers partition and group metrics, and returns the lag measurement part. Call it after the `lifecycle` parts
+   * have started.
+   */
   monitoring(): Part {
     if (this.#parts.monitor.isDetailed) {
       monitorBroker(this.#parts.options.platform, {
@@ -208,13 +212,13 @@ export class BrokerRole {
     this.server.serve()
   }
 
-  /** What is in it is offline, and the controller has to hear of it. */
+  /** Stops following the replicas of a failed log directory, and reports the directory to the controller. */
   directoryFailed(id: Uuid): void {
     this.#fetchers.leaveOffline()
     this.#registration?.tellOfDirectories(id)
   }
 
-  /** Only the broker knows where a log has gone. */
+  /** Reports a log's new directory to the controller after a move. */
   logMoved(): void {
     this.#directoryReporter?.check(this.#cluster.metadata.image)
   }
@@ -258,7 +262,7 @@ export class BrokerRole {
     await replicaMetadata.applyImage(image)
     warnOfSettings(logger, image, EMPTY_IMAGE, image.configs.keys())
     const apply = (next: MetadataImage, changes: ImageChanges) => this.#apply(next, changes, replicaMetadata)
-    // The cluster has gone on while the logs were opened.
+    // Catch up with the metadata that was published while the logs were opening.
     for (let last = image; metadata.image !== last; ) {
       const next = metadata.image
       await apply(next, changesBetween(last, next))
@@ -274,8 +278,8 @@ export class BrokerRole {
   }
 
   /**
-   * Leaders stop waiting for a broker that was fenced. They look it up in the published image, which moves only after `#apply`.
-   * Returns the function that ends the watch.
+   * Makes leaders stop waiting for a follower as soon as it is fenced. Leaders read the published image, which changes
+   * only after `#apply`, so this needs its own listener. Returns the function that removes the listener.
    */
   #watchBrokers(): () => void {
     const { metadata } = this.#cluster
@@ -296,7 +300,8 @@ export class BrokerRole {
     }
     await replicaMetadata.applyDelta(next, changes)
     this.#fetchers.closeUnused()
-    // With a single directory the controller knows where new replicas go; it knew none before there were directory ids.
+    // With one log directory, the controller can place new replicas itself. A report is still needed when directory ids
+    // are first enabled.
     const isNew = hasDirectories(next.features) && !hasDirectories(changes.base.features)
     const isUnknown = this.#logs.directories.length > 1 && changes.changedPartitions.size > 0
     if (isNew || isUnknown) this.#directoryReporter?.check(next)
@@ -355,7 +360,7 @@ export class BrokerRole {
       offlineDirectoryIds: () => this.#offlineDirectoryIds(),
       cordonedDirectoryIds: () => this.#cordonedDirectoryIds(),
       directoryFailureTimeoutMs: this.#config.logDirFailureTimeoutMs,
-      onDirectoryUnheard: (id) => this.#onDirectoryUnheard(id),
+      onDirectoryUnheard: (id) => this.#onDirectoryReportTimeout(id),
       previousBrokerEpoch: this.#logs.previousBrokerEpoch ?? -1,
       registrationTimeoutMs: this.#config.initialBrokerRegistrationTimeoutMs,
       heartbeatIntervalMs: this.#config.brokerHeartbeatIntervalMs,
@@ -364,7 +369,7 @@ export class BrokerRole {
     try {
       this.#registration = await unlessStopped(registering, this.#parts.options.stopSignal)
     } catch (error) {
-      // It may come yet.
+      // The registration may still succeed later, and must then be stopped.
       registering.then(
         (late) => late.stop(),
         () => undefined,
@@ -373,7 +378,7 @@ export class BrokerRole {
     }
   }
 
-  async #beginToLead(): Promise<void> {
+  async #unfence(): Promise<void> {
     const { logger } = this.#parts.options.platform
     const { controller, metadata } = this.#cluster
     await unlessStopped(this.#registration!.unfence(), this.#parts.options.stopSignal)
@@ -391,7 +396,7 @@ export class BrokerRole {
         this.#replicas.isOffline(topicId, partition) && this.#offlineDirectoryIds().length > 0,
     })
     this.#directoryReporter.check(metadata.image)
-    // Before clients are told who leads what.
+    // Finish reporting directories before clients get any metadata.
     await this.#directoryReporter.idle()
   }
 
@@ -460,7 +465,7 @@ export class BrokerRole {
     }
   }
 
-  /** Folders that hold replicas: a folder for the metadata log alone is not among them. */
+  /** Returns the ids of the online directories for replicas. A directory used only for the metadata log is excluded. */
   #directoryIds(): Uuid[] {
     const { logDirs } = this.#config
     return this.#logs.directories
@@ -477,8 +482,11 @@ export class BrokerRole {
     return this.#logs.directories.filter(({ failure }) => failure !== undefined).map(({ id }) => id)
   }
 
-  /** What is in it would have a leader for ever that cannot serve it. */
-  #onDirectoryUnheard(id: Uuid): void {
+  /**
+   * Stops the node if a failed directory cannot be reported. Otherwise its partitions would keep a leader that cannot
+   * serve them.
+   */
+  #onDirectoryReportTimeout(id: Uuid): void {
     const path = this.#logs.directories.find((directory) => directory.id === id)?.path
     const { logDirFailureTimeoutMs } = this.#config
     const message = `the controller could not be told within ${logDirFailureTimeoutMs} ms that ${path} has failed`
@@ -514,5 +522,5 @@ export class BrokerRole {
 const CONTROLLED_SHUTDOWN_MS = 10_000
 const DIRECTORY_REPORT_RETRY_MS = 1_000
 
-/** Loaded when a client first asks for the times of settings. */
+/** Loads the code for config change times, when a client first asks for them. */
 export const loadSettingTimes = once(() => import('../setting-times.ts'))

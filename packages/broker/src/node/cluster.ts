@@ -2,9 +2,9 @@ import type { Controller } from '@ottla/controller'
 import type { MetadataPublisher } from '@ottla/metadata'
 import type { ReadableMetadataLog } from '@ottla/metadata/log'
 
-/** Where a broker finds its cluster: in its own process, or at the end of a connection. */
+/** A broker's access to the controller and the metadata, whether the controller is in the same process or remote. */
 export interface Cluster {
-  /** The active one. */
+  /** The active controller. */
   readonly controller: Controller
   readonly metadata: MetadataPublisher
   /** This node's copy of the metadata log. */
@@ -13,6 +13,6 @@ export interface Cluster {
   readonly knowsController: boolean
   /** Whether this node's copy of the metadata log has caught up with the leader's. */
   readonly isLogCaughtUp: boolean
-  /** No metadata is committed without this node, so its image is never stale. */
+  /** Whether this node is the only voter. No metadata can then be committed without it, so its image is never stale. */
   readonly isOnlyVoter: boolean
 }

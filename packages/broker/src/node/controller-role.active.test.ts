@@ -13,7 +13,7 @@ import { SimulatedCluster } from '../testing/simulated-cluster.ts'
 
 const CONTROLLERS = [1, 2, 3]
 
-/** Who leads, as a node knows, and who has told where it can be reached. */
+/** Returns the active controller and the registered controllers, according to one node. */
 async function controllersOn(cluster: SimulatedCluster, id: number) {
   const connection = await cluster.connect(id)
   const { controllerId, brokers } = await connection.send(describeClusterApi, { endpointType: 2 })
@@ -30,7 +30,7 @@ async function quorumOn(cluster: SimulatedCluster, id: number) {
   return { ...partition, currentVoters: partition.currentVoters.map(({ replicaId }) => replicaId).sort() }
 }
 
-it('three controllers elect one that acts, and another one when it is gone', async () => {
+it('three controllers elect an active one, and another when it fails', async () => {
   const world = new World('three controllers')
   const cluster = await SimulatedCluster.prepare(world, { controllerIds: CONTROLLERS })
   await world.run(async () => {
@@ -51,7 +51,7 @@ it('three controllers elect one that acts, and another one when it is gone', asy
   })
 })
 
-it('clients of a broker see a change of controllers as a delay, also in the middle of what they ask for', async () => {
+it("a controller failover only delays a broker's clients, even in the middle of a request", async () => {
   const world = new World('a controller dies at work')
   const cluster = await SimulatedCluster.prepare(world, { controllerIds: CONTROLLERS, brokerIds: [4] })
   await world.run(async () => {
@@ -84,13 +84,13 @@ it('clients of a broker see a change of controllers as a delay, also in the midd
   })
 })
 
-it('another controller leads soon after a kill, and at once after a stop', async () => {
+it('another controller leads soon after a kill, and immediately after a clean stop', async () => {
   const world = new World('how long without a leader')
   const cluster = await SimulatedCluster.prepare(world, { controllerIds: CONTROLLERS })
   await world.run(async () => {
     await cluster.start()
     const { clock } = world.node('watch').platform
-    /** How long the others take until one of them knows of another leader. */
+    /** Measures the time until one of the other controllers knows a new leader. */
     const takenMs = async (leaderId: number, end: () => unknown) => {
       const others = CONTROLLERS.filter((id) => id !== leaderId)
       const beganMs = clock.monotonicMs()

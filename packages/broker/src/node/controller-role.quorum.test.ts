@@ -15,14 +15,14 @@ import { SimulatedCluster } from '../testing/simulated-cluster.ts'
 
 const PORT = 9093
 
-/** A snapshot every few topics, and hardly any log kept behind it. */
+/** Settings that take a snapshot every few topics and retain almost no log. */
 const eagerSnapshots = {
   'internal.metadata.log.segment.bytes': '2000',
   'metadata.log.max.record.bytes.between.snapshots': '700',
   'metadata.max.retention.bytes': '3000',
 }
 
-/** A node that looks for its quorum at the first one. Its folder belongs to the same cluster. */
+/** Creates a node of the same cluster that uses node 1 as its bootstrap controller. */
 function newcomer(world: World, id: number, role: 'broker' | 'controller') {
   const name = `node-${id}`
   const port = role === 'broker' ? 9092 : PORT
@@ -73,14 +73,14 @@ const upgrade = (node: SimulatedBroker, validateOnly = false) =>
     }),
   )
 
-it('a node that began alone takes in a broker and a controller, and hands its own controller over', async () => {
+it('a standalone node adds a broker and a controller, and then hands over its controller role', async () => {
   const world = new World('growing')
   const first = await SimulatedBroker.prepare(world, { name: 'node-1', features: new Map(), settings: eagerSnapshots })
   const broker = await newcomer(world, 2, 'broker')
   const controller = await newcomer(world, 3, 'controller')
   const until = async (what: string, holds: () => Promise<boolean>) => {
     for (let waitedMs = 0; !(await holds()); waitedMs += 50) {
-      if (waitedMs > 60_000) throw new Error(`it did not come to be within a minute that ${what}`)
+      if (waitedMs > 60_000) throw new Error(`timed out after a minute waiting until ${what}`)
       await world.sleep(50)
     }
   }
@@ -96,7 +96,7 @@ it('a node that began alone takes in a broker and a controller, and hands its ow
       })
     await until('both lead', async () => (await leaders()).size === 2)
 
-    // The voters are fixed until kraft.version says that they stand in the log.
+    // The voters are static until `kraft.version` is upgraded to store them in the log.
     await controller.start()
     await until('the controller follows', async () => (await quorumOn(first)).observerIds.includes(3))
     const { directoryId } = await replicaOf(3)
@@ -128,7 +128,7 @@ it('a node that began alone takes in a broker and a controller, and hands its ow
     expect(await create(first, 'after')).toBe('NONE')
     expect(await quorumOn(broker)).toMatchObject({ leaderId: 3, voters: [3], observerIds: [1, 2] })
 
-    // What it gets of the log are snapshots, and they name the voters.
+    // A late node gets only snapshots, so the snapshots must contain the voters.
     for (let index = 0; index < 20; index += 1) expect(await create(broker, `more-${index}`)).toBe('NONE')
     const late = await newcomer(world, 4, 'broker')
     await late.start()
@@ -157,7 +157,7 @@ it('a node that is new, far behind, or has a damaged snapshot gets one from the 
   const createMany = async (name: string) => {
     for (let index = 0; index < 20; index += 1) expect(await create(cluster.node(4), `${name}-${index}`)).toBe('NONE')
   }
-  /** That it got from the leader, and that are in the way of nothing any more. */
+  /** Returns the log lines about snapshots that a node installed from the leader. */
   const taken = (id: number) =>
     world.log.lines().filter(({ node, message }) => node === `node-${id}` && message.startsWith('took over a snapshot'))
   const trimmed = (id: number) => {
@@ -191,7 +191,7 @@ it('a node that is new, far behind, or has a damaged snapshot gets one from the 
       'a snapshot of the metadata is damaged; the leader of the quorum is asked for another one',
     )
 
-    // Both are good for a majority again.
+    // Both recovered nodes must count toward a majority again.
     cluster.node(leaderId).kill()
     await createMany('third')
     await cluster.until('the new broker knows all topics', async () => (await countOn(5)) === 60)

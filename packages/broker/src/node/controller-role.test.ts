@@ -19,7 +19,7 @@ import { testConfig } from '../testing/test-settings.ts'
 const CONTROLLER_PORT = 9093
 const metadataLog = { topics: [{ topicName: '__cluster_metadata', partitions: [{ partitionIndex: 0 }] }] }
 
-/** A node that is a controller and no more; `connect` goes to its only listener. */
+/** Creates a controller-only node. `connect` goes to its controller listener. */
 const controllerAlone = (world: World) =>
   SimulatedBroker.prepare(world, {
     name: 'controller',
@@ -27,8 +27,8 @@ const controllerAlone = (world: World) =>
     settings: { 'process.roles': 'controller', listeners: `CONTROLLER://controller:${CONTROLLER_PORT}` },
   })
 
-describe('a controller alone', () => {
-  it('says who it is on its listener, and knows nothing of topics there', async () => {
+describe('a controller-only node', () => {
+  it('describes itself on its listener, and serves no topic metadata there', async () => {
     const world = new World(1)
     const node = await controllerAlone(world)
     await world.run(async () => {
@@ -53,14 +53,14 @@ describe('a controller alone', () => {
   })
 
   const apis = nodeHandlers.map(({ key }) => apisByKey.get(key)!)
-  it.each(apis.map(({ key, name }) => [name, key] as const))('answers %s without a broker', async (_name, key) => {
+  it.each(apis.map(({ key, name }) => [name, key] as const))('handles %s without a broker', async (_name, key) => {
     const world = new World(1)
     const node = await controllerAlone(world)
     const { handler } = await nodeHandlers.find((entry) => entry.key === key)!.load()
     await world.run(async () => {
       await node.start()
       const connection = await node.connect()
-      // Of rules that leave open what they are about the connection ends.
+      // An ACL request with UNKNOWN fields closes the connection.
       await connection.send(handler.api, handler.api.request.create({})).catch(() => undefined)
       await node.stop()
     })
@@ -86,7 +86,7 @@ describe('a controller alone', () => {
     })
   })
 
-  it('does not start where its port is taken, and formats nothing', async () => {
+  it('does not start if its port is taken, and formats nothing', async () => {
     const { platform, world } = withControllerPortTaken()
     const settings = { 'process.roles': 'controller', listeners: `CONTROLLER://a:${CONTROLLER_PORT}` }
     await world.run(async () => {
@@ -99,7 +99,7 @@ describe('a controller alone', () => {
   })
 })
 
-it('a node alone waits for room on its disk, and is stopped at once meanwhile', async () => {
+it('a standalone node waits for disk space, and can be stopped immediately while it waits', async () => {
   const world = new World('no room')
   const node = world.node('a')
   const config = testConfig({ host: 'a', port: 9092, directory: '/data' })
@@ -132,8 +132,8 @@ function startOn(platform: Platform, settings: Readonly<Record<string, string>> 
   return Broker.start({ platform, config, unformatted: 'format', codecs: synchronousCodecs })
 }
 
-describe('a node that is broker and controller', () => {
-  it('has both listeners, each with what belongs there', async () => {
+describe('a combined broker and controller', () => {
+  it('has both listeners, each with its own APIs', async () => {
     const world = new World(1)
     const node = await SimulatedBroker.prepare(world)
     await world.run(async () => {
@@ -149,7 +149,7 @@ describe('a node that is broker and controller', () => {
     })
   })
 
-  it('does without the listener of its controller where another program has the port', async () => {
+  it('starts without the controller listener if another process has the port', async () => {
     const { platform, world } = withControllerPortTaken()
     await world.run(async () => {
       const broker = await startOn(platform)

@@ -26,7 +26,7 @@ import type { Cluster } from './cluster.ts'
 import { NodeListeners, type OpenListener } from './node-listeners.ts'
 import type { NodeParts } from './node-parts.ts'
 
-/** The controller of a node: the metadata log, and the listeners on which admin tools and other nodes ask for it. */
+/** The controller role of a node: the metadata log, and the controller listeners for admin tools and other nodes. */
 export class ControllerRole implements Cluster {
   log!: Cluster['log']
   readonly #parts: NodeParts
@@ -34,7 +34,7 @@ export class ControllerRole implements Cluster {
   readonly #listeners: NodeListeners
   #quorum!: QuorumMember
   #running!: RunningController
-  /** To the active controller, for the broker in this process. */
+  /** The channel to the active controller, for the broker in this process. */
   #channel!: ControllerChannel
   #controller!: Controller
   #registrar!: ControllerRegistrar
@@ -81,13 +81,13 @@ export class ControllerRole implements Cluster {
     return this.#listeners.server
   }
 
-  /** Empty where a node that is a broker, too, could not open them. */
+  /** The controller listeners. Empty if a combined node could not open them. */
   get listeners(): readonly OpenListener[] {
     return this.#listeners.open
   }
 
   async start(): Promise<void> {
-    // First, for the ports go into the registration.
+    // Listen first, because the registration needs the bound ports.
     await this.#listen()
     try {
       await this.#startController()
@@ -98,7 +98,10 @@ export class ControllerRole implements Cluster {
     await this.#serve()
   }
 
-  /** Other nodes are needed to the end: they commit what is under way, and one of them takes over. */
+  /**
+   * Stops the controller. The listeners close last, because other nodes must still commit in-flight records and elect a
+   * new leader.
+   */
   async stop(): Promise<void> {
     this.#registrar.stop()
     await this.#channel.close()
@@ -168,8 +171,8 @@ export class ControllerRole implements Cluster {
   }
 
   /**
-   * A node that is a broker, too, does without them where it has to: as long as it is alone, only admin tools ask for its
-   * controller, and not many do.
+   * Opens the controller listeners. A standalone combined node continues without them if that fails, because only a few
+   * admin tools would use them.
    */
   async #listen(): Promise<void> {
     const { platform, config } = this.#parts.options
@@ -183,21 +186,27 @@ export class ControllerRole implements Cluster {
     }
   }
 
-  /** Rules that nothing enforces would let every client in that can reach the listener. */
+  /**
+   * Starts serving, unless the metadata has ACLs that no authorizer enforces. That would admit every client that can
+   * reach the listener.
+   */
   async #serve(): Promise<void> {
     const { authorizer, config, platform } = this.#parts.options
     const open = this.#listeners.open
     const hasAuthorizer = authorizer !== undefined || config.authorizerClassName !== ''
     if (!hasAuthorizer && unguardedListeners(this.metadata.image, open).length > 0) {
       await this.#listeners.close()
-      const reason = 'the folder has access rules (ACLs), and the listener can be reached from elsewhere'
+      const reason = 'the metadata has ACLs but there is no authorizer, and the listener is reachable from other hosts'
       platform.logger.warn({ listeners: config.controllerListenerNames, reason }, WITHOUT_LISTENER)
       return
     }
     this.#listeners.server.serve()
   }
 
-  /** The controller and its metadata are there when the first request is served. */
+  /**
+   * Builds the services for handlers. The getters are lazy, because the controller starts after the listeners are
+   * created.
+   */
   #services(apis: ServedApis): NodeServices {
     const { options, logs } = this.#parts
     const { clock, random, logger } = options.platform
@@ -229,10 +238,13 @@ export class ControllerRole implements Cluster {
   }
 }
 
-/** An image with a record of the current epoch has all that earlier leaders have committed. */
+/**
+ * Whether the image has all committed metadata. An image with a record of the current epoch includes everything that
+ * earlier leaders committed.
+ */
 function isCaughtUp(image: MetadataImage, { isOnlyVoter, leader, state }: QuorumMember): boolean {
   return isOnlyVoter || (image.epoch === leader?.epoch && image.offset + 1 >= state.committedOffset)
 }
 
 const WITHOUT_LISTENER =
-  'the listener of the controller stays closed: admin tools reach the cluster by way of the broker alone'
+  'the controller listener stays closed; admin tools can reach the cluster only through the broker'

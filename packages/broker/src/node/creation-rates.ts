@@ -5,7 +5,9 @@ import type { CreationRates } from '../server/connection-gate.ts'
 
 const NO_LIMIT = 2 ** 31 - 1
 
-/** The rates for the listeners of one role. Without `metadata`, quotas of addresses do not apply. */
+/**
+ * Returns the connection creation rate limits for one role's listeners. Without `metadata`, per-IP quotas do not apply.
+ */
 export function creationRatesOf(
   config: () => BrokerConfig,
   metadata: { readonly image: MetadataImage } | undefined,
@@ -14,7 +16,8 @@ export function creationRatesOf(
   return {
     windows: windowsOf(quotaWindowNum, quotaWindowSizeSeconds),
     total: () => config().maxConnectionCreationRate,
-    // Clients must not keep brokers from each other, where brokers have a listener of their own.
+    // A dedicated inter-broker listener is exempt from the broker-wide limit, so that clients cannot block connections
+    // between brokers.
     isInTotal: (listenerName) => advertisedListeners.length === 1 || listenerName !== interBrokerListenerName,
     ofListener(listenerName) {
       const name = `listener.name.${listenerName.toLowerCase()}.max.connection.creation.rate`

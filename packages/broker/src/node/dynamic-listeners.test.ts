@@ -89,13 +89,13 @@ it('opens, secures and advertises an added listener, also after a restart, and c
   await expect(connection.send(metadataApi, { topics: [] })).rejects.toThrow()
 })
 
-it('answers the request that removes its own listener', async () => {
+it('responds to the request that removes its own listener', async () => {
   const disk = await start()
   expect(await alter(disk, without('OLD'), 'OLD')).toBeNull()
   expect(namesOf(disk)).toEqual(['MAIN'])
 })
 
-it('refuses a change that would not work, and keeps its listeners', async () => {
+it('rejects a change that would not work, and keeps its listeners', async () => {
   const advertised = 'MAIN://127.0.0.1:0,OLD://127.0.0.1:0'
   const disk = await start({ 'advertised.listeners': advertised, 'allow.insecure.listeners': 'false' })
   const refusals: [Record<string, string>, string][] = [
@@ -116,14 +116,14 @@ it('refuses a change that would not work, and keeps its listeners', async () => 
   expect(namesOf(disk)).toEqual(['MAIN', 'OLD'])
 })
 
-it('ignores a bad change that went to the controller directly', async () => {
+it('ignores an invalid change that was sent directly to the controller', async () => {
   const disk = await start()
   expect(await alter(disk, without('MAIN'), 'CONTROLLER')).toBeNull()
   expect(await alter(disk, { listeners: null })).toBeNull()
   expect(namesOf(disk)).toEqual(['MAIN', 'OLD'])
 })
 
-it('opens no port to other machines while ACLs exist that nothing enforces', async () => {
+it('opens no externally reachable port while there are ACLs but no authorizer', async () => {
   const directory = mkdtempSync(join(tmpdir(), 'ottla-listeners-'))
   onTestFinished(() => rmSync(directory, { recursive: true }))
   const authorizer = 'org.apache.kafka.metadata.authorizer.StandardAuthorizer'

@@ -21,7 +21,7 @@ interface Change {
   readonly removed: readonly ListenerAddress[]
 }
 
-/** Opens and closes a broker's listeners as its dynamic setting `listeners` says. */
+/** Opens and closes a broker's listeners to match its dynamic `listeners` setting. */
 export class DynamicListeners {
   readonly #parts: NodeParts
   readonly #listeners: NodeListeners
@@ -33,12 +33,12 @@ export class DynamicListeners {
     this.#open = listenersOf(parts.options.config).forClients
   }
 
-  /** What the broker registers with the controller. */
+  /** The endpoints that the broker registers with the controller. */
   get endpoints(): EndpointImage[] {
     return this.#listeners.endpoints(advertisedOf(this.#parts.options.config, this.#open))
   }
 
-  /** Rejects if the broker could not have the listeners that these settings ask for. Changes nothing. */
+  /** Rejects if the broker could not open the listeners in these settings. Changes nothing. */
   async validate(layers: ConfigLayers, image: MetadataImage): Promise<void> {
     const { security, options } = this.#parts
     const { added, removed } = this.#changeTo(layers, image)
@@ -48,8 +48,8 @@ export class DynamicListeners {
   }
 
   /**
-   * Resolves to whether a listener was opened or closed. A failure is logged and leaves the other listeners as they are:
-   * a change that a controller took has not passed `validate`.
+   * Applies the settings, and resolves to whether a listener was opened or closed. A failure is logged and leaves the
+   * other listeners unchanged. Failures are possible because a change sent directly to a controller skips `validate`.
    */
   async apply(config: BrokerConfig, image: MetadataImage): Promise<boolean> {
     const before = this.#open
@@ -64,7 +64,7 @@ export class DynamicListeners {
   #changeTo(layers: ConfigLayers, image: MetadataImage): Change {
     const { config } = this.#parts.options
     const isDynamic = LISTENER_SETTINGS.some((name) => layers.dynamicBroker.has(name))
-    // Without such a setting the file counts, and the start need not parse it a second time.
+    // Without a dynamic override, the static config applies and does not have to be parsed again.
     const wanted = isDynamic ? wantedListeners(config, this.#open, layers) : listenersOf(config).forClients
     if ('problem' in wanted) throw new Error(wanted.problem)
     const added = without(wanted, this.#open)

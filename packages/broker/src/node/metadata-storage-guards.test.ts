@@ -62,7 +62,7 @@ it.each([
   }),
 )
 
-it('a single node keeps serving, and is ready again without another change of metadata', () =>
+it('a single node keeps serving, and becomes ready again without another metadata change', () =>
   play('a single node', async (cluster, world) => {
     const node = cluster.node(1)
     await createTopic(node, 't', [1])
@@ -80,7 +80,7 @@ it.each([
   ['a broker without a vote', /\.log$/],
   ['a single node', /quorum-state/],
   ['a single node', /\.log$/],
-] as const)('the start of %s fails with the cause if there is no room for %s', (shape, path) =>
+] as const)('starting %s fails with the cause if there is no space for %s', (shape, path) =>
   play(shape, async (cluster) => {
     const node = cluster.node(1)
     await node.stop()

@@ -4,14 +4,17 @@ import { type LogManager, replaceFile, StorageError, storageErrorOf } from '@ott
 import type { SocketServer } from '../server/socket-server.ts'
 import type { Cluster } from './cluster.ts'
 
-/** Long enough for a file that another process is about to delete. */
+/** How long a start tolerates a full disk, in case another process is about to delete a file. */
 const START_GRACE_MS = 10_000
-/** A single failed write must not move all leaders. */
+/** How long writes must fail before the broker is suspended. A single failed write must not move all leaders. */
 const SUSPEND_AFTER_MS = 2_000
 const PROBE_INTERVAL_MS = 1_000
 const PROBE_FILE = '.space-probe'
 
-/** Aborts a start that cannot store metadata, which would otherwise wait for ever. Returns the function that ends the watch. */
+/**
+ * Aborts a start that cannot store metadata, which would otherwise wait forever. Returns the function that stops
+ * watching.
+ */
 export function abortStartWithoutStorage(storage: MetadataStorage, start: AbortController): () => void {
   return storage.watch(START_GRACE_MS, (cause) => {
     const told = cause instanceof StorageError ? `${cause.told} (${cause.message})` : cause.message
@@ -30,11 +33,12 @@ export interface SuspensionOptions {
 }
 
 /**
- * Takes a broker that cannot store metadata out of the cluster. It would go on naming itself as leader and coordinator, so it closes
- * its connections and asks to be fenced: to clients and peers it is down. Retention keeps running, and may make room.
+ * Suspends a broker that cannot store metadata. Its stale image would keep naming it as leader and coordinator, so it
+ * closes its connections and asks to be fenced. To clients and other brokers it is down. Retention keeps running and
+ * may free space.
  *
- * It resumes once its own image shows it as fenced. From then on that image claims no leadership that has moved.
- * Returns the function that ends the watch.
+ * The broker resumes once its own image shows it as fenced, because that image no longer claims any leadership that has
+ * moved. Returns the function that stops watching.
  */
 export function suspendWithoutStorage(options: SuspensionOptions): () => void {
   const { storage, cluster, logger, brokerId, server, registration } = options
@@ -63,8 +67,8 @@ export function suspendWithoutStorage(options: SuspensionOptions): () => void {
 }
 
 /**
- * The only voter drops a change that it cannot write, so no retry tells it that there is room again. It writes a small file
- * instead; otherwise it would stay unready, and get no request that proves the opposite.
+ * Detects when a full disk has space again by writing a small file. The only voter drops a change that it cannot write,
+ * so it has no retry that would succeed. Without the probe it would stay unready and receive no further requests.
  */
 export function probeForRoom(storage: MetadataStorage, logs: LogManager, isOnlyVoter: () => boolean): Part {
   const { disk } = logs

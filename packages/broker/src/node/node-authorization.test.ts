@@ -11,7 +11,7 @@ import { batchOf, ServedBroker } from '../testing/served-broker.ts'
 const settings = { 'authorizer.class.name': STANDARD_AUTHORIZER, 'allow.everyone.if.no.acl.found': 'true' }
 const { NONE, TOPIC_AUTHORIZATION_FAILED, INVALID_REQUEST, POLICY_VIOLATION } = errorCodes
 
-/** Allows the client of these tests to read the topic, and so takes its other rights on it. */
+/** Builds an ACL that lets the test client read the topic, which removes its other permissions on that topic. */
 function readOnly(resourceName: string) {
   return { resourceType: 2, resourceName, principal: 'User:ANONYMOUS', host: '*', operation: 3, permissionType: 3 }
 }
@@ -21,7 +21,7 @@ function filterOf(resourceNameFilter: string | null, patternTypeFilter = 1) {
   return { ...any, resourceNameFilter, patternTypeFilter }
 }
 
-it('enforces a rule from the response to CreateAcls on, after a restart, and until it is deleted', async () => {
+it('enforces an ACL from the CreateAcls response until it is deleted, also after a restart', async () => {
   const served = await ServedBroker.start('acl life', settings)
   await served.createTopic('orders')
   const write = async () => (await served.produce('orders', batchOf(1))).errorCode
@@ -37,7 +37,7 @@ it('enforces a rule from the response to CreateAcls on, after a restart, and unt
   expect(await write()).toBe(NONE)
 })
 
-it('stores a rule once, refuses invalid rules one by one, and lists a rule for each filter that matches it', async () => {
+it('stores an ACL once, rejects invalid ACLs individually, and lists an ACL for each matching filter', async () => {
   const served = await ServedBroker.start('acl requests', settings)
   const valid = [readOnly('orders'), readOnly('orders'), { ...readOnly('ord'), resourcePatternType: 4 }]
   const faults = [{ resourceName: '' }, { principal: 'ann' }, { operation: 1 }, { resourceType: 4 }]
@@ -55,7 +55,7 @@ it('stores a rule once, refuses invalid rules one by one, and lists a rule for e
   ])
 })
 
-it('follows single changes among thousands of rules, and refuses to delete too many at once', async () => {
+it('applies single changes among thousands of ACLs, and rejects deleting too many at once', async () => {
   const served = await ServedBroker.start('many acls', settings)
   await served.send(createAclsApi, { creations: Array.from({ length: 10_000 }, (_, n) => readOnly(`t${n}`)) })
   const isDenied = async (topic: string) =>
@@ -68,7 +68,7 @@ it('follows single changes among thousands of rules, and refuses to delete too m
   for (const name of ['b', 't7']) expect(await isDenied(name), name).toBe(false)
 })
 
-it("needs both the ACLs and a program's function to allow a request", async () => {
+it("requires both the ACLs and the application's function to allow a request", async () => {
   const authorizer: AuthorizeFunction = (_request, { operation, resource }) =>
     operation !== 'WRITE' || resource.name !== 'b'
   const served = await ServedBroker.start('both', settings, { authorizer })
@@ -84,7 +84,7 @@ async function isHidden(connection: Connection, name: string): Promise<boolean> 
   return topics[0]!.errorCode === TOPIC_AUTHORIZATION_FAILED
 }
 
-it('enforces a rule on every broker, and from its first request on a broker that starts later', async () => {
+it('enforces an ACL on every broker, and from the first request on a broker that starts later', async () => {
   const world = new World('acls in a cluster')
   const cluster = await SimulatedCluster.prepare(world, { controllerIds: [1], brokerIds: [2, 3], settings })
   await world.run(async () => {
@@ -101,7 +101,7 @@ it('enforces a rule on every broker, and from its first request on a broker that
 
 it('allows only super users on a controller that has not caught up with its quorum', async () => {
   const world = new World('acls not loaded')
-  // Node 3 votes and copies the log through its own connections, so it need not trust the others.
+  // Node 3 votes and replicates over its own outgoing connections, so it does not need the others as super users.
   const settingsOf = (id: number) => (id === 3 ? {} : { 'super.users': 'User:ANONYMOUS' })
   const cluster = await SimulatedCluster.prepare(world, { controllerIds: [1, 2, 3], settings, settingsOf })
   await world.run(async () => {

@@ -10,7 +10,7 @@ import type { NodeDenials } from './node-denials.ts'
 
 /** The authorizer that the roles of a node share, kept current with the ACLs of the metadata log. */
 export class NodeAuthorization {
-  /** Without one, every caller has every right. */
+  /** Without an authorizer, every request is allowed. */
   readonly authorizer: Authorizer | undefined
   readonly #standard: StandardAuthorizer | undefined
   #acls = EMPTY_IMAGE.acls
@@ -40,7 +40,10 @@ export class NodeAuthorization {
     metadata.onMoved(apply)
   }
 
-  /** The decisions are not audited, because they belong to no Kafka request. */
+  /**
+   * Returns a function that checks a user's permissions. Its decisions are not audited, because they belong to no Kafka
+   * request.
+   */
   permissionsOf(user: Pick<AuthorizableRequest, 'principal' | 'clientHost'>): Permissions {
     const request = {
       ...user,
@@ -59,7 +62,7 @@ export class NodeAuthorization {
     }
   }
 
-  /** A broker that the controller has unfenced is caught up. */
+  /** Marks the ACLs as loaded. A broker calls this once it is unfenced, which means that it has caught up. */
   completeLoad(): void {
     this.#standard?.completeLoad()
   }

@@ -4,7 +4,10 @@ import type { Authorizer } from '../security/authorizer.ts'
 
 const LOG_INTERVAL_MS = 30_000
 
-/** Explains why nodes that deny each other's requests do not form a cluster. Otherwise the operator sees only timeouts. */
+/**
+ * Diagnoses nodes that cannot form a cluster because they deny each other's requests. Without it, the operator would
+ * see only timeouts.
+ */
 export class NodeDenials {
   readonly #logger: Logger
   readonly #ownPrincipal: () => string | undefined
@@ -16,7 +19,7 @@ export class NodeDenials {
     this.#ownPrincipal = ownPrincipal
   }
 
-  /** Logs the requests of other nodes that this one denies. */
+  /** Wraps an authorizer so that it logs denied requests from other nodes. */
   watch(authorizer: Authorizer): Authorizer {
     return {
       authorize: (request, actions) => {
@@ -34,7 +37,7 @@ export class NodeDenials {
     }
   }
 
-  /** A controller has responded to a request of this node. */
+  /** Called when a controller responds to a request from this node. */
   readonly onQuorumResponse = (controller: string, isDenied: boolean): void => {
     if (!isDenied) {
       if (this.#reason?.startsWith(`controller ${controller} `)) this.#reason = undefined
@@ -46,7 +49,7 @@ export class NodeDenials {
     this.#logger.error({ controller, principal, hint }, 'a controller denies the requests of this node')
   }
 
-  /** Returns the error with which a failed start ends. */
+  /** Adds the reason for a denial, if there was one, to the error of a failed start. */
   explain(error: unknown): unknown {
     if (!(error instanceof KafkaError)) return error
     const isDenied = error.errorName === 'CLUSTER_AUTHORIZATION_FAILED'

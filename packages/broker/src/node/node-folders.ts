@@ -5,24 +5,27 @@ import type { MemoryPool } from '@ottla/platform'
 import { newUuid } from '@ottla/protocol'
 import { type LogDirectory, LogManager, StorageError } from '@ottla/storage'
 import { isAnyFormatted } from '@ottla/storage/format'
-import { fatalLoss } from '../disk-failure.ts'
+import { fatalDirectoryError } from '../disk-failure.ts'
 import { storageConfigOf } from '../replica/log-config.ts'
 import { listenersOf, probeListeners } from '../server/served-listeners.ts'
 import type { BrokerOptions } from './broker-options.ts'
 
 export interface OpenFolders {
   readonly logs: LogManager
-  /** This start formatted them. */
+  /** Whether the directories were formatted during this start. */
   readonly isNewlyFormatted: boolean
 }
 
 export interface FolderEvents {
-  /** What is in the folder is offline, and the node can do without it. */
+  /** Called when a directory fails but the node can continue without it. */
   readonly onFailure: (directory: LogDirectory) => void
   readonly onLogMoved: () => void
 }
 
-/** Opens the folders of a node, which a first start formats where the options say so. Rejects where the node cannot do without one that has failed. */
+/**
+ * Opens a node's log directories, formatting them on the first start if the options allow it. Rejects if an essential
+ * directory has failed.
+ */
 export async function openFolders(
   options: BrokerOptions,
   pool: MemoryPool,
@@ -33,7 +36,7 @@ export async function openFolders(
   const clock = options.expiryClock ?? platform.clock
   const { metadataLogDir, logDirs, nodeId } = config
   const directories = [metadataLogDir, ...logDirs.filter((directory) => directory !== metadataLogDir)]
-  // The nodes of a cluster share its id, which this one cannot make up for itself.
+  // A node of a multi-node cluster must not format itself without the cluster id, which all nodes share.
   const unformatted = hasOthers(config) && clusterId === undefined ? 'refuse' : options.unformatted
   const isNewlyFormatted = unformatted === 'format' && (await formatNewNode(options, directories))
   const logs = await LogManager.open({
@@ -44,13 +47,14 @@ export async function openFolders(
     directories,
     nodeId,
     clusterId,
-    // In a cluster that has lived it is a disk that is not mounted, or a new one that an operator has to want.
+    // Once there is a metadata log, an unformatted directory is an unmounted disk or a new one. The operator must
+    // format it explicitly.
     unformatted: (await disk.stat(`${metadataLogDir}/${METADATA_FOLDER}`)) === undefined ? unformatted : 'refuse',
     config: storageConfigOf(config),
     onDirectoryFailure(directory) {
-      const loss = fatalLoss(directory, logs.directories, config)
-      if (loss === undefined) events.onFailure(directory)
-      else options.onFatal?.(loss)
+      const fatalError = fatalDirectoryError(directory, logs.directories, config)
+      if (fatalError === undefined) events.onFailure(directory)
+      else options.onFatal?.(fatalError)
     },
     onLogMoved: events.onLogMoved,
     pool,
@@ -59,17 +63,17 @@ export async function openFolders(
     ...(workers === undefined ? {} : { workers }),
   })
   const [failed] = logs.directories.filter(({ failure }) => failure !== undefined)
-  const loss = failed && fatalLoss(failed, logs.directories, config)
-  if (loss === undefined) return { logs, isNewlyFormatted }
+  const fatalError = failed && fatalDirectoryError(failed, logs.directories, config)
+  if (fatalError === undefined) return { logs, isNewlyFormatted }
   await logs.shutdown({ brokerEpoch: -1 })
-  throw new StorageError('offline', loss.message, { cause: loss })
+  throw new StorageError('offline', fatalError.message, { cause: fatalError })
 }
 
-/** The first start of a node on its own: what `ottla storage format` would do. */
+/** Formats the directories on the first start of a standalone node, as `ottla storage format` would. */
 async function formatNewNode({ platform, config, clusterId }: BrokerOptions, directories: string[]): Promise<boolean> {
   const { disk, clock, random, network } = platform
   if (await isAnyFormatted(disk, directories)) return false
-  // A start that fails for a port that is taken leaves no folder of a cluster that never was.
+  // Check the ports first, so that a start that fails on a taken port leaves no formatted directory behind.
   const { forClients, forController } = listenersOf(config)
   await probeListeners(network, config.processRoles.includes('broker') ? forClients : forController)
   await formatCluster({

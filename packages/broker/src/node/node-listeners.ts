@@ -12,7 +12,7 @@ import { SocketServer, type SocketServerSettings } from '../server/socket-server
 import { creationRatesOf } from './creation-rates.ts'
 import type { NodeParts } from './node-parts.ts'
 
-/** A listener as it was opened. */
+/** An open listener, with its bound port. */
 export interface OpenListener {
   readonly name: string
   readonly host: string
@@ -24,14 +24,17 @@ export interface NodeListenersOptions {
   readonly config: () => BrokerConfig
   readonly memory: RequestMemory
   readonly responses?: ResponseMemory
-  /** Of a controller alone where `apis` has nothing that needs a broker. */
+  /** `NodeServices` is enough if none of the `apis` needs a broker. */
   readonly services: NodeServices | BrokerServices
   readonly apis: ServedApis
   readonly endWaits: (connectionId: number) => void
   readonly onClosed?: (connectionId: number) => void
 }
 
-/** The listeners of one role, with limits, memory and APIs of their own: clients cannot keep controllers from each other. */
+/**
+ * The listeners of one role. Each role has its own limits, memory and APIs, so that client load cannot block controller
+ * traffic.
+ */
 export class NodeListeners {
   readonly server: SocketServer
   readonly #addressLimits: AddressLimits
@@ -58,7 +61,7 @@ export class NodeListeners {
       creationRates: creationRatesOf(config, broker?.metadata),
       memory,
       responses,
-      // The handlers of a controller see no more of it than `NodeServices`.
+      // The cast is safe because controller handlers use only `NodeServices`.
       broker: services as BrokerServices,
       router: new Router(apis, services.logger, accounting, parts.options.intercept),
       pool: parts.pool,
@@ -68,12 +71,12 @@ export class NodeListeners {
     })
   }
 
-  /** With the ports that they got. */
+  /** The open listeners, with their bound ports. */
   get open(): readonly OpenListener[] {
     return this.#open
   }
 
-  /** Opens all of them, or none. Requests wait for `server.serve`. */
+  /** Opens all listeners or none. Requests are not handled until `server.serve` is called. */
   async listen(listeners: readonly ListenerAddress[]): Promise<void> {
     await this.#addressLimits.set(this.#config().maxConnectionsPerIpOverrides)
     try {
@@ -94,12 +97,12 @@ export class NodeListeners {
     await this.server.closeListener(name, STOP_GRACE_MS)
   }
 
-  /** After a change of settings. Hosts are looked up in the background. */
+  /** Applies changed per-IP connection limits. Host names are resolved in the background. */
   limitAddresses(): void {
     void this.#addressLimits.set(this.#config().maxConnectionsPerIpOverrides)
   }
 
-  /** Where others reach these listeners: as advertised, but for a port that was left to the system. */
+  /** Returns the advertised endpoints, with port 0 replaced by the bound port. */
   endpoints(advertised: readonly ListenerAddress[]): EndpointImage[] {
     return advertised.map(({ name, host, port, securityProtocol }) => {
       const bound = this.#open.find((listener) => listener.name === name)?.port
@@ -116,7 +119,7 @@ export class NodeListeners {
     return this.server.stop(STOP_GRACE_MS)
   }
 
-  /** Where nothing was served yet. */
+  /** Closes the listeners without a grace period. Use it only before any request was served. */
   async close(): Promise<void> {
     await this.server.stop(0)
     this.#open = []
@@ -143,5 +146,5 @@ function socketSettingsOf(config: () => BrokerConfig, addressLimits: AddressLimi
   }
 }
 
-/** How long a stop waits for clients to take their last responses. */
+/** How long a shutdown waits for clients to read their last responses. */
 const STOP_GRACE_MS = 1_000

@@ -28,11 +28,11 @@ interface StartedNode {
 /** GetTelemetrySubscriptions and PushTelemetry. */
 const TELEMETRY_KEYS = [71, 72]
 
-/** What the roles of a node share to measure and report: log levels, meters and the state of the node. */
+/** The monitoring state that a node's roles share: log levels, meters and health. */
 export class NodeMonitor {
   readonly logLevels: LogLevels
   readonly requests: RequestMeter
-  /** Detailed metrics cost time on the data path, so they are measured only where something reads them. */
+  /** Detailed metrics cost time on the data path, so they are collected only if something reads them. */
   readonly isDetailed: boolean
   readonly topics: TopicMeter | undefined
   readonly metadataStorage: MetadataStorage
@@ -74,12 +74,12 @@ export class NodeMonitor {
     }
   }
 
-  /** As in Kafka, clients are told of the telemetry APIs only where their metrics go somewhere. */
+  /** As in Kafka, the telemetry APIs are advertised only if client metrics have a receiver. */
   get unlistedApiKeys(): readonly number[] {
     return this.#options.telemetry?.clientMetrics === undefined ? TELEMETRY_KEYS : []
   }
 
-  /** The options of the node, with the logger of this name. */
+  /** Returns the node's options with the named logger. */
   optionsLoggingAs(name: string): BrokerOptions {
     return { ...this.#options, platform: loggingAs(name, this.#options.platform) }
   }
@@ -97,7 +97,7 @@ export class NodeMonitor {
     }
   }
 
-  /** The last parts of a node to start, and so the first to stop. */
+  /** Registers the node's metrics, and returns the lifecycle parts that start last and stop first. */
   watch({ cluster, servers, logs }: StartedNode): Part[] {
     const { platform, config } = this.#options
     const { metadata } = cluster

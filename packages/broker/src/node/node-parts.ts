@@ -7,7 +7,7 @@ import type { NodeAuthorization } from './node-authorization.ts'
 import type { NodeDenials } from './node-denials.ts'
 import type { NodeMonitor } from './node-monitor.ts'
 
-/** What the roles of a node share. */
+/** The services that a node's roles share. */
 export interface NodeParts {
   readonly options: BrokerOptions
   readonly authorization: NodeAuthorization

@@ -16,7 +16,7 @@ async function createTopic(cluster: SimulatedCluster, id: number, topic: ReturnT
   return { error: errorNameOf(topics[0]!.errorCode), message: topics[0]!.errorMessage }
 }
 
-/** Who leads the partitions of a topic, as a broker tells clients. */
+/** Returns the partition leaders of a topic, according to one broker's Metadata response. */
 async function leadersOn(cluster: SimulatedCluster, id: number, name: string): Promise<number[]> {
   const connection = await cluster.connect(id)
   const { topics } = await connection.send(metadataApi, { topics: [{ name }], allowAutoTopicCreation: false })
@@ -24,7 +24,7 @@ async function leadersOn(cluster: SimulatedCluster, id: number, name: string): P
   return topics[0]!.partitions.map(({ leaderId }) => leaderId)
 }
 
-it('brokers on other machines than their controllers live from the log of these', async () => {
+it('broker-only nodes get their metadata from remote controllers', async () => {
   const world = new World('brokers elsewhere')
   const cluster = await SimulatedCluster.prepare(world, { controllerIds: [1, 2, 3], brokerIds: [4, 5, 6] })
   await world.run(async () => {
@@ -36,7 +36,7 @@ it('brokers on other machines than their controllers live from the log of these'
     }
     expect(await createTopic(cluster, 4, topicOf('copied', 1, 2))).toMatchObject({ error: 'NONE' })
     cluster.node(5).kill()
-    // It has to wait until the controllers do not take the process before for alive any more.
+    // The start waits until the session of the broker's previous process has expired.
     await cluster.node(5).start()
     expect(new Set(await leadersOn(cluster, 5, 'orders'))).toEqual(new Set([4, 5, 6]))
     await cluster.stop([4, 5, 6])
@@ -44,12 +44,12 @@ it('brokers on other machines than their controllers live from the log of these'
   })
 })
 
-it('a broker that was told of one address only finds its controller again', async () => {
+it('a broker with only a bootstrap address finds its controller again', async () => {
   const world = new World('found by an address')
   const cluster = await SimulatedCluster.prepare(world, {
     controllerIds: [1],
     brokerIds: [2],
-    // The voters stand neither in the log nor in the settings of the broker.
+    // The voters are neither in the log nor in the broker's settings.
     settingsOf: (): Record<string, string> => ({
       'controller.quorum.voters': '',
       'controller.quorum.bootstrap.servers': 'node-1:9093',
@@ -65,7 +65,7 @@ it('a broker that was told of one address only finds its controller again', asyn
   })
 })
 
-it('a topic that a client only asks a broker for is created by the controllers', async () => {
+it('a topic requested from a broker is auto-created by the controllers', async () => {
   const world = new World('auto-created elsewhere')
   const cluster = await SimulatedCluster.prepare(world, { controllerIds: [1], brokerIds: [2] })
   await world.run(async () => {
@@ -79,7 +79,7 @@ it('a topic that a client only asks a broker for is created by the controllers',
   })
 })
 
-it('a broker that waits for its controllers ends its start at once when it is stopped', async () => {
+it('a broker that is waiting for its controllers aborts its start immediately when stopped', async () => {
   const world = new World('no controllers')
   const { platform } = world.node('alone')
   const settings = {

@@ -11,7 +11,10 @@ import { observeQuorum } from '../node-gauges.ts'
 import type { Cluster } from './cluster.ts'
 import type { NodeParts } from './node-parts.ts'
 
-/** What a broker has of its cluster whose controllers are elsewhere: a copy of the metadata log, and the way to the one that acts. */
+/**
+ * The cluster access of a broker-only node: an observer copy of the metadata log, and a channel to the active
+ * controller.
+ */
 export class ObserverRole implements Cluster {
   readonly controller: Controller
   readonly isOnlyVoter = false
@@ -47,7 +50,7 @@ export class ObserverRole implements Cluster {
     return this.#metadata.loader.published
   }
 
-  /** Does not wait for the controllers. */
+  /** Starts replicating the metadata log. Does not wait for the controllers. */
   async start(): Promise<void> {
     const { options, logs } = this.#parts
     const { platform, config } = options

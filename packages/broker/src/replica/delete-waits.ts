@@ -2,13 +2,13 @@ import type { Clock, Timer } from '@ottla/platform'
 import type { DeleteRecordsResult } from './replicas.ts'
 
 interface DeleteWait {
-  /** What every replica has to have deleted up to. */
+  /** The log start offset that every replica must reach. */
   readonly offset: number
   readonly resolve: (result: DeleteRecordsResult) => void
   readonly timer: Timer
 }
 
-/** DeleteRecords requests that are carried out here and wait until the followers of one partition have heard of it. */
+/** The DeleteRecords requests of one partition that are applied on the leader and wait for the followers. */
 export class DeleteWaits {
   readonly #clock: Clock
   #waits: DeleteWait[] = []
@@ -25,7 +25,10 @@ export class DeleteWaits {
     return this.#waits.length === 0
   }
 
-  /** Resolves with what `settle` or `fail` say, or with REQUEST_TIMED_OUT and how far all replicas were at first. */
+  /**
+   * Adds a wait that `settle` or `fail` resolves. On a timeout it resolves with REQUEST_TIMED_OUT and the initial low
+   * watermark.
+   */
   add(offset: number, lowWatermark: number, timeoutMs: number): Promise<DeleteRecordsResult> {
     return new Promise((resolve) => {
       const wait: DeleteWait = {
@@ -40,7 +43,7 @@ export class DeleteWaits {
     })
   }
 
-  /** Answers those that wanted no more than this. */
+  /** Completes the waits whose offset is at or below the low watermark. */
   settle(lowWatermark: number): void {
     const done = this.#waits.filter(({ offset }) => offset <= lowWatermark)
     if (done.length === 0) return
@@ -51,7 +54,7 @@ export class DeleteWaits {
     }
   }
 
-  /** Answers all of them. */
+  /** Fails all waits. */
   fail(result: DeleteRecordsResult): void {
     const waits = this.#waits
     this.#waits = []

@@ -1,13 +1,16 @@
 import type { Uuid } from '@ottla/protocol'
 
-/** Which partition a Fetch means: by name before version 13, by id from then on; the other is empty. */
+/**
+ * Identifies a partition in a Fetch: by topic name before version 13, and by topic id from then on. The unused field is
+ * empty.
+ */
 export interface TargetKey {
   readonly topic: string
   readonly topicId: Uuid
   readonly partition: number
 }
 
-/** What a Fetch asks of one partition. */
+/** The fetch parameters of one partition. */
 export interface FetchTarget extends TargetKey {
   readonly currentLeaderEpoch: number
   readonly fetchOffset: number
@@ -16,8 +19,8 @@ export interface FetchTarget extends TargetKey {
   readonly partitionMaxBytes: number
 }
 
-/** What an answer says of a partition, as far as it decides whether the answer has to be sent. */
-export interface PartitionNews {
+/** The response fields that decide whether a partition is included in an incremental fetch response. */
+export interface PartitionSummary {
   readonly hasRecords: boolean
   readonly hasError: boolean
   readonly highWatermark: number
@@ -29,10 +32,10 @@ export function keyOf({ topic, topicId, partition }: TargetKey): string {
   return topic === '' ? `${topicId}/${partition}` : `${topic}/${partition}`
 }
 
-/** A partition as a session remembers it: what is asked, and what was answered last. */
+/** A partition in a fetch session: its fetch parameters, and the offsets in the last response. */
 export class SessionPartition {
   target: FetchTarget
-  /** What the topic id of the target stood for when there was such a topic. */
+  /** The last known name for the target's topic id, kept after the topic is deleted. */
   topicName: string | undefined
   #highWatermark = NOT_ANSWERED
   #logStartOffset = NOT_ANSWERED
@@ -41,18 +44,19 @@ export class SessionPartition {
     this.target = target
   }
 
-  /** Remembers an answer; true where it differs from the last one in what a consumer wants to know. */
-  note(news: PartitionNews): boolean {
-    const isNews =
-      news.hasRecords ||
-      news.hasError ||
-      news.isDiverging ||
-      news.highWatermark !== this.#highWatermark ||
-      news.logStartOffset !== this.#logStartOffset
-    // The reader takes no high watermark from an error or a divergence, so the next good answer is sent even if nothing moved.
-    this.#highWatermark = news.hasError || news.isDiverging ? NOT_ANSWERED : news.highWatermark
-    this.#logStartOffset = news.logStartOffset
-    return isNews
+  /** Records a response. Returns true if it has records, an error or changed offsets, and so must be sent. */
+  note(summary: PartitionSummary): boolean {
+    const hasChanged =
+      summary.hasRecords ||
+      summary.hasError ||
+      summary.isDiverging ||
+      summary.highWatermark !== this.#highWatermark ||
+      summary.logStartOffset !== this.#logStartOffset
+    // The client ignores the high watermark after an error or a divergence, so the next successful response is sent
+    // even if nothing changed.
+    this.#highWatermark = summary.hasError || summary.isDiverging ? NOT_ANSWERED : summary.highWatermark
+    this.#logStartOffset = summary.logStartOffset
+    return hasChanged
   }
 }
 
@@ -61,10 +65,10 @@ export class FetchSession {
   readonly usesTopicIds: boolean
   readonly isFollower: boolean
   readonly createdMs: number
-  /** In the order in which they are read. */
+  /** The session's partitions, in read order. */
   readonly partitions: Map<string, SessionPartition>
   lastUsedMs: number
-  /** That the next fetch has to bear. */
+  /** The epoch that the next fetch must have. */
   epoch = 1
 
   constructor(options: {
@@ -94,7 +98,7 @@ export class FetchSession {
 
   moveToEnd(partition: SessionPartition): void {
     const key = keyOf(partition.target)
-    // It may have been forgotten by a later fetch of the same session while this one waited.
+    // A later fetch in the same session may have removed the partition while this fetch was waiting.
     if (this.partitions.get(key) !== partition) return
     this.partitions.delete(key)
     this.partitions.set(key, partition)

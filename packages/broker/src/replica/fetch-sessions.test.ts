@@ -1,8 +1,8 @@
 import { NodeClock } from '@ottla/platform/node'
 import { ZERO_UUID } from '@ottla/protocol'
 import { describe, expect, it } from 'vitest'
-import type { FetchTarget, PartitionNews } from './fetch-session.ts'
-import { type FetchContext, type FetchSessionClaim, FetchSessions } from './fetch-sessions.ts'
+import type { FetchTarget, PartitionSummary } from './fetch-session.ts'
+import { type FetchContext, type FetchSessionRequest, FetchSessions } from './fetch-sessions.ts'
 
 class SteppedClock extends NodeClock {
   ms = 0
@@ -25,7 +25,7 @@ function target(partition: number, fields: Partial<FetchTarget> = {}): FetchTarg
   }
 }
 
-function claim(fields: Partial<FetchSessionClaim>): FetchSessionClaim {
+function claim(fields: Partial<FetchSessionRequest>): FetchSessionRequest {
   return {
     sessionId: 0,
     sessionEpoch: 0,
@@ -37,7 +37,7 @@ function claim(fields: Partial<FetchSessionClaim>): FetchSessionClaim {
   }
 }
 
-const nothingNew: PartitionNews = {
+const nothingNew: PartitionSummary = {
   hasRecords: false,
   hasError: false,
   isDiverging: false,
@@ -50,16 +50,16 @@ function setUp(slotCount = 10) {
   let next = 0
   const random = { float: () => 0, integer: () => (next += 1), bytes: (count: number) => new Uint8Array(count) }
   const sessions = new FetchSessions({ slotCount, clock, random })
-  const begin = (fields: Partial<FetchSessionClaim>): FetchContext => {
+  const begin = (fields: Partial<FetchSessionRequest>): FetchContext => {
     const context = sessions.begin(claim(fields))
     if (typeof context === 'string') throw new Error(context)
     return context
   }
-  /** Answers all partitions of a fetch; gives those that had to be sent, and the session id. */
-  const answer = (context: FetchContext, newsOf: (partition: number) => PartitionNews = () => nothingNew) => {
+  /** Responds for all partitions of a fetch. Returns the partitions that had to be sent, and the session id. */
+  const answer = (context: FetchContext, newsOf: (partition: number) => PartitionSummary = () => nothingNew) => {
     const sent: number[] = []
     for (const [index, { target: asked }] of context.partitions.entries()) {
-      if (context.mustAnswer(index, newsOf(asked.partition))) sent.push(asked.partition)
+      if (context.mustInclude(index, newsOf(asked.partition))) sent.push(asked.partition)
     }
     return { sent, sessionId: context.sessionIdOf() }
   }
@@ -67,7 +67,7 @@ function setUp(slotCount = 10) {
 }
 
 describe('FetchSessions', () => {
-  it('answers what changed, and remembers what was asked', () => {
+  it('sends only changed partitions, and remembers the fetch parameters', () => {
     const { begin, answer } = setUp()
     const { sent, sessionId } = answer(begin({ targets: [target(0), target(1)] }))
     expect(sent).toEqual([0, 1])
@@ -83,7 +83,7 @@ describe('FetchSessions', () => {
     ])
   })
 
-  it('puts partitions that brought records at the end of the line', () => {
+  it('moves partitions that returned records to the end of the read order', () => {
     const { begin, answer } = setUp()
     const { sessionId } = answer(begin({ targets: [target(0), target(1), target(2)] }))
     const busy = (partition: number) => ({ ...nothingNew, hasRecords: partition === 0 })
@@ -92,7 +92,7 @@ describe('FetchSessions', () => {
     expect(order).toEqual([1, 2, 0])
   })
 
-  it.each(['hasError', 'isDiverging'])('answers again after %s even where nothing moved', (kind) => {
+  it.each(['hasError', 'isDiverging'])('sends a partition again after %s, even if nothing changed', (kind) => {
     const { begin, answer } = setUp()
     const { sessionId } = answer(begin({ targets: [target(0)] }))
     const broken = () => ({ ...nothingNew, [kind]: true })
@@ -101,7 +101,7 @@ describe('FetchSessions', () => {
     expect(answer(begin({ sessionId, sessionEpoch: 3 })).sent).toEqual([])
   })
 
-  it('refuses unknown ids, wrong epochs, and a change between names and ids', () => {
+  it('rejects unknown ids, wrong epochs, and switching between topic names and ids', () => {
     const { sessions, begin, answer } = setUp()
     const { sessionId } = answer(begin({ targets: [target(0)] }))
     expect(sessions.begin(claim({ sessionId: 99, sessionEpoch: 1 }))).toBe('FETCH_SESSION_ID_NOT_FOUND')
@@ -112,7 +112,7 @@ describe('FetchSessions', () => {
     expect(answer(begin({ sessionId, sessionEpoch: 1 })).sessionId).toBe(sessionId)
   })
 
-  it('ends a session when it is told to, and when all of it is forgotten', () => {
+  it('closes a session on request, and when all its partitions are forgotten', () => {
     const { sessions, begin, answer } = setUp()
     const first = answer(begin({ targets: [target(0)] })).sessionId
     const last = answer(begin({ sessionId: first, sessionEpoch: -1, targets: [target(0)] }))
@@ -126,7 +126,7 @@ describe('FetchSessions', () => {
     expect(sessions.count).toBe(0)
   })
 
-  it('makes room by age, and for larger sessions once the small ones had their time', () => {
+  it('evicts idle sessions, and small sessions for larger ones after the minimum age', () => {
     const { sessions, clock, begin, answer } = setUp(1)
     const small = answer(begin({ targets: [target(0)] })).sessionId
     expect(answer(begin({ targets: [target(0), target(1)] })).sessionId).toBe(0)
@@ -140,7 +140,7 @@ describe('FetchSessions', () => {
     expect(sessions.begin(claim({ sessionId: large, sessionEpoch: 1 }))).toBe('FETCH_SESSION_ID_NOT_FOUND')
   })
 
-  it('reads a partition that is named twice once, as its last entry says', () => {
+  it('reads a duplicate partition once, using its last entry', () => {
     const { begin } = setUp()
     const { partitions } = begin({ targets: [target(0), target(1), target(0, { fetchOffset: 7 })] })
     expect(partitions.map(({ target: asked }) => [asked.partition, asked.fetchOffset])).toEqual([

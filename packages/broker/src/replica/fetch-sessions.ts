@@ -4,48 +4,48 @@ import {
   FetchSession,
   type FetchTarget,
   keyOf,
-  type PartitionNews,
+  type PartitionSummary,
   SessionPartition,
   type TargetKey,
 } from './fetch-session.ts'
 
-/** What a Fetch says about its session (KIP-227). */
-export interface FetchSessionClaim {
+/** The session fields of a Fetch request (KIP-227). */
+export interface FetchSessionRequest {
   readonly sessionId: number
-  /** 0 asks for a new session, -1 for none; anything else continues one. */
+  /** 0 opens a new session and -1 fetches without one. Any other value continues a session. */
   readonly sessionEpoch: number
   readonly usesTopicIds: boolean
   readonly isFollower: boolean
-  /** In a continued session only what is new or changed. */
+  /** The partitions to fetch. In an incremental fetch, only new or changed ones. */
   readonly targets: readonly FetchTarget[]
   readonly forgotten: readonly TargetKey[]
 }
 
-/** One fetch within its session, or without one. */
+/** One fetch request, with or without a session. */
 export interface FetchContext {
-  /** What to read, in this order: those that brought data last time stand last. */
+  /** The partitions in read order. Those that returned records last time come last. */
   readonly partitions: readonly SessionPartition[]
-  /** Whether the answer is a full one; otherwise partitions without news are left out. */
+  /** Whether this is a full fetch. An incremental response omits unchanged partitions. */
   readonly isFull: boolean
   /**
-   * Takes note of an answer, by position in `partitions`; tells whether it has to be sent. To be called for
-   * every partition, before `sessionIdOf`.
+   * Records the result for the partition at `index`, and returns whether it must be in the response. Call it for every
+   * partition before `sessionIdOf`.
    */
-  mustAnswer(index: number, news: PartitionNews): boolean
-  /** The session id of the answer; a full fetch opens its session now, when it has succeeded. */
+  mustInclude(index: number, summary: PartitionSummary): boolean
+  /** Returns the session id for the response. A full fetch opens its session only now, after it has succeeded. */
   sessionIdOf(): number
 }
 
 /**
- * The fetch sessions of a broker: which partitions a consumer reads and what it was told of each, so that
- * requests and answers carry changes alone.
+ * The fetch session cache of a broker. It remembers each client's partitions and their last reported offsets, so that
+ * requests and responses carry only changes.
  */
 export class FetchSessions {
   evictionCount = 0
   readonly #slotCount: number
   readonly #clock: Clock
   readonly #random: Random
-  /** The one that was used longest ago in front. */
+  /** The sessions by id, least recently used first. */
   readonly #sessions = new Map<number, FetchSession>()
 
   /** `slotCount` is `max.incremental.fetch.session.cache.slots`. */
@@ -65,10 +65,10 @@ export class FetchSessions {
     return count
   }
 
-  begin(claim: FetchSessionClaim): FetchContext | ErrorName {
+  begin(claim: FetchSessionRequest): FetchContext | ErrorName {
     const { sessionId, sessionEpoch, usesTopicIds } = claim
     if (sessionEpoch === FULL_EPOCH || sessionEpoch === FINAL_EPOCH) {
-      // A full fetch that names a session ends it.
+      // A full fetch with a session id closes that session.
       if (sessionId !== NO_SESSION) this.#sessions.delete(sessionId)
       return new FullFetch(
         claim,
@@ -82,7 +82,7 @@ export class FetchSessions {
     const countBefore = session.partitions.size
     session.update(claim.targets, claim.forgotten)
     if (session.partitions.size > countBefore && this.partitionCount > partitionLimit(session.isFollower)) {
-      // The client goes on with full fetches.
+      // The cache is over its partition limit. The client falls back to full fetches.
       this.#sessions.delete(sessionId)
       this.evictionCount += 1
       return 'FETCH_SESSION_ID_NOT_FOUND'
@@ -98,8 +98,8 @@ export class FetchSessions {
     return new IncrementalFetch(session)
   }
 
-  /** The id of a new session, or 0 where there is no room for it. */
-  #open(claim: FetchSessionClaim, partitions: ReadonlyMap<string, SessionPartition>): number {
+  /** Opens a session and returns its id, or 0 if the cache has no room. */
+  #open(claim: FetchSessionRequest, partitions: ReadonlyMap<string, SessionPartition>): number {
     const nowMs = this.#clock.monotonicMs()
     if (!this.#makeRoomForPartitions(claim.isFollower, partitions.size, nowMs)) return NO_SESSION
     if (!this.#makeRoom(claim.isFollower, partitions.size, nowMs)) return NO_SESSION
@@ -131,8 +131,8 @@ export class FetchSessions {
   }
 
   /**
-   * A session gives way when it was unused for long; or, when it has had its time, to one that saves more: that
-   * of a follower before that of a consumer, many partitions before few.
+   * Frees a cache slot if needed, and returns whether there is one. A long-idle session is evicted first. Otherwise a
+   * consumer's session yields to a follower's, and a session past the minimum age yields to one with more partitions.
    */
   #makeRoom(isFollower: boolean, partitionCount: number, nowMs: number): boolean {
     if (this.#slotCount <= 0) return false
@@ -147,8 +147,8 @@ export class FetchSessions {
     for (const session of this.#sessions.values()) {
       if (session.isFollower && !isFollower) continue
       const savesLess = (!session.isFollower && isFollower) || session.partitions.size < partitionCount
-      const hadItsTime = nowMs - session.createdMs > EVICTION_MS || (!session.isFollower && isFollower)
-      if (!savesLess || !hadItsTime) continue
+      const isOldEnough = nowMs - session.createdMs > EVICTION_MS || (!session.isFollower && isFollower)
+      if (!savesLess || !isOldEnough) continue
       if (least === undefined || session.partitions.size < least.partitions.size) least = session
     }
     if (least === undefined) return false
@@ -158,7 +158,7 @@ export class FetchSessions {
   }
 }
 
-/** Everything asked for is answered; afterwards there may be a session to continue. */
+/** A fetch whose response has every requested partition. It may open a new session. */
 class FullFetch implements FetchContext {
   readonly isFull = true
   readonly partitions: readonly SessionPartition[]
@@ -166,17 +166,17 @@ class FullFetch implements FetchContext {
   readonly #open: ((partitions: ReadonlyMap<string, SessionPartition>) => number) | undefined
 
   constructor(
-    claim: FetchSessionClaim,
+    claim: FetchSessionRequest,
     open: ((partitions: ReadonlyMap<string, SessionPartition>) => number) | undefined,
   ) {
     this.#open = open
-    // A partition that is named twice is read once, as its last entry says.
+    // A duplicate partition is read once, using its last entry.
     for (const target of claim.targets) this.#byKey.set(keyOf(target), new SessionPartition(target))
     this.partitions = [...this.#byKey.values()]
   }
 
-  mustAnswer(index: number, news: PartitionNews): boolean {
-    this.partitions[index]!.note(news)
+  mustInclude(index: number, summary: PartitionSummary): boolean {
+    this.partitions[index]!.note(summary)
     return true
   }
 
@@ -195,12 +195,12 @@ class IncrementalFetch implements FetchContext {
     this.partitions = [...session.partitions.values()]
   }
 
-  mustAnswer(index: number, news: PartitionNews): boolean {
+  mustInclude(index: number, summary: PartitionSummary): boolean {
     const partition = this.partitions[index]!
-    const isNews = partition.note(news)
-    // A partition that got data goes to the end of the line, or one busy partition would fill every answer.
-    if (news.hasRecords) this.#session.moveToEnd(partition)
-    return isNews
+    const hasChanged = partition.note(summary)
+    // Move a partition that returned records to the end, or one busy partition would fill every response.
+    if (summary.hasRecords) this.#session.moveToEnd(partition)
+    return hasChanged
   }
 
   sessionIdOf(): number {
@@ -212,11 +212,14 @@ const NO_SESSION = 0
 const FULL_EPOCH = 0
 const FINAL_EPOCH = -1
 const EPOCH_MAX = 0x7fffffff
-/** In all sessions together. A session also keeps partitions that do not exist, and reports them in every response. */
+/**
+ * The partition limit for all sessions together. Sessions also hold nonexistent partitions, and report them in every
+ * response.
+ */
 const PARTITIONS_MAX = 500_000
 const EVICTION_MS = 120_000
 
-/** Followers may go beyond the limit, so that consumers cannot force replication to full fetches. */
+/** Followers may exceed the limit, so that consumers cannot force replication into full fetches. */
 function partitionLimit(isFollower: boolean): number {
   return isFollower ? 2 * PARTITIONS_MAX : PARTITIONS_MAX
 }

@@ -34,7 +34,7 @@ const image = {
   partitionEpoch: 0,
 }
 
-/** A partition, with a producer and a consumer. */
+/** A test fixture with a partition, a producer and a consumer. */
 class Bench {
   readonly replicas: LocalReplicas
   readonly world: World
@@ -45,7 +45,7 @@ class Bench {
     this.replicas = replicas
   }
 
-  /** A wait for records of as many partitions as `maxBytes` names, each of which may bring so much. */
+  /** Creates a wait on one partition per entry of `maxBytes`, which is that partition's size limit. */
   wait(
     missingBytes: number,
     { limit = 'high-watermark' as ReadLimit, maxBytes = [100_000] } = {},
@@ -101,7 +101,7 @@ class Bench {
     return result!.baseOffset
   }
 
-  /** The answer, and how long it took. */
+  /** Fetches as a consumer, and returns the result with the time that it took. */
   async fetch(
     fetchOffset: number,
     isolation: 'read-committed' | 'read-uncommitted',
@@ -161,8 +161,8 @@ async function withBench(body: (bench: Bench) => Promise<void>, replicaIds = [BR
 
 const sizeOf = ({ records }: FetchResult) => records.reduce((sum, chunk) => sum + chunk.length, 0)
 
-describe('a fetch that waits', () => {
-  it('for committed data waits for the end of a transaction, and others do not', () =>
+describe('a waiting fetch', () => {
+  it('waits for the end of a transaction only with read_committed', () =>
     withBench(async (bench) => {
       await bench.write(1, true)
       const committed = bench.fetch(0, 'read-committed')
@@ -177,7 +177,7 @@ describe('a fetch that waits', () => {
       expect(sizeOf(answer)).toBeGreaterThan(0)
     }))
 
-  it('is told what was aborted, and nothing where it does not ask for committed data', () =>
+  it('gets the aborted transactions only with read_committed', () =>
     withBench(async (bench) => {
       const committed = bench.fetch(0, 'read-committed')
       await bench.write(1, true)
@@ -187,7 +187,7 @@ describe('a fetch that waits', () => {
       expect((await bench.fetch(2, 'read-committed')).abortedTransactions).toEqual([])
     }))
 
-  it('goes on waiting where the end of one transaction is not enough', () =>
+  it("keeps waiting if one transaction's end does not provide enough bytes", () =>
     withBench(async (bench) => {
       await bench.write(1, true)
       await bench.write(2, true)
@@ -202,7 +202,7 @@ describe('a fetch that waits', () => {
       expect(answer.tookMs).toBeLessThan(MAX_WAIT_MS)
     }))
 
-  it('gives up when its time is over, however often it had to look', () =>
+  it('expires at its original deadline, however often it reads again', () =>
     withBench(async (bench) => {
       await bench.write(1, true)
       await bench.write(2, true)
@@ -212,7 +212,7 @@ describe('a fetch that waits', () => {
       expect((await committed).tookMs).toBeCloseTo(MAX_WAIT_MS)
     }))
 
-  it('sees what came before a transaction that begins in the same write', () =>
+  it('sees records before a transaction that starts in the same write', () =>
     withBench(async (bench) => {
       const committed = bench.fetch(0, 'read-committed')
       await Promise.all([bench.write(1, false), bench.write(2, true)])
@@ -222,7 +222,7 @@ describe('a fetch that waits', () => {
       expect(sizeOf(answer)).toBeGreaterThan(0)
     }))
 
-  it('for committed data counts plain bytes where nothing is open', () =>
+  it('counts bytes normally with read_committed if no transaction is open', () =>
     withBench(async (bench) => {
       const committed = bench.fetch(0, 'read-committed', 300)
       await bench.write(1, false)
@@ -231,7 +231,7 @@ describe('a fetch that waits', () => {
       expect(sizeOf(await committed)).toBeGreaterThanOrEqual(300)
     }))
 
-  it('for a follower ends with new records, which are committed by its next fetch', () =>
+  it('by a follower completes with new records, which its next fetch commits', () =>
     withBench(
       async (bench) => {
         const follower = { kind: 'follower', brokerId: 2, brokerEpoch: -1 } as const
@@ -243,7 +243,7 @@ describe('a fetch that waits', () => {
         const next = bench.fetchAs(follower, 1)
         expect(await writing).toBe(0)
         expect(sizeOf(await consumes)).toBe(sizeOf(first))
-        // A high watermark that has moved is no reason to answer, as in Kafka.
+        // As in Kafka, a new high watermark alone does not complete a follower's fetch.
         expect(await next).toMatchObject({ highWatermark: 1, records: [] })
         for (const { tookMs } of [first, await consumes]) expect(tookMs).toBeLessThan(MAX_WAIT_MS)
         expect((await next).tookMs).toBeCloseTo(MAX_WAIT_MS)
@@ -251,7 +251,7 @@ describe('a fetch that waits', () => {
       [BROKER, 2],
     ))
 
-  it('is refused to a follower that has no replica, and one that went another way commits nothing', () =>
+  it('is rejected for a broker without a replica, and a diverged follower commits nothing', () =>
     withBench(
       async (bench) => {
         for (const brokerId of [BROKER, 3]) {
@@ -270,14 +270,14 @@ describe('a fetch that waits', () => {
       [BROKER, 2],
     ))
 
-  it('for a follower says what that has when it comes, and not again when it is answered', () =>
+  it('by a follower records its offset on arrival, and not again on completion', () =>
     withBench(
       async (bench) => {
         const [second, third] = [2, 3].map((brokerId) => ({ kind: 'follower', brokerId, brokerEpoch: -1 }) as const)
         const writing = bench.write(1, false)
         await bench.fetchAs(second!, 0)
         const old = bench.fetchAs(second!, 1)
-        // It is back with less than it had, while its old fetch still waits.
+        // The follower returns with fewer records while its old fetch is still waiting.
         await bench.fetchAs(second!, 0)
         await old
         expect((await bench.fetchAs(third!, 1)).highWatermark).toBe(0)
@@ -287,7 +287,7 @@ describe('a fetch that waits', () => {
       [BROKER, 2, 3],
     ))
 
-  it('says which offset is the latest of those that were committed, and finds no time behind it', () =>
+  it('lists the last stable offset for read_committed, and finds no timestamp beyond it', () =>
     withBench(async (bench) => {
       await bench.write(1, false)
       await bench.write(2, true)
@@ -299,7 +299,7 @@ describe('a fetch that waits', () => {
       expect(await offsetOf(1_000, 'read-committed')).toBe(0)
     }))
 
-  it('describes producers, and the transaction that is open', () =>
+  it('describes producers and their open transaction', () =>
     withBench(async (bench) => {
       await bench.write(1, false)
       await bench.write(2, true)
@@ -316,7 +316,7 @@ describe('a fetch that waits', () => {
 })
 
 describe('FetchWait', () => {
-  it('counts of each partition no more than the fetch may have of it, and ends with the last byte that was missing', () =>
+  it('counts at most maxBytes per partition, and ends with the last missing byte', () =>
     withBench(async (bench) => {
       const sizeBytes = await sizeOfWrite(bench)
       const single = bench.wait(100, { maxBytes: [50] })
@@ -332,32 +332,32 @@ describe('FetchWait', () => {
       expect(await endsAfter(0)).toEqual([1, 1, 1])
     }))
 
-  it('for committed data looks again when a transaction lets go of what it held back, and not before', () =>
+  it('with read_committed reads again when the last stable offset advances, and not before', () =>
     withBench(async (bench) => {
       await bench.write(1, true)
       const open = bench.wait(10_000, { limit: 'last-stable' })
       await bench.write(2, false)
-      expect(open).toMatchObject({ ends: 0, wait: { isUnsure: false } })
+      expect(open).toMatchObject({ ends: 0, wait: { needsRecheck: false } })
       await bench.end(1, 'COMMIT')
-      expect(open).toMatchObject({ ends: 1, wait: { isUnsure: true } })
+      expect(open).toMatchObject({ ends: 1, wait: { needsRecheck: true } })
       const begun = bench.wait(10_000, { limit: 'last-stable' })
       await bench.write(1, true)
-      expect(begun).toMatchObject({ ends: 0, wait: { isUnsure: false } })
+      expect(begun).toMatchObject({ ends: 0, wait: { needsRecheck: false } })
       await bench.end(1, 'COMMIT')
-      expect(begun).toMatchObject({ ends: 1, wait: { isUnsure: true } })
+      expect(begun).toMatchObject({ ends: 1, wait: { needsRecheck: true } })
     }))
 
-  it('for committed data is sure of what it has counted where no transaction was open', () =>
+  it('with read_committed trusts its byte count if no transaction was open', () =>
     withBench(async (bench) => {
       const sizeBytes = await sizeOfWrite(bench)
       const plain = bench.wait(2 * sizeBytes, { limit: 'last-stable' })
       await bench.write(1, false)
       expect(plain.ends).toBe(0)
       await bench.write(1, false)
-      expect(plain).toMatchObject({ ends: 1, wait: { isUnsure: false } })
+      expect(plain).toMatchObject({ ends: 1, wait: { needsRecheck: false } })
     }))
 
-  it('ends once, whatever comes later, and leaves nothing behind', () =>
+  it('ends only once, and removes its watchers and timer', () =>
     withBench(async (bench) => {
       const partition = bench.replicas.get(topicId, 0)!
       const waits = [bench.wait(1), bench.wait(10_000), bench.wait(10_000)]

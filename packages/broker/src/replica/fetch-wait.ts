@@ -3,24 +3,24 @@ import type { ReadLimit } from '@ottla/storage'
 import type { Partition, PartitionWatcher } from './partition.ts'
 
 /**
- * A fetch that found too little and waits: until enough bytes have come, something about its partitions
- * changed, its time is over, or its owner gave up. An append costs it an addition, not a read.
+ * A fetch that is waiting for `minBytes`. It ends when enough bytes have arrived, a partition changes, it times out, or
+ * its connection cancels it. Each append only updates a counter and does not read the log.
  *
- * A reader of committed data waits for the last stable offset. While that moves with the high watermark, the same
- * addition does. Where a transaction held it back, the bytes behind it were not counted: then the wait ends with
- * `isUnsure`, and the fetch has to read again.
+ * A read_committed fetch waits for the last stable offset. While that equals the high watermark, the same counter
+ * works. Bytes behind an open transaction are not counted, so when the last stable offset advances, the wait ends with
+ * `needsRecheck` and the fetch must read again.
  */
 export class FetchWait implements PartitionWatcher {
   readonly ownerId: number
-  /** It ended because its time was over. */
+  /** Whether the wait timed out. */
   isExpired = false
   readonly #partitions: readonly WaitedPartition[]
   readonly #onEnd: () => void
   readonly #timer: Timer
   #missingBytes: number
-  /** Of readers of committed data. */
+  /** Set only for read_committed fetches. */
   readonly #committed: CommittedView | undefined
-  #isUnsure = false
+  #needsRecheck = false
   #isOver = false
 
   constructor(options: {
@@ -28,7 +28,7 @@ export class FetchWait implements PartitionWatcher {
     partitions: readonly WaitedPartition[]
     missingBytes: number
     maxWaitMs: number
-    /** Up to where the fetch reads. */
+    /** The offset limit up to which the fetch reads. */
     limit: ReadLimit
     clock: Clock
     onEnd: () => void
@@ -51,9 +51,9 @@ export class FetchWait implements PartitionWatcher {
     }
   }
 
-  /** It ended because there may be enough, not because there is. */
-  get isUnsure(): boolean {
-    return this.#isUnsure
+  /** Whether the wait ended without an exact byte count, so that the fetch must read again to see if it has enough. */
+  get needsRecheck(): boolean {
+    return this.#needsRecheck
   }
 
   onNewBytes(partition: Partition, sizeBytes: number): void {
@@ -64,7 +64,9 @@ export class FetchWait implements PartitionWatcher {
     if (this.#missingBytes <= 0) this.end()
   }
 
-  /** True where what came is not simply more to read. */
+  /**
+   * Whether an open transaction makes the new bytes uncountable. Ends the wait if the last stable offset has advanced.
+   */
   #isHeldBack(partition: Partition, { stableOffsets, heldBack }: CommittedView): boolean {
     const { lastStableOffset, highWatermark } = partition.log
     if (lastStableOffset === highWatermark && !heldBack.has(partition)) return false
@@ -72,7 +74,7 @@ export class FetchWait implements PartitionWatcher {
     const offsetAtStart = stableOffsets.get(partition)
     assert(offsetAtStart !== undefined, 'a fetch is notified only by the partitions that it waits for')
     if (lastStableOffset > offsetAtStart) {
-      this.#isUnsure = true
+      this.#needsRecheck = true
       this.end()
     }
     return true
@@ -94,7 +96,7 @@ export class FetchWait implements PartitionWatcher {
 interface CommittedView {
   /** The last stable offset of each partition when the wait began. */
   readonly stableOffsets: Map<Partition, number>
-  /** Partitions where it has stayed behind the high watermark. */
+  /** Partitions whose last stable offset has been below the high watermark during the wait. */
   readonly heldBack: Set<Partition>
 }
 

@@ -1,12 +1,12 @@
 import type { Partition } from './partition.ts'
 
-/** Keeps the copies of partitions that other brokers lead up to date. */
+/** Replicates the partitions that other brokers lead. */
 export interface Followers {
-  /** Begins to copy from the leader that the partition has now, where there is one. */
+  /** Starts fetching from the partition's current leader, if it has one. */
   follow(partition: Partition): void
   /**
-   * Ends that. A partition takes no other role before what it gives has resolved: records of the old leader may be on their way
-   * into the log, or be truncated. `undefined` where nothing is under way.
+   * Stops fetching. Returns a promise if an append or truncation for the old leader is in flight. The partition must
+   * not take another role until it resolves.
    */
   leave(partition: Partition): Promise<void> | undefined
 }

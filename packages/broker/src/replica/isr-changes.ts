@@ -18,21 +18,21 @@ export interface IsrChangesOptions {
   /** `replica.lag.time.max.ms` */
   readonly lagMaxMs: number
   readonly counters: Pick<ReplicationCounters, 'isrShrinks' | 'isrExpands' | 'isrUpdatesFailed'>
-  /** All that are on this broker. */
+  /** All partitions on this broker. */
   readonly partitions: () => Iterable<Partition>
 }
 
-/** What the controller has to say to it, beside a change that newer metadata brings. */
+/** The controller's response for one proposal. The resulting ISR arrives separately, through the metadata log. */
 type Answer = { readonly errorName: ErrorName; readonly partitionEpoch: number }
 
 /**
- * Brings what the leaders on this broker say of their followers to the controller: one request at a time, with all that has
- * come up since the last one. And looks now and then for followers that have fallen silent.
+ * Sends the ISR changes of this broker's leaders to the controller in AlterPartition requests. One request is in flight
+ * at a time, and carries all proposals made since the previous one. Also checks periodically for lagging followers.
  */
 export class IsrChanges implements InSyncReplicas {
   readonly lagMaxMs: number
   readonly #options: IsrChangesOptions
-  readonly #troubleLogger: Logger
+  readonly #warningLogger: Logger
   readonly #waiting = new Map<IsrProposer, IsrProposal>()
   #isAsking = false
   #timer: Timer | undefined
@@ -41,7 +41,7 @@ export class IsrChanges implements InSyncReplicas {
   constructor(options: IsrChangesOptions) {
     this.#options = options
     this.lagMaxMs = options.lagMaxMs
-    this.#troubleLogger = rateLimited(options.logger, options.clock, TROUBLE_INTERVAL_MS)
+    this.#warningLogger = rateLimited(options.logger, options.clock, WARNING_INTERVAL_MS)
   }
 
   start(): void {
@@ -56,7 +56,7 @@ export class IsrChanges implements InSyncReplicas {
     this.#timer?.cancel()
   }
 
-  /** Looks at the followers of all partitions that are led here. */
+  /** Checks the followers of all partitions that this broker leads. */
   checkFollowers(): void {
     for (const partition of this.#options.partitions()) partition.checkFollowers()
   }
@@ -81,7 +81,7 @@ export class IsrChanges implements InSyncReplicas {
     this.#waiting.set(partition, proposal)
     if (this.#isAsking) return
     this.#isAsking = true
-    // What else comes up in this turn goes along.
+    // Wait until the end of this event loop turn, so that other proposals join the request.
     this.#options.clock.afterTurn(() => void this.#askAll())
   }
 
@@ -98,7 +98,7 @@ export class IsrChanges implements InSyncReplicas {
     this.#isAsking = false
   }
 
-  /** False where some of it has to be asked again. */
+  /** Sends one AlterPartition request. Returns false if some proposals must be retried. */
   async #ask(asked: ReadonlyMap<IsrProposer, IsrProposal>): Promise<boolean> {
     const { controller, clock, brokerId, brokerEpoch } = this.#options
     let answers: ReadonlyMap<string, Answer>
@@ -120,14 +120,14 @@ export class IsrChanges implements InSyncReplicas {
       )
     } catch (error) {
       if (!(error instanceof KafkaError)) throw error
-      this.#troubleLogger.warn({ error }, 'the controller has not heard which replicas are in sync; retrying')
+      this.#warningLogger.warn({ error }, 'cannot send ISR changes to the controller; retrying')
       answers = new Map()
     }
     let isDone = true
     const changed: string[] = []
     for (const [partition, proposal] of asked) {
       const answer = answers.get(partitionKey(partition.topicId, partition.partition))
-      if (answer?.errorName === 'NONE') changed.push(toldOf(partition, proposal))
+      if (answer?.errorName === 'NONE') changed.push(formatProposal(partition, proposal))
       if (!this.#settle(partition, proposal, answer)) isDone = false
     }
     if (changed.length > 0) {
@@ -143,16 +143,17 @@ export class IsrChanges implements InSyncReplicas {
     const counter = proposal.isShrink ? isrShrinks : isrExpands
     ;(errorName === 'NONE' ? counter : isrUpdatesFailed).add(1)
     if (errorName === 'NONE') {
-      // No newer metadata will come where the controller had them so already.
-      if (partitionEpoch === proposal.partitionEpoch) partition.refused(proposal)
+      // An unchanged partition epoch means that the controller already had this ISR, so no metadata update will clear
+      // the proposal.
+      if (partitionEpoch === proposal.partitionEpoch) partition.onProposalRejected(proposal)
       return true
     }
-    // The controller has changed the partition since, and what comes from there decides.
+    // The partition has changed since the proposal, and the newer metadata will clear it.
     if (OUTDATED.includes(errorName)) return true
     if (REFUSED.includes(errorName)) {
-      const refused = toldOf(partition, proposal)
-      this.#options.logger.debug({ refused, errorName }, 'in-sync replicas are refused by the controller')
-      partition.refused(proposal)
+      const refused = formatProposal(partition, proposal)
+      this.#options.logger.debug({ refused, errorName }, 'the controller rejected an ISR change')
+      partition.onProposalRejected(proposal)
       return true
     }
     if (partition.isOpen(proposal) && !this.#waiting.has(partition)) this.#waiting.set(partition, proposal)
@@ -178,8 +179,8 @@ function topicsOf(asked: ReadonlyMap<IsrProposer, IsrProposal>, leaderId: number
   return [...topics.values()]
 }
 
-/** As in `orders-3: 1 2`. */
-function toldOf({ topic, partition }: IsrProposer, { isr }: IsrProposal): string {
+/** Formats a proposal for the log, as in `orders-3: 1 2`. */
+function formatProposal({ topic, partition }: IsrProposer, { isr }: IsrProposal): string {
   return `${topic}-${partition}: ${isr.map(({ brokerId }) => brokerId).join(' ')}`
 }
 
@@ -198,4 +199,4 @@ const API_VERSION = 3
 const PARTITIONS_PER_REQUEST_MAX = 10_000
 const DEADLINE_MS = 10_000
 const RETRY_MS = 50
-const TROUBLE_INTERVAL_MS = 60_000
+const WARNING_INTERVAL_MS = 60_000

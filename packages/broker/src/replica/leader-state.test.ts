@@ -4,7 +4,7 @@ import { LeaderState } from './leader-state.ts'
 
 const LAG_MAX_MS = 30
 
-/** The leader of epoch 3, whose log ends at 7, and the time that a test lets go by. */
+/** A test fixture: a leader in epoch 3 whose log ends at offset 7, and a manual clock. */
 class Scene {
   nowMs = 0
   readonly ineligible = new Set<number>()
@@ -29,7 +29,7 @@ class Scene {
     this.leader.noteFetch(brokerId, { fetchOffset, brokerEpoch: 10 + brokerId, logEndOffset })
   }
 
-  /** Whom the leader proposes when this follower may have come near enough. */
+  /** Returns the ISR that the leader proposes if this follower has caught up enough to join. */
   joining(brokerId: number, highWatermark: number, epochStartOffset = 0): number[] | undefined {
     return this.leader.proposeToAdd(brokerId, { highWatermark, epochStartOffset })?.isr.map((member) => member.brokerId)
   }
@@ -51,13 +51,13 @@ function image(replicas: number[], isr: number[], partitionEpoch = 0): Partition
 }
 
 describe('the leader of a partition', () => {
-  it('alone in sync, commits what it has', () => {
+  it('commits its whole log if it is the only in-sync replica', () => {
     const { leader } = new Scene([1, 2], [1])
     expect(leader.leaderEpoch).toBe(3)
     expect(leader.committedOffset(7)).toBe(7)
   })
 
-  it('commits what all in-sync followers have, and nothing before each has fetched', () => {
+  it('commits the records that all in-sync followers have, and none before each has fetched', () => {
     const scene = new Scene([1, 2, 3, 4], [1, 2, 3])
     const { leader } = scene
     scene.fetch(2, 5)
@@ -67,12 +67,12 @@ describe('the leader of a partition', () => {
     expect(leader.committedOffset(7)).toBe(5)
     scene.fetch(2, 9)
     expect(leader.committedOffset(7)).toBe(6)
-    // One that has lost some of it says so.
+    // A follower that has lost records fetches from a lower offset.
     scene.fetch(3, 0)
     expect(leader.committedOffset(7)).toBe(0)
   })
 
-  it('keeps what it knows when the replicas in sync change', () => {
+  it('keeps follower offsets when the ISR changes', () => {
     const scene = new Scene([1, 2, 3], [1])
     const { leader } = scene
     scene.fetch(2, 5)
@@ -80,7 +80,7 @@ describe('the leader of a partition', () => {
     expect(leader.committedOffset(7)).toBe(5)
   })
 
-  it('forgets a replica that goes: what comes back later is empty', () => {
+  it('forgets a removed replica, because it is empty if it returns', () => {
     const scene = new Scene([1, 2, 3], [1, 2, 3])
     const { leader } = scene
     scene.fetch(2, 5)
@@ -91,7 +91,7 @@ describe('the leader of a partition', () => {
     expect([leader.hasFollower(2), leader.committedOffset(7)]).toEqual([true, -1])
   })
 
-  it('sends readers to the in-sync follower in their rack that has most, where it is not there itself', () => {
+  it('redirects consumers in another rack to the most advanced in-sync follower there', () => {
     const scene = new Scene([1, 2, 4, 6], [1, 2, 4])
     scene.fetch(2, 5)
     scene.fetch(4, 6)
@@ -118,9 +118,12 @@ describe('the leader of a partition', () => {
     [[1, 2], [1, 2], 3, true],
     [[1, 2], [1], 1, true],
     [[1], [1], 2, true],
-  ])('with replicas %j and %j in sync, asked for %i: %s', (replicas, isr, minInsyncReplicas, expected) => {
-    expect(new Scene(replicas, isr).leader.hasEnoughReplicas(minInsyncReplicas)).toBe(expected)
-  })
+  ])(
+    'with replicas %j, ISR %j and min.insync.replicas %i has enough replicas: %s',
+    (replicas, isr, minInsyncReplicas, expected) => {
+      expect(new Scene(replicas, isr).leader.hasEnoughReplicas(minInsyncReplicas)).toBe(expected)
+    },
+  )
 
   it('waits for a follower that keeps up and is about to join, and for no other', () => {
     const scene = new Scene([1, 2, 3], [1])
@@ -135,7 +138,7 @@ describe('the leader of a partition', () => {
     expect(scene.leader.committedOffset(9)).toBe(9)
   })
 
-  it('takes a follower for one that keeps up if it has what there was a fetch ago', () => {
+  it('considers a follower caught up if it has reached the log end as of its previous fetch', () => {
     const scene = new Scene([1, 2], [1, 2])
     for (let end = 10; end < 20; end += 1) {
       scene.fetch(2, end - 1, end)
@@ -146,20 +149,20 @@ describe('the leader of a partition', () => {
     expect(scene.staying(20)).toEqual([1])
   })
 
-  it('proposes a follower that has what is committed, and what was there before this leader', () => {
+  it("proposes a follower that has reached the high watermark and the epoch's start offset", () => {
     const scene = new Scene([1, 2, 3], [1])
     expect(scene.joining(2, 0)).toBeUndefined()
     scene.fetch(2, 5)
     expect(scene.joining(2, 6)).toBeUndefined()
-    // A new leader does not know yet how much is committed: its high watermark may be far behind.
+    // A new leader's high watermark may be far behind the records that are really committed.
     expect(scene.joining(2, 3, 6)).toBeUndefined()
     expect(scene.joining(2, 5, 5)).toEqual([1, 2])
-    // One thing at a time.
+    // Only one proposal is pending at a time.
     scene.fetch(3, 7)
     expect([scene.joining(3, 5), scene.staying()]).toEqual([undefined, undefined])
   })
 
-  it('needs both the old and the new replicas in sync until the controller has decided', () => {
+  it('waits for both the old and the proposed ISR until the controller has decided', () => {
     const scene = new Scene([1, 2, 3], [1, 3])
     scene.fetch(2, 7)
     scene.fetch(3, 7)
@@ -176,13 +179,13 @@ describe('the leader of a partition', () => {
     expect(scene.leader.proposal).toBeUndefined()
   })
 
-  it('gives each in-sync follower the whole time to be heard of in a new epoch', () => {
+  it('gives each in-sync follower the full lag time in a new epoch', () => {
     const scene = new Scene([1, 2, 3], [1, 2, 3])
     scene.fetch(3, 7)
     scene.nowMs += LAG_MAX_MS
     expect(scene.staying()).toBeUndefined()
     scene.nowMs += 1
-    // The other one has all that there is, and nothing to fetch.
+    // Follower 3 is at the log end, so it stays although it has not fetched again.
     expect(scene.staying()).toEqual([1, 3])
   })
 })

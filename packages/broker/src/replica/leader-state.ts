@@ -1,24 +1,24 @@
 import { type PartitionImage, replicaDirectory } from '@ottla/metadata'
 import type { Uuid } from '@ottla/protocol'
 
-/** What a follower shows of itself by a fetch. */
+/** The follower's state as reported by one fetch. */
 export interface FollowerFetch {
-  /** It has everything below. */
+  /** The follower has all records below this offset. */
   readonly fetchOffset: number
-  /** Of the life of its broker in which it fetches; -1 where it does not say. */
+  /** The epoch of the follower's broker, or -1 if the request has none. */
   readonly brokerEpoch: number
-  /** Where the log of the leader ends at that moment. */
+  /** The leader's log end offset at the time of the fetch. */
   readonly logEndOffset: number
-  /** Where its own log begins; -1 where it does not say. */
+  /** The follower's log start offset, or -1 if the request has none. */
   readonly logStartOffset?: number
 }
 
-/** What published metadata says of the brokers that followers run on. */
-export interface BrokerStandings {
-  /** Whether the controller would call a replica in sync that has fetched in that broker epoch, from that directory. */
+/** The state of other brokers according to the metadata image. */
+export interface BrokerStates {
+  /** Whether the controller would admit a replica with this broker epoch and directory to the ISR. */
   canBeInSync(brokerId: number, brokerEpoch: number, directory?: Uuid): boolean
   epochOf(brokerId: number): number
-  /** Whether it is registered, and not fenced. */
+  /** Whether the broker is registered and not fenced. */
   isAlive(brokerId: number): boolean
   rackOf(brokerId: number): string | null
 }
@@ -27,39 +27,39 @@ interface Follower {
   endOffset: number
   startOffset: number
   brokerEpoch: number
-  /** When it last had all that the leader had. */
+  /** The last time that the follower had all of the leader's records. */
   caughtUpMs: number
   fetchedMs: number
-  /** Where the leader's log ended at its last fetch. */
+  /** The leader's log end offset at the follower's last fetch. */
   leaderEndOffset: number
 }
 
-/** Replicas that the leader has asked the controller to call in sync. */
+/** An ISR that the leader has asked the controller to set. */
 export interface IsrProposal {
   readonly leaderEpoch: number
-  /** Of the partition as the leader knew it: any newer one decides about the proposal. */
+  /** The partition epoch that the proposal is based on. Any newer epoch settles the proposal. */
   readonly partitionEpoch: number
   readonly isr: readonly { readonly brokerId: number; readonly brokerEpoch: number }[]
-  /** Whether one leaves; otherwise one joins. */
+  /** Whether the proposal removes replicas rather than adding one. */
   readonly isShrink: boolean
 }
 
 export interface LeaderStateOptions {
   readonly brokerId: number
   readonly image: PartitionImage
-  readonly brokers: BrokerStandings
+  readonly brokers: BrokerStates
   readonly nowMs: () => number
   /** `replica.lag.time.max.ms` */
   readonly lagMaxMs: number
 }
 
 /**
- * What the leader of a partition knows of its followers in one leader epoch, and what follows from that. Pure: it learns
- * where the followers stand, and never looks into a log.
+ * A leader's view of its followers during one leader epoch, from which it computes the high watermark and ISR
+ * proposals. It is pure: it is told the followers' offsets and never reads a log.
  *
- * A follower that asks for offset n has everything below n. What all in-sync replicas have is committed. While the controller
- * has not answered who is in sync, both the old and the new ones have to have it: either list may be the one that elects the
- * next leader.
+ * A follower that fetches offset n has all records below n. Records that all in-sync replicas have are committed. While
+ * an ISR change is pending, both the old and the proposed members must have a record, because the next leader may be
+ * elected from either set.
  */
 export class LeaderState {
   readonly leaderEpoch: number
@@ -70,7 +70,7 @@ export class LeaderState {
   #directories: readonly Uuid[] = []
   #isr: readonly number[] = []
   #partitionEpoch = -1
-  /** Those that have fetched in this epoch. */
+  /** The followers that have fetched in this epoch. */
   readonly #followers = new Map<number, Follower>()
   #proposal: IsrProposal | undefined
 
@@ -83,15 +83,15 @@ export class LeaderState {
     this.update(image)
   }
 
-  /** Takes the replicas and the in-sync ones of newer metadata, within the same leader epoch. */
+  /** Applies the replicas and ISR from newer metadata within the same leader epoch. */
   update({ replicas, directories, isr, partitionEpoch }: PartitionImage): void {
     this.#directories = directories
     this.#replicas = replicas
     this.#isr = isr
-    // The controller has either taken the proposal into this, or refuses it for being late.
+    // With a new partition epoch, the controller has either applied the proposal or will reject it as stale.
     if (partitionEpoch !== this.#partitionEpoch) this.#proposal = undefined
     this.#partitionEpoch = partitionEpoch
-    // A replica that comes back later begins with an empty folder.
+    // Forget removed replicas, because one that is added back starts with an empty log.
     for (const id of this.#followers.keys()) if (!replicas.includes(id)) this.#followers.delete(id)
   }
 
@@ -113,7 +113,8 @@ export class LeaderState {
     const known = this.#followers.get(brokerId)
     let caughtUpMs = known?.caughtUpMs ?? Number.NEGATIVE_INFINITY
     if (fetchOffset >= logEndOffset) caughtUpMs = nowMs
-    // With records coming all the time it never has the last one. It keeps up if it has what there was a fetch ago.
+    // Under continuous writes a follower never reaches the log end. It counts as caught up if it has reached the log
+    // end as of its previous fetch.
     else if (known !== undefined && fetchOffset >= known.leaderEndOffset) {
       caughtUpMs = Math.max(caughtUpMs, known.fetchedMs)
     }
@@ -130,8 +131,9 @@ export class LeaderState {
   }
 
   /**
-   * Where the high watermark may stand; -1 while an in-sync follower has not fetched in this epoch. It waits too for a follower
-   * that keeps up and is about to join, or under steady load that one would always be a few records behind.
+   * Returns the highest possible high watermark, or -1 until every in-sync follower has fetched in this epoch. It also
+   * waits for a caught-up follower that is about to join the ISR, which under steady load would otherwise always stay a
+   * few records behind.
    */
   committedOffset(logEndOffset: number): number {
     let committed = logEndOffset
@@ -147,7 +149,10 @@ export class LeaderState {
     return committed
   }
 
-  /** Up to where no replica on a live broker has records any more; -1 while one of them has not fetched in this epoch. */
+  /**
+   * Returns the low watermark: the smallest log start offset among live replicas, or -1 until all of them have fetched
+   * in this epoch.
+   */
   lowWatermark(logStartOffset: number): number {
     let low = logStartOffset
     for (const id of this.#replicas) {
@@ -157,7 +162,10 @@ export class LeaderState {
     return low
   }
 
-  /** The in-sync follower in that rack that has most, and at least what is asked for; `undefined` where the leader is as near. */
+  /**
+   * Returns the most advanced in-sync follower in the rack that has reached `fetchOffset`. Returns `undefined` if there
+   * is none or the leader is in that rack.
+   */
   nearest(rack: string, fetchOffset: number): number | undefined {
     const { brokers } = this.#options
     if (!this.hasFollowers || brokers.rackOf(this.#brokerId) === rack) return undefined
@@ -173,19 +181,20 @@ export class LeaderState {
     return nearest
   }
 
-  /** Whether acks=all can be promised. A topic cannot ask for more in-sync replicas than it has replicas. */
+  /** Whether the ISR is large enough for acks=all. The minimum is capped at the replication factor. */
   hasEnoughReplicas(minInsyncReplicas: number): boolean {
     return this.spareReplicas(minInsyncReplicas) >= 0
   }
 
-  /** How many replicas may leave the ISR before acks=all cannot be promised any more; below 0 where that is so now. */
+  /** Returns how many replicas may leave the ISR before acks=all fails. Negative if it fails already. */
   spareReplicas(minInsyncReplicas: number): number {
     return this.#isr.length - Math.min(minInsyncReplicas, this.#replicas.length)
   }
 
   /**
-   * Proposes a follower that has all that is committed, and all from before this leader: a leader that has just been elected
-   * does not know yet how much is committed (KAFKA-7128). `undefined` where it is not to join now.
+   * Proposes to add a follower that has reached both the high watermark and the start of this leader epoch. The second
+   * check is needed because a new leader's high watermark may be stale (KAFKA-7128). Returns `undefined` if the
+   * follower cannot join now.
    */
   proposeToAdd(
     brokerId: number,
@@ -195,25 +204,25 @@ export class LeaderState {
     if (this.#proposal !== undefined || follower === undefined || this.#isr.includes(brokerId)) return undefined
     if (follower.endOffset < highWatermark || follower.endOffset < epochStartOffset) return undefined
     if (!this.#isEligible(brokerId, follower)) return undefined
-    // In the order of the replicas, so that the same members make the same list.
+    // Use replica order, so that the same members always give the same list.
     const isr = this.#replicas.filter((id) => id === brokerId || this.#isr.includes(id))
     return this.#propose(isr)
   }
 
-  /** Proposes to go on without the followers that have not caught up for too long; `undefined` where all do. */
+  /** Proposes to remove the followers that have lagged for too long. Returns `undefined` if there are none. */
   proposeWithoutLaggards(logEndOffset: number): IsrProposal | undefined {
     if (this.#proposal !== undefined) return undefined
     const isr = this.#isr.filter((id) => id === this.#brokerId || !this.#isLaggard(id, logEndOffset))
     return isr.length === this.#isr.length ? undefined : this.#propose(isr)
   }
 
-  /** Proposes to go on without this leader; `undefined` where the others would be too few for acks=all. */
+  /** Proposes to remove this leader from the ISR. Returns `undefined` if too few replicas would remain for acks=all. */
   proposeToResign(minInsyncReplicas: number): IsrProposal | undefined {
     if (this.#proposal !== undefined || this.spareReplicas(minInsyncReplicas) < 1) return undefined
     return this.#propose(this.#isr.filter((id) => id !== this.#brokerId))
   }
 
-  /** The controller has refused it and changed nothing. */
+  /** Clears a proposal that the controller did not apply. */
   dropProposal(proposal: IsrProposal): void {
     if (this.#proposal === proposal) this.#proposal = undefined
   }
@@ -242,7 +251,10 @@ export class LeaderState {
     return this.#options.brokers.canBeInSync(id, brokerEpoch, directory)
   }
 
-  /** Of one in sync. At the beginning of an epoch each has the whole time to be heard of. */
+  /**
+   * Whether an in-sync follower has lagged for too long. At the start of an epoch, every follower gets the full lag
+   * time.
+   */
   #isLaggard(id: number, logEndOffset: number): boolean {
     const { nowMs, lagMaxMs } = this.#options
     const follower = this.#followers.get(id)

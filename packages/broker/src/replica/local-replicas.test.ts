@@ -10,7 +10,7 @@ import {
 import { afterAll, beforeAll, beforeEach, expect, it, vi } from 'vitest'
 import { RECORD_MS, ServedBroker } from '../testing/served-broker.ts'
 
-/** Large enough for a frame of its own in the pool. */
+/** Large enough for the request to get its own buffer from the pool. */
 const VALUE_BYTES = 100_000
 
 let served: ServedBroker
@@ -34,7 +34,7 @@ beforeEach(() => {
   givenCount = 0
 })
 
-/** Told by its first byte; no codec makes it much smaller. */
+/** Builds an incompressible value that its first byte identifies. */
 function valueWith(fill: number): Buffer {
   const value = Buffer.alloc(VALUE_BYTES)
   let state = fill
@@ -51,7 +51,7 @@ function batchOf(fill: number, options: RecordBatchOptions = {}): Uint8Array {
   return builder.buildSync()
 }
 
-/** The values from `offset` on, each told by its first byte, with every byte of every batch looked at. */
+/** Reads from `offset`, verifies every batch in full, and returns the first byte of each value. */
 async function fillsFrom(topic: string, offset: number, partition = 0): Promise<number[]> {
   const fills: number[] = []
   let next = offset
@@ -79,19 +79,19 @@ it.each([
   ['packed', 'lz4'],
   ['unpacked', 'gzip'],
   ['unpacked', 'zstd'],
-] as const)('keeps what was produced to a topic that is %s, by a codec of %s', async (topic, compression) => {
+] as const)('preserves records produced to the %s topic with codec %s', async (topic, compression) => {
   const start = (await served.fetch(topic, 0)).partition!.highWatermark
   for (let fill = 1; fill <= 40; fill += 1) {
     expect((await served.produce(topic, batchOf(fill, { compression }))).errorCode).toBe(0)
   }
   const expected = Array.from({ length: 40 }, (_, index) => index + 1)
   expect(await fillsFrom(topic, start)).toEqual(expected)
-  // What is pushed out of memory is read from the disk, into memory that others had.
+  // Batches evicted from memory are read from disk into reused buffers.
   expect(await fillsFrom(topic, start)).toEqual(expected)
   expect(givenCount).toBeGreaterThan(0)
 })
 
-it('keeps what old producers send', async () => {
+it('preserves records from legacy producers', async () => {
   const start = (await served.fetch('plain', 0)).partition!.highWatermark
   for (const magic of [0, 1] as const) {
     for (let fill = 1; fill <= 10; fill += 1) {
@@ -104,7 +104,7 @@ it('keeps what old producers send', async () => {
   expect(await fillsFrom('plain', start)).toEqual([...expected, ...expected])
 })
 
-it('keeps the first of a batch that is sent twice, and nothing of one that is refused', async () => {
+it('keeps the first copy of a duplicate batch, and nothing of a rejected one', async () => {
   const start = (await served.fetch('plain', 0)).partition!.highWatermark
   for (let fill = 1; fill <= 20; fill += 1) {
     const producer = { producerId: 77, producerEpoch: 0, baseSequence: fill - 1 }
@@ -117,7 +117,7 @@ it('keeps the first of a batch that is sent twice, and nothing of one that is re
   expect(await fillsFrom('plain', start)).toEqual(Array.from({ length: 20 }, (_, index) => index + 1))
 })
 
-it('keeps the parts of a request for several partitions, the refused ones left out, with any acks', async () => {
+it('preserves the accepted partitions of a multi-partition request, with any acks', async () => {
   const first = (await served.fetch('plain', 0)).partition!.highWatermark
   const second = (await served.fetch('plain', 0, { partition: 1 })).partition!.highWatermark
   for (let fill = 1; fill <= 30; fill += 1) {
@@ -140,7 +140,7 @@ it('keeps the parts of a request for several partitions, the refused ones left o
   expect(await fillsFrom('plain', second, 1)).toEqual([...expected.map((fill) => fill + 1), 99])
 })
 
-it('looks at a batch in memory that was given back as damaged, so that this test would see one', () => {
+it('detects a batch in released memory as corrupt, so that these tests would notice one', () => {
   const batch = batchOf(1)
   batch.fill(SPOILED, 61)
   expect(new BatchView(batch).isCrcValid()).toBe(false)

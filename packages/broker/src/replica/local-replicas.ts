@@ -27,7 +27,7 @@ import type { ReplicationCounters } from './replication-metrics.ts'
 import type { ReplicationQuota } from './replication-quota.ts'
 import type { TopicMeter } from './topic-meter.ts'
 
-/** The partitions of this broker, all of them in this thread. */
+/** The partitions of this broker, all in the current thread. */
 export class LocalReplicas implements Replicas {
   readonly #clock: Clock
   readonly #logs: LogManager
@@ -39,7 +39,7 @@ export class LocalReplicas implements Replicas {
   readonly #reads: PartitionReads
   readonly #waits = new Map<number, Set<FetchWait>>()
 
-  /** What has been produced is kept in memory that goes to `pool` later on. */
+  /** Produced records stay in their request buffers, which are later returned to `pool`. */
   constructor(options: {
     clock: Clock
     logs: LogManager
@@ -83,7 +83,7 @@ export class LocalReplicas implements Replicas {
     }
   }
 
-  /** This broker has a replica of it and cannot serve it: its disk failed. */
+  /** Marks a replica of this broker as offline because its disk failed. */
   addOffline(topicId: Uuid, partition: number): void {
     const partitions = this.#offline.get(topicId)
     if (partitions === undefined) this.#offline.set(topicId, new Set([partition]))
@@ -94,7 +94,7 @@ export class LocalReplicas implements Replicas {
     return this.#offline.get(topicId)?.has(partition) === true
   }
 
-  /** Replicas here that cannot be served. */
+  /** The number of replicas on this broker that cannot be served. */
   get offlineCount(): number {
     let count = 0
     for (const partitions of this.#offline.values()) count += partitions.size
@@ -102,7 +102,7 @@ export class LocalReplicas implements Replicas {
     return count
   }
 
-  /** Producers that the logs here remember. */
+  /** The number of producer states in this broker's logs. */
   get producerCount(): number {
     let count = 0
     for (const { log } of this.partitions()) count += log.producerCount
@@ -114,7 +114,7 @@ export class LocalReplicas implements Replicas {
     if (offline?.delete(partition) && offline.size === 0) this.#offline.delete(topicId)
   }
 
-  /** Ends every wait for the partition, and leaves its log alone. */
+  /** Removes a partition and ends all waits on it. Does not delete its log. */
   remove(topicId: Uuid, partitionNumber: number): void {
     this.removeOffline(topicId, partitionNumber)
     const partitions = this.#byTopicId.get(topicId)
@@ -129,7 +129,7 @@ export class LocalReplicas implements Replicas {
   }
 
   beginVerification({ topicId, partition }: PartitionId, producer: VerifiedProducer): number {
-    // Where there is no log, `produce` says why.
+    // If the partition is missing, `produce` reports the error.
     return this.get(topicId, partition)?.log.beginVerification(producer) ?? NO_GUARD
   }
 
@@ -157,14 +157,14 @@ export class LocalReplicas implements Replicas {
     this.#reads.noteFollower(request)
     for (let isLast = false; ; ) {
       const read = this.#reads.read(request)
-      const { results, sizeBytes, hasNews, hasMore } = read instanceof Promise ? await read : read
-      // Waiting does not make an answer larger that was cut off at a limit.
-      const isEnough = hasNews || sizeBytes >= request.minBytes || (sizeBytes > 0 && hasMore)
+      const { results, sizeBytes, hasEarlyResult, hasMore } = read instanceof Promise ? await read : read
+      // If a size limit truncated the response, waiting cannot make it larger.
+      const isEnough = hasEarlyResult || sizeBytes >= request.minBytes || (sizeBytes > 0 && hasMore)
       if (isLast || isEnough || leftMs <= 0 || results.length === 0) return this.#counted(request, results)
-      const isUnsure = await this.#wait({ ...request, maxWaitMs: leftMs }, results, sizeBytes)
+      const needsRecheck = await this.#wait({ ...request, maxWaitMs: leftMs }, results, sizeBytes)
       this.giveBack(results)
-      isLast = !isUnsure
-      if (isUnsure) leftMs = request.maxWaitMs - (this.#clock.monotonicMs() - startedMs)
+      isLast = !needsRecheck
+      if (needsRecheck) leftMs = request.maxWaitMs - (this.#clock.monotonicMs() - startedMs)
     }
   }
 
@@ -178,7 +178,7 @@ export class LocalReplicas implements Replicas {
     for (const wait of waits) wait.end()
   }
 
-  /** Ends all waits: the broker stops. */
+  /** Ends all waiting fetches, at shutdown. */
   endAllWaits(): void {
     for (const ownerId of [...this.#waits.keys()]) this.endWaits(ownerId)
   }
@@ -281,7 +281,9 @@ export class LocalReplicas implements Replicas {
     return this.#offline.get(topicId)?.has(partition) ? 'KAFKA_STORAGE_ERROR' : 'UNKNOWN_TOPIC_OR_PARTITION'
   }
 
-  /** Whether it ended because there may be enough, not because there is. */
+  /**
+   * Waits for more records. Resolves to true if the byte count is uncertain, so that the fetch may have to wait again.
+   */
   #wait(request: FetchFromReplicas, results: readonly FetchResult[], sizeBytes: number): Promise<boolean> {
     const { ownerId, minBytes, maxWaitMs, reader } = request
     const limit = readLimitOf(reader)
@@ -290,7 +292,7 @@ export class LocalReplicas implements Replicas {
       const found = this.get(topicId, partition)
       if (found === undefined) return Promise.resolve(false)
       partitions.push({ partition: found, maxBytes })
-      // While other partitions were read from the disk, records may have come to one that was read before.
+      // A partition that was read first may have received records while the others were read from disk.
       const endOffset = endOffsetFor(found.log, limit)
       const isChanged = endOffset !== results[partitions.length - 1]!.endOffset
       if (isChanged && fetchOffset <= endOffset) return Promise.resolve(false)
@@ -306,7 +308,7 @@ export class LocalReplicas implements Replicas {
         onEnd: () => {
           this.#forget(wait)
           if (wait.isExpired) this.#meter?.fetchExpired(reader)
-          resolve(wait.isUnsure)
+          resolve(wait.needsRecheck)
         },
       })
       const waits = this.#waits.get(ownerId)
@@ -343,7 +345,7 @@ export class LocalReplicas implements Replicas {
       }
       case ListOffsetsTimestamp.LATEST_TIERED:
       case ListOffsetsTimestamp.EARLIEST_PENDING_UPLOAD:
-        // Nothing of this log is in remote storage.
+        // No part of this log is in remote storage.
         return noOffset('NONE')
       default: {
         const isMax = request.timestampMs === ListOffsetsTimestamp.MAX_TIMESTAMP

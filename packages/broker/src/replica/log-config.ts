@@ -3,18 +3,18 @@ import { ConfigResourceType, configKey, type MetadataImage } from '@ottla/metada
 import type { LogCleanerConfig, LogConfig, StorageConfig } from '@ottla/storage'
 import { DEFAULT_STORAGE_CONFIG } from '@ottla/storage'
 
-/** The settings of a topic as published metadata has them, over those of this broker. */
+/** Resolves a topic's config from its overrides in the metadata image and the broker's defaults. */
 export function topicConfigIn(image: MetadataImage, broker: BrokerConfig, topic: string): TopicConfig {
   const own = image.configs.get(configKey(ConfigResourceType.TOPIC, topic))
   return own === undefined ? broker.topicDefaults : resolveTopicConfig(broker, own).config
 }
 
-/** What a topic's settings mean to its logs. */
+/** Converts a topic config to the storage layer's log config. */
 export function logConfigOf(topic: TopicConfig): LogConfig {
   const isCompacted = topic.cleanupPolicy.includes('compact')
   return Object.freeze({
     segmentSizeBytes: topic.segmentBytes,
-    // What is not in a finished segment is not compacted.
+    // The active segment is never compacted, so it must roll within `max.compaction.lag.ms`.
     segmentMs: isCompacted ? Math.min(topic.segmentMs, topic.maxCompactionLagMs) : topic.segmentMs,
     segmentJitterMs: topic.segmentJitterMs,
     indexSizeBytesMax: topic.segmentIndexBytes,
@@ -45,10 +45,13 @@ export function logConfigOf(topic: TopicConfig): LogConfig {
   })
 }
 
-/** A thread of Kafka's waits for the disk; here others go on meanwhile. */
+/**
+ * Logs recovered concurrently per configured thread. A Kafka thread blocks on the disk, whereas Ottla overlaps those
+ * waits.
+ */
 const LOGS_PER_RECOVERY_THREAD = 8
 
-/** What the broker's settings mean to its storage. */
+/** Converts the broker config to the storage layer's config. */
 export function storageConfigOf(broker: BrokerConfig): StorageConfig {
   return Object.freeze({
     ...DEFAULT_STORAGE_CONFIG,

@@ -34,7 +34,7 @@ interface Asked {
   readonly maxBytes: number
 }
 
-/** Partitions of which nothing is kept in memory, so that every read goes to the disk. */
+/** Runs a test with partitions that cache nothing in memory, so that every read goes to disk. */
 async function withPartitions(fill: (partition: Partition) => Promise<void>, body: (fetch: Fetch) => Promise<void>) {
   const world = new World('read together')
   await world.run(async () => {
@@ -95,8 +95,8 @@ const sizes = (results: readonly FetchResult[]) =>
   results.map(({ records }) => records.reduce((sum, chunk) => sum + chunk.length, 0))
 const all = Array.from({ length: PARTITIONS }, (_, partition) => partition)
 
-describe('partitions of one fetch that are read at the same time', () => {
-  it('each get what is theirs, in the order in which they were asked for', () =>
+describe('partitions of one fetch that are read concurrently', () => {
+  it('each get their own records, in request order', () =>
     withPartitions(
       (partition) => write(partition, batchOf(1_000 + partition.log.partition)),
       async (fetch) => {
@@ -107,7 +107,7 @@ describe('partitions of one fetch that are read at the same time', () => {
       },
     ))
 
-  it('get no more together than the fetch may have', () =>
+  it("together stay within the fetch's maxBytes", () =>
     withPartitions(
       (partition) => write(partition, batchOf(1_000)),
       async (fetch) => {
@@ -120,7 +120,7 @@ describe('partitions of one fetch that are read at the same time', () => {
       },
     ))
 
-  it('leave the room to a first batch that is larger than what was asked for', () =>
+  it('yield their space to an oversized first batch', () =>
     withPartitions(
       (partition) => write(partition, batchOf(partition.log.partition === 0 ? 50_000 : 100)),
       async (fetch) => {
@@ -133,11 +133,11 @@ describe('partitions of one fetch that are read at the same time', () => {
       },
     ))
 
-  it('get one that is larger where those before it have nothing', () =>
+  it('return an oversized batch if the earlier partitions have no records', () =>
     withPartitions(
       async (partition) => {
         await write(partition, batchOf(5_000))
-        // Committed up to within a gap such as compaction leaves.
+        // The high watermark is inside an offset gap, such as compaction leaves.
         await write(partition, batchOf(5_000, 100), 60)
       },
       async (fetch) => {

@@ -6,7 +6,7 @@ import type { FetchFromReplicas, FetchResult } from './replicas.ts'
 import type { ReplicationCounters } from './replication-metrics.ts'
 import type { ReplicationQuota } from './replication-quota.ts'
 
-/** The memory that reads from the disk may take; a grant never makes a fetch wait. */
+/** The memory budget for disk reads. `grant` may return less than requested, but never blocks a fetch. */
 export interface ReadMemory {
   grant(wantedBytes: number, isFollower: boolean): number
   releaseWhole(bytes: number): void
@@ -14,19 +14,19 @@ export interface ReadMemory {
 
 type AskedPartition = FetchFromReplicas['partitions'][number]
 
-/** Partitions of one fetch that are read from the disk at the same time. Appends are written by the same threads. */
+/** The most partitions of one fetch that are read from disk concurrently. Appends use the same thread pool. */
 const READS_TOGETHER_MAX = 4
 
 export interface PartitionReadsOptions {
   readonly memory: ReadMemory
-  /** Of what followers copy that are behind; without one there is no limit. */
+  /** The leader replication quota for out-of-sync followers. Without it, they are not throttled. */
   readonly leaderQuota?: ReplicationQuota | undefined
   readonly counters?: Pick<ReplicationCounters, 'bytesOut'> | undefined
-  /** The partition, or why there is none. */
+  /** Returns the partition, or the error that explains why it is missing. */
   readonly find: (topicId: Uuid, partition: number) => Partition | ErrorName
 }
 
-/** What the partitions of one fetch have to give, within the limits of each and of all. */
+/** Reads the partitions of a fetch, within the per-partition and total size limits. */
 export class PartitionReads {
   readonly #options: PartitionReadsOptions
 
@@ -35,30 +35,30 @@ export class PartitionReads {
   }
 
   /**
-   * A follower says what it has by what it asks for. It is noted once, before anything is read: by the time that a fetch has
-   * waited, the follower may have lost some of it and said so.
+   * Records a follower's fetch offsets. This happens only once, when the request arrives: by the end of a wait, the
+   * follower may have lost records and sent a lower offset.
    */
   noteFollower({ partitions, reader }: FetchFromReplicas): void {
     if (reader.kind !== 'follower') return
     for (const asked of partitions) {
       const partition = this.#options.find(asked.topicId, asked.partition)
-      // Only a follower that went the same way has what its leader has up to there.
+      // A fetch offset counts only if the follower's log has not diverged from the leader's.
       if (typeof partition === 'string' || beforeRead(partition, asked, reader) !== undefined) continue
       partition.noteFetch(reader.brokerId, asked.fetchOffset, reader.brokerEpoch, asked.logStartOffset)
     }
   }
 
   read(request: FetchFromReplicas): ReadRound | Promise<ReadRound> {
-    const round: ReadRound = { results: [], sizeBytes: 0, grantedBytes: 0, hasNews: false, hasMore: false }
+    const round: ReadRound = { results: [], sizeBytes: 0, grantedBytes: 0, hasEarlyResult: false, hasMore: false }
     const read = this.#readFrom(request, 0, round)
     if (!(read instanceof Promise)) return read
-    // From here on the answer counts itself.
+    // Release the grants, because from here on the response's own memory is counted.
     return read.finally(() => this.#options.memory.releaseWhole(round.grantedBytes))
   }
 
   /**
-   * Partitions that need the disk are read some at a time, as long as each may have all that it asks for whatever the
-   * others before it turn out to have.
+   * Reads the partitions from index `start`. Disk reads run concurrently, but only while the total limit has room for
+   * the full `maxBytes` of each of them.
    */
   #readFrom(
     request: FetchFromReplicas,
@@ -82,7 +82,7 @@ export class PartitionReads {
         continue
       }
       if (early !== undefined || typeof partition === 'string') {
-        round.hasNews = true
+        round.hasEarlyResult = true
         round.results[index] = early!
         continue
       }
@@ -108,19 +108,20 @@ export class PartitionReads {
     if (readings.length === 0) return round
     return Promise.all(readings).then((placed) => {
       for (const each of placed) {
-        // Another broker may have begun to lead meanwhile, and what was read may have been truncated.
+        // Check again: leadership may have changed during the read, and the records may have been truncated.
         const late = reader.kind === 'follower' && beforeRead(each.partition, partitions[each.index]!, reader)
         if (!late) {
           this.#addRead(request, round, each)
           continue
         }
         if (each.read.errorName === 'NONE') each.read.letGo()
-        round.hasNews = true
+        round.hasEarlyResult = true
         round.results[each.index] = late
       }
-      // The first one may have had nothing to give. Then a batch larger than what was asked for is due from the next.
-      const isUnsure = round.sizeBytes === 0 && togetherMax > 1 && index > start + 1
-      return isUnsure ? this.#readFrom(request, start, round, 1) : this.#readFrom(request, index, round)
+      // If nothing was read, the next partition must be allowed an oversized first batch. Repeat the reads one at a
+      // time.
+      const needsSerialReads = round.sizeBytes === 0 && togetherMax > 1 && index > start + 1
+      return needsSerialReads ? this.#readFrom(request, start, round, 1) : this.#readFrom(request, index, round)
     })
   }
 
@@ -135,13 +136,13 @@ export class PartitionReads {
     round: ReadRound,
     { index, partition, ...found }: PlacedRead,
   ): void {
-    // A batch larger than what was asked for, given because it came first, may have taken the room of those read with it.
+    // An oversized first batch may have used up the space of the partitions that were read concurrently.
     const hasRoom = round.sizeBytes === 0 || round.sizeBytes + found.read.sizeBytes <= maxBytes
     const read = hasRoom ? found.read : withoutRecords(found.read)
     round.sizeBytes += read.sizeBytes
     round.hasMore ||= found.read.hasMore
     if (read.errorName !== 'NONE') {
-      round.hasNews = true
+      round.hasEarlyResult = true
       round.results[index] = failedFetch(read.errorName)
       return
     }
@@ -149,14 +150,15 @@ export class PartitionReads {
       this.#options.counters?.bytesOut.add(read.sizeBytes)
       if (partition.isThrottledFor(reader.brokerId)) this.#options.leaderQuota?.record(read.sizeBytes)
     }
-    // A follower deletes what lies below the start that it is told, and with it the leader epochs of a tiered log's remote part.
+    // A follower deletes everything below the log start offset that it receives. For a tiered log, that would include
+    // the leader epochs of the remote part.
     const startOffset =
       reader.kind === 'follower' ? Math.min(read.logStartOffset, partition.log.retainedStartOffset) : undefined
     round.results[index] = new FetchedRecords(read, partition.leaderEpoch, readLimitOf(reader), startOffset)
   }
 }
 
-/** What was read of one partition, whose records can be looked at until they are let go. */
+/** The result of reading one partition. Its records are valid until they are released. */
 export class FetchedRecords implements FetchResult {
   readonly errorName = 'NONE'
   readonly highWatermark: number
@@ -191,7 +193,7 @@ export class FetchedRecords implements FetchResult {
 }
 
 interface PlacedRead {
-  /** Which partition of the request. */
+  /** The partition's index in the request. */
   readonly index: number
   readonly partition: Partition
   readonly read: ReadResult
@@ -200,11 +202,11 @@ interface PlacedRead {
 export interface ReadRound {
   readonly results: FetchResult[]
   sizeBytes: number
-  /** Memory that was taken for what is read from the disk. */
+  /** The memory reserved for disk reads. */
   grantedBytes: number
-  /** Something that is worth an answer without any record: an error, or a log that went another way. */
-  hasNews: boolean
-  /** There is more to read than the limits of the fetch let into one answer. */
+  /** Whether a result must be returned even without records, such as an error or a diverging epoch. */
+  hasEarlyResult: boolean
+  /** Whether the fetch's size limits left records unread. */
   hasMore: boolean
 }
 
@@ -214,7 +216,10 @@ function withoutRecords(read: ReadResult): ReadResult {
   return new ReadResult(read, { hasMore: read.hasMore })
 }
 
-/** The answer of a partition that needs no look into the log; `undefined` where it needs one. */
+/**
+ * Returns the result for a partition that needs no log read (an error, a redirect or a divergence), or else
+ * `undefined`.
+ */
 function beforeRead(partition: Partition, asked: AskedPartition, reader: Reader): FetchResult | undefined {
   const rack = reader.kind === 'consumer' ? reader.rack : undefined
   const mayUseFollower = reader.kind === 'consumer' && reader.mayUseFollower === true
@@ -229,7 +234,7 @@ function beforeRead(partition: Partition, asked: AskedPartition, reader: Reader)
   return asked.lastFetchedEpoch === -1 ? undefined : divergenceOf(partition, asked, reader)
 }
 
-/** Where the reader has records that the log does not have (KIP-595). */
+/** Returns a diverging epoch if the reader has records that this log does not have (KIP-595). */
 function divergenceOf(partition: Partition, asked: AskedPartition, reader: Reader): FetchResult | undefined {
   const { log } = partition
   const end = log.endOffsetForEpoch(asked.lastFetchedEpoch)

@@ -47,7 +47,7 @@ function marker(producerEpoch: number): Uint8Array {
   return endTransactionBatch({ ...at, result: 'COMMIT', producerId: 7, producerEpoch, coordinatorEpoch: 0 })
 }
 
-/** Runs `body` with a partition on a log of its own. */
+/** Runs `body` with a partition that has its own log. */
 async function withPartition(
   first: PartitionImage,
   body: (partition: Partition, world: World, inSync: TestInSync) => Promise<void>,
@@ -78,7 +78,7 @@ async function withPartition(
 const all = { acks: -1, timeoutMs: 500 } as const
 const once = { acks: 1, timeoutMs: 0 } as const
 
-/** What a partition tells one that waits: sizes, and -1 for a change. */
+/** Collects a watcher's notifications: byte counts, and -1 for a change. */
 function watching(partition: Partition, limit: ReadLimit): number[] {
   const told: number[] = []
   const watcher = {
@@ -90,21 +90,21 @@ function watching(partition: Partition, limit: ReadLimit): number[] {
 }
 
 describe('Partition', () => {
-  it('commits at once what its only in-sync replica has', () =>
+  it('commits records immediately if it is the only in-sync replica', () =>
     withPartition(image(), async (partition) => {
       const result = await partition.append(batch(), { acks: 1, timeoutMs: 0 })
       expect(result).toMatchObject({ errorName: 'NONE', baseOffset: 0 })
       expect(partition.log.highWatermark).toBe(1)
     }))
 
-  it('takes no acks=all with fewer replicas in sync than asked for, and than there are, and commits nothing', () =>
+  it('rejects acks=all and commits nothing while under the minimum ISR', () =>
     withPartition(
       image(),
       async (partition) => {
         expect((await partition.append(batch(), all)).errorName).toBe('NOT_ENOUGH_REPLICAS')
         expect(partition.log.logEndOffset).toBe(0)
         expect((await partition.append(batch(), { acks: 1, timeoutMs: 0 })).errorName).toBe('NONE')
-        // Who would lead next may lack it.
+        // The record is not committed, because the next leader may not have it.
         expect(partition.log.highWatermark).toBe(0)
         partition.update(image({ replicas: [BROKER] }))
         expect((await partition.append(batch(), all)).errorName).toBe('NONE')
@@ -113,7 +113,7 @@ describe('Partition', () => {
       { minInsyncReplicas: 2 },
     ))
 
-  it('holds acks=all back until the high watermark has passed, but not longer than asked', () =>
+  it('delays acks=all until the high watermark passes or the request times out', () =>
     withPartition(image({ isr: [BROKER, OTHER] }), async (partition, world) => {
       const startedMs = world.nowMs
       expect((await partition.append(batch(), all)).errorName).toBe('REQUEST_TIMED_OUT')
@@ -127,7 +127,7 @@ describe('Partition', () => {
       expect(partition.log.highWatermark).toBe(2)
     }))
 
-  it('goes on waiting when replicas fall out of sync after the append, until there are enough again', () =>
+  it('keeps waiting if the ISR shrinks after the append, until it is large enough again', () =>
     withPartition(image({ isr: [BROKER, OTHER] }), async (partition, world) => {
       partition.setSettings({ minInsyncReplicas: 2 })
       const waiting = partition.append(batch(), { acks: -1, timeoutMs: 100_000 })
@@ -162,7 +162,7 @@ describe('Partition', () => {
     }),
   )
 
-  it('checks the epoch that a client knows, if it knows one', () =>
+  it("validates the client's leader epoch, if there is one", () =>
     withPartition(image(), async (partition) => {
       expect(partition.refusalOf(-1)).toBeUndefined()
       expect(partition.refusalOf(3)).toBeUndefined()
@@ -174,7 +174,7 @@ describe('Partition', () => {
       expect(partition.refusalOf(-1)).toBe('UNKNOWN_TOPIC_OR_PARTITION')
     }))
 
-  it('commits what its followers fetch, and tells consumers of that and followers of what is written', () =>
+  it('commits records that followers fetch, and notifies consumers of commits and followers of appends', () =>
     withPartition(image({ isr: [BROKER, OTHER] }), async (partition) => {
       const sizeBytes = batch().length
       const told: [string, number][] = []
@@ -195,7 +195,7 @@ describe('Partition', () => {
       partition.noteFetch(OTHER, 1, -1)
       expect(partition.log.highWatermark).toBe(1)
       expect(told.splice(0)).toEqual([['consumer', sizeBytes]])
-      // A replica that is ahead went another way.
+      // A follower that is ahead of the leader has diverged.
       partition.noteFetch(OTHER, 4, -1)
       expect(partition.log.highWatermark).toBe(1)
       await partition.append(batch(), once)
@@ -214,7 +214,7 @@ describe('Partition', () => {
       expect(partition.hasFollower(OTHER, -1)).toBe(false)
     }))
 
-  it('waits for followers anew when it leads again, and consumers hear of what was there before', () =>
+  it('waits for followers again when it regains leadership, and notifies consumers of earlier records', () =>
     withPartition(image({ isr: [BROKER, OTHER] }), async (partition) => {
       await partition.append(batch(), { acks: 1, timeoutMs: 0 })
       partition.update(image({ leader: OTHER, leaderEpoch: 4 }))
@@ -233,7 +233,7 @@ describe('Partition', () => {
       expect(sizes[0]).toBeGreaterThan(0)
     }))
 
-  it('does not tell consumers of bytes that were cut off before it led again', () =>
+  it('does not notify consumers of bytes that were truncated before it regained leadership', () =>
     withPartition(image({ isr: [BROKER, OTHER] }), async (partition) => {
       await partition.append(batch(), { acks: 1, timeoutMs: 0 })
       partition.update(image({ leader: OTHER, leaderEpoch: 4 }))
@@ -245,7 +245,7 @@ describe('Partition', () => {
       expect(sizes).toEqual([batch().length])
     }))
 
-  it('tells watchers about how much there is to read, once it is committed', () =>
+  it('notifies watchers of the readable bytes once they are committed', () =>
     withPartition(image(), async (partition) => {
       const sizes: number[] = []
       const watcher: PartitionWatcher = { onNewBytes: (_partition, size) => sizes.push(size), onChanged: () => {} }
@@ -260,7 +260,7 @@ describe('Partition', () => {
       expect(sizes.reduce((sum, size) => sum + size, 0)).toBe(3 * sizeBytes)
     }))
 
-  it('keeps what waits, and what it knows of its followers, while only the replicas in sync change', () =>
+  it('keeps its waits and follower state when only the ISR changes', () =>
     withPartition(image({ replicas: [BROKER, OTHER, 3], isr: [BROKER, OTHER, 3] }), async (partition) => {
       const waiting = partition.append(batch(), { acks: -1, timeoutMs: 100_000 })
       const told = [watching(partition, 'high-watermark'), watching(partition, 'log-end')]
@@ -270,12 +270,12 @@ describe('Partition', () => {
       expect(partition.log.highWatermark).toBe(1)
       expect(await waiting).toMatchObject({ errorName: 'NONE', baseOffset: 0 })
       expect(told.flat()).not.toContain(-1)
-      // The same leader again, in a new epoch, as after a move that was given up.
+      // The same leader in a new epoch, as after a cancelled reassignment.
       partition.update(image({ isr: [BROKER, OTHER], leaderEpoch: 4 }))
       expect(told.map((each) => each.at(-1))).toEqual([-1, -1])
     }))
 
-  it('tells of what it has counted where it goes on leading, and of something where another leader wrote it', () =>
+  it("reports counted bytes if it stays leader, and a nonzero amount for another leader's records", () =>
     withPartition(image({ isr: [BROKER, OTHER] }), async (partition) => {
       await partition.append(batch(), once)
       partition.update(image({ isr: [BROKER, OTHER], leaderEpoch: 4 }))
@@ -292,7 +292,7 @@ describe('Partition', () => {
       expect(others).toEqual([1])
     }))
 
-  it('tells nothing of a batch that it has already, nor of one that it refuses', () =>
+  it('sends no notification for a duplicate or rejected batch', () =>
     withPartition(image(), async (partition) => {
       const told = [watching(partition, 'high-watermark'), watching(partition, 'log-end')]
       const first = batch({ producerId: 7 })
@@ -304,7 +304,7 @@ describe('Partition', () => {
       expect(told).toEqual([[sizeBytes], [sizeBytes]])
     }))
 
-  it('hands on to the log who writes, and what is known of the transaction', () =>
+  it('passes the append origin and the transaction guard to the log', () =>
     withPartition(image(), async (partition) => {
       const transactional = () => batch({ producerId: 7, isTransactional: true })
       const guard = partition.log.beginVerification({ producerId: 7, producerEpoch: 0, baseSequence: 0 })
@@ -318,7 +318,7 @@ describe('Partition', () => {
       expect(await append(marker(0), coordinator)).toBe('NONE')
     }))
 
-  it('says that its disk has failed, to those who wait too', () =>
+  it('reports a disk failure, also to waiting requests', () =>
     withPartition(image({ isr: [BROKER, OTHER] }), async (partition, world) => {
       const waiting = partition.append(batch(), { acks: -1, timeoutMs: 100_000 })
       await partition.append(batch(), once)
@@ -329,7 +329,7 @@ describe('Partition', () => {
       expect((await waiting).errorName).toBe('KAFKA_STORAGE_ERROR')
     }))
 
-  it('proposes a follower that has caught up, and counts on it before the controller has answered', () =>
+  it('proposes a caught-up follower, and waits for it before the controller has responded', () =>
     withPartition(image(), async (partition, _world, inSync) => {
       await partition.append(batch(), once)
       inSync.ineligible.add(OTHER)
@@ -350,11 +350,11 @@ describe('Partition', () => {
       await partition.append(batch(), once)
       expect([partition.log.highWatermark, partition.isOpen(proposal!)]).toEqual([1, true])
       inSync.ineligible.add(OTHER)
-      partition.refused(proposal!)
+      partition.onProposalRejected(proposal!)
       expect([partition.log.highWatermark, partition.isOpen(proposal!)]).toEqual([2, false])
     }))
 
-  it('proposes to go on without a follower that has fallen silent, and waits for it until that is decided', () =>
+  it('proposes to remove an unresponsive follower, and waits for it until the controller decides', () =>
     withPartition(image({ isr: [BROKER, OTHER] }), async (partition, world, inSync) => {
       partition.noteFetch(OTHER, 0, 12)
       await partition.append(batch(), once)
@@ -369,12 +369,12 @@ describe('Partition', () => {
       expect([partition.log.highWatermark, partition.isOpen(inSync.proposals[0]!)]).toEqual([1, false])
     }))
 
-  it('does not know followers of an earlier life of their broker', () =>
+  it('rejects followers with an old broker epoch', () =>
     withPartition(image(), async (partition) => {
       expect([11, 12, 13, -1].map((epoch) => partition.hasFollower(OTHER, epoch))).toEqual([false, true, true, true])
     }))
 
-  it('tells of whole bytes where the high watermark passes a part of what there is', () =>
+  it('reports an integer byte count when the high watermark passes some of the records', () =>
     withPartition(image({ isr: [BROKER, OTHER] }), async (partition) => {
       const told = watching(partition, 'high-watermark')
       const sizes = [batch().length, batch(undefined, 'vv').length]
@@ -385,13 +385,13 @@ describe('Partition', () => {
       expect(told).toEqual([sizes[1], sizes[0]])
     }))
 
-  it('lets the log have the memory that the records came in, to let go of it', () =>
+  it("passes ownership of the request's memory to the log", () =>
     withPartition(image(), async (partition) => {
       let isReleased = false
       const release = () => {
         isReleased = true
       }
-      // The log lets go at once of what does not hold the records that it writes.
+      // The log immediately releases memory that does not contain the records it writes.
       const memory = Object.assign(new SharedMemory(new MemoryPool(0), new Uint8Array(1), 1), { release })
       await partition.append(batch(), { ...once, memory })
       expect(isReleased).toBe(true)
@@ -400,13 +400,13 @@ describe('Partition', () => {
   describe('deletes records', () => {
     const followed = image({ isr: [BROKER, OTHER] })
 
-    /** With two records that both replicas have. */
+    /** Appends two records and replicates them to the follower. */
     async function fill(partition: Partition): Promise<void> {
       for (let count = 0; count < 2; count += 1) await partition.append(batch(), once)
       partition.noteFetch(OTHER, 2, 12, 0)
     }
 
-    it('and answers when the follower says that its log begins there as well', () =>
+    it('and responds when the follower reports the same log start offset', () =>
       withPartition(followed, async (partition) => {
         await fill(partition)
         const told = watching(partition, 'log-end')
@@ -415,11 +415,11 @@ describe('Partition', () => {
         partition.noteFetch(OTHER, 2, 12, 0)
         partition.noteFetch(OTHER, 2, 12, 1)
         expect(await deleted).toEqual({ errorName: 'NONE', lowWatermark: 1 })
-        // What is gone everywhere needs no wait.
+        // No wait is needed if all replicas have already deleted the records.
         expect(partition.deleteRecords(1, 500)).toEqual({ errorName: 'NONE', lowWatermark: 1 })
       }))
 
-    it('without a follower whose broker is gone, now or later', () =>
+    it('without waiting for a follower whose broker is or becomes fenced', () =>
       withPartition(followed, async (partition, _world, inSync) => {
         await fill(partition)
         const deleted = partition.deleteRecords(1, 500)
@@ -429,7 +429,7 @@ describe('Partition', () => {
         expect(partition.deleteRecords(2, 500)).toEqual({ errorName: 'NONE', lowWatermark: 2 })
       }))
 
-    it('and says how far all replicas were when the time is over, or another broker leads', () =>
+    it('and reports the low watermark on a timeout, or an error on a leader change', () =>
       withPartition(followed, async (partition) => {
         await fill(partition)
         expect(await partition.deleteRecords(1, 500)).toEqual({ errorName: 'REQUEST_TIMED_OUT', lowWatermark: 0 })

@@ -4,45 +4,50 @@ import type { ErrorName, Uuid } from '@ottla/protocol'
 import type { AppendOrigin, AppendResult, PartitionLog, ReadLimit, ReadOptions, ReadResult } from '@ottla/storage'
 import { DeleteWaits } from './delete-waits.ts'
 import { failedProduce } from './failed-produce.ts'
-import { type BrokerStandings, type IsrProposal, LeaderState } from './leader-state.ts'
+import { type BrokerStates, type IsrProposal, LeaderState } from './leader-state.ts'
 import { ProduceWaits } from './produce-waits.ts'
 import type { DeleteRecordsResult, ProduceResult } from './replicas.ts'
 import { isThrottled } from './replication-quota.ts'
 
-/** Longer than producers take to find the new leader. A controller that refuses a resignation is not asked more often. */
-const REST_MS = 10_000
+/**
+ * How long a resigned leader waits before it follows or resigns again. It is longer than producers need to find the new
+ * leader, and limits retries if the controller rejects the resignation.
+ */
+const RESIGN_BACKOFF_MS = 10_000
 
-/** Hears of a partition while a fetch waits for it. */
+/** Receives a partition's notifications while a fetch waits on it. */
 export interface PartitionWatcher {
-  /** About so many bytes more can be read up to the limit that it watches. */
+  /** Called when about `sizeBytes` more are readable below the watched limit. */
   onNewBytes(partition: Partition, sizeBytes: number): void
-  /** It moved, went, or has another leader: what was read of it before does not hold any more. */
+  /** Called when the partition is moved, deleted or gets a new leader, which invalidates earlier reads. */
   onChanged(partition: Partition): void
 }
 
-/** How a topic's settings and the published metadata make this replica. */
+/** The topic settings that affect a replica. */
 export interface PartitionSettings {
   readonly minInsyncReplicas: number
   readonly leaderReplicationThrottledReplicas?: readonly string[]
   readonly followerReplicationThrottledReplicas?: readonly string[]
 }
 
-/** How a leader comes to know who may be in sync, and has it changed. */
-export interface InSyncReplicas extends BrokerStandings {
+/** A leader's access to broker state and to ISR changes. */
+export interface InSyncReplicas extends BrokerStates {
   /** `replica.lag.time.max.ms` */
   readonly lagMaxMs: number
-  /** Asks the controller. Newer metadata shows that it has agreed; `refused` is called where it has not. */
+  /**
+   * Sends a proposal to the controller. Success shows up as newer metadata. On failure, `onProposalRejected` is called.
+   */
   propose(partition: IsrProposer, proposal: IsrProposal): void
 }
 
-/** A leader, as far as its proposals need it. */
-export type IsrProposer = Pick<Partition, 'topic' | 'topicId' | 'partition' | 'isOpen' | 'refused'>
+/** The part of a partition that the ISR change sender needs. */
+export type IsrProposer = Pick<Partition, 'topic' | 'topicId' | 'partition' | 'isOpen' | 'onProposalRejected'>
 
 /**
- * One partition that this broker has a replica of: its log, its role as published metadata says, and who waits for what.
+ * One replica on this broker: its log, its role according to the metadata, and the requests that wait on it.
  *
- * Two things happen to a leader's log, at different times: records come to its end, and the high watermark moves. Followers
- * wait for the first, and by fetching they bring about the second, for which consumers and acks=all wait.
+ * A leader's log has two kinds of event: records are appended, and later the high watermark advances. Followers wait
+ * for appends. Their fetches then advance the high watermark, which consumers and acks=all producers wait for.
  */
 export class Partition {
   readonly topicId: Uuid
@@ -54,18 +59,18 @@ export class Partition {
   readonly #inSync: InSyncReplicas
   #image: PartitionImage
   #settings: PartitionSettings
-  /** `undefined` while this replica follows another one, or none. */
+  /** The leader state, or `undefined` if this replica is not the leader. */
   #leading: LeaderState | undefined
   #isGone = false
-  /** Those that wait for the high watermark, or the last stable offset, which moves with it. */
+  /** Fetches that wait for the high watermark or the last stable offset to advance. */
   readonly #consumers = new Set<PartitionWatcher>()
-  /** Those that wait for the end of the log. */
+  /** Fetches that wait for the log end offset to advance. */
   readonly #followers = new Set<PartitionWatcher>()
   readonly #produceWaits: ProduceWaits
   readonly #deleteWaits: DeleteWaits
-  /** Bytes that were written and that the high watermark has not passed. */
+  /** The bytes above the high watermark. */
   #uncommittedBytes = 0
-  #restsUntilMs = Number.NEGATIVE_INFINITY
+  #backoffUntilMs = Number.NEGATIVE_INFINITY
 
   constructor(options: {
     log: PartitionLog
@@ -103,11 +108,11 @@ export class Partition {
   }
 
   /**
-   * How long a leader that resigned still waits before it follows. If it fetched at once, it would rejoin the ISR before the
-   * next write, and then hold up acks=all for the whole lag time.
+   * The remaining time before a resigned leader starts to follow. If it fetched immediately, it would rejoin the ISR
+   * before the next write, and then block acks=all for the whole lag time.
    */
-  get restMs(): number {
-    return Math.max(0, this.#restsUntilMs - this.#clock.monotonicMs())
+  get backoffRemainingMs(): number {
+    return Math.max(0, this.#backoffUntilMs - this.#clock.monotonicMs())
   }
 
   get waitingProduceCount(): number {
@@ -118,7 +123,7 @@ export class Partition {
     return this.#deleteWaits.count
   }
 
-  /** -1 where no replica leads. */
+  /** The leader's broker id, or -1 if there is no leader. */
   get leaderId(): number {
     return this.#image.leader
   }
@@ -128,20 +133,20 @@ export class Partition {
   }
 
   /**
-   * Whether this leader does not know yet all that the one before has committed. Until followers have fetched from it, the end that
-   * consumers may see lies before what they have seen (KIP-207).
+   * Whether this leader's high watermark is still below the start of its epoch. Until followers have fetched, it may be
+   * lower than the one that consumers saw on the previous leader (KIP-207).
    */
   get isBehindLastLeader(): boolean {
     return this.isLeader && this.log.highWatermark < this.#epochStartOffset
   }
 
-  /** Takes what newer metadata says. */
+  /** Applies newer partition metadata. */
   update(image: PartitionImage): void {
     const before = this.#image
     this.#image = image
     this.#takeRole()
     // A new leader always has a new epoch.
-    if (before.leaderEpoch !== image.leaderEpoch) this.#tellOfChange()
+    if (before.leaderEpoch !== image.leaderEpoch) this.#notifyChange()
   }
 
   setSettings(settings: PartitionSettings): void {
@@ -149,15 +154,15 @@ export class Partition {
     if (this.#leading !== undefined) this.#advanceHighWatermark(this.#leading)
   }
 
-  /** The topic was deleted, or the replica moved to another broker. */
+  /** Marks the replica as removed, because the topic was deleted or the replica was reassigned. */
   leave(): void {
     this.#isGone = true
-    this.#tellOfChange()
+    this.#notifyChange()
   }
 
   /**
-   * Why a request that says `currentLeaderEpoch` (-1: says nothing) is not served here; `undefined` where it is. Some readers may be
-   * served by a follower.
+   * Returns the error if this replica cannot serve a request with `currentLeaderEpoch`, where -1 skips the epoch check.
+   * With `isFollowerEnough`, a follower may serve it too.
    */
   refusalOf(currentLeaderEpoch: number, isFollowerEnough = false): ErrorName | undefined {
     if (this.#isGone) return 'UNKNOWN_TOPIC_OR_PARTITION'
@@ -170,7 +175,7 @@ export class Partition {
     return undefined
   }
 
-  /** The place in the log is fixed when this returns. */
+  /** Appends records. Their order in the log is fixed when this returns, before the promise resolves. */
   append(
     records: Uint8Array,
     options: {
@@ -198,7 +203,7 @@ export class Partition {
     })
   }
 
-  /** Deletes everything before an offset, and waits until the replicas on live brokers have done the same. */
+  /** Deletes the records before an offset, and waits until the replicas on live brokers have done the same. */
   deleteRecords(offset: number, timeoutMs: number): DeleteRecordsResult | Promise<DeleteRecordsResult> {
     const refusal = this.refusalOf(-1)
     const leading = this.#leading
@@ -213,12 +218,15 @@ export class Partition {
     const lowWatermark = leading.lowWatermark(log.logStartOffset)
     if (lowWatermark >= offset) return { errorName: 'NONE', lowWatermark }
     const done = this.#deleteWaits.add(offset, lowWatermark, timeoutMs)
-    // Followers hear of it in the answer to the fetch that they wait for, and say in the next one what they have made of it.
+    // Wake the followers' fetches. They get the new log start offset in the response, and confirm it in their next
+    // fetch.
     if (log.logStartOffset > before) for (const follower of [...this.#followers]) follower.onChanged(this)
     return done
   }
 
-  /** At once where there is nothing to read, or it is in memory; `undefined` where the disk has to be asked. */
+  /**
+   * Reads synchronously if the records are in memory or there are none. Returns `undefined` if a disk read is needed.
+   */
   readFromMemory(options: ReadOptions): ReadResult | undefined {
     return this.log.readFromMemory(options)
   }
@@ -228,19 +236,19 @@ export class Partition {
   }
 
   /**
-   * Whether another broker has a replica that follows this one. An earlier process of that broker has not: it knows nothing of
-   * what the new one has lost.
+   * Whether a broker has a follower replica of this partition. An old broker epoch does not count, because that process
+   * cannot know which records the restarted broker has lost.
    */
   hasFollower(brokerId: number, brokerEpoch: number): boolean {
     if (this.#leading?.hasFollower(brokerId) !== true) return false
     return brokerEpoch === -1 || brokerEpoch >= this.#inSync.epochOf(brokerId)
   }
 
-  /** A follower asks for what comes from this offset on: it has everything below, as far as its log goes back. */
+  /** Records a follower's fetch, which shows that it has all records from its log start offset up to `fetchOffset`. */
   noteFetch(brokerId: number, fetchOffset: number, brokerEpoch: number, logStartOffset = -1): void {
     const leading = this.#leading
     const { logEndOffset } = this.log
-    // One that is ahead of its leader went another way, and says nothing about what comes to this log.
+    // A follower that is ahead of the leader has diverged, so its offset says nothing about this log.
     if (leading === undefined || fetchOffset > logEndOffset) return
     leading.noteFetch(brokerId, { fetchOffset, brokerEpoch, logEndOffset, logStartOffset })
     this.#advanceHighWatermark(leading)
@@ -249,7 +257,10 @@ export class Partition {
     this.#propose(leading.proposeToAdd(brokerId, { highWatermark, epochStartOffset: this.#epochStartOffset }))
   }
 
-  /** To be called now and then, and when brokers come or go: nothing else tells of a follower that has fallen silent. */
+  /**
+   * Checks for lagging followers. Call it periodically and when brokers are fenced or unfenced, because a follower that
+   * stops fetching causes no event.
+   */
   checkFollowers(): void {
     const leading = this.#leading
     if (leading === undefined || !leading.hasFollowers) return
@@ -262,20 +273,23 @@ export class Partition {
     this.#propose(leading.proposeWithoutLaggards(this.log.logEndOffset))
   }
 
-  /** The controller has not taken a proposal, and nothing has changed. */
-  refused(proposal: IsrProposal): void {
+  /** Called when the controller did not apply a proposal. */
+  onProposalRejected(proposal: IsrProposal): void {
     const leading = this.#leading
     if (leading === undefined) return
     leading.dropProposal(proposal)
     this.#advanceHighWatermark(leading)
   }
 
-  /** Whether metadata that came since has decided about a proposal. */
+  /** Whether a proposal is still pending, that is, no newer metadata has settled it. */
   isOpen(proposal: IsrProposal): boolean {
     return !this.#isGone && this.#leading?.proposal === proposal
   }
 
-  /** Whether what this replica copies counts against the quota; as a leader only what is copied by followers that are behind. */
+  /**
+   * Whether this replica's fetches count against the follower quota. On the leader side, only out-of-sync followers are
+   * throttled.
+   */
   get isThrottledFollower(): boolean {
     const { followerReplicationThrottledReplicas: list } = this.#settings
     return list !== undefined && list.length > 0 && isThrottled(list, this.partition, this.#brokerId)
@@ -287,12 +301,12 @@ export class Partition {
     return isThrottled(list, this.partition, this.#brokerId)
   }
 
-  /** The follower that a consumer in that rack had better read from, where there is one. */
+  /** Returns the preferred read replica for a consumer in the given rack, if there is one. */
   nearestReplica(rack: string, fetchOffset: number): number | undefined {
     return this.#leading?.nearest(rack, fetchOffset)
   }
 
-  /** What the leader of this follower has told of its log, after `sizeBytes` of it were written here. */
+  /** Adopts the leader's high watermark and log start offset, after `sizeBytes` were appended as a follower. */
   follow(
     { highWatermark, logStartOffset }: { readonly highWatermark: number; readonly logStartOffset: number },
     sizeBytes = 0,
@@ -340,27 +354,31 @@ export class Partition {
       nowMs: () => clock.monotonicMs(),
       lagMaxMs,
     })
-    // An epoch is noted even where no record will ever bear it: followers and consumers ask where it ended (KIP-101).
+    // Record the epoch even if it never gets a record, because followers and consumers ask for its end offset
+    // (KIP-101).
     log.beginLeaderEpoch(image.leaderEpoch)
-    // What came from an earlier leader was counted by no append, and consumers are to hear of it all the same. What was
-    // counted here before may have been cut off since.
+    // Uncommitted records from an earlier leader may not have been counted, but consumers must still be notified when
+    // they commit. Conversely, bytes that were counted may have been truncated since.
     this.#uncommittedBytes = log.logEndOffset > log.highWatermark ? Math.max(1, this.#uncommittedBytes) : 0
   }
 
   #onAppended(lastOffset: number, sizeBytes: number): void {
-    this.#tellOfBytes(this.#followers, sizeBytes)
+    this.#notifyNewBytes(this.#followers, sizeBytes)
     if (this.#leading !== undefined) this.#advanceHighWatermark(this.#leading)
-    // One write may bring several appends, and the first of them to come here moves the high watermark for all.
-    if (this.log.highWatermark > lastOffset) this.#tellOfBytes(this.#consumers, sizeBytes)
+    // One disk write can complete several appends, and the first of them advances the high watermark for all.
+    if (this.log.highWatermark > lastOffset) this.#notifyNewBytes(this.#consumers, sizeBytes)
     else this.#uncommittedBytes += sizeBytes
   }
 
-  /** A leader that has no room for a write lets another in-sync replica lead. A failed disk is reported with its whole folder. */
+  /**
+   * Gives up leadership to another in-sync replica when the disk is full. A failed disk is instead reported for its
+   * whole log directory.
+   */
   #resign(): void {
-    if (this.log.failure?.isPassing === false || this.restMs > 0) return
+    if (this.log.failure?.isPassing === false || this.backoffRemainingMs > 0) return
     const proposal = this.#leading?.proposeToResign(this.#settings.minInsyncReplicas)
     if (proposal === undefined) return
-    this.#restsUntilMs = this.#clock.monotonicMs() + REST_MS
+    this.#backoffUntilMs = this.#clock.monotonicMs() + RESIGN_BACKOFF_MS
     this.#propose(proposal)
   }
 
@@ -368,31 +386,34 @@ export class Partition {
     if (proposal !== undefined) this.#inSync.propose(this, proposal)
   }
 
-  /** Infinite before the log knows: an append that came in an earlier epoch is still to be placed. */
+  /**
+   * The start offset of the current leader epoch. Infinity while an append from an earlier epoch is still in flight.
+   */
   get #epochStartOffset(): number {
     const last = this.log.epochs.at(-1)
     return last?.epoch === this.leaderEpoch ? last.startOffset : Number.POSITIVE_INFINITY
   }
 
   #advanceHighWatermark(leading: LeaderState): void {
-    // A replica that leaves an ISR too small to acknowledge anything is to have all that consumers have seen (KIP-966).
+    // The high watermark does not advance below the minimum ISR, so that a replica that then leaves the ISR has every
+    // record that consumers have seen (KIP-966).
     if (!leading.hasEnoughReplicas(this.#settings.minInsyncReplicas)) return
     if (this.#moveHighWatermark(leading.committedOffset(this.log.logEndOffset))) {
       this.#produceWaits.settle(this.log.highWatermark)
     }
   }
 
-  /** True where it has moved; consumers have heard of it then. */
+  /** Advances the high watermark and notifies consumers. Returns whether it advanced. */
   #moveHighWatermark(offset: number): boolean {
     const { log } = this
     const before = log.highWatermark
     if (!log.advanceHighWatermark(offset)) return false
     if (this.#uncommittedBytes === 0) return true
-    // Where it has passed a part of the records, about that part of the bytes.
+    // Estimate the newly committed bytes from the fraction of the records that were committed.
     const share = (log.highWatermark - before) / (log.logEndOffset - before)
     const newBytes = Math.ceil(this.#uncommittedBytes * share)
     this.#uncommittedBytes -= newBytes
-    this.#tellOfBytes(this.#consumers, newBytes)
+    this.#notifyNewBytes(this.#consumers, newBytes)
     return true
   }
 
@@ -400,11 +421,11 @@ export class Partition {
     if (!this.#deleteWaits.isEmpty) this.#deleteWaits.settle(leading.lowWatermark(this.log.logStartOffset))
   }
 
-  #tellOfBytes(watchers: ReadonlySet<PartitionWatcher>, sizeBytes: number): void {
+  #notifyNewBytes(watchers: ReadonlySet<PartitionWatcher>, sizeBytes: number): void {
     for (const watcher of watchers) watcher.onNewBytes(this, sizeBytes)
   }
 
-  /** In-sync replicas beyond those that acks=all needs; `undefined` where another broker leads. */
+  /** The number of in-sync replicas above the minimum for acks=all, or `undefined` on a follower. */
   get spareReplicas(): number | undefined {
     return this.#leading?.spareReplicas(this.#settings.minInsyncReplicas)
   }
@@ -423,7 +444,7 @@ export class Partition {
     return this.#hasEnoughReplicas ? result : failedProduce('NOT_ENOUGH_REPLICAS_AFTER_APPEND')
   }
 
-  #tellOfChange(): void {
+  #notifyChange(): void {
     const errorName = this.log.failure === undefined ? 'NOT_LEADER_OR_FOLLOWER' : 'KAFKA_STORAGE_ERROR'
     this.#produceWaits.fail(failedProduce(errorName, this.log.failure?.told))
     this.#deleteWaits.fail({ errorName, lowWatermark: -1 })

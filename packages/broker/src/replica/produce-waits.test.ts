@@ -9,7 +9,7 @@ function resultAt(lastOffset: number): AppendResult {
   return { ...failedProduce('NONE'), baseOffset: lastOffset, lastOffset, isDuplicate: false }
 }
 
-/** Waits, what each of them was told (its offset or an error), and how often anything was done for one. */
+/** A test fixture that records each wait's result (an offset or an error), and counts completions and timers. */
 class Bench {
   readonly waits: ProduceWaits
   readonly told: unknown[] = []
@@ -47,7 +47,7 @@ async function withBench(body: (bench: Bench, world: World) => Promise<void>): P
   await world.run(() => body(new Bench(world.node('broker').platform.clock), world))
 }
 
-it('answers those that the high watermark has passed, and the others later', () =>
+it('completes the waits below the high watermark, and the others later', () =>
   withBench(async (bench, world) => {
     for (const lastOffset of [3, 4, 9]) bench.add(lastOffset)
     bench.waits.settle(4)
@@ -63,7 +63,7 @@ it('answers those that the high watermark has passed, and the others later', () 
     expect([bench.answers, bench.timers]).toEqual([3, 0])
   }))
 
-it('gives up on each when its own time is over', () =>
+it('times out each wait separately', () =>
   withBench(async (bench, world) => {
     bench.add(3, 100)
     bench.add(4, 300)
@@ -75,7 +75,7 @@ it('gives up on each when its own time is over', () =>
     expect([bench.answers, bench.timers]).toEqual([1, 0])
   }))
 
-it('fails all that wait, once', () =>
+it('fails all waits exactly once', () =>
   withBench(async (bench, world) => {
     bench.add(3)
     bench.add(4)

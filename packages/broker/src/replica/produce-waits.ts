@@ -9,23 +9,23 @@ interface ProduceWait {
   readonly timer: Timer
 }
 
-/** Produce requests with acks=all that are written here and wait for the high watermark of one partition. */
+/** The acks=all produce requests of one partition that are appended and wait for the high watermark. */
 export class ProduceWaits {
   readonly #clock: Clock
-  readonly #answerTo: (result: AppendResult) => ProduceResult
+  readonly #onCommitted: (result: AppendResult) => ProduceResult
   #waits: ProduceWait[] = []
 
-  /** `answerTo` says what is told of records that are committed. */
-  constructor(clock: Clock, answerTo: (result: AppendResult) => ProduceResult) {
+  /** `onCommitted` builds the result for records that have been committed. */
+  constructor(clock: Clock, onCommitted: (result: AppendResult) => ProduceResult) {
     this.#clock = clock
-    this.#answerTo = answerTo
+    this.#onCommitted = onCommitted
   }
 
   get count(): number {
     return this.#waits.length
   }
 
-  /** Resolves with what `settle` or `fail` say, or with REQUEST_TIMED_OUT. */
+  /** Adds a wait that `settle` or `fail` resolves, or that times out with REQUEST_TIMED_OUT. */
   add(result: AppendResult, timeoutMs: number): Promise<ProduceResult> {
     return new Promise((resolve) => {
       const wait: ProduceWait = {
@@ -40,7 +40,7 @@ export class ProduceWaits {
     })
   }
 
-  /** Answers those whose records are all below the high watermark. */
+  /** Completes the waits whose records are all below the high watermark. */
   settle(highWatermark: number): void {
     if (this.#waits.length === 0) return
     const left: ProduceWait[] = []
@@ -50,12 +50,12 @@ export class ProduceWaits {
         continue
       }
       wait.timer.cancel()
-      wait.resolve(this.#answerTo(wait.result))
+      wait.resolve(this.#onCommitted(wait.result))
     }
     this.#waits = left
   }
 
-  /** Answers all of them. */
+  /** Fails all waits. */
   fail(failure: ProduceResult): void {
     const waits = this.#waits
     this.#waits = []

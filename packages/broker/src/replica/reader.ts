@@ -3,17 +3,20 @@ import type { LogOffsets, ReadLimit } from '@ottla/storage'
 /** The replica id of tools that compare replicas, such as `kafka-replica-verification`. */
 export const DEBUGGING_REPLICA_ID = -2
 
-/** Who reads a partition. A consumer sees what is committed; a follower has to see what it is to help to commit. */
+/**
+ * The kind of client that reads a partition. A consumer sees only committed records, whereas a follower reads up to the
+ * log end.
+ */
 export type Reader =
   | {
       readonly kind: 'consumer'
       readonly isolation: 'read-uncommitted' | 'read-committed'
-      /** Where it stands, if it may be served by a replica that is near instead of the leader (KIP-392). */
+      /** The consumer's rack, if the leader may redirect it to a closer replica (KIP-392). */
       readonly rack?: string
-      /** A follower serves it as well as the leader. */
+      /** Whether a follower may serve this consumer. */
       readonly mayUseFollower?: boolean
     }
-  /** `brokerEpoch` is that of the life of the broker in which it reads; -1 where it does not say. */
+  /** `brokerEpoch` is the epoch of the follower's broker, or -1 if the request has none. */
   | { readonly kind: 'follower'; readonly brokerId: number; readonly brokerEpoch: number }
 
 export function readLimitOf(reader: Reader): ReadLimit {
@@ -21,7 +24,7 @@ export function readLimitOf(reader: Reader): ReadLimit {
   return reader.isolation === 'read-committed' ? 'last-stable' : 'high-watermark'
 }
 
-/** One past the last offset that may be read up to this limit. */
+/** Returns the exclusive end offset for a read limit. */
 export function endOffsetFor(log: LogOffsets, limit: ReadLimit): number {
   if (limit === 'log-end') return log.logEndOffset
   return limit === 'last-stable' ? log.lastStableOffset : log.highWatermark

@@ -27,7 +27,7 @@ function foldersIn(served: ServedBroker): string[] {
 }
 
 describe('ReplicaMetadata', () => {
-  it('acts on settings of a topic, and on those of all brokers, as soon as they are changed', async () => {
+  it('applies topic configs and cluster-wide defaults as soon as they change', async () => {
     const served = await ServedBroker.start('changed settings')
     await served.createTopic('orders')
     await served.createTopic('others')
@@ -48,7 +48,7 @@ describe('ReplicaMetadata', () => {
     expect(await errorOf('others')).toBe(errorCodes.MESSAGE_TOO_LARGE)
   })
 
-  it('makes logs for new partitions, and removes those of a deleted topic', async () => {
+  it('creates logs for new partitions, and removes those of a deleted topic', async () => {
     const served = await ServedBroker.start('partitions')
     await served.createTopic('orders', 1, { 'file.delete.delay.ms': '1000' })
     await served.send(createPartitionsApi, {
@@ -66,7 +66,7 @@ describe('ReplicaMetadata', () => {
   })
 
   it.each(['too-many-files', 'full'] as const)(
-    '%s: says so of the partition, and makes its log in the end',
+    '%s: reports a storage error for the partition, and eventually creates its log',
     async (kind) => {
       const served = await ServedBroker.start(kind)
       const { faults } = served.simulated.node.disk
@@ -81,7 +81,7 @@ describe('ReplicaMetadata', () => {
     },
   )
 
-  it('keeps what the metadata does not know, and makes room for it', async () => {
+  it('sets aside a log that is not in the metadata, so that its name can be reused', async () => {
     const served = await ServedBroker.start('strays')
     await served.createTopic('orders')
     await served.produce('orders', batchOf(3))
@@ -96,7 +96,7 @@ describe('ReplicaMetadata', () => {
     expect((await served.produce('orders', batchOf(1))).baseOffset).toBe(0)
   })
 
-  it.each(fileDamages)('goes on with the records of a folder whose partition.metadata is %s', async (damage) => {
+  it.each(fileDamages)('keeps the records of a partition whose partition.metadata is %s', async (damage) => {
     const served = await ServedBroker.start('nameless folder')
     await served.createTopic('orders')
     await served.produce('orders', batchOf(3))
@@ -110,7 +110,7 @@ describe('ReplicaMetadata', () => {
   })
 })
 
-describe('the topic of a folder that does not say it', () => {
+describe('the topic id of a partition directory without partition.metadata', () => {
   const [own, other, gone] = ['own', 'other', 'gone']
   const partitionIn = (directory: string) => ({ replicas: [5, 1], directories: [gone, directory] }) as unknown
   const topic = { name: 't', id: 'id of t', partitions: [partitionIn(own), partitionIn(other), partitionIn(gone)] }
@@ -118,11 +118,11 @@ describe('the topic of a folder that does not say it', () => {
   const found = (partition: number, { name = 't', brokerId = 1 } = {}) =>
     topicIdOfReplica(image, { topic: name, partition, directoryId: own, brokerId, ownIds: [own, other] })
 
-  it('is that of the name where the metadata has the replica there, or in a directory that is no more', () => {
+  it('comes from the topic name if the replica is assigned to this directory or a removed one', () => {
     expect([found(0), found(2)]).toEqual(['id of t', 'id of t'])
   })
 
-  it('is unknown where the replica is elsewhere, or there is none', () => {
+  it('is unknown if the replica is elsewhere or does not exist', () => {
     expect([found(1), found(3), found(0, { name: 'u' }), found(0, { brokerId: 2 })]).toEqual(Array(4).fill(undefined))
   })
 })

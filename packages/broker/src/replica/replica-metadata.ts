@@ -23,22 +23,22 @@ export interface ReplicaMetadataOptions {
   readonly clock: Clock
   readonly logger: Logger
   readonly brokerId: number
-  /** The broker's settings as of now. */
+  /** Returns the current broker config. */
   readonly config: () => BrokerConfig
   readonly followers: Followers
   readonly inSync: InSyncReplicas
 }
 
 /**
- * Makes the replicas of this broker what published metadata says: which there are, who leads them, and with
- * which settings. Metadata is the only cause of any of that.
+ * Applies the metadata to this broker's replicas: creates and removes them, and sets their roles and configs. Only
+ * metadata causes such changes.
  */
 export class ReplicaMetadata {
   readonly #options: ReplicaMetadataOptions
-  /** For errors that pass, such as a full disk: each partition tries again every `RETRY_MS`. */
+  /** A rate-limited logger for transient errors, such as a full disk, which each partition retries every `RETRY_MS`. */
   readonly #retryLogger: Logger
   #image: MetadataImage | undefined
-  /** Replicas that were made before this start and whose logs have not been found. */
+  /** Replicas that existed before this start but whose logs have not been found. */
   readonly #known = new Set<string>()
   /** For replicas without a log: the partition epoch in which this broker last asked to resign. */
   readonly #resignedEpochs = new Map<string, number>()
@@ -49,7 +49,7 @@ export class ReplicaMetadata {
     this.#retryLogger = rateLimited(options.logger, options.clock, RETRY_LOG_INTERVAL_MS)
   }
 
-  /** At a start, when the logs in the folders are open: the whole image at once. */
+  /** Applies the whole image at startup, once the existing logs are open. */
   async applyImage(image: MetadataImage): Promise<void> {
     this.#image = image
     await this.#setStraysAside(image)
@@ -65,26 +65,26 @@ export class ReplicaMetadata {
     this.#forgetFound()
   }
 
-  /** The broker stops. Logs that are still waiting to be created are refused, and the next start creates them. */
+  /** Called at shutdown. Log creations that are still queued then fail silently, and the next start repeats them. */
   stop(): void {
     this.#isStopped = true
   }
 
-  /** Only those that are not there have to be remembered as such that were made before. */
+  /** Forgets the replicas whose logs were found. Only missing ones must be remembered as having existed before. */
   #forgetFound(): void {
     for (const partition of this.#options.replicas.partitions()) {
       this.#known.delete(partitionKey(partition.topicId, partition.partition))
     }
   }
 
-  /** What changed from the image before. */
+  /** Applies the changes since the previous image. */
   async applyDelta(image: MetadataImage, delta: ImageChanges): Promise<void> {
     this.#image = image
     const work: Promise<void>[] = []
     for (const topic of delta.removedTopics.values()) {
       for (const number of topic.partitions.keys()) work.push(this.#removeReplica(topic.id, number))
     }
-    // A topic that was deleted and made anew within one delta has its folder name back only after this.
+    // Finish deletions first, because a topic that is deleted and recreated in one delta reuses its directory name.
     await Promise.all(work.splice(0))
     for (const [topicId, numbers] of delta.changedPartitions) {
       const topic = image.topicsById.get(topicId)
@@ -151,7 +151,7 @@ export class ReplicaMetadata {
       followers.follow(partition)
     } catch (error) {
       if (!(error instanceof StorageError)) throw error
-      // The others are served on; requests for this one are answered as if its disk were gone, which it is.
+      // Keep serving the other partitions. Requests for this one get a storage error.
       replicas.addOffline(topic.id, number)
       if (this.#isStopped) return
       this.#resignWithoutLog(topic, number, image, config)
@@ -162,7 +162,7 @@ export class ReplicaMetadata {
     }
   }
 
-  /** A leader whose log cannot be created lets another in-sync replica lead, if enough of them remain for acks=all. */
+  /** Gives up leadership of a partition whose log cannot be created, if enough in-sync replicas remain for acks=all. */
   #resignWithoutLog(
     { name: topic, id: topicId }: { readonly name: string; readonly id: Uuid },
     partition: number,
@@ -177,12 +177,15 @@ export class ReplicaMetadata {
     this.#resignedEpochs.set(key, partitionEpoch)
     const isOpen = () => this.#image?.topicsById.get(topicId)?.partitions[partition]?.partitionEpoch === partitionEpoch
     const members = others.map((id) => ({ brokerId: id, brokerEpoch: inSync.epochOf(id) }))
-    // Kafka's controllers reject a resignation, and it is not repeated within a partition epoch.
-    const proposer = { topic, topicId, partition, isOpen, refused() {} }
+    // Ignore a rejection, which Kafka's controllers always send. The resignation is not repeated within a partition
+    // epoch.
+    const proposer = { topic, topicId, partition, isOpen, onProposalRejected() {} }
     inSync.propose(proposer, { leaderEpoch, partitionEpoch, isr: members, isShrink: true })
   }
 
-  /** Room on the disk and file descriptors come back: what wanted for them is made in the end, if it is still wanted. */
+  /**
+   * Retries creating a log that failed for lack of disk space or file descriptors, if the replica is still assigned.
+   */
   async #tryAgain(topicId: Uuid, number: number): Promise<void> {
     const image = this.#image
     const topic = image?.topicsById.get(topicId)
@@ -202,14 +205,14 @@ export class ReplicaMetadata {
       await logs.deleteLog(topicId, number)
     } catch (error) {
       if (!(error instanceof StorageError)) throw error
-      // When its folder can be read again it is one that the metadata does not know, and is set aside.
-      logger.error({ topicId, partition: number, error }, 'log of a deleted partition stays where it is')
+      // When the directory is readable again, the log is not in the metadata and is set aside as a stray.
+      logger.error({ topicId, partition: number, error }, 'cannot remove the log of a deleted partition')
     }
   }
 
   /**
-   * Logs that the metadata does not know. A crash may have come between the record that deleted their topic and the
-   * end of the log; or the metadata log was lost, and then they are all that there is. So none is deleted.
+   * Sets aside the logs that are not in the metadata. A crash may have interrupted their deletion, but the metadata log
+   * may also have been lost, and then they are the only copy. So none is deleted.
    */
   async #setStraysAside(image: MetadataImage): Promise<void> {
     const { logs, brokerId } = this.#options
@@ -227,8 +230,9 @@ export class ReplicaMetadata {
 }
 
 /**
- * The topic of a folder that has lost its `partition.metadata`. None where the cluster's metadata has the replica in
- * another directory of this broker: the folder may be left from a deleted topic of the same name.
+ * Infers the topic id of a partition directory that has lost its `partition.metadata`. Returns `undefined` if the
+ * metadata assigns the replica to another log directory of this broker, since this one may be left from a deleted topic
+ * of the same name.
  */
 export function topicIdOfReplica(
   image: MetadataImage,
@@ -250,10 +254,10 @@ export function topicIdOfReplica(
   return isElsewhere ? undefined : topic.id
 }
 
-/** How long after a failure for want of room the log is tried again. */
+/** The backoff before retrying a log creation that failed for lack of space. */
 const RETRY_MS = 1_000
 
-/** Ids up to 99 have meanings of their own: unassigned, lost, migrating. */
+/** Whether a directory id is a real one. Ids up to 99 are reserved, for example for unassigned, lost and migrating. */
 function isRealDirectory(id: Uuid): boolean {
   return !RESERVED_DIRECTORY.test(id)
 }

@@ -3,40 +3,43 @@ import type { FileRange, VerifiedProducer } from '@ottla/storage'
 import type { Reader } from './reader.ts'
 
 /**
- * The partitions of this broker, reached by plain data and bytes alone: no shared objects, no callbacks
- * into a connection, so that their owner may be another thread. A call fixes the order of what it asks
- * for when it returns its promise, in other words before any wait.
+ * The interface to this broker's partitions. It passes only plain data and bytes, with no shared objects or callbacks
+ * into a connection, so that the partitions could live in another thread. Calls take effect in the order in which they
+ * are made, before their promises resolve.
  */
 export interface Replicas {
   /**
-   * Called before the coordinator of a transaction is asked about a batch. `produce` wants the guard that this gives, and
-   * refuses the batch where the end of the transaction came first. `IN_OPEN_TRANSACTION`: there is nothing to ask.
-   * Answers at once, for this is looked at before each batch of a transaction.
+   * Returns a guard to get before asking the transaction coordinator about a batch. `produce` takes the guard, and
+   * rejects the batch if the transaction ended in between. `IN_OPEN_TRANSACTION` means that no verification is needed.
+   * It is synchronous because it runs for every transactional batch.
    */
   beginVerification(partition: PartitionId, producer: VerifiedProducer): number
-  /** Appends to several partitions. With acks=-1 it resolves when the high watermark has passed, or at the timeout. */
+  /**
+   * Appends to several partitions. With acks=-1, resolves when the high watermark has passed the records, or at the
+   * timeout.
+   */
   produce(request: ProduceToReplicas): Promise<ProduceResult[]>
-  /** Reads several partitions, waiting up to `maxWaitMs` until `minBytes` are there. */
+  /** Reads several partitions, waiting up to `maxWaitMs` for `minBytes`. */
   fetch(request: FetchFromReplicas): Promise<FetchResult[]>
   listOffsets(requests: readonly ListOffset[]): Promise<ListOffsetResult[]>
   endOffsetsForEpochs(requests: readonly EndOffsetForEpoch[]): Promise<EndOffsetForEpochResult[]>
-  /** Resolves when the followers have deleted them as well, or at the timeout. */
+  /** Deletes records, and resolves when the followers have deleted them too, or at the timeout. */
   deleteRecords(requests: readonly DeleteRecords[], timeoutMs: number): Promise<DeleteRecordsResult[]>
-  /** Answers the waiting fetches of this owner with what is there: it will not wait for more. */
+  /** Completes this owner's waiting fetches with the records that are available now. */
   endWaits(ownerId: number): void
   /**
-   * The caller is done with the records of these results, as `fetch` gave them: their memory may be used again. A
-   * caller that never says so loses speed and nothing else.
+   * Releases the records of results from `fetch`, so that their memory can be reused. Omitting the call only costs
+   * performance.
    */
   giveBack(results: readonly FetchResult[]): void
-  /** The producers that these partitions remember. */
+  /** Returns the producer states of the partitions. */
   describeProducers(requests: readonly PartitionId[], mayUseFollower?: boolean): Promise<DescribeProducersResult[]>
-  /** Begins to move replicas to other folders. */
+  /** Starts moving replicas to other log directories. */
   alterLogDirs(requests: readonly AlterLogDir[]): Promise<ErrorName[]>
   describeLogDirs(partitions: readonly PartitionId[] | undefined): Promise<LogDirDescription[]>
 }
 
-/** A partition by the id of its topic: a name may have been deleted and created again in between. */
+/** Identifies a partition by topic id, because a topic name can be deleted and reused. */
 export interface PartitionId {
   readonly topicId: Uuid
   readonly partition: number
@@ -45,31 +48,31 @@ export interface PartitionId {
 export interface ProducedRecords extends PartitionId {
   readonly records: Uint8Array
   readonly leaderEpoch?: number
-  /** Of `beginVerification`; absent where the records are of no transaction, or it is not verified. */
+  /** The guard from `beginVerification`. Absent if the records are not transactional or are not verified. */
   readonly guard?: number | undefined
 }
 
 export interface ProduceToReplicas {
   readonly acks: -1 | 0 | 1
   readonly timeoutMs: number
-  /** -1 or absent: whatever the leader epoch is. */
+  /** A partition's `leaderEpoch` is not checked if it is -1 or absent. */
   readonly partitions: readonly ProducedRecords[]
-  /** All records lie in one piece of memory that holds nothing else: it may be used again later. */
+  /** Whether all records are in one buffer that nothing else uses, so that it can be returned to the pool later. */
   readonly ownsMemory?: boolean
-  /** Who writes: a client, unless a coordinator of this broker does, whose markers and internal records are trusted. */
+  /** The writer. Defaults to a client. Markers and internal records from this broker's coordinators are trusted. */
   readonly origin?: 'client' | 'coordinator'
-  /** The markers in it bear an epoch that the producer goes on with (KIP-890, transaction version 2). */
+  /** Whether the markers carry the producer's next epoch (KIP-890, transaction version 2). */
   readonly raisesEpoch?: boolean | undefined
 }
 
-/** Results stand in the order of the partitions in the request. */
+/** The result for one partition. Results are in request order. */
 export interface ProduceResult {
   readonly errorName: ErrorName
   readonly errorMessage: string | null
   readonly recordErrors: readonly { readonly batchIndex: number; readonly message: string | null }[]
-  /** -1 on an error. */
+  /** The offset of the first record, or -1 on an error. */
   readonly baseOffset: number
-  /** -1 unless the topic stamps LogAppendTime. */
+  /** The append time, or -1 unless the topic uses LogAppendTime. */
   readonly logAppendTimeMs: number
   readonly logStartOffset: number
 }
@@ -80,47 +83,47 @@ export interface FetchFromReplicas {
   readonly maxBytes: number
   readonly reader: Reader
   readonly partitions: readonly (PartitionId & {
-    /** -1: not checked. */
+    /** -1 skips the leader epoch check. */
     readonly currentLeaderEpoch: number
     readonly fetchOffset: number
-    /** -1: no check for divergence (KIP-595). */
+    /** -1 skips the divergence check (KIP-595). */
     readonly lastFetchedEpoch: number
-    /** Of a follower: where its own log begins. */
+    /** The follower's log start offset. */
     readonly logStartOffset?: number
     readonly maxBytes: number
   })[]
-  /** Results may have a `range` in place of records. */
+  /** Whether results may have a file `range` instead of records. */
   readonly takesRanges?: boolean
-  /** Who waits; `endWaits` takes it. */
+  /** Identifies the caller for `endWaits`, usually by connection id. */
   readonly ownerId: number
 }
 
 export interface FetchResult {
   readonly errorName: ErrorName
-  /** -1 on an error. */
+  /** The high watermark, or -1 on an error. */
   readonly highWatermark: number
   readonly lastStableOffset: number
   readonly logStartOffset: number
-  /** One past the last offset that this reader may see. */
+  /** The exclusive end offset that this reader may see. */
   readonly endOffset: number
   readonly leaderEpoch: number
   readonly divergingEpoch?: { readonly epoch: number; readonly endOffset: number }
-  /** A broker that is nearer to the reader and has what it wants: it is to ask there. */
+  /** A closer replica that has the records, and from which the consumer should fetch instead. */
   readonly preferredReadReplica?: number
   readonly abortedTransactions: readonly { readonly producerId: number; readonly firstOffset: number }[] | null
-  /** Whole batches, as they lie in the file; empty where there is nothing to read. Not to be asked for after `giveBack`. */
+  /** Complete batches exactly as stored, or empty if there is nothing to read. Invalid after `giveBack`. */
   readonly records: readonly Uint8Array[]
-  /** Where the batches stand in their file, if they were not read. `records` is empty then. */
+  /** The batches' position in the segment file, if they were not read into memory. `records` is then empty. */
   readonly range?: FileRange | undefined
 }
 
 export interface ListOffset extends PartitionId {
   readonly currentLeaderEpoch: number
-  /** Milliseconds, or one of the special values of ListOffsets (-1 latest, -2 earliest, -3 max timestamp, -4, -5, -6). */
+  /** A timestamp in milliseconds, or a negative `ListOffsetsTimestamp` value. */
   readonly timestampMs: number
-  /** Up to where there is anything for the caller; a follower sees all. */
+  /** Determines the last offset that the caller may see. Followers use `log-end`. */
   readonly isolation: 'read-uncommitted' | 'read-committed' | 'log-end'
-  /** A follower responds as well as the leader. */
+  /** Whether a follower may respond too. */
   readonly mayUseFollower?: boolean
 }
 
@@ -143,13 +146,13 @@ export interface EndOffsetForEpochResult {
 }
 
 export interface DeleteRecords extends PartitionId {
-  /** -1: up to the high watermark. */
+  /** The new log start offset. -1 means the high watermark. */
   readonly offset: number
 }
 
 export interface DeleteRecordsResult {
   readonly errorName: ErrorName
-  /** Up to where no live replica has records any more. */
+  /** The smallest log start offset among live replicas. */
   readonly lowWatermark: number
 }
 
@@ -158,19 +161,19 @@ export interface DescribeProducersResult {
   readonly producers: readonly {
     readonly producerId: number
     readonly producerEpoch: number
-    /** -1 where only the marker of a transaction is known of this epoch. */
+    /** -1 if only a transaction marker is known for this producer epoch. */
     readonly lastSequence: number
     readonly lastTimestamp: number
-    /** -1 before the first marker. */
+    /** The coordinator epoch of the last marker, or -1 before the first one. */
     readonly coordinatorEpoch: number
-    /** -1 without an open transaction. */
+    /** The first offset of the open transaction, or -1 if there is none. */
     readonly currentTxnStartOffset: number
   }[]
 }
 
 export interface AlterLogDir extends PartitionId {
   readonly topic: string
-  /** As it stands in `log.dirs`. */
+  /** The target directory, as written in `log.dirs`. */
   readonly path: string
 }
 

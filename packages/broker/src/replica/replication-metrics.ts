@@ -1,13 +1,13 @@
 import { type Counter, counter, defineMetrics, type Metrics } from '@ottla/platform'
 
-/** What this broker copies, and what is copied from it. */
+/** Metrics for replication to and from this broker. */
 export const replicationMetrics = defineMetrics({
   isrShrinks: {
     name: 'kafka_server_isr_shrinks_total',
     kind: 'counter',
     unit: 'count',
     labels: [],
-    text: 'Times that a partition led here went on with fewer replicas in sync, because one had fallen behind.',
+    text: 'ISR shrinks of partitions that this broker leads.',
     kafkaName: 'kafka.server:type=ReplicaManager,name=IsrShrinksPerSec',
   },
   isrExpands: {
@@ -15,7 +15,7 @@ export const replicationMetrics = defineMetrics({
     kind: 'counter',
     unit: 'count',
     labels: [],
-    text: 'Times that a replica of a partition led here came back in sync.',
+    text: 'ISR expansions of partitions that this broker leads.',
     kafkaName: 'kafka.server:type=ReplicaManager,name=IsrExpandsPerSec',
   },
   isrUpdatesFailed: {
@@ -23,7 +23,7 @@ export const replicationMetrics = defineMetrics({
     kind: 'counter',
     unit: 'count',
     labels: [],
-    text: 'Changes of in-sync replicas that the controller has refused or not heard of.',
+    text: 'ISR changes that the controller rejected or did not receive.',
     kafkaName: 'kafka.server:type=ReplicaManager,name=FailedIsrUpdatesPerSec',
   },
   maxLag: {
@@ -31,7 +31,7 @@ export const replicationMetrics = defineMetrics({
     kind: 'gauge',
     unit: 'count',
     labels: [],
-    text: 'Records that the replica here that is farthest behind its leader still has to copy.',
+    text: 'Largest lag, in records, of any follower replica on this broker.',
     kafkaName: 'kafka.server:type=ReplicaFetcherManager,name=MaxLag,clientId=Replica',
   },
   bytesIn: {
@@ -39,7 +39,7 @@ export const replicationMetrics = defineMetrics({
     kind: 'counter',
     unit: 'bytes',
     labels: [],
-    text: 'Bytes of records that were copied from leaders.',
+    text: 'Bytes of records replicated from leaders.',
     kafkaName: 'kafka.server:type=BrokerTopicMetrics,name=ReplicationBytesInPerSec',
   },
   bytesOut: {
@@ -47,13 +47,13 @@ export const replicationMetrics = defineMetrics({
     kind: 'counter',
     unit: 'bytes',
     labels: [],
-    text: 'Bytes of records that followers were given.',
+    text: 'Bytes of records sent to followers.',
     kafkaName: 'kafka.server:type=BrokerTopicMetrics,name=ReplicationBytesOutPerSec',
   },
   reassignmentBytesIn: counter(
     'kafka_server_reassignment_bytes_in_total',
     [],
-    'Bytes that were copied into replicas which a reassignment adds.',
+    'Bytes replicated into replicas that a reassignment is adding.',
     'kafka.server:type=BrokerTopicMetrics,name=ReassignmentBytesInPerSec',
   ),
   offlineReplicas: {
@@ -61,7 +61,7 @@ export const replicationMetrics = defineMetrics({
     kind: 'gauge',
     unit: 'count',
     labels: [],
-    text: 'Partitions that have a replica on this broker which cannot be served, because its data folder has failed.',
+    text: 'Replicas on this broker that cannot be served because their log directory has failed.',
     kafkaName: 'kafka.server:type=ReplicaManager,name=OfflineReplicaCount',
   },
   reassigningPartitions: {
@@ -77,12 +77,12 @@ export const replicationMetrics = defineMetrics({
     kind: 'gauge',
     unit: 'count',
     labels: [],
-    text: 'Idempotent and transactional producers that the partitions on this broker remember.',
+    text: 'Idempotent and transactional producer states in the partitions on this broker.',
     kafkaName: 'kafka.server:type=ReplicaManager,name=ProducerIdCount',
   },
 })
 
-/** What replication counts as it goes on. */
+/** The counters that replication updates. */
 export type ReplicationCounters = ReturnType<typeof replicationCounters>
 
 export function replicationCounters(metrics: Pick<Metrics, 'counter'>) {

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import { isThrottled, ReplicationQuota } from './replication-quota.ts'
 
-it('lets through what has come, and then nothing until the rate has made up for it', () => {
+it('allows a large transfer, and then blocks until the rate has paid it off', () => {
   let nowMs = 0
   let rate = 1_000
   const quota = new ReplicationQuota(
@@ -14,7 +14,7 @@ it('lets through what has come, and then nothing until the rate has made up for 
   nowMs += 500
   quota.record(1_000)
   expect(quota.waitMs).toBe(2_500)
-  // A rate that is raised holds at once.
+  // A raised rate takes effect immediately.
   rate = 5_000
   expect(quota.waitMs).toBe(500)
   nowMs += 10_000
@@ -38,7 +38,7 @@ it('limits nothing without a rate, and everything at 0', () => {
   expect(closed.waitMs).toBe(Number.POSITIVE_INFINITY)
 })
 
-it('knows replicas by partition and broker, or all of them', () => {
+it('matches replicas by partition and broker, or by wildcard', () => {
   expect([isThrottled(['0:1', '3:2'], 3, 2), isThrottled(['0:1', '3:2'], 3, 1), isThrottled(['*'], 9, 9)]).toEqual([
     true,
     false,

@@ -1,6 +1,7 @@
 /**
- * How much may be copied of throttled replicas in a second, on one side (KIP-73). What went over the rate is a debt that time pays off;
- * while there is one, nothing more is asked for or given. So a single large answer is let through, and others wait for it.
+ * The byte rate limit for throttled replicas, on the leader or the follower side (KIP-73). Transferred bytes become a
+ * debt that is paid off over time, and nothing more is fetched or sent while there is a debt. So a single large
+ * response is allowed, and later ones wait for it.
  */
 export class ReplicationQuota {
   readonly #nowMs: () => number
@@ -19,7 +20,7 @@ export class ReplicationQuota {
     if (Number.isFinite(this.#bytesPerSecond())) this.#debtBytes += sizeBytes
   }
 
-  /** How long nothing more may be copied; 0 where it may. */
+  /** The time until replication may continue, or 0 if it may now. */
   get waitMs(): number {
     this.#payOff()
     return this.#debtBytes === 0 ? 0 : Math.ceil((this.#debtBytes / this.#bytesPerSecond()) * 1_000)
@@ -34,7 +35,7 @@ export class ReplicationQuota {
   }
 }
 
-/** Whether a replica is in a list of `PARTITION:BROKER` pairs, where `*` stands for all. */
+/** Whether a replica is in a list of `PARTITION:BROKER` pairs, where `*` matches all. */
 export function isThrottled(list: readonly string[], partition: number, brokerId: number): boolean {
   return list.includes('*') || list.includes(`${partition}:${brokerId}`)
 }

@@ -6,7 +6,10 @@ import type { TopicSchemas } from '../schemas/topic-schemas.ts'
 import { failedProduce } from './failed-produce.ts'
 import type { ProduceResult } from './replicas.ts'
 
-/** Checks that the records of a batch carry schemas of their topic. Returns `undefined` if they all do. */
+/**
+ * Checks that a batch's records use schemas of their topic. Returns the failure, or `undefined` if all records are
+ * valid.
+ */
 export function checkBatchSchemas(
   records: Uint8Array,
   schemas: TopicSchemas,
@@ -14,9 +17,9 @@ export function checkBatchSchemas(
 ): MaybePromise<ProduceResult | undefined> {
   if (ids === undefined) return refused(0, 'this broker has no schema registry to ask: confluent.schema.registry.url')
   const batch = new BatchView(records)
-  if (batch.magic < 2) return refused(0, 'a topic whose records carry schemas takes no old message formats')
+  if (batch.magic < 2) return refused(0, 'a topic with schema validation does not accept old message formats')
   const failed = (error: unknown): ProduceResult | undefined => {
-    // The log says what is wrong with a damaged batch.
+    // Leave a batch with a bad CRC to the log, which reports the right error.
     if (!batch.isCrcValid()) return undefined
     if (error instanceof CorruptBatchError || (error as Error).name === 'DecompressionError') {
       return refused(0, `the records cannot be read: ${(error as Error).message}`)
@@ -35,16 +38,21 @@ export function checkBatchSchemas(
   }
 }
 
-/** No topic has so many types of records; asking for more would let one batch keep a registry busy. */
+/**
+ * The most unknown schemas that one batch may look up. No real topic has this many, and more would let one batch
+ * overload the registry.
+ */
 const UNKNOWN_IDS_MAX = 1000
 
-/** Looks at the beginning of each key and value, and never into the data. */
+/**
+ * Validates the schema ids of a batch. It reads only the id prefix or header of each key and value, never the payload.
+ */
 class RecordCheck {
   readonly #schemas: TopicSchemas
   readonly #ids: SchemaIds
-  /** What is wrong first, by the place of the record in the batch. */
+  /** The first error of each record, by its index in the batch. */
   readonly #errors = new Map<number, string>()
-  /** Answers that have not come, each with the records that need them. */
+  /** Pending registry lookups, each with the indexes of the records that depend on it. */
   readonly #unknown = new Map<
     string,
     { readonly answer: Promise<boolean>; readonly message: string; records: number[] }
@@ -59,15 +67,15 @@ class RecordCheck {
   run(records: RecordCursor): MaybePromise<ProduceResult | undefined> {
     const { key, value } = this.#schemas
     for (let index = 0; records.moveNext(); index++) {
-      if (key !== undefined) this.#look(records, key, index)
-      if (value !== undefined) this.#look(records, value, index)
+      if (key !== undefined) this.#checkPart(records, key, index)
+      if (value !== undefined) this.#checkPart(records, value, index)
     }
     return this.#unknown.size === 0 ? this.#result() : this.#settle()
   }
 
-  #look(records: RecordCursor, place: SchemaPlace, index: number): void {
+  #checkPart(records: RecordCursor, place: SchemaPlace, index: number): void {
     const { part } = place
-    // A record without a value deletes its key.
+    // A null key or value, such as a tombstone, needs no schema.
     if ((part === 'key' ? records.keySize : records.valueSize) < 0) return
     const id = schemaIdIn(records, part)
     if (id === this.#lastKnown[part]) return
@@ -98,8 +106,8 @@ class RecordCheck {
     for (const [position, answer] of answers.entries()) {
       const { message, records } = asked[position]!
       if (answer.status === 'rejected') {
-        // The producer tries again: nothing is wrong with its records.
-        return failedProduce('REQUEST_TIMED_OUT', `the schema registry does not answer: ${answer.reason?.message}`)
+        // Return a retriable error, because the records themselves may be valid.
+        return failedProduce('REQUEST_TIMED_OUT', `the schema registry does not respond: ${answer.reason?.message}`)
       }
       if (!answer.value) for (const index of records) this.#refuse(index, message)
     }
@@ -121,16 +129,18 @@ class RecordCheck {
 }
 
 function refused(batchIndex: number, message: string): ProduceResult {
-  return { ...failedProduce('INVALID_RECORD', 'the records were refused'), recordErrors: [{ batchIndex, message }] }
+  return { ...failedProduce('INVALID_RECORD', 'the records were rejected'), recordErrors: [{ batchIndex, message }] }
 }
 
 const headerNames = { key: '__key_schema_id', value: '__value_schema_id' } as const
 
 /**
- * The schema that a key or value names, as Confluent's serializers do it:
+ * Returns the schema id or GUID of a key or value, in the wire format of Confluent's serializers:
  *
- *   prefix := magic: int8 = 0   id: int32        before the data
- *   header := magic: int8 = 1   guid: 16 bytes   in a header instead
+ * ```
+ * prefix := magic: int8 = 0   id: int32        before the data
+ * header := magic: int8 = 1   guid: 16 bytes   in a header instead
+ * ```
  */
 function schemaIdIn(records: RecordCursor, part: 'key' | 'value'): number | string | undefined {
   if (records.headerCount > 0) {

@@ -14,16 +14,16 @@ const ofTopic = (name: string, text: string, kafkaName: string) =>
 export const topicMetrics = defineMetrics({
   messagesIn: ofTopic('kafka_server_messages_in_total', 'Records that were produced and acknowledged.', 'MessagesIn'),
   bytesIn: ofTopic('kafka_server_bytes_in_total', 'Bytes of batches that were produced and acknowledged.', 'BytesIn'),
-  bytesOut: ofTopic('kafka_server_bytes_out_total', 'Bytes of batches that consumers were sent.', 'BytesOut'),
+  bytesOut: ofTopic('kafka_server_bytes_out_total', 'Bytes of batches sent to consumers.', 'BytesOut'),
   bytesRejected: ofTopic('kafka_server_bytes_rejected_total', 'Bytes of batches that were too large.', 'BytesRejected'),
   produceRequests: ofTopic(
     'kafka_server_produce_requests_total',
-    'Appends to a partition that were asked for.',
+    'Append requests, counted per partition.',
     'TotalProduceRequests',
   ),
   failedProduceRequests: ofTopic(
     'kafka_server_failed_produce_requests_total',
-    'Appends that failed, other than for a change of leaders.',
+    'Failed appends, excluding those caused by a leader change.',
     'FailedProduceRequests',
   ),
   fetchRequests: ofTopic(
@@ -33,27 +33,27 @@ export const topicMetrics = defineMetrics({
   ),
   failedFetchRequests: ofTopic(
     'kafka_server_failed_fetch_requests_total',
-    'Reads that failed, other than for a change of leaders or an offset out of range.',
+    'Failed reads, excluding those caused by a leader change or an offset out of range.',
     'FailedFetchRequests',
   ),
   invalidCrc: ofTopic(
     'kafka_server_invalid_message_crc_records_total',
-    'Batches that were refused as corrupt.',
+    'Batches rejected as corrupt.',
     'InvalidMessageCrcRecords',
   ),
   invalidRecords: ofTopic(
     'kafka_server_invalid_offset_or_sequence_records_total',
-    'Batches that were refused for their offsets, sequence numbers, magic byte or structure.',
+    'Batches rejected for their offsets, sequence numbers, magic byte or structure.',
     'InvalidOffsetOrSequenceRecords',
   ),
   noKey: ofTopic(
     'kafka_server_no_key_compacted_topic_records_total',
-    'Records that a compacted topic refused because they had no key.',
+    'Records that a compacted topic rejected because they had no key.',
     'NoKeyCompactedTopicRecords',
   ),
   produceConversions: ofTopic(
     'kafka_server_produce_message_conversions_total',
-    'Records that came in a message format from before Kafka 0.11.',
+    'Records produced in a message format from before Kafka 0.11.',
     'ProduceMessageConversions',
   ),
   fetchConversions: ofTopic(
@@ -63,7 +63,7 @@ export const topicMetrics = defineMetrics({
   ),
   reassignmentBytesOut: ofTopic(
     'kafka_server_reassignment_bytes_out_total',
-    'Bytes that were sent to replicas which a reassignment adds.',
+    'Bytes sent to replicas that a reassignment is adding.',
     'ReassignmentBytesOut',
   ),
 })
@@ -78,7 +78,7 @@ export const waitMetrics = defineMetrics({
   expiredFetches: counter(
     'kafka_server_delayed_fetch_expires_total',
     ['fetcher_type'],
-    'Fetches that waited for as long as they allowed.',
+    'Fetches that reached their maximum wait time.',
     'kafka.server:type=DelayedFetchMetrics,name=ExpiresPerSec',
   ),
 })
@@ -87,7 +87,7 @@ type Counts = Record<keyof typeof topicMetrics, number>
 
 const FIELDS = Object.keys(topicMetrics) as (keyof Counts)[]
 const ZERO_COUNTS = Object.fromEntries(FIELDS.map((field) => [field, 0])) as Counts
-/** Clients recover from these by themselves, so they are not failures of the broker. */
+/** Outcomes that do not count as failures, because clients recover from them on their own. */
 const ORDINARY_OUTCOMES: ReadonlySet<string> = new Set([
   'NONE',
   'NOT_LEADER_OR_FOLLOWER',
@@ -99,7 +99,10 @@ const ORDINARY_OUTCOMES: ReadonlySet<string> = new Set([
 const MAGIC_POSITION = 16
 const CURRENT_MAGIC = 2
 
-/** Counts by topic. Only topics with a replica here have counts, so a client cannot make up new series. */
+/**
+ * Counts traffic per topic. Only topics with a replica on this broker are counted, so a client cannot create new
+ * series.
+ */
 export class TopicMeter {
   readonly #byTopic = new Map<string, Counts>()
   readonly #expiredProduces
@@ -125,7 +128,10 @@ export class TopicMeter {
     this.#byTopic.delete(topic)
   }
 
-  /** Call before the append, which takes the memory of the records. Returns the function that counts and passes on the result. */
+  /**
+   * Call this before the append, which takes over the records' memory. Returns a function that counts the result and
+   * passes it on.
+   */
   producing(topic: string, records: Uint8Array): (result: ProduceResult) => ProduceResult {
     const sizeBytes = records.length
     const isConverted = records[MAGIC_POSITION] !== CURRENT_MAGIC
@@ -144,7 +150,7 @@ export class TopicMeter {
     }
   }
 
-  /** What was read; records for a consumer count when they are sent, since its quota may hold them back. */
+  /** Counts a read. Bytes for a consumer are counted later, when they are sent, because its quota may withhold them. */
   fetched(partition: Partition, reader: Reader, result: FetchResult): void {
     const counts = this.#byTopic.get(partition.topic)
     if (counts === undefined) return

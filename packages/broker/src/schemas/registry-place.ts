@@ -1,12 +1,12 @@
 import type { BrokerConfig } from '@ottla/broker-config'
 
-/** Where the schemas are, as the settings of a broker say it. */
+/** The schema registry's address and credentials, from the broker config. */
 export interface RegistryPlace {
-  /** Separated by commas. */
+  /** The registry URLs, separated by commas. */
   readonly urls: string | undefined
-  /** `name:password` */
+  /** Basic authentication credentials, as `name:password`. */
   readonly login: string | undefined
-  /** A file with certificates. */
+  /** The path of a file with trusted CA certificates. */
   readonly authorities: string | undefined
 }
 

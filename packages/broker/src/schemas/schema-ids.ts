@@ -2,18 +2,21 @@ import type { SubjectStrategy } from '@ottla/broker-config'
 
 export type { SubjectStrategy }
 
-/** The keys or the values of a topic. It stays the same object while settings stay as they are. */
+/**
+ * Identifies the keys or the values of a topic, with their subject name strategy. The object keeps its identity until
+ * the settings change, so it can be a cache key.
+ */
 export interface SchemaPlace {
   readonly topic: string
   readonly part: 'key' | 'value'
   readonly strategy: SubjectStrategy
 }
 
-/** Knows the schemas of a registry. The program that runs the broker supplies it. */
+/** Looks up schemas in a registry. The application that runs the broker provides it. */
 export interface SchemaIds {
   /**
-   * Whether a schema, by its id or its GUID, belongs to a subject of this place. It gives a promise only where it has to ask, and
-   * rejects where no registry answers.
+   * Whether a schema, given by id or GUID, belongs to a subject of these keys or values. Returns a promise only if the
+   * registry must be asked. The promise rejects if no registry responds.
    */
   belongs(id: number | string, place: SchemaPlace): boolean | Promise<boolean>
 }

@@ -2,7 +2,7 @@ import { type BrokerConfig, resolveTopicConfig, subjectStrategies } from '@ottla
 import { ConfigResourceType, type MetadataImage, parseConfigKey } from '@ottla/metadata'
 import type { SchemaPlace } from './schema-ids.ts'
 
-/** Whose schemas the keys and values of a topic have to carry; `undefined` where they need none. */
+/** The schema requirements for a topic's keys and values. A part is `undefined` if it is not validated. */
 export interface TopicSchemas {
   readonly key: SchemaPlace | undefined
   readonly value: SchemaPlace | undefined
@@ -10,7 +10,10 @@ export interface TopicSchemas {
 
 const switches = ['confluent.key.schema.validation', 'confluent.value.schema.validation']
 
-/** The topics whose records have to carry schemas, by name. Settings change seldom, and records come all the time. */
+/**
+ * The topics that require schema validation, by name. The result is cached, because configs change rarely and every
+ * produce request needs it.
+ */
 export class SchemaTopics {
   #configs: MetadataImage['configs'] | undefined
   #topics: ReadonlyMap<string, TopicSchemas> = new Map()
@@ -39,7 +42,7 @@ export class SchemaTopics {
   }
 }
 
-/** Those who remember ids do so by these objects. */
+/** Reuses the previous object if nothing changed, because schema id caches are keyed by its identity. */
 function same(former: SchemaPlace | undefined, now: SchemaPlace): SchemaPlace {
   return former?.strategy === now.strategy ? former : now
 }

@@ -4,24 +4,24 @@ export { aclOperations, CLUSTER_NAME } from '@ottla/security/acl'
 export type { AclOperation, ResourceType }
 
 /**
- * Decides what each caller has the right to do. On a broker without an authorizer every caller has every right.
+ * Decides which operations each caller may perform. Without an authorizer, a broker allows everything.
  *
- * It answers without a promise: every request asks it first, and a produce request must not wait there.
+ * The methods are synchronous, because every request calls them first and a produce request must not wait there.
  */
 export interface Authorizer {
-  /** One decision for each action, in their order. */
+  /** Returns one decision per action, in the same order. */
   authorize(request: AuthorizableRequest, actions: readonly Action[]): readonly Decision[]
-  /** Whether the caller has the right to do this to at least one resource of the type. */
+  /** Whether the caller may perform the operation on at least one resource of the type. */
   authorizeByResourceType(request: AuthorizableRequest, operation: AclOperation, resourceType: ResourceType): Decision
 }
 
 export type Decision = 'ALLOWED' | 'DENIED'
 
-/** The caller, where it is, and its request. */
+/** The caller's identity and address, and the request that it sent. */
 export interface AuthorizableRequest {
-  /** Type and name, such as `User:ann`. */
+  /** The principal type and name, such as `User:ann`. */
   readonly principal: string
-  /** The address of the client. A request that a broker forwards keeps it. */
+  /** The client's address. For a forwarded request, it is still the original client's. */
   readonly clientHost: string
   readonly listenerName: string
   readonly securityProtocol: string
@@ -34,15 +34,15 @@ export interface AuthorizableRequest {
 export interface Action {
   readonly operation: AclOperation
   readonly resource: ResourcePattern
-  /** False where the broker only tells the caller which rights it has. */
+  /** Whether an allowed access is audited. False if the broker is only listing the caller's permissions. */
   readonly logIfAllowed: boolean
-  /** False where a denial refuses nothing: the broker leaves the resource out of a list, or another right is enough. */
+  /** Whether a denial is audited. False if the denial only filters a list, or if another permission may be enough. */
   readonly logIfDenied: boolean
 }
 
 export interface ResourcePattern {
   readonly resourceType: ResourceType
   readonly name: string
-  /** An action is on one resource, by its full name. */
+  /** An action always names one resource by its full name. */
   readonly patternType: 'LITERAL'
 }

@@ -1,9 +1,9 @@
 import type { Action, AuthorizableRequest, Authorizer, Decision } from './authorizer.ts'
 
-/** The short form of an authorizer. Only `true` allows, so the promise of an async function denies. */
+/** An authorizer as a single function. Only `true` allows, so the promise from an async function denies. */
 export type AuthorizeFunction = (request: AuthorizableRequest, action: Action) => boolean
 
-/** The authorizer that a program has passed. With the standard authorizer beside it, both must allow. */
+/** Adapts the application's authorizer. If the standard authorizer is configured too, both must allow an action. */
 export function customAuthorizer(given: Authorizer | AuthorizeFunction, standard: Authorizer | undefined): Authorizer {
   const custom = typeof given === 'function' ? fromFunction(given) : given
   if (standard === undefined) return custom
@@ -25,7 +25,7 @@ function fromFunction(isAllowed: AuthorizeFunction): Authorizer {
   return {
     authorize: (request, actions) =>
       actions.map((action) => (isAllowed(request, action) === true ? 'ALLOWED' : 'DENIED')),
-    // This only grants a producer id. Each write is authorized by itself.
+    // This check only grants a producer id. Each write is still authorized separately.
     authorizeByResourceType: () => 'ALLOWED',
   }
 }

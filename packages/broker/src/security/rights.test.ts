@@ -21,7 +21,7 @@ function rightsWith(allowed: readonly string[]) {
 }
 
 describe('Rights', () => {
-  it('asks once for each right, and names the caller', () => {
+  it('asks the authorizer once per permission, and passes the caller', () => {
     const { rights, asked } = rightsWith(['READ TOPIC orders'])
     for (let time = 0; time < 2; time += 1) {
       expect(rights.may('READ', 'TOPIC', 'orders')).toBe(true)
@@ -35,26 +35,26 @@ describe('Rights', () => {
     ])
   })
 
-  it('logs no denial of what the request does not name', () => {
+  it('logs no denial for resources that the request does not name', () => {
     const { rights, asked } = rightsWith([])
     expect(rights.sees('DESCRIBE', 'TOPIC', 'orders')).toBe(false)
     expect(rights.operationsOn('TOPIC', 'orders')).toBe(0)
     expect(asked.some(({ action }) => action.logIfDenied)).toBe(false)
   })
 
-  it('takes the right of brokers from the cluster for every topic', () => {
+  it('checks CLUSTER_ACTION on the cluster for every topic', () => {
     const { rights } = rightsWith(['CLUSTER_ACTION CLUSTER kafka-cluster'])
     expect(rights.may('CLUSTER_ACTION', 'TOPIC', 'orders')).toBe(true)
     const others = rightsWith(['CLUSTER_ACTION TOPIC orders']).rights
     expect(() => others.require('CLUSTER_ACTION', 'TOPIC', 'orders')).toThrow('with the cluster')
   })
 
-  it('lists rights only for a caller that may describe the resource', () => {
+  it('lists permissions only for a caller that may describe the resource', () => {
     expect(rightsWith(['READ GROUP g']).rights.operationsOn('GROUP', 'g')).toBe((1 << 3) | (1 << 8))
     expect(rightsWith(['ALTER_CONFIGS GROUP g']).rights.operationsOn('GROUP', 'g')).toBe(0)
   })
 
-  it('gives every right without an authorizer', () => {
+  it('allows everything without an authorizer', () => {
     const rights = new Rights(request, undefined)
     expect(rights.may('DELETE', 'TOPIC', 'orders')).toBe(true)
     expect(rights.mayOnAny('WRITE', 'TOPIC')).toBe(true)

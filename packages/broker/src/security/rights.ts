@@ -11,14 +11,14 @@ import {
 } from './authorizer.ts'
 
 /**
- * The rights of the caller of one request. Asks the authorizer once for each of them.
+ * Checks the permissions of one request's caller, asking the authorizer once per permission.
  *
- * CLUSTER_ACTION is the right that brokers have. It is one on the cluster and holds for all topics and ids in it.
+ * CLUSTER_ACTION is the permission of brokers. It is always checked on the cluster, and covers all topics and ids.
  */
 export class Rights {
   readonly #request: AuthorizableRequest
   readonly #authorizer: Authorizer | undefined
-  /** `hidden`: denied without an audit event. */
+  /** Cached decisions. `hidden` means denied without an audit event. */
   #known: Map<string, boolean | 'hidden'> | undefined
 
   constructor(request: AuthorizableRequest, authorizer: Authorizer | undefined) {
@@ -26,29 +26,35 @@ export class Rights {
     this.#authorizer = authorizer
   }
 
-  /** Whether the caller has the right that its request needs. */
+  /** Whether the caller has a permission that its request needs. A denial is audited. */
   may(operation: AclOperation, resourceType: ResourceType, name: string): boolean {
     return this.#authorizer === undefined || this.#ask(operation, resourceType, name, true)
   }
 
-  /** The same where a denial refuses nothing: the request does not name the resource, or another right is enough. */
+  /**
+   * Like `may`, but a denial is not audited. Use it if the request does not name the resource, or if another permission
+   * may be enough.
+   */
   sees(operation: AclOperation, resourceType: ResourceType, name: string): boolean {
     return this.#authorizer === undefined || this.#ask(operation, resourceType, name, false)
   }
 
-  /** Throws the authorization error of the resource type. */
+  /** Throws the resource type's authorization error unless the caller has the permission. */
   require(operation: AclOperation, resourceType: ResourceType, name: string): void {
     if (this.may(operation, resourceType, name)) return
     throw new KafkaError(refusals[operation === 'CLUSTER_ACTION' ? 'CLUSTER' : resourceType])
   }
 
-  /** Whether the caller has the right to do this to at least one resource of the type. */
+  /** Whether the caller may perform the operation on at least one resource of the type. */
   mayOnAny(operation: AclOperation, resourceType: ResourceType): boolean {
     if (this.#authorizer === undefined) return true
     return this.#authorizer.authorizeByResourceType(this.#request, operation, resourceType) === 'ALLOWED'
   }
 
-  /** The caller's rights on a resource, as bits by the numbers of the operations. 0 without the right to describe it. */
+  /**
+   * Returns the caller's authorized operations on a resource, as a bit set of operation codes. Returns 0 without
+   * DESCRIBE.
+   */
   operationsOn(resourceType: DescribedType, name: string): number {
     const operations = operationsByResourceType[resourceType]
     if (this.#authorizer === undefined) return bitsOf(operations)
@@ -94,7 +100,7 @@ function actionOn(
   return { operation, resource: { resourceType, name, patternType: 'LITERAL' }, ...log }
 }
 
-/** Types of resources whose responses list the caller's rights. */
+/** The resource types whose responses include authorized operations. */
 type DescribedType = 'TOPIC' | 'GROUP' | 'CLUSTER'
 
 function bitsOf(operations: readonly AclOperation[]): number {

@@ -8,14 +8,14 @@ import {
 } from '@ottla/security/acl'
 import type { AclOperation, Action, Authorizer, Decision, ResourceType } from './authorizer.ts'
 
-/** `not-loaded`: the node has not read the metadata log yet. */
+/** An ACL decision with its reason. `not-loaded` means that the node has not caught up with the metadata log. */
 export type Verdict = AclVerdict | { readonly isAllowed: false; readonly reason: 'not-loaded' }
 
 const NOT_LOADED: Verdict = { isAllowed: false, reason: 'not-loaded' }
 
 /**
- * Decides by the ACLs of the metadata log. Until they are loaded it allows only super users: a part of the log may lack a rule
- * that denies, or still have one that was deleted.
+ * Authorizes with the ACLs in the metadata log. Until they are fully loaded it allows only super users, because a
+ * partial log may lack a deny rule or still have a deleted allow rule.
  */
 export class StandardAuthorizer implements Authorizer {
   readonly #policy: AclPolicy
@@ -44,14 +44,17 @@ export class StandardAuthorizer implements Authorizer {
     return this.explain(caller, operation, resourceType, undefined).isAllowed ? 'ALLOWED' : 'DENIED'
   }
 
-  /** The deciding rule as text, or another reason. Undefined where a program's own authorizer has decided otherwise. */
+  /**
+   * Returns the deciding ACL as a string, or another reason. Returns `undefined` if the application's own authorizer
+   * decided differently.
+   */
   reasonFor(caller: AclCaller, { operation, resource }: Action, decision: Decision): string | undefined {
     const verdict = this.explain(caller, operation, resource.resourceType, resource.name)
     if (verdict.isAllowed !== (decision === 'ALLOWED')) return undefined
     return verdict.reason === 'acl' ? describeAcl(verdict.acl) : verdict.reason
   }
 
-  /** The decision with its reason. Without a name it is about any resource of the type. */
+  /** Returns the decision with its reason. Without a name, it applies to any resource of the type. */
   explain(caller: AclCaller, operation: AclOperation, resourceType: ResourceType, name: string | undefined): Verdict {
     if (!this.#isLoaded && !this.#policy.isSuperUser(caller.principal)) return NOT_LOADED
     return name === undefined

@@ -2,7 +2,7 @@ import { World } from '@ottla/platform/simulated'
 import { expect, it } from 'vitest'
 import { AddressLimits } from './address-limits.ts'
 
-it('knows limits by address, however it is written, and by host name', async () => {
+it('resolves limits for addresses in any notation, and for host names', async () => {
   const world = new World('address limits')
   const limits = new AddressLimits(world.node('broker').platform)
   world.node('peer')
@@ -21,7 +21,7 @@ it('knows limits by address, however it is written, and by host name', async () 
   expect(world.log.lines()).toMatchObject([{ level: 'warn', fields: { host: 'nobody' } }])
 })
 
-it('goes by the last change, whatever is looked up last', async () => {
+it('applies the last change, even if an earlier lookup finishes later', async () => {
   const world = new World('address limits')
   const limits = new AddressLimits(world.node('broker').platform)
   await world.run(async () => {

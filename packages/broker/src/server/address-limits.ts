@@ -2,8 +2,8 @@ import { ipAddress } from '@ottla/broker-config'
 import type { Logger, Network } from '@ottla/platform'
 
 /**
- * `max.connections.per.ip.overrides` by address: hosts that are named there are looked up when the setting is read,
- * and not again.
+ * Resolves `max.connections.per.ip.overrides` to limits by IP address. Host names are looked up once, when the setting
+ * is read.
  */
 export class AddressLimits {
   readonly #network: Network
@@ -21,7 +21,7 @@ export class AddressLimits {
     return this.#byAddress
   }
 
-  /** Resolves when all hosts are looked up. The limit of one that is not known has no effect. */
+  /** Sets the overrides, and resolves when all hosts are looked up. The limit of an unknown host is ignored. */
   set(byHost: ReadonlyMap<string, number>): Promise<void> {
     if (!isSame(byHost, this.#byHost)) {
       this.#byHost = byHost
@@ -32,7 +32,7 @@ export class AddressLimits {
 
   async #lookUp(byHost: ReadonlyMap<string, number>): Promise<void> {
     const found = await Promise.all([...byHost].map(([host, limit]) => this.#find(host, limit)))
-    // Where another change came meanwhile, that one counts.
+    // Discard the result if the setting changed again during the lookup.
     if (this.#byHost === byHost) this.#byAddress = new Map(found.flat())
   }
 

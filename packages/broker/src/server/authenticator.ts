@@ -4,11 +4,11 @@ import type { Request } from './request.ts'
 
 export const ANONYMOUS = 'User:ANONYMOUS'
 
-/** What the server needs of a listener with TLS or SASL. A PLAINTEXT listener has none, and pays for none. */
+/** The TLS and SASL hooks of a secured listener. A PLAINTEXT listener has none, and so has no overhead. */
 export interface ListenerSecurity {
   readonly protocol: SecurityProtocol
   readonly tls: (() => TlsServerOptions) | undefined
-  /** The setting that forbids another connection from this address, if any does. */
+  /** Returns the name of the setting that forbids another connection from this address, if any. */
   limitReachedBy(host: string): string | undefined
   authenticatorFor(connection: AuthenticatingConnection): Authenticator
 }
@@ -17,25 +17,25 @@ export interface ListenerSecurity {
 export interface Authenticator {
   readonly principal: string
   readonly isTokenAuthenticated: boolean
-  /** The client has not authenticated yet. */
+  /** Whether the client has yet to authenticate. */
   readonly isPending: boolean
   onSecured(certificate: Uint8Array | undefined): void
   /** True if the request may be routed. Otherwise the authenticator ends the request itself. */
   admit(request: Request, frame: Uint8Array): boolean
-  /** Whether a pending connection may read on. `announcedBytes` is the length of the frame that is arriving. */
+  /** Whether an unauthenticated connection may keep reading. `announcedBytes` is the length of the incoming frame. */
   mayRead(state: {
     readonly announcedBytes: number
     readonly heldBytes: number
     readonly hasRequests: boolean
   }): boolean
-  /** The client has sent a length that no listener accepts. */
+  /** Called when the client sends an invalid frame length. */
   onInvalidFrame(reason: string): void
   onClose(error: NetworkError | undefined): void
 }
 
 export interface AuthenticatingConnection {
   readonly remote: Endpoint
-  /** Answers the requests that have started, drops the others, and closes. */
+  /** Completes the requests that have started, drops the others, and closes the connection. */
   drain(): void
   close(reason: string | undefined): void
 }

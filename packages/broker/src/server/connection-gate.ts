@@ -4,7 +4,7 @@ import { lazyMap } from '../instruments/lazy-map.ts'
 import { listenerMetrics } from '../instruments/request-metrics.ts'
 import { ConnectionRate } from './connection-rate.ts'
 
-/** New connections a second. They are asked for each connection, because they change while the broker runs. */
+/** The limits on new connections per second. They are read for each connection, because they are dynamic. */
 export interface CreationRates {
   readonly windows: Windows
   /** `max.connection.creation.rate` */
@@ -12,7 +12,7 @@ export interface CreationRates {
   /** Whether the connections of a listener count towards `total`. */
   isInTotal(listenerName: string): boolean
   ofListener(listenerName: string): number
-  /** The quota `connection_creation_rate`. */
+  /** The `connection_creation_rate` quota of an address. */
   ofAddress(host: string): number | undefined
 }
 
@@ -24,12 +24,12 @@ export interface GatedConnection {
   close(reason: string): void
 }
 
-/** Waiting connections are looked at this often at least: a rate may have been raised. */
+/** The longest interval between checks of waiting connections, because a rate may have been raised. */
 const WAIT_MS_MAX = 1_000
 
 /**
- * Limits the rate of new connections (KIP-612). Over the rate of the broker or of its listener, a connection waits for its turn.
- * Over the rate of its address it is closed, after a pause that slows the client down.
+ * Limits the rate of new connections (KIP-612). A connection over the broker or listener rate waits in a queue. A
+ * connection over its address's rate is closed after a delay that slows the client down.
  */
 export class ConnectionGate {
   readonly #rates: CreationRates
@@ -46,7 +46,7 @@ export class ConnectionGate {
     this.#total = new ConnectionRate(() => rates.total(), burstSeconds)
     this.#ofListener = lazyMap((listener: string) => ({
       rate: new ConnectionRate(() => rates.ofListener(listener), burstSeconds),
-      /** With the time of their arrival, the oldest first. */
+      /** Waiting connections with their arrival times, oldest first. */
       waiting: new Map<GatedConnection, number>(),
       timer: undefined as Timer | undefined,
       created: metrics.counter(listenerMetrics.created, { listener }),
@@ -67,7 +67,7 @@ export class ConnectionGate {
     if (listener.timer === undefined) this.#letIn(listenerName)
   }
 
-  /** The connection has closed. */
+  /** Called when a connection has closed. */
   leave(connection: GatedConnection): void {
     const listener = this.#ofListener(connection.listenerName)
     listener.closed.add(1)
@@ -98,7 +98,7 @@ export class ConnectionGate {
     return false
   }
 
-  /** Returns 0 and counts a connection, or returns how long the next one has to wait. */
+  /** Counts a connection and returns 0 if the rates allow it. Otherwise returns the time to wait, in milliseconds. */
   #takeTurn(listenerName: string): number {
     const nowMs = this.#clock.monotonicMs()
     const rates = [this.#ofListener(listenerName).rate]

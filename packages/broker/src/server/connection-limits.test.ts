@@ -15,7 +15,7 @@ function limits(settings: Partial<ConstructorParameters<typeof ConnectionLimits>
   })
 }
 
-it('names the setting that refuses a connection, and takes one again when another has left', () => {
+it('names the setting that rejects a connection, and accepts one again after another closes', () => {
   const all = limits({ totalMax: 1 })
   expect(all.enter('PLAINTEXT', '10.0.0.1')).toBeUndefined()
   expect(all.enter('PLAINTEXT', '10.0.0.2')).toBe('max.connections')
@@ -24,7 +24,7 @@ it('names the setting that refuses a connection, and takes one again when anothe
   expect(all.enter('PLAINTEXT', '10.0.0.2')).toBeUndefined()
 })
 
-it('counts by address, with exceptions, whatever the form of the address', () => {
+it('counts by address with overrides, in any address notation', () => {
   const byAddress = limits({ perAddressMax: 1, perAddressOverrides: new Map([['10.0.0.2', 0]]) })
   expect(byAddress.enter('PLAINTEXT', '10.0.0.1')).toBeUndefined()
   expect(byAddress.enter('PLAINTEXT', '::ffff:10.0.0.1')).toBe('max.connections.per.ip')
@@ -39,7 +39,7 @@ it('counts by listener', () => {
   expect(byListener.enter('EXTERNAL', '10.0.0.1')).toBeUndefined()
 })
 
-describe('limits of a broker that runs', () => {
+describe('dynamic connection limits', () => {
   const BROKER = 4
   const [SET, DELETE] = [0, 1] as const
 
@@ -55,11 +55,11 @@ describe('limits of a broker that runs', () => {
       resources: [{ resourceType: BROKER, resourceName, configs }],
     })
     expect(responses[0]!.errorCode).toBe(errorCodes.NONE)
-    // The names of hosts are looked up first.
+    // Wait for the host name lookup.
     await served.world.advance(10)
   }
 
-  /** Whether one more connection than the one that there is may come in and ask something. */
+  /** Whether a second connection is accepted and can send a request. */
   function mayConnect(): Promise<boolean> {
     return served.world.run(async () => {
       try {
@@ -77,7 +77,7 @@ describe('limits of a broker that runs', () => {
     ['max.connections', '1', '2'],
     ['max.connections.per.ip', '1', '2'],
     ['max.connections.per.ip.overrides', 'client of broker:1', 'client of broker:2'],
-  ])('holds %s from the next connection on, without a restart', async (name, tooFew, enough) => {
+  ])('enforces %s from the next connection, without a restart', async (name, tooFew, enough) => {
     for (const resourceName of ['', String(served.simulated.broker.nodeId)]) {
       expect(await mayConnect()).toBe(true)
       await alter(resourceName, name, tooFew)
@@ -90,11 +90,11 @@ describe('limits of a broker that runs', () => {
     }
   })
 
-  it('holds max.connection.creation.rate without a restart', async () => {
+  it('enforces max.connection.creation.rate without a restart', async () => {
     await alter('', 'max.connection.creation.rate', '1')
     const { world } = served
     const before = world.nowMs
-    // The first ten use up what the quota windows allow.
+    // The first ten connections use up the burst that the quota windows allow.
     for (let count = 0; count < 13; count += 1) expect(await mayConnect()).toBe(true)
     expect(world.nowMs - before).toBeGreaterThan(2_000)
     await alter('', 'max.connection.creation.rate', null)

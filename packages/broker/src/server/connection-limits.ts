@@ -1,4 +1,4 @@
-/** How many connections a broker takes, in all, for one listener, and from one address. */
+/** The maximum number of connections in total, per listener and per address. */
 export interface ConnectionLimitSettings {
   /** `max.connections` */
   readonly totalMax: number
@@ -10,7 +10,7 @@ export interface ConnectionLimitSettings {
   readonly perAddressOverrides: ReadonlyMap<string, number>
 }
 
-/** Counts connections against the limits. A refused one is closed before a byte of it is read. */
+/** Counts connections against the limits. A rejected connection is closed before anything is read from it. */
 export class ConnectionLimits {
   readonly #settings: ConnectionLimitSettings
   readonly #perListener = new Map<string, number>()
@@ -25,7 +25,7 @@ export class ConnectionLimits {
     return this.#count
   }
 
-  /** The name of the setting that forbids one more; `undefined` when it was counted. */
+  /** Counts a new connection. If a limit forbids it, returns the name of that setting instead. */
   enter(listenerName: string, host: string): string | undefined {
     const address = plainAddress(host)
     const { totalMax, perListenerMax, perAddressMax, perAddressOverrides } = this.#settings
@@ -58,7 +58,10 @@ function decrement(counts: Map<string, number>, key: string): void {
   else counts.delete(key)
 }
 
-/** A listener for both address families sees IPv4 peers as `::ffff:10.0.0.1`; settings name them plainly. */
+/**
+ * Strips the `::ffff:` prefix with which a dual-stack listener reports IPv4 peers, because settings use plain
+ * addresses.
+ */
 function plainAddress(host: string): string {
   return host.startsWith('::ffff:') ? host.slice('::ffff:'.length) : host
 }

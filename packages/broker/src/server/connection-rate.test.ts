@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import { ConnectionRate } from './connection-rate.ts'
 
-it('lets in what the last second has left, and then one after the other', () => {
+it('allows a burst of one second, and then one connection at a time', () => {
   const rate = new ConnectionRate(() => 4)
   const taken = (nowMs: number) => Array.from({ length: 10 }, () => rate.take(nowMs)).filter((isIn) => isIn).length
   expect(taken(1_000)).toBe(4)
@@ -11,7 +11,7 @@ it('lets in what the last second has left, and then one after the other', () => 
   expect(taken(60_000)).toBe(4)
 })
 
-it('follows the rate as it changes, down to none at all', () => {
+it('follows changes to the rate, including a rate of zero', () => {
   let perSecond = 0
   const rate = new ConnectionRate(() => perSecond)
   expect(rate.take(0)).toBe(false)

@@ -1,6 +1,6 @@
 /**
- * Lets connections in at no more than a rate (`max.connection.creation.rate`). What was not used of the last seconds
- * may be used at once, so that clients which start together are not held up as long as they are few enough.
+ * A token bucket for `max.connection.creation.rate`. Unused capacity from the last seconds can be used in a burst, so a
+ * small number of clients that start together are not delayed.
  */
 export class ConnectionRate {
   readonly #perSecond: () => number
@@ -8,13 +8,13 @@ export class ConnectionRate {
   #credit = Number.NaN
   #countedMs = 0
 
-  /** `perSecond` is asked each time: it may change. */
+  /** `perSecond` is called on each use, because the rate may change. */
   constructor(perSecond: () => number, burstSeconds = 1) {
     this.#burstSeconds = burstSeconds
     this.#perSecond = perSecond
   }
 
-  /** Whether one more may come in now; it is counted then. */
+  /** Takes one token if there is one, and returns whether it did. */
   take(nowMs: number): boolean {
     this.#earn(nowMs)
     if (this.#credit < 1) return false
@@ -22,7 +22,7 @@ export class ConnectionRate {
     return true
   }
 
-  /** Milliseconds until `take` will say yes, as the rate is now. */
+  /** Returns the milliseconds until `take` will succeed at the current rate. */
   waitMs(nowMs: number): number {
     this.#earn(nowMs)
     return Math.max(0, ((1 - this.#credit) / this.#perSecond()) * 1000)

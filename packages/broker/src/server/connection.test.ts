@@ -8,7 +8,7 @@ import { ResponseMemory } from './response-memory.ts'
 import type { Router } from './router.ts'
 import { SocketServer, type SocketServerSettings } from './socket-server.ts'
 
-/** A peer of the server: raw bytes out, frames in. */
+/** A test client that sends raw bytes and collects response frames. */
 class Peer {
   readonly frames: string[] = []
   receivedBytes = 0
@@ -71,7 +71,7 @@ type Settings = Partial<SocketServerSettings> & {
   readonly pool?: MemoryPool
 }
 
-/** A server whose requests a test answers by hand, in a simulated world. */
+/** Starts a simulated server whose requests the test completes manually. */
 async function setUp({ memoryBytesMax = 10_000_000, pool = new MemoryPool(0), ...settings }: Settings = {}) {
   const world = new World('connection', { logLevel: 'debug' })
   const started: Request[] = []
@@ -141,7 +141,7 @@ async function setUp({ memoryBytesMax = 10_000_000, pool = new MemoryPool(0), ..
 }
 
 describe('Connection', () => {
-  it('starts one request at a time, and the next when it is accepted; responses leave in order', async () => {
+  it('starts a request once the previous one is accepted, and sends responses in order', async () => {
     const { world, started, answer, connect, texts } = await setUp()
     const peer = await connect()
     peer.send('one', 'two', 'three')
@@ -160,7 +160,7 @@ describe('Connection', () => {
     expect(peer.frames).toEqual(['first', 'second', 'third'])
   })
 
-  it('tells when the whole of a response has left, and not before', async () => {
+  it('reports a response as sent only after its last byte', async () => {
     const { world, started, connect } = await setUp()
     const peer = await connect()
     peer.send('one', 'two', 'three')
@@ -169,7 +169,7 @@ describe('Connection', () => {
     const left: number[] = []
     for (const [index, request] of started.entries()) {
       request.whenSent(() => {
-        // Code that writes over the chunks from now on does no harm.
+        // Overwriting the chunks from now on must be harmless.
         chunks[index]!.fill(0)
         left.push(index)
       })
@@ -186,7 +186,7 @@ describe('Connection', () => {
     expect(left).toEqual([0, 1, 2])
   })
 
-  it('does not say that a response has left which went down with its connection', async () => {
+  it('does not report a response as sent if its connection closed first', async () => {
     const { world, started, connect } = await setUp()
     const peer = await connect()
     peer.send('one')
@@ -199,7 +199,7 @@ describe('Connection', () => {
     expect(left).toEqual([])
   })
 
-  it('leaves out requests that have no answer', async () => {
+  it('skips requests that have no response', async () => {
     const { world, connect, answer, textOf, onRequest } = await setUp()
     onRequest((request) => (textOf(request) === 'silent' ? request.endSilently() : answer(request, textOf(request))))
     const peer = await connect()
@@ -208,7 +208,7 @@ describe('Connection', () => {
     expect(peer.frames).toEqual(['one', 'two'])
   })
 
-  it('answers what came before a request that ends the connection, and nothing after it', async () => {
+  it('responds to the requests before one that closes the connection, and to none after it', async () => {
     const { world, started, answer, connect, logged } = await setUp()
     const peer = await connect()
     peer.send('one', 'bad', 'three')
@@ -230,7 +230,7 @@ describe('Connection', () => {
     ['a TLS handshake', Buffer.from('160301020001000200', 'hex')],
     ['a frame of 2147483647 bytes', Buffer.from('7fffffff00', 'hex')],
     ['a frame of -2 bytes', Buffer.from('fffffffe', 'hex')],
-  ])('says what it was and closes: %s', async (what, bytes) => {
+  ])('logs the reason and closes: %s', async (what, bytes) => {
     const { world, connect, logged, server, onRequest, answer } = await setUp()
     onRequest((request) => answer(request, 'fine'))
     const other = await connect()
@@ -244,7 +244,7 @@ describe('Connection', () => {
     expect(server.memory.usedBytes).toBe(0)
   })
 
-  it('logs what peers do wrong at most once a second', async () => {
+  it('logs client errors at most once a second', async () => {
     const { world, connect } = await setUp()
     for (let count = 0; count < 20; count += 1) {
       const peer = await connect()
@@ -256,7 +256,7 @@ describe('Connection', () => {
     expect(lines.length).toBeLessThanOrEqual(1 + Math.ceil(world.nowMs / 1000))
   })
 
-  it('closes what is idle, and says so where something was half done', async () => {
+  it('closes idle connections, and logs those with a partial request', async () => {
     const { world, connect, logged, server } = await setUp({ idleMsMax: 5_000 })
     const idle = await connect()
     await world.until(() => idle.isClosed, { limitMs: 20_000 })
@@ -269,7 +269,7 @@ describe('Connection', () => {
     expect(server.memory.usedBytes).toBe(0)
   })
 
-  it('waits as long as a request takes', async () => {
+  it('does not close a connection as idle while a request is running', async () => {
     const { world, connect, started, answer } = await setUp({ idleMsMax: 5_000 })
     const peer = await connect()
     peer.send('slow')
@@ -280,7 +280,7 @@ describe('Connection', () => {
     expect(peer.frames).toEqual(['done'])
   })
 
-  it('stops working for a peer that does not read, and closes it when it is idle', async () => {
+  it('stops handling requests of a client that does not read, and closes it when it is idle', async () => {
     const { world, connect, onRequest, server, logged } = await setUp({ idleMsMax: 5_000 })
     let startedCount = 0
     onRequest((request) => {
@@ -336,7 +336,7 @@ describe('Connection', () => {
     expect(logged()).toContain('memory for responses is exhausted')
   })
 
-  it('pauses reading while memory is short, and lets half-received requests through one after the other', async () => {
+  it('pauses reading while memory is short, and completes partial requests one at a time', async () => {
     const { world, connect, started, server, answer, onRequest, textOf } = await setUp({ memoryBytesMax: 300_000 })
     onRequest((request) => {
       started.push(request)
@@ -356,7 +356,7 @@ describe('Connection', () => {
     expect(server.memory.usedBytes).toBe(0)
   })
 
-  it('takes memory back from those who hold it without moving', async () => {
+  it('closes stalled connections to reclaim their memory', async () => {
     const { world, connect, server, answer, onRequest, logged } = await setUp({ memoryBytesMax: 200_000 })
     onRequest((request) => answer(request, 'fine'))
     for (let index = 0; index < 3; index += 1) {
@@ -373,7 +373,7 @@ describe('Connection', () => {
     expect(logged()).toContain('while memory for requests was short')
   })
 
-  it('gives back what a request held whose other half will not come', async () => {
+  it('releases the buffer of a partial request when its connection closes', async () => {
     const pool = new MemoryPool(1_000_000)
     const { world, connect, server } = await setUp({ pool })
     const peer = await connect()
@@ -386,7 +386,7 @@ describe('Connection', () => {
     expect(server.memory.usedBytes).toBe(0)
   })
 
-  it('gives back requests that will not be looked at, and no others', async () => {
+  it('releases the buffers of dropped requests, and no others', async () => {
     const pool = new MemoryPool(10_000_000)
     const { world, connect, server, started, frames } = await setUp({ pool })
     const peer = await connect()
@@ -403,7 +403,7 @@ describe('Connection', () => {
     expect(server.memory.usedBytes).toBe(0)
   })
 
-  it('refuses connections above a limit', async () => {
+  it('rejects connections above a limit', async () => {
     const { world, connect, server } = await setUp({ totalMax: 2 })
     await connect()
     await connect()
@@ -412,7 +412,7 @@ describe('Connection', () => {
     expect(server.connectionCount).toBe(2)
   })
 
-  it('lets connections in at a rate, in order, as it is from time to time', async () => {
+  it('admits connections in order at the current rate', async () => {
     const { world, connect, server, texts, settings } = await setUp({ creationRateMax: 2 })
     for (let index = 0; index < 5; index += 1) {
       const peer = await connect()
@@ -432,7 +432,7 @@ describe('Connection', () => {
     await world.until(() => server.connectionCount === 0)
   })
 
-  it('answers what was started when it stops, and closes', async () => {
+  it('completes started requests at shutdown, and then closes', async () => {
     const { world, connect, server, started, answer } = await setUp()
     const peer = await connect()
     const silent = await connect()
@@ -446,7 +446,7 @@ describe('Connection', () => {
     expect(server.memory.usedBytes).toBe(0)
   })
 
-  it('closes after the time of grace what does not come to an end', async () => {
+  it('closes connections with unfinished requests after the grace period', async () => {
     const { world, connect, server, started } = await setUp()
     const peer = await connect()
     peer.send('one')

@@ -9,26 +9,29 @@ import { Request, type RequestOwner } from './request.ts'
 import type { MemoryUser, RequestMemory } from './request-memory.ts'
 import type { ResponseHolder, ResponseMemory } from './response-memory.ts'
 
-/** What all connections of a broker have in common. */
-export interface ConnectionSurroundings {
+/** The services and limits that all connections of a server share. */
+export interface ConnectionEnvironment {
   readonly clock: Clock
-  /** Already rate limited: a peer decides how often these lines are written. */
+  /** A rate-limited logger, because clients control how often these lines are written. */
   readonly logger: Logger
   readonly broker: BrokerServices
   readonly memory: RequestMemory
   readonly responses: ResponseMemory
-  /** Where bytes come in that no request has a place for yet: one for all, because nothing stays in it. */
+  /**
+   * The receive buffer for bytes that belong to no request buffer yet. All connections share it, because nothing stays
+   * in it between reads.
+   */
   readonly scratch: Uint8Array
   readonly pool: MemoryPool
   /** `socket.request.max.bytes` */
   readonly requestBytesMax: number
-  /** False until the broker is ready: requests that come before wait. */
+  /** False until the broker is ready. Earlier requests wait. */
   readonly isServing: () => boolean
-  /** No request will come any more on the connection with this id: what its requests wait for is answered as it is. */
+  /** Completes the waiting requests of a connection that will send no more requests. */
   endWaits(connectionId: number): void
-  /** The frame belongs to the code that decodes it. */
+  /** Routes a request. The callee takes ownership of the frame. */
   route(request: Request, frame: Uint8Array): void
-  /** The request has ended; its outcome is set. */
+  /** Called when a request has its outcome. */
   onRequestEnded(request: Request): void
   onConnectionClosed(connection: Connection): void
 }
@@ -37,15 +40,15 @@ interface ConnectionOptions {
   readonly socket: Socket
   readonly listenerName: string
   readonly security: ListenerSecurity | undefined
-  readonly around: ConnectionSurroundings
+  readonly around: ConnectionEnvironment
 }
 
 /**
- * One client connection: bytes in, requests in order, responses in the same order out.
+ * One client connection. It handles requests in order and sends the responses in the same order.
  *
- * One request at a time is worked on, until its handler says `accepted`; then the next may start. Reading
- * pauses when requests pile up here, when responses are not taken, and when the broker's memory for
- * requests is used up; the peer's window then fills and holds it back.
+ * Only one request runs at a time, until it completes or its handler calls `accepted`. Reading pauses when requests
+ * queue up, when the client does not read its responses, or when the broker's request memory is exhausted. TCP flow
+ * control then slows the client down.
  */
 export class Connection implements RequestOwner, MemoryUser, ResponseHolder {
   readonly id: number
@@ -55,10 +58,10 @@ export class Connection implements RequestOwner, MemoryUser, ResponseHolder {
   readonly local: Endpoint
   clientSoftwareName = 'unknown'
   clientSoftwareVersion = 'unknown'
-  /** When a byte last moved in either direction, on the monotonic clock. */
+  /** When a byte was last received or sent, on the monotonic clock. */
   lastActiveMs: number
   readonly #socket: Socket
-  readonly #around: ConnectionSurroundings
+  readonly #environment: ConnectionEnvironment
   readonly #assembler: FrameReceiver
   readonly #outgoing: Outgoing
   readonly #authenticator: Authenticator | undefined
@@ -70,25 +73,25 @@ export class Connection implements RequestOwner, MemoryUser, ResponseHolder {
   #isEvicted = false
   #peer: { readonly principal: string; readonly key: string } | undefined
   #muted: { readonly untilMs: number; readonly timer: Timer } | undefined
-  /** Complete requests that have not started, and how many of the front have been taken. */
+  /** Complete requests that have not started. The first `#waitingTaken` entries are already consumed. */
   #waiting: Uint8Array[] = []
   #waitingTaken = 0
   #waitingBytes = 0
   /** Started requests whose response has not been queued, oldest first. */
   #started: Request[] = []
   #startedBytes = 0
-  /** The memory of each queued response, and the value of `#sentBytes` at which it has left. */
+  /** The memory of each queued response, and the value of `#sentBytes` at which it is fully sent. */
   readonly #unsent: { readonly endBytes: number; readonly bytes: number; readonly recordBytes: number }[] = []
   #queuedBytes = 0
   #sentBytes = 0
-  /** The request that keeps the next one from starting. */
+  /** The request that blocks the next one from starting. */
   #current: Request | undefined
 
   constructor(id: number, options: ConnectionOptions) {
     this.id = id
     this.listenerName = options.listenerName
     this.#socket = options.socket
-    this.#around = options.around
+    this.#environment = options.around
     this.remote = options.socket.remote
     this.local = options.socket.local
     this.lastActiveMs = options.around.clock.monotonicMs()
@@ -120,10 +123,10 @@ export class Connection implements RequestOwner, MemoryUser, ResponseHolder {
   }
 
   get recordBytesMax(): number {
-    return this.#around.responses.recordBytesFor(this)
+    return this.#environment.responses.recordBytesFor(this)
   }
 
-  /** Bytes of requests that were read, whole or in part, and have not started. */
+  /** The bytes of complete and partial requests that have not started. */
   get unstartedBytes(): number {
     return this.#waitingBytes + this.#assembler.heldBytes
   }
@@ -132,22 +135,22 @@ export class Connection implements RequestOwner, MemoryUser, ResponseHolder {
     return this.#authenticator?.isTokenAuthenticated ?? false
   }
 
-  /** No request will come any more: a handler answers at once rather than wait for something to happen. */
+  /** Whether the connection will send no more requests. Handlers should then respond without waiting. */
   get isClosing(): boolean {
     return this.#state !== 'open'
   }
 
-  /** Bytes of responses that the peer has not taken. */
+  /** The response bytes that are not yet written to the socket. */
   get unsentBytes(): number {
     return this.#outgoing.unsentBytes
   }
 
-  /** Requests that were read and have not started. */
+  /** The number of requests that were read and have not started. */
   get waitingCount(): number {
     return this.#waiting.length - this.#waitingTaken
   }
 
-  /** Whether it holds memory that it will not release before its throttle time is over. */
+  /** Whether the connection holds request memory that it cannot release until its throttle time is over. */
   get isMutedWithRequests(): boolean {
     return this.#muted !== undefined && (this.isInsideRequest || this.waitingCount > 0)
   }
@@ -156,17 +159,17 @@ export class Connection implements RequestOwner, MemoryUser, ResponseHolder {
     return this.#assembler.isInsideFrame
   }
 
-  /** Whether the peer waits for an outcome; silence is not idleness then. */
+  /** Whether the client is waiting for a response, in which case its silence is not idleness. */
   get isWorking(): boolean {
     return this.#started.length > 0
   }
 
-  /** Whether we read what the peer sends, so that its silence is its own. */
+  /** Whether the socket is being read, so that any silence is the client's own. */
   get isReading(): boolean {
     return !this.#isPaused && this.#state === 'open'
   }
 
-  /** Nothing is read of it before `letIn`. */
+  /** Stops reading until `letIn` is called. */
   hold(): void {
     this.#isHeld = true
     this.#pauseReading()
@@ -174,12 +177,12 @@ export class Connection implements RequestOwner, MemoryUser, ResponseHolder {
 
   letIn(): void {
     this.#isHeld = false
-    this.lastActiveMs = this.#around.clock.monotonicMs()
+    this.lastActiveMs = this.#environment.clock.monotonicMs()
     this.#updateReading()
   }
 
   mute(durationMs: number): void {
-    const { clock } = this.#around
+    const { clock } = this.#environment
     const untilMs = clock.monotonicMs() + durationMs
     if (this.#state === 'closed' || (this.#muted !== undefined && untilMs <= this.#muted.untilMs)) return
     this.#muted?.timer.cancel()
@@ -192,13 +195,13 @@ export class Connection implements RequestOwner, MemoryUser, ResponseHolder {
     this.#updateReading()
   }
 
-  /** Takes no further request, answers those that were started, and closes. */
+  /** Accepts no further requests, completes those that have started, and closes. */
   drain(): void {
     this.#dropWaiting()
     this.#stopReading()
   }
 
-  /** Closes at once; silently where there is no reason that an operator would want to know. */
+  /** Closes the connection immediately, and logs the reason if there is one. */
   close(reason: string | undefined): void {
     if (this.#state === 'closed') return
     if (reason !== undefined) this.#report(reason)
@@ -210,13 +213,13 @@ export class Connection implements RequestOwner, MemoryUser, ResponseHolder {
     this.close(reason)
   }
 
-  /** The broker is ready: what has waited for it starts. */
+  /** Starts the requests that were waiting for the broker to be ready. */
   onServing(): void {
     this.#pump()
   }
 
   onMemory(): void {
-    this.lastActiveMs = this.#around.clock.monotonicMs()
+    this.lastActiveMs = this.#environment.clock.monotonicMs()
     this.#updateReading()
   }
 
@@ -229,24 +232,24 @@ export class Connection implements RequestOwner, MemoryUser, ResponseHolder {
   onAnswered(request: Request): void {
     this.#startedBytes -= request.sizeBytes
     if (request.heldBytes > 0 && this.#state !== 'closed' && !this.#isEvicted) {
-      this.#around.responses.take(this, request.heldBytes, request.heldRecordBytes)
+      this.#environment.responses.take(this, request.heldBytes, request.heldRecordBytes)
     }
-    this.#around.memory.releaseWhole(request.sizeBytes)
-    this.#around.onRequestEnded(request)
-    if (request.unread !== undefined) this.#around.pool.give(request.unread)
+    this.#environment.memory.releaseWhole(request.sizeBytes)
+    this.#environment.onRequestEnded(request)
+    if (request.unread !== undefined) this.#environment.pool.give(request.unread)
     if (this.#current === request) this.#current = undefined
     this.#sendAnswered()
     this.#pump()
   }
 
   route(request: Request, frame: Uint8Array): void {
-    this.#around.route(request, frame)
+    this.#environment.route(request, frame)
   }
 
   #onData(chunk: Uint8Array): void {
     if (this.#state !== 'open') return
-    this.lastActiveMs = this.#around.clock.monotonicMs()
-    const { memory } = this.#around
+    this.lastActiveMs = this.#environment.clock.monotonicMs()
+    const { memory } = this.#environment
     const assembler = this.#assembler
     const heldBefore = assembler.heldBytes
     let wholeBytes = 0
@@ -269,14 +272,15 @@ export class Connection implements RequestOwner, MemoryUser, ResponseHolder {
       this.#authenticator.onInvalidFrame(failure)
     } else if (failure !== undefined) {
       this.#report(failure)
-      // What came before these bytes was a request and is answered.
+      // The valid requests before these bytes still get their responses.
       this.#stopReading()
     }
     this.#pump()
   }
 
   #pump(): void {
-    // A request that ends at once, or is accepted while it is routed, comes back here: the loop goes on instead.
+    // Guard against reentry: a request that completes or is accepted synchronously calls this again, and the running
+    // loop continues instead.
     if (this.#isPumping) return
     this.#isPumping = true
     try {
@@ -306,18 +310,18 @@ export class Connection implements RequestOwner, MemoryUser, ResponseHolder {
       this.#muted === undefined &&
       (this.#state === 'open' || this.#state === 'draining') &&
       this.#waitingTaken < this.#waiting.length &&
-      this.#around.isServing() &&
+      this.#environment.isServing() &&
       this.#started.length < STARTED_COUNT_MAX &&
       this.#startedBytes < STARTED_BYTES_MAX &&
       this.#outgoing.unsentBytes < UNSENT_BYTES_MAX &&
-      // Responses that wait behind an earlier request are not in `#outgoing` yet.
-      this.#around.responses.heldBy(this) < HELD_BYTES_MAX &&
+      // This also counts responses that wait for an earlier request, which are not in `#outgoing` yet.
+      this.#environment.responses.heldBy(this) < HELD_BYTES_MAX &&
       !this.#isEvicted
     )
   }
 
   #start(frame: Uint8Array): void {
-    const { broker } = this.#around
+    const { broker } = this.#environment
     const request = new Request({ sizeBytes: frame.length, connection: this, broker, receivedMs: this.lastActiveMs })
     this.#started.push(request)
     this.#startedBytes += request.sizeBytes
@@ -325,7 +329,7 @@ export class Connection implements RequestOwner, MemoryUser, ResponseHolder {
     if (this.#authenticator === undefined || this.#authenticator.admit(request, frame)) this.route(request, frame)
   }
 
-  /** Queues the responses of all requests at the front that have one. */
+  /** Queues the responses of the completed requests at the front of the queue. */
   #sendAnswered(): void {
     let count = 0
     for (const { outcome, heldBytes: bytes, heldRecordBytes: recordBytes } of this.#started) {
@@ -333,7 +337,7 @@ export class Connection implements RequestOwner, MemoryUser, ResponseHolder {
       count += 1
       if (outcome.kind === 'silence') continue
       if (this.#state === 'closed' || this.#state === 'ending') {
-        this.#around.responses.release(this, bytes, recordBytes)
+        this.#environment.responses.release(this, bytes, recordBytes)
       } else if (outcome.kind === 'close') {
         this.#report(outcome.reason)
         this.#end()
@@ -349,17 +353,17 @@ export class Connection implements RequestOwner, MemoryUser, ResponseHolder {
   }
 
   #onSent(sizeBytes: number): void {
-    this.lastActiveMs = this.#around.clock.monotonicMs()
+    this.lastActiveMs = this.#environment.clock.monotonicMs()
     this.#sentBytes += sizeBytes
     while (this.#unsent[0] !== undefined && this.#unsent[0].endBytes <= this.#sentBytes) {
       const { bytes, recordBytes } = this.#unsent.shift()!
-      this.#around.responses.release(this, bytes, recordBytes)
+      this.#environment.responses.release(this, bytes, recordBytes)
     }
     this.#pump()
   }
 
   #onEnd(): void {
-    // The peer may only have closed its half, and still wait for what it asked.
+    // The client may have only half-closed the connection, and still expect its responses.
     this.#stopReading()
   }
 
@@ -369,32 +373,32 @@ export class Connection implements RequestOwner, MemoryUser, ResponseHolder {
     this.#muted?.timer.cancel()
     this.#authenticator?.onClose(error)
     if (error !== undefined) {
-      this.#around.logger.debug({ ...this.#fields(), error }, 'connection broke')
+      this.#environment.logger.debug({ ...this.#fields(), error }, 'connection broke')
     }
     this.#dropWaiting()
-    const { memory } = this.#around
+    const { memory } = this.#environment
     this.#outgoing.close()
-    this.#around.responses.leave(this)
+    this.#environment.responses.leave(this)
     memory.receive(this, -this.#assembler.heldBytes, 0, 0)
     this.#assembler.close()
     memory.leave(this)
-    this.#around.endWaits(this.id)
-    this.#around.onConnectionClosed(this)
+    this.#environment.endWaits(this.id)
+    this.#environment.onConnectionClosed(this)
   }
 
-  /** Answers what has come and closes then. */
+  /** Stops reading, completes the requests already received, and then closes. */
   #stopReading(): void {
     if (this.#state !== 'open') return
     this.#state = 'draining'
     this.#pauseReading()
-    this.#around.endWaits(this.id)
+    this.#environment.endWaits(this.id)
     this.#endIfDone()
   }
 
   #dropWaiting(): void {
-    this.#around.memory.releaseWhole(this.#waitingBytes)
-    // No handler has seen these.
-    for (const frame of this.#waiting.slice(this.#waitingTaken)) this.#around.pool.give(frame)
+    this.#environment.memory.releaseWhole(this.#waitingBytes)
+    // No handler has seen these frames, so their buffers can be reused.
+    for (const frame of this.#waiting.slice(this.#waitingTaken)) this.#environment.pool.give(frame)
     this.#waiting = []
     this.#waitingTaken = 0
     this.#waitingBytes = 0
@@ -418,8 +422,8 @@ export class Connection implements RequestOwner, MemoryUser, ResponseHolder {
       waitingCount >= WAITING_COUNT_MAX ||
       this.#waitingBytes >= WAITING_BYTES_MAX ||
       this.#outgoing.unsentBytes >= UNSENT_BYTES_MAX
-    const isHeldBack = this.#isBarred(waitingCount) || this.#isHeld || this.#muted !== undefined
-    if (isHeldBack || isPiledUp || !this.#around.memory.mayRead(this)) {
+    const isHeldBack = this.#isOverLoginLimits(waitingCount) || this.#isHeld || this.#muted !== undefined
+    if (isHeldBack || isPiledUp || !this.#environment.memory.mayRead(this)) {
       this.#pauseReading()
     } else if (this.#isPaused) {
       this.#isPaused = false
@@ -427,8 +431,8 @@ export class Connection implements RequestOwner, MemoryUser, ResponseHolder {
     }
   }
 
-  /** Smaller limits apply before authentication. */
-  #isBarred(waitingCount: number): boolean {
+  /** Whether the stricter limits for unauthenticated connections forbid reading. */
+  #isOverLoginLimits(waitingCount: number): boolean {
     if (!this.#authenticator?.isPending) return false
     const { announcedBytes } = this.#assembler
     const heldBytes = this.#assembler.heldBytes + this.#waitingBytes + this.#startedBytes
@@ -442,7 +446,7 @@ export class Connection implements RequestOwner, MemoryUser, ResponseHolder {
   }
 
   #report(reason: string): void {
-    this.#around.logger.warn({ ...this.#fields(), reason }, 'closed a connection')
+    this.#environment.logger.warn({ ...this.#fields(), reason }, 'closed a connection')
   }
 
   #fields() {
@@ -451,7 +455,7 @@ export class Connection implements RequestOwner, MemoryUser, ResponseHolder {
   }
 }
 
-/** What these four bytes are the beginning of, if not a length. */
+/** Describes the protocol if the four length bytes are really the start of TLS, HTTP or SSH. */
 function foreignProtocolAt(lengthBytes: number): string | undefined {
   const bytes = Buffer.alloc(4)
   bytes.writeInt32BE(lengthBytes)
@@ -459,13 +463,19 @@ function foreignProtocolAt(lengthBytes: number): string | undefined {
   return protocol === undefined ? undefined : `${protocol} on a plaintext Kafka listener`
 }
 
-/** Requests at work for one connection at most, by count and by bytes, so that one cannot take all the memory. */
+/**
+ * The most requests in progress per connection, by count and by bytes, so that one connection cannot take all the
+ * memory.
+ */
 const STARTED_COUNT_MAX = 1024
 const STARTED_BYTES_MAX = 16 * 1024 * 1024
-/** Complete requests that wait for their turn; above, reading pauses. */
+/** The most complete requests that may wait to start, by count and by bytes, before reading pauses. */
 const WAITING_COUNT_MAX = 64
 const WAITING_BYTES_MAX = 1024 * 1024
-/** Unsent bytes above which no further request of the connection starts. */
+/** The unsent bytes above which the connection starts no further request. */
 const UNSENT_BYTES_MAX = 1024 * 1024
-/** The same for the memory of all its responses, including those that wait for an earlier one. */
+/**
+ * The response memory above which the connection starts no further request, including responses that wait for an
+ * earlier one.
+ */
 const HELD_BYTES_MAX = 16 * 1024 * 1024

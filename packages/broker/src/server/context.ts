@@ -6,56 +6,62 @@ import type { Access, NodeAccess } from '../access/access.ts'
 import type { OpenNodeServices, OpenServices } from '../access/broker-services.ts'
 import type { AuthorizableRequest } from '../security/authorizer.ts'
 
-/** What a handler knows of the request beside its body, and what it may use of the broker. */
+/** A handler's context: the request's header and connection, and the broker services that it may use. */
 export interface RequestContext extends NodeContext {
-  /** What needs no right. */
+  /** The services that need no authorization. */
   readonly broker: OpenServices
-  /** How to reach what needs one. */
+  /** The route to resources that need authorization. */
   readonly access: Access
-  /** Whether the response goes to a socket as it is, so that parts of it may come straight from files. */
+  /**
+   * Whether the response is written to a plaintext socket unchanged, so that records can be sent straight from files.
+   */
   readonly takesRanges: boolean
-  /** How many bytes of records a consumer may get now; 0 while its unsent responses hold too much memory. */
+  /** The most record bytes that a consumer may get now. 0 while its unsent responses hold too much memory. */
   readonly recordBytesMax: number
-  /** A handler adds the bytes of the records that it puts into the response. */
+  /** The bytes of records in the response. The handler adds to it. */
   recordBytes: number
-  /** Records topics that the handler has created automatically in the audit log. */
+  /** Reports auto-created topics to the audit log. */
   reportCreatedTopics(request: CreateTopicsRequest, response: CreateTopicsResponse): void
-  /** What to put into the response where the bytes of this range belong. */
+  /** Returns the placeholder to put in the response for a file range. */
   blankFor(range: FileRange): Uint8Array
 }
 
-/** The same on a node that need not be a broker. */
+/** The context of a handler that can also run on a controller-only node. */
 export interface NodeContext extends AuthorizableRequest {
   readonly connection: ConnectionContext
   readonly broker: OpenNodeServices
   readonly access: NodeAccess
   /**
-   * By default a connection waits for a handler before it starts the next request. A handler calls this
-   * once its place in the log or queue is fixed; the next request may then start. Responses still leave
-   * in request order.
+   * Lets the connection start its next request, which by default waits until this handler finishes. Call it once the
+   * request's order in the log or queue is fixed. Responses are still sent in request order.
    */
   accepted(): void
-  /** Runs a request that came inside of this one, as the client that a broker has forwarded it for. */
+  /** Runs a request from an Envelope on behalf of the client that originally sent it. */
   runFor(client: ForwardingClient, frame: Uint8Array): Promise<ForwardedOutcome>
-  /** Mutes the connection for this long from now, and puts the time into the response. The longest of several times counts. */
+  /**
+   * Mutes the connection for this long, and puts the throttle time in the response. If called several times, the
+   * longest time applies.
+   */
   throttle(throttleMs: number): void
-  /** Calls back when the whole response has left; never where the connection closes before. */
+  /**
+   * Registers a callback for when the whole response has been sent. It is not called if the connection closes first.
+   */
   whenSent(callback: () => void): void
 }
 
-/** The client that has sent a request to the broker which forwards it. */
+/** The original client of a forwarded request. */
 export interface ForwardingClient {
-  /** Type and name, such as `User:ann`. */
+  /** The principal type and name, such as `User:ann`. */
   readonly principal: string
   readonly clientHost: string
 }
 
 export interface ForwardedOutcome {
-  /** Of the request as a whole. */
+  /** The request-level error code. */
   readonly errorCode: number
-  /** Header and body; `undefined` where the request could not be read, or has no response. */
+  /** The response header and body. `undefined` if the request could not be decoded or has no response. */
   readonly response: Uint8Array | undefined
-  /** Why there is none. */
+  /** The reason, if there is no response. */
   readonly reason: string | undefined
 }
 
@@ -64,15 +70,15 @@ export interface ConnectionContext {
   readonly id: number
   readonly listenerName: string
   readonly securityProtocol: SecurityProtocol
-  /** The client has authenticated with a delegation token. */
+  /** Whether the client authenticated with a delegation token. */
   readonly isTokenAuthenticated?: boolean
   readonly remote: Endpoint
   readonly local: Endpoint
-  /** Told by ApiVersions v3 and later (KIP-511); 'unknown' before. */
+  /** Set by ApiVersions v3 and later (KIP-511). Until then it is 'unknown'. */
   clientSoftwareName: string
   clientSoftwareVersion: string
-  /** A broker has sent the request for its client. */
+  /** Whether a broker forwarded the request on behalf of a client. */
   readonly isForwarding?: boolean
-  /** No request will come any more: a handler answers at once rather than wait for something to happen. */
+  /** Whether the connection will send no more requests. Handlers should then respond without waiting. */
   readonly isClosing: boolean
 }

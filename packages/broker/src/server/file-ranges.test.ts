@@ -9,7 +9,7 @@ import { expect, it, onTestFinished, vi } from 'vitest'
 import { startDiskBroker } from '../testing/disk-broker.ts'
 
 const PARTITIONS = [0, 1]
-/** The broker keeps the last 8 MB of a log in memory; the first of these come from the file. */
+/** The broker caches the last 8 MB of a log in memory, so the first of these batches are read from the file. */
 const BATCH_COUNT = 50
 const VALUE_BYTES = 250_000
 const patiently = { timeout: 120_000 }
@@ -28,7 +28,7 @@ async function produce(admin: Connection, value: Uint8Array): Promise<void> {
   }
 }
 
-/** A broker with a filled topic, and a count of the bytes that its files have given to sockets. */
+/** Starts a broker with a filled topic, and counts the bytes sent straight from files to sockets. */
 async function filledBroker(settings: Record<string, string> = {}) {
   const { platform, broker, stop } = await startDiskBroker({ settings })
   onTestFinished(stop)
@@ -55,7 +55,7 @@ async function filledBroker(settings: Record<string, string> = {}) {
   return { port, admin, values, sent }
 }
 
-/** Sends fetches of 8 MB, more than the buffers of a connection hold, and does not read yet. */
+/** Sends fetches of 8 MB, which exceed the socket buffers, without reading the responses. */
 async function fetchWithoutReading(port: number, count: number): Promise<Socket> {
   const socket = connect(port, '127.0.0.1').pause()
   onTestFinished(() => void socket.destroy())
@@ -70,7 +70,7 @@ async function fetchWithoutReading(port: number, count: number): Promise<Socket>
 
 async function readToEnd(socket: Socket): Promise<{ frames: Buffer[]; restBytes: number }> {
   const chunks: Buffer[] = []
-  // A broker that gives a connection up may reset it.
+  // The broker may reset a connection that it closes.
   socket.on('error', () => {})
   await new Promise((resolve) =>
     socket
@@ -115,7 +115,7 @@ onLinux('closes the connection whose response lost its records, and serves the o
   const socket = await fetchWithoutReading(port, 3)
   await vi.waitUntil(() => sent.refusals > 0, patiently)
   await admin.send(deleteTopicsApi, { topics: [{ name: 't' }], timeoutMs: 30_000 })
-  // The old log is closed before a new one of its name takes records.
+  // The old log is closed before a new log with the same name accepts records.
   const again = { topics: [{ name: 't', numPartitions: 2, replicationFactor: 1 }], timeoutMs: 30_000 }
   expect((await admin.send(createTopicsApi, again)).topics[0]!.errorCode).toBe(0)
   await produce(admin, Buffer.from('new'))

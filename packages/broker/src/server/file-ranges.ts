@@ -4,12 +4,14 @@ import type { FileRange } from '@ottla/storage'
 /** A piece of a response. */
 export type ResponsePart = Uint8Array | FileRange
 
-/** Never written and never read, so the system gives it no pages. */
+/**
+ * The buffer behind all placeholders. It is never read or written, so the operating system allocates no pages for it.
+ */
 let blank = new Uint8Array(0)
 
 /**
- * The file ranges of one response. Encoders take bytes only, and pass long ones on by reference. So a blank of the same
- * length stands for each range until the response is encoded.
+ * The file ranges of one response. Encoders accept only bytes, and pass long arrays through by reference. So each range
+ * is represented by a placeholder of the same length until the response is encoded.
  */
 export class FileRanges {
   sizeBytes = 0
@@ -23,11 +25,11 @@ export class FileRanges {
     return bytes
   }
 
-  /** Puts the ranges in the places of their blanks. */
+  /** Replaces the placeholders with their file ranges. */
   partsOf(chunks: readonly Uint8Array[]): ResponsePart[] {
     const parts = chunks.map((chunk) => this.#byBlank.get(chunk) ?? chunk)
     const count = parts.filter((part) => !(part instanceof Uint8Array)).length
-    assert(count === this.#byBlank.size, 'an encoder copies no blank into a response')
+    assert(count === this.#byBlank.size, 'an encoder must not copy a file range placeholder')
     return parts
   }
 }

@@ -1,11 +1,11 @@
 /**
- * Names what a peer speaks where it is not Kafka's protocol, from the first bytes of its connection. The
- * first four would be a length above 360 MB, which no first request of a client has.
+ * Recognizes TLS, HTTP or SSH from the first bytes of a connection. Read as a Kafka frame length, those four bytes
+ * would exceed 360 MB, which no first request does.
  */
 export function foreignProtocolOf(firstBytes: Uint8Array): string | undefined {
   if (firstBytes.length < 4) return undefined
   const [first, second, third] = firstBytes
-  // A TLS record: handshake (22), version 3.x, and what follows is a ClientHello.
+  // A TLS record header: type 22 (handshake) and version 3.x, followed by a ClientHello.
   if (first === 0x16 && second === 0x03 && third! <= 0x04) return 'a TLS handshake'
   const start = String.fromCharCode(...firstBytes.subarray(0, 4))
   if (httpMethods.has(start)) return 'an HTTP request'

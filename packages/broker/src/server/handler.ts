@@ -1,24 +1,21 @@
 import type { ApiSpec, MessageInput } from '@ottla/protocol'
 import type { NodeContext, RequestContext } from './context.ts'
 
-/**
- * One API as the broker serves it. `handlers/index.ts` is the only list of them, and ApiVersions is
- * computed from that list.
- */
+/** The handler of one API. `handlers/index.ts` lists all handlers, and ApiVersions is derived from that list. */
 export interface Handler<Request, Response, Context = RequestContext> {
   readonly api: ApiSpec<Request, Response>
   /**
-   * Gives the response, at once where nothing has to be waited for. Outcomes of single topics and
-   * partitions are values in the response; a throw means that the whole request failed, and the
-   * router turns it into a response by way of `failed`.
+   * Returns the response, synchronously if there is nothing to wait for. Errors of individual topics and partitions are
+   * values in the response. Throwing fails the whole request, and the router then builds the response with `failed`.
    */
   readonly handle: (
     request: Request,
     context: Context,
   ) => MessageInput<Response> | NoResponse | Promise<MessageInput<Response> | NoResponse>
   /**
-   * The response that says `errorCode` in every place where this API has one. `detail` has words for errors that are of
-   * this broker and not of the protocol: a limit, a disk. Others are told as Kafka tells them.
+   * Builds a response with `errorCode` in every error field of this API. `detail` is a message for errors that are
+   * specific to this broker, such as a limit or a disk. It is null for other errors, which are reported as Kafka
+   * reports them.
    */
   readonly failed: (
     request: Request,
@@ -28,11 +25,11 @@ export interface Handler<Request, Response, Context = RequestContext> {
   ) => MessageInput<Response>
 }
 
-/** What a Produce with acks=0 answers. */
+/** Returned by a handler that sends no response, such as Produce with acks=0. */
 export const NO_RESPONSE = Symbol('no response')
 export type NoResponse = typeof NO_RESPONSE
 
-/** Thrown by a handler where Kafka answers by closing the connection; the reason goes into the log. */
+/** Thrown by a handler to close the connection in cases where Kafka does. The reason is logged. */
 export class CloseConnection extends Error {
   constructor(reason: string) {
     super(reason)
@@ -40,12 +37,12 @@ export class CloseConnection extends Error {
   }
 }
 
-/** Fixes the types of a handler from its API. */
+/** Defines a broker handler, inferring its types from the API. */
 export function defineHandler<Request, Response>(handler: Handler<Request, Response>): Handler<Request, Response> {
   return handler
 }
 
-/** The same for an API that controllers have on their listeners, too: it runs on a node that need not be a broker. */
+/** Defines a handler that can also run on a controller-only node. */
 export function defineNodeHandler<Request, Response>(
   handler: Handler<Request, Response, NodeContext>,
 ): Handler<Request, Response, NodeContext> {

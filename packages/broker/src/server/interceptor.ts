@@ -5,8 +5,8 @@ import type { Request } from './request.ts'
 import type { AnyHandler } from './served-apis.ts'
 
 /**
- * Stands in for the handler of each request. It returns a response or a promise of one, usually that of `handle`.
- * A `KafkaError` that it throws becomes the API's own response for that error.
+ * Runs in place of each request's handler. It returns a response or a promise of one, usually from `handle`. A
+ * `KafkaError` that it throws becomes the API's error response.
  */
 export type RequestInterceptor = (request: InterceptedRequest) => unknown
 
@@ -16,7 +16,7 @@ export interface InterceptedRequest {
   readonly clientId: string | null
   readonly listenerName: string
   readonly sizeBytes: number
-  /** The decoded request. Its byte fields are views of memory that the broker changes and uses again. */
+  /** The decoded request. Its byte fields are views of memory that the broker modifies and reuses. */
   readonly body: unknown
   readonly clock: Clock
   /** Whether the client has closed the connection, or the broker is stopping. */
@@ -28,7 +28,9 @@ export interface InterceptedRequest {
   check(response: unknown): void
   /** Closes the connection without a response. */
   disconnect(): never
-  /** Sends the first half of the response and closes the connection. The interceptor returns the result. */
+  /**
+   * Sends the first half of the response and closes the connection. The interceptor must return this method's result.
+   */
   cut(response: unknown): unknown
 }
 

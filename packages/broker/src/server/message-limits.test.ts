@@ -29,7 +29,7 @@ describe('requests', () => {
     expect(heartbeat('é'.repeat(16_384))).toThrow(DecodeError)
   })
 
-  it('may have fewer elements if each of them is costly', () => {
+  it('have a lower element limit if each element is expensive', () => {
     const names = times(100_001, () => 'a')
     expect(() => decode(messages.findCoordinatorApi, 4, { coordinatorKeys: names })).toThrow('where 100000 more')
     expect(decode(messages.metadataApi, 9, { topics: names.map((name) => ({ name })) }).topics).toHaveLength(100_001)
@@ -62,7 +62,7 @@ describe('responses', () => {
     await served.world.advance(1_000)
   })
 
-  it('stop growing at their limit, which bytes by reference do not count against', () => {
+  it('stop growing at their size limit, which excludes bytes passed by reference', () => {
     const groups = times(100, () => ({ groupId: 'g'.repeat(100) }))
     expect(() => encodeResponse(messages.listGroupsApi, 4, 0, { groups }, 8_000)).toThrow(MessageTooLargeError)
     expect(encodeResponse(messages.syncGroupApi, 5, 0, { assignment: new Uint8Array(100_000) }, 8_000)).toHaveLength(3)

@@ -1,13 +1,16 @@
 import { type ApiSpec, DecodeError, Reader, STRING_BYTES_MAX } from '@ottla/protocol'
 
 /**
- * Elements of arrays in one request, all levels together, tagged fields too. A hundred megabytes of them would be
- * gigabytes of objects; this many are about a hundred megabytes, and ten times what the largest cluster asks for.
+ * The most array elements and tagged fields in one request, at all levels together. A 100 MB request could otherwise
+ * decode to gigabytes of objects. This many take about 100 MB, and are ten times what the largest cluster needs.
  */
 const REQUEST_ELEMENTS_MAX = 500_000
-/** For all other APIs. They keep promises, errors or records for each element, a few kilobytes in all. */
+/**
+ * The element limit for APIs that are not in `LARGE_REQUEST_APIS`. They keep a few kilobytes of promises, errors or
+ * records per element.
+ */
 const COSTLY_ELEMENTS_MAX = 100_000
-/** APIs that name every partition or topic of a large cluster in normal use, and spend little on each. */
+/** APIs that normally list every partition or topic of a large cluster, and use little memory per element. */
 const LARGE_REQUEST_APIS: ReadonlySet<string> = new Set([
   'Produce',
   'Fetch',
@@ -24,9 +27,9 @@ const LARGE_REQUEST_APIS: ReadonlySet<string> = new Set([
   'AlterPartition',
   'AssignReplicasToDirs',
 ])
-/** Enough for the longest valid topic name on every element. */
+/** The limit on names repeated per element. It is enough for the longest valid topic name on every element. */
 const EXPANDED_BYTES_MAX = 128 * 1024 * 1024
-/** The encoded size of one response, without the records in it. */
+/** The maximum encoded size of one response, excluding its records. */
 export const RESPONSE_BYTES_MAX = 128 * 1024 * 1024
 const RESPONSE_ENTRIES_MAX = 1_000_000
 
@@ -38,8 +41,9 @@ export function requestReader(frame: Uint8Array): Reader {
 }
 
 /**
- * Decodes the body of a request, or throws a `DecodeError`. A name is sent once for all its partitions, but keys, records and
- * error messages repeat it for each. So a long name with many partitions would turn two megabytes into gigabytes.
+ * Decodes a request body, or throws a `DecodeError`. A name is sent once for all its partitions, but keys, records and
+ * error messages repeat it for each. So the expanded size is limited too, or a long name with many partitions could
+ * turn two megabytes into gigabytes.
  */
 export function decodeBody<Body>(api: ApiSpec<Body, unknown>, reader: Reader, version: number): Body {
   const elementsMax = Math.min(
@@ -56,7 +60,7 @@ export function decodeBody<Body>(api: ApiSpec<Body, unknown>, reader: Reader, ve
   return body
 }
 
-/** Adds up, for each array element, the longest string of the structs around it. */
+/** Sums, over all array elements, the length of the longest string in their enclosing structs. */
 function expandedBytes(value: unknown, nameLength: number): number {
   if (typeof value !== 'object' || value === null || value instanceof Uint8Array) return 0
   const isArray = Array.isArray(value)
@@ -68,7 +72,7 @@ function expandedBytes(value: unknown, nameLength: number): number {
   return sum
 }
 
-/** The router turns it into POLICY_VIOLATION for the whole request. */
+/** Thrown when a response would exceed a limit. The router fails the whole request with POLICY_VIOLATION. */
 export class ResponseTooLargeError extends Error {
   constructor(limit: string) {
     super(`The response would exceed ${limit}. Split the request.`)
@@ -76,12 +80,14 @@ export class ResponseTooLargeError extends Error {
   }
 }
 
-/** Counts the entries of a response while it is built. For APIs in which one element of the request can yield many. */
+/**
+ * Counts the entries of a response while it is built, for APIs in which one request element can produce many entries.
+ */
 export class ResponseBudget {
   readonly #entries: string
   #count = 0
 
-  /** `entries` names them in the error message, such as "settings". */
+  /** `entries` is the noun for the error message, such as "settings". */
   constructor(entries: string) {
     this.#entries = entries
   }
@@ -90,7 +96,7 @@ export class ResponseBudget {
     return this.#count > RESPONSE_ENTRIES_MAX
   }
 
-  /** For code that must not throw. `check` has to follow. */
+  /** Counts entries without throwing. The caller must call `check` afterwards. */
   add(count: number): void {
     this.#count += count
   }

@@ -4,28 +4,31 @@ import type { FileRange } from '@ottla/storage'
 import type { ResponsePart } from './file-ranges.ts'
 
 export interface OutgoingHandlers {
-  /** The operating system has taken these bytes. */
+  /** Called when the operating system has accepted these bytes. */
   onSent(sizeBytes: number): void
-  /** A response cannot be finished, because a file range of it is gone. */
+  /** Called when a response cannot be completed because one of its file ranges is no longer readable. */
   onBroken(error: Error): void
 }
 
 /**
- * The responses of a connection on their way out. What is queued within one turn leaves in one write, because the
- * system call costs as much as all else that is done for a small request. Large responses leave in slices, so that a
- * peer which reads slowly is told from one that does not read at all.
+ * The send queue of a connection. Responses queued in one event loop turn are sent in one write, because the system
+ * call costs as much as all other work for a small request. Large responses are sent in slices, so that a slow reader
+ * can be told from one that has stopped reading.
  */
 export class Outgoing {
   readonly #socket: Socket
   readonly #clock: Clock
   readonly #handlers: OutgoingHandlers
   #parts: ResponsePart[] = []
-  /** Bytes that have left of the file range at the front. */
+  /** The bytes already sent of the file range at the front of the queue. */
   #rangeStart = 0
   #isCopying = false
   #queuedBytes = 0
   #writingBytes = 0
-  /** Bytes that were ever given and taken; when the second passes what the first was, a response has left. */
+  /**
+   * Running totals of queued and sent bytes. A response is sent once `#sentBytes` reaches the value that `#pushedBytes`
+   * had after it.
+   */
   #pushedBytes = 0
   #sentBytes = 0
   #leaving: { readonly endBytes: number; readonly onSent: () => void }[] = []
@@ -38,12 +41,15 @@ export class Outgoing {
     this.#handlers = handlers
   }
 
-  /** Bytes that the operating system has not taken yet. */
+  /** The bytes that the operating system has not accepted yet. */
   get unsentBytes(): number {
     return this.#queuedBytes + this.#writingBytes
   }
 
-  /** `onSent` is called when the last of these bytes has been taken; never where the connection closes before. */
+  /**
+   * Queues a response. `onSent` is called when its last byte has been accepted, and not at all if the connection closes
+   * first.
+   */
   push(parts: readonly ResponsePart[], sizeBytes: number, onSent?: () => void): void {
     for (const part of parts) this.#parts.push(part)
     this.#queuedBytes += sizeBytes
@@ -57,7 +63,7 @@ export class Outgoing {
     })
   }
 
-  /** Drops what is queued. */
+  /** Drops the queued responses. */
   close(): void {
     this.#isClosed = true
     this.#parts = []
@@ -74,7 +80,7 @@ export class Outgoing {
       } else if (this.#socket.pendingWriteBytes === 0) {
         this.#sendRange(first)
       } else {
-        // The range must not overtake those bytes. The end of their write flushes again.
+        // The file range must not overtake the pending write, whose completion calls this again.
         return
       }
     }
@@ -110,13 +116,16 @@ export class Outgoing {
     const sentBytes = range.sendNow(this.#socket, this.#rangeStart, wantedBytes)
     if (sentBytes > 0) {
       this.#advance(range, sentBytes)
-      // The empty write reports these bytes on a later turn, so other connections get theirs between two slices.
+      // The empty write reports these bytes on a later turn, so that other connections can run between two slices.
       this.#write([], sentBytes)
     }
     if (sentBytes < wantedBytes) this.#copyPiece(range)
   }
 
-  /** Node reports that a full socket has room again only by ending a write. So a small piece goes the ordinary way. */
+  /**
+   * Sends a small piece of the range with a normal write, because Node reports that a full socket has room again only
+   * by completing a write.
+   */
   #copyPiece(range: FileRange): void {
     const sizeBytes = Math.min(range.length - this.#rangeStart, PIECE_BYTES)
     const write = (bytes: Uint8Array) => {
@@ -141,7 +150,7 @@ export class Outgoing {
     this.#parts.shift()
   }
 
-  /** Takes the bytes at the front, up to the size of a slice or the next file range. */
+  /** Dequeues the leading bytes, up to the slice size or the next file range. */
   #takeSlice(): Uint8Array[] {
     const parts = this.#parts
     const slice: Uint8Array[] = []

@@ -3,7 +3,7 @@ import { lazyMap } from '../instruments/lazy-map.ts'
 import { listenerMetrics, requestPhaseMetrics } from '../instruments/request-metrics.ts'
 import type { Request } from './request.ts'
 
-/** Records the details of requests: their phases, their errors, and the traffic of each listener. */
+/** Records the detailed request metrics: phases, errors, and traffic per listener. */
 export class PhaseMeter {
   readonly #clock: Clock
   readonly #ofApi

@@ -41,7 +41,7 @@ const topicsOf = (counts: Record<string, number>, replicationFactor = 1) => ({
 })
 const BY_NAME = { versionMax: 12 }
 
-/** Simulated seconds until a request on the connection is answered. */
+/** Returns the simulated seconds until a request on the connection gets its response. */
 async function mutedSeconds(served: ServedBroker): Promise<number> {
   const beforeMs = served.world.nowMs
   await served.send(messages.metadataApi, { topics: [] })
@@ -49,7 +49,7 @@ async function mutedSeconds(served: ServedBroker): Promise<number> {
 }
 
 describe('a producer over its quota', () => {
-  it('is answered with the throttle time and muted, on that connection alone', async () => {
+  it('gets the throttle time and is muted, on that connection only', async () => {
     const served = await brokerWith('producer_byte_rate', 2_000)
     const produce = () => served.send(messages.produceApi, produceOf(30_000), BY_NAME)
     expect((await produce()).throttleTimeMs).toBeCloseTo(5_060, -2)
@@ -61,7 +61,7 @@ describe('a producer over its quota', () => {
     expect((await produce()).throttleTimeMs).toBe(0)
   })
 
-  it('keeps to its rate although it ignores the throttle time and pipelines', async () => {
+  it('is held to its rate even if it ignores the throttle time and pipelines', async () => {
     const { world, connection } = await brokerWith('producer_byte_rate', 10_000)
     const beforeMs = world.nowMs
     const send = () => connection.send(messages.produceApi, produceOf(5_000), { ...BY_NAME, timeoutMs: 500_000 })
@@ -69,7 +69,7 @@ describe('a producer over its quota', () => {
     expect((world.nowMs - beforeMs) / 1_000).toSatisfy((seconds: number) => seconds > 80 && seconds < 115)
   })
 
-  it('gives way when its waiting requests hold the memory that others need', async () => {
+  it('is disconnected when its queued requests hold memory that others need', async () => {
     const served = await ServedBroker.start('muted memory', {
       'queued.max.request.bytes': '3000',
       'socket.request.max.bytes': '3000',
@@ -124,7 +124,7 @@ describe('a consumer over its quota', () => {
     })
   })
 
-  it('gets a batch that is larger than all windows allow, and is muted for it', async () => {
+  it('gets a batch that exceeds all quota windows, and is muted for it', async () => {
     const served = await brokerWith('consumer_byte_rate', 1_000)
     await served.produce('t', batchOfSize(30_000))
     expect((await served.fetch('t', 0)).partition?.records?.length).toBeGreaterThan(30_000)
@@ -148,7 +148,7 @@ it('throttles for request time, by at most one window', () => {
   ])
 })
 
-it('counts created, added and deleted partitions, refuses new clients and only mutes old ones', async () => {
+it('counts created, added and deleted partitions, rejects new clients and only mutes old ones', async () => {
   const served = await brokerWith('controller_mutation_rate', 1)
   await served.send(messages.createTopicsApi, { ...topicsOf({ a: 99 }), validateOnly: true })
   const grown = await served.send(messages.createPartitionsApi, {
@@ -197,7 +197,7 @@ it('closes connections over the rate of their address, until the quota is remove
   await connect()
 })
 
-it('refuses topics and partitions beyond the limits of the cluster, but not internal topics', async () => {
+it('rejects topics and partitions beyond the cluster limits, except internal topics', async () => {
   const served = await ServedBroker.start('limits', {
     'max.topics': '2',
     'max.partitions': '5',

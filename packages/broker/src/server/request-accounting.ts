@@ -9,26 +9,29 @@ import type { RequestMeter } from './request-meter.ts'
 export interface RequestAccountingOptions {
   readonly clock: Clock
   readonly meter: RequestMeter
-  /** The listeners of a controller have none: a quota must never slow down the quorum. */
+  /** Undefined on controller listeners, because a quota must never slow down the quorum. */
   readonly quotas: ClientQuotas | undefined
   readonly audit: RequestAudit | undefined
 }
 
-/** The audit log, as far as requests concern it. */
+/** The audit log's hooks for requests. */
 export interface RequestAudit {
-  /** Why the request must not run. */
+  /** Returns the error if the request must not run. */
   refusalOf(request: Request): KafkaError | undefined
   onResponse(request: Request, body: unknown, response: unknown): void
-  /** The broker has sent this CreateTopics on behalf of the request. */
+  /** Called when the broker has sent a CreateTopics on behalf of the request. */
   onTopicsCreated(request: Request, body: unknown, response: unknown): void
 }
 
 const PRODUCE_KEY = 0
 const ADD_PARTITIONS_TO_TXN = { key: 24, fromBrokersSince: 4 }
-/** SaslHandshake, ApiVersions and SaslAuthenticate come before a client has a name. All clients would share one quota for them. */
+/**
+ * SaslHandshake, ApiVersions and SaslAuthenticate are exempt from quotas. They precede authentication, so all clients
+ * would share one quota.
+ */
 const BEFORE_AUTHENTICATION: readonly number[] = [17, 18, 36]
 
-/** Measures requests on their way through the router, charges quotas, and mutes connections that are over one (KIP-219). */
+/** Measures requests in the router, charges quotas, and mutes connections that exceed one (KIP-219). */
 export class RequestAccounting {
   readonly audit: RequestAudit | undefined
   readonly #clock: Clock
@@ -42,21 +45,21 @@ export class RequestAccounting {
     this.#quotas = quotas
   }
 
-  /** Before the request is decoded. */
+  /** Called before the request is decoded. */
   begin(request: Request): void {
-    // A client that has not authenticated must not use up the quota of another.
+    // An unauthenticated client must not use up another client's quota.
     if (request.refusal !== undefined) return
     request.audit = this.audit
     request.refusal = this.audit?.refusalOf(request)
     const quotas = this.#quotas
     if (this.#meter.wantsDetails || quotas?.has('Request')) request.details = new RequestDetails(this.#clock)
-    // Charged now and not with the response: the next requests of a producer start before this one is answered.
+    // Charge now rather than at the response, because a producer's next requests start before this one completes.
     if (request.apiKey === PRODUCE_KEY && quotas !== undefined) {
       request.throttle(quotas.chargeProduce(request, request.sizeBytes))
     }
   }
 
-  /** Returns the response with the longest throttle time of all quotas. */
+  /** Charges the request quota, and returns the response with the longest throttle time of all quotas. */
   beforeEncoding(request: Request, api: ApiInfo, response: { readonly throttleTimeMs?: number }): object {
     const { details } = request
     if (details !== undefined) {
@@ -65,13 +68,13 @@ export class RequestAccounting {
       details.noteResponse(response)
       details.resumeWork()
     }
-    // The controller has put the time of its mutation quota there.
+    // The controller puts the throttle time of its mutation quota in the response.
     request.throttle(response.throttleTimeMs ?? 0)
     const { throttleTimeMs } = request
     return throttleTimeMs === 0 ? response : { ...response, throttleTimeMs }
   }
 
-  /** The time for encoding counts towards the next request of the client. */
+  /** Records the encoding time, which counts toward the client's next request. */
   afterEncoding(request: Request, api: ApiInfo): void {
     if (request.details === undefined) return
     const encodingMs = request.details.pauseWork()
@@ -84,7 +87,10 @@ export class RequestAccounting {
   }
 }
 
-/** Brokers are not throttled. A client without their right cannot escape its quota by sending their requests. */
+/**
+ * Whether a request is exempt from the request quota. Broker requests are exempt only with CLUSTER_ACTION, so a client
+ * cannot use them to escape its quota.
+ */
 function isExempt(request: Request, api: ApiInfo): boolean {
   if (BEFORE_AUTHENTICATION.includes(api.key)) return true
   const isOfBrokers =

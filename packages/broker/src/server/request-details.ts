@@ -3,18 +3,18 @@ import { type ErrorName, errorNameOf } from '@ottla/protocol'
 import type { FetchRequest } from '@ottla/protocol/messages'
 
 const FETCH_KEY = 1
-/** JoinGroup and SyncGroup wait for the other members of the group, for as long as those take. */
+/** JoinGroup and SyncGroup, which may wait indefinitely for the other members of the group. */
 const WAITS_FOR_GROUP: readonly number[] = [11, 14]
 
-/** What is measured of a request only while metrics, the request log, traces or a request quota need it. */
+/** Per-request measurements, collected only if metrics, the request log, traces or a request quota need them. */
 export class RequestDetails {
   readonly startedMs: number
   /** Time on the event loop: decoding, the handler up to its first wait, and encoding. */
   localMs = 0
-  /** How long the request may wait without being slow. */
+  /** The wait time that does not count toward the slow request threshold. */
   allowedWaitMs = 0
   fetcher: 'FetchConsumer' | 'FetchFollower' | undefined
-  /** How often each error stands in the response. */
+  /** The number of occurrences of each error in the response. */
   errors: Map<ErrorName, number> | undefined
   readonly #clock: Clock
   #workingSinceMs: number | undefined
@@ -33,7 +33,7 @@ export class RequestDetails {
     this.allowedWaitMs = Math.max(0, maxWaitMs)
   }
 
-  /** Finds the error codes at any depth of a response. */
+  /** Counts the error codes at any depth of a response. */
   noteResponse(value: unknown): void {
     if (typeof value !== 'object' || value === null || value instanceof Uint8Array) return
     if (Array.isArray(value)) {
@@ -51,7 +51,7 @@ export class RequestDetails {
     this.#workingSinceMs = this.#clock.monotonicMs()
   }
 
-  /** Returns the time since the work was resumed. */
+  /** Stops the local time clock, and returns the time since it was last resumed. */
   pauseWork(): number {
     if (this.#workingSinceMs === undefined) return 0
     const workedMs = this.#clock.monotonicMs() - this.#workingSinceMs

@@ -20,7 +20,7 @@ const linesOf = ({ world }: ServedBroker, wanted: string) =>
     .filter(({ message }) => message === wanted)
     .map(({ fields }) => fields)
 
-it('logs each request once its logger is at DEBUG, and not after a dry run or a refused change', async () => {
+it('logs each request once its logger is at DEBUG, but not after a dry run or a rejected change', async () => {
   const served = await ServedBroker.start('request log')
   const debug = { 'kafka.request.logger': 'DEBUG' }
   expect(await set(served, BROKER_LOGGER, debug, true)).toBe(errorCodes.NONE)
@@ -32,7 +32,7 @@ it('logs each request once its logger is at DEBUG, and not after a dry run or a 
   ])
 })
 
-it('warns of a slow request, but not of a fetch that waited as long as it asked to', async () => {
+it('warns of a slow request, but not of a fetch that waited for its maxWaitMs', async () => {
   const served = await ServedBroker.start('slow requests')
   await served.createTopic('t')
   await set(served, BROKER, { 'request.slow.threshold.ms': '1000' })

@@ -5,11 +5,16 @@ import type { RequestSummary, TelemetrySink } from '../telemetry/telemetry-sink.
 import type { Request } from './request.ts'
 import type { RequestDetails } from './request-details.ts'
 
-/** An overloaded broker has only slow requests, and writing a line for each would add to its load. */
+/**
+ * Limits slow request logging, because on an overloaded broker every request is slow and logging each would add load.
+ */
 const SLOW_LINE_INTERVAL_MS = 100
 const SAMPLING_STEPS = 1_000_000
 
-/** Reports single requests: all at DEBUG, slow ones at WARN, and a sample as traces. Bodies hold secrets and are never reported. */
+/**
+ * Reports individual requests: all at DEBUG, slow ones at WARN, and a sample as traces. Bodies may contain secrets and
+ * are never reported.
+ */
 export class RequestLog {
   /** Replaced when dynamic settings change. */
   config: Pick<BrokerConfig, 'requestSlowThresholdMs' | 'otlpTracesSampleRatio'>
@@ -75,7 +80,7 @@ function timesOf({ receivedMs, throttleTimeMs }: Request, { startedMs, localMs }
   }
 }
 
-/** To whole microseconds. */
+/** Rounds milliseconds to the nearest microsecond. */
 function rounded(ms: number): number {
   return Math.max(0, Math.round(ms * 1_000) / 1_000)
 }

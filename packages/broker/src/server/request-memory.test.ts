@@ -9,7 +9,7 @@ class User {
 }
 
 describe('RequestMemory', () => {
-  it('pauses readers at the bound and lets all of them go on once there is room', () => {
+  it('pauses readers at the limit, and resumes all of them once there is room', () => {
     const memory = new RequestMemory(100)
     const [one, two] = [new User(), new User()]
     memory.takeWhole(99)
@@ -24,7 +24,7 @@ describe('RequestMemory', () => {
     expect(memory.mayRead(one)).toBe(true)
   })
 
-  it('lets half-received requests through one by one, oldest first, when they alone fill the memory', () => {
+  it('admits partial requests one at a time, oldest first, when they alone fill the memory', () => {
     const memory = new RequestMemory(100)
     const [one, two] = [new User(), new User()]
     memory.receive(one, 60, 60, 0)
@@ -32,7 +32,7 @@ describe('RequestMemory', () => {
     expect(one.calls).toBe(1)
     expect(memory.mayRead(one)).toBe(true)
     expect(memory.mayRead(two)).toBe(false)
-    // The first becomes complete, and while it is worked on no other request is let in.
+    // The first request is now complete, and no other is admitted while it runs.
     memory.receive(one, -60, 0, 60)
     expect(memory.mayRead(one)).toBe(false)
     expect(two.calls).toBe(0)
@@ -41,7 +41,7 @@ describe('RequestMemory', () => {
     expect(two.calls).toBe(1)
   })
 
-  it('passes the admission on when its holder goes away', () => {
+  it('admits the next connection when the admitted one closes', () => {
     const memory = new RequestMemory(100)
     const [one, two, three] = [new User(), new User(), new User()]
     for (const user of [one, two, three]) memory.receive(user, 80, 80, 0)
@@ -53,7 +53,7 @@ describe('RequestMemory', () => {
     expect(memory.mayRead(three)).toBe(false)
   })
 
-  it('waits for complete requests before it admits a half-received one', () => {
+  it('waits for complete requests before it admits a partial one', () => {
     const memory = new RequestMemory(100)
     const one = new User()
     memory.takeWhole(50)

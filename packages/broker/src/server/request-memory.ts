@@ -1,20 +1,19 @@
 /**
- * The bound on bytes in all requests of a broker (`queued.max.request.bytes`). Responses count in `ResponseMemory`.
+ * Limits the total bytes of a broker's requests (`queued.max.request.bytes`). Responses are counted in
+ * `ResponseMemory`.
  *
- * At the bound reading pauses, and what is complete goes on until there is room again: complete requests
- * end without the broker reading more. Only where half-received requests alone
- * fill the memory would nothing ever end. Then the oldest of them is let through, one at a time, so the
- * bound can be passed by one request (`socket.request.max.bytes`) and by what one read brings on each
- * connection.
+ * At the limit, reading pauses until enough complete requests have finished, which needs no further reads. If partial
+ * requests alone fill the memory, none could finish, so the oldest may keep reading, one at a time. The limit can
+ * therefore be exceeded by one request (`socket.request.max.bytes`) plus one read per connection.
  */
 export class RequestMemory {
   readonly limitBytes: number
-  /** Bytes of half-received requests. */
+  /** The bytes of partially received requests. */
   #partialBytes = 0
-  /** Bytes of complete requests that are not answered. */
+  /** The bytes of complete requests that have no response yet. */
   #wholeBytes = 0
   #isShort = false
-  /** Who holds half a request, the one that began first in front. */
+  /** The connections with a partial request, oldest first. */
   readonly #partials = new Set<MemoryUser>()
   readonly #paused = new Set<MemoryUser>()
   #admitted: MemoryUser | undefined
@@ -31,7 +30,7 @@ export class RequestMemory {
     return this.#isShort
   }
 
-  /** Whether this connection may read on. Where not, it is told by `onMemory` when it may. */
+  /** Whether the connection may keep reading. If not, its `onMemory` is called when it may. */
   mayRead(user: MemoryUser): boolean {
     if (!this.#isShort || this.#admitted === user) return true
     this.#paused.add(user)
@@ -39,14 +38,14 @@ export class RequestMemory {
   }
 
   /**
-   * Bytes came: the connection now holds `heldBytes` of a request whose end has not come, which is
-   * `partialChange` more than before, and `wholeBytes` in requests that have become complete.
+   * Accounts for a read. The connection now holds `heldBytes` of a partial request, a change of `partialChange`, and
+   * has completed requests of `wholeBytes`.
    */
   receive(user: MemoryUser, partialChange: number, heldBytes: number, wholeBytes: number): void {
     this.#partialBytes += partialChange
     this.#wholeBytes += wholeBytes
     if (heldBytes === 0 || wholeBytes > 0) {
-      // A new request that has begun behind a complete one is younger than those that others hold.
+      // A partial request that follows a complete one is new, so the connection goes to the back of the queue.
       if (this.#partials.delete(user) && this.#admitted === user) this.#admitted = undefined
     }
     if (heldBytes > 0) this.#partials.add(user)
@@ -63,7 +62,7 @@ export class RequestMemory {
     this.#update()
   }
 
-  /** The connection is gone; what it held was given back before. */
+  /** Forgets a closed connection. Its memory must already have been released. */
   leave(user: MemoryUser): void {
     this.#paused.delete(user)
     this.#partials.delete(user)
@@ -94,9 +93,9 @@ export class RequestMemory {
 }
 
 export interface MemoryUser {
-  /** Reading may go on. */
+  /** Called when reading may resume. */
   onMemory(): void
 }
 
-/** Reading goes on when this part of the bound is in use, not at the first free byte, or it would flutter. */
+/** Reading resumes at this fraction of the limit rather than at the first free byte, to avoid flapping. */
 const RESUME_RATIO = 0.75

@@ -6,12 +6,12 @@ import type { Request } from './request.ts'
 import type { RequestLog } from './request-log.ts'
 
 export interface RequestMeterOptions {
-  /** Whether phases and errors of requests are recorded too. */
+  /** Whether request phases and errors are recorded too. */
   readonly isDetailed?: boolean
   readonly log?: RequestLog
 }
 
-/** Counts every request that has ended. Instruments are bound when an API is first seen, not per request. */
+/** Counts completed requests. Instruments are bound when an API is first seen, not per request. */
 export class RequestMeter {
   readonly #metrics: Metrics
   readonly #clock: Clock
@@ -36,7 +36,7 @@ export class RequestMeter {
 
   onRequestEnded(request: Request): void {
     const { apiKey, apiVersion, sizeBytes, outcome, receivedMs } = request
-    // A peer can write any number into a request; what is not served is one series, not one per number.
+    // A client can send any API key, so all unknown keys share one series.
     const instruments = this.#instrumentsOf(apisByKey.has(apiKey) ? apiKey : UNKNOWN_KEY)
     instruments.bytes.record(sizeBytes)
     const totalMs = this.#clock.monotonicMs() - receivedMs
@@ -48,7 +48,7 @@ export class RequestMeter {
       return
     }
     if (outcome?.kind === 'response') instruments.responseBytes.record(outcome.sizeBytes)
-    // ApiVersions answers versions that no node has; they are one series as well.
+    // ApiVersions responds to unknown versions, which also share one series.
     const known = apiVersion >= 0 && apiVersion <= instruments.latestVersion ? apiVersion : UNKNOWN_VERSION
     let version = instruments.versions.get(known)
     if (version === undefined) {

@@ -6,25 +6,28 @@ import type { ConnectionContext, ForwardedOutcome, ForwardingClient, RequestCont
 import { FileRanges, type ResponsePart } from './file-ranges.ts'
 import type { RequestDetails } from './request-details.ts'
 
-/** What a request tells its connection. */
+/** The connection, as seen by its requests. */
 export interface RequestOwner extends ConnectionContext {
-  /** Whom its requests come from. */
+  /** The principal of the connection's client. */
   readonly principal: string
-  /** The next request may start. */
+  /** Called when the next request may start. */
   onAccepted(request: Request): void
-  /** The request has its outcome; responses leave in the order of requests. */
+  /** Called when a request has its outcome. Responses are sent in request order. */
   onAnswered(request: Request): void
-  /** Throttles the client: reads nothing and starts no request for this long. Responses still leave. */
+  /** Throttles the client: reads nothing and starts no request for this long. Responses are still sent. */
   mute(durationMs: number): void
-  /** See `RequestContext`. */
+  /** The most record bytes that a consumer may get now. See `RequestContext`. */
   readonly recordBytesMax: number
-  /** Gives a request to the handler of its API. */
+  /** Passes a request to the handler of its API. */
   route(request: Request, frame: Uint8Array): void
 }
 
-/** One request from its frame to its outcome. */
+/** The state of one request, from its arrival to its outcome. */
 export class Request implements RequestContext {
-  /** Of its frame, which is not here: what was decoded has views of it, and its records may belong to a log by now. */
+  /**
+   * The size of the frame. The frame itself is not kept: the decoded body has views of it, and a log may own its
+   * records by now.
+   */
   readonly sizeBytes: number
   readonly connection: RequestOwner
   readonly broker: BrokerServices
@@ -37,16 +40,16 @@ export class Request implements RequestContext {
   isAccepted = false
   throttleTimeMs = 0
   details: RequestDetails | undefined
-  /** Of the request as a whole. */
+  /** The request-level error code. */
   errorCode: number = errorCodes.NONE
-  /** The frame where it could not be decoded: nothing has a view of it, and its memory may be used again. */
+  /** The frame, if it could not be decoded. Nothing references it then, so its memory can be reused. */
   unread: Uint8Array | undefined
-  /** If set, the router answers with this error and does not run the handler. */
+  /** If set, the router responds with this error and does not run the handler. */
   refusal: KafkaError | undefined
   audit: { onTopicsCreated(request: Request, body: unknown, response: unknown): void } | undefined
-  /** An interceptor may look at the response, or change it. */
+  /** Whether an interceptor may inspect or change the response. */
   isIntercepted = false
-  /** Of records in the response, file ranges included. */
+  /** The bytes of records in the response, including file ranges. */
   recordBytes = 0
   #ranges: FileRanges | undefined
   #access: Access | undefined
@@ -100,17 +103,17 @@ export class Request implements RequestContext {
     return this.#ranges.blankFor(range)
   }
 
-  /** What the response holds in memory until it is sent. */
+  /** The memory that the response holds until it is sent. */
   get heldBytes(): number {
     return this.#outcome?.kind === 'response' ? this.#outcome.sizeBytes - (this.#ranges?.sizeBytes ?? 0) : 0
   }
 
-  /** The records among `heldBytes`. */
+  /** The part of `heldBytes` that is records. */
   get heldRecordBytes(): number {
     return Math.min(this.heldBytes, this.recordBytes - (this.#ranges?.sizeBytes ?? 0))
   }
 
-  /** The response that the ranges belonged to will not be sent. */
+  /** Discards the file ranges of a response that will not be sent. */
   forgetRanges(): void {
     this.#ranges = undefined
     this.recordBytes = 0
@@ -150,24 +153,24 @@ export class Request implements RequestContext {
     this.connection.mute(throttleMs)
   }
 
-  /** Answers with a whole frame, its length prefix included. */
+  /** Responds with a complete frame, including its length prefix. */
   respond(chunks: readonly Uint8Array[]): void {
     let sizeBytes = 0
     for (const chunk of chunks) sizeBytes += chunk.length
     this.#end({ kind: 'response', chunks: this.#ranges?.partsOf(chunks) ?? chunks, sizeBytes, onSent: this.#onSent })
   }
 
-  /** Sends the beginning of a response, and ends the connection after it. */
+  /** Sends the beginning of a response, and then closes the connection. */
   respondInPart(bytes: Uint8Array): void {
     this.#end({ kind: 'response', chunks: [bytes], sizeBytes: bytes.length, onSent: this.#onSent, isLast: true })
   }
 
-  /** Ends a request that is not answered (acks=0). */
+  /** Ends the request without a response, as for acks=0. */
   endSilently(): void {
     this.#end({ kind: 'silence' })
   }
 
-  /** Ends the connection once the requests before this one are answered. */
+  /** Closes the connection once the earlier requests have their responses. */
   closeConnection(reason: string): void {
     this.#end({ kind: 'close', reason })
   }
@@ -185,13 +188,16 @@ export type RequestOutcome =
       readonly chunks: readonly ResponsePart[]
       readonly sizeBytes: number
       readonly onSent?: (() => void) | undefined
-      /** The connection ends after these bytes. */
+      /** Set if the connection closes after these bytes. */
       readonly isLast?: true
     }
   | { readonly kind: 'silence' }
   | { readonly kind: 'close'; readonly reason: string }
 
-/** For a request that came inside another one: its handler sees the client, and the connection of the broker. */
+/**
+ * Creates the connection view for a forwarded request. It has the original client's identity and the forwarding
+ * broker's listener.
+ */
 function ownerOfForwarded(
   connection: RequestOwner,
   client: ForwardingClient,
@@ -210,7 +216,7 @@ function ownerOfForwarded(
       return connection.isClosing
     },
     principal: client.principal,
-    // The connection is the forwarding broker's, which throttles the client itself.
+    // Never mute the forwarding broker's connection. That broker throttles the client itself.
     mute() {},
     recordBytesMax: Number.POSITIVE_INFINITY,
     onAccepted() {},
@@ -219,12 +225,12 @@ function ownerOfForwarded(
   }
 }
 
-/** Responses begin with their length, which the one around it has no use for. */
+/** The length prefix of a response, which is stripped inside an Envelope. */
 const LENGTH_BYTES = 4
 
 function answerIn(outcome: RequestOutcome): Pick<ForwardedOutcome, 'response' | 'reason'> {
   if (outcome.kind === 'response') {
-    // A forwarded request takes no ranges.
+    // The cast is safe because a forwarded request never has file ranges.
     return { response: joinBytes(outcome.chunks as Uint8Array[]).subarray(LENGTH_BYTES), reason: undefined }
   }
   return { response: undefined, reason: outcome.kind === 'close' ? outcome.reason : 'the request has no response' }

@@ -3,7 +3,7 @@ import { ResponseMemory } from './response-memory.ts'
 
 const holderOf = (peer: string) => ({ peer, evict: vi.fn() })
 
-it('grants less when less is left, never nothing, and all to a follower', () => {
+it('grants less as memory runs out but never zero, and the full amount to a follower', () => {
   const memory = new ResponseMemory(1_000_000)
   expect([1, 2, 3, 4, 5].map(() => memory.grant(400_000))).toEqual([400_000, 300_000, 150_000, 75_000, 65_536])
   expect(memory.grant(400_000, true)).toBe(400_000)

@@ -1,6 +1,6 @@
-/** What one connection holds of the memory for responses. */
+/** A connection that holds response memory. */
 export interface ResponseHolder {
-  /** Principal and address. The connections of one peer have one share. */
+  /** The principal and address. All connections of one peer count toward the same share. */
   readonly peer: string
   /** Closes the connection. */
   evict(reason: string): void
@@ -9,28 +9,28 @@ export interface ResponseHolder {
 interface Holding {
   readonly peer: string
   bytes: number
-  /** The part that is in responses to fetches. */
+  /** The part of `bytes` that is fetched records. */
   recordBytes: number
 }
 
 const LIMIT_BYTES = 128 * 1024 * 1024
 const GRANT_BYTES_MIN = 64 * 1024
-/** A peer that holds less than this part of the limit always gets records. */
+/** A peer that holds less than this fraction of the limit always gets records. */
 const PEER_SHARE = 1 / 16
 
 /**
- * The bytes that unsent responses hold in memory. Ranges of files hold none.
+ * Tracks the memory of unsent responses. File ranges use none.
  *
- * Slow readers keep this memory for a long time, so no request ever waits for it. There are three steps instead:
+ * Slow readers hold this memory for a long time, so no request ever waits for it. Instead, there are three steps:
  *
- * - Towards the limit, fetches shrink, down to 64 KiB or one batch.
+ * - Near the limit, fetch responses shrink, down to 64 KiB or one batch.
  * - At twice the limit, peers that hold more than their share get no records.
- * - Other responses cannot shrink. When they alone hold twice the limit, the connection that holds most of them is closed.
+ * - Other responses cannot shrink. When they alone use twice the limit, the connection that holds the most is closed.
  */
 export class ResponseMemory {
   readonly limitBytes: number
   #usedBytes = 0
-  /** Records that are being read or are unsent. */
+  /** The bytes of records that are being read or are unsent. */
   #recordBytes = 0
   readonly #holdings = new Map<ResponseHolder, Holding>()
   readonly #bytesByPeer = new Map<string, number>()
@@ -39,7 +39,7 @@ export class ResponseMemory {
     this.limitBytes = limitBytes
   }
 
-  /** Responses get as much as requests, and at least the default. */
+  /** Creates a response memory with the same limit as the request memory, but at least the default. */
   static beside(requestBytesMax: number): ResponseMemory {
     return new ResponseMemory(Math.max(LIMIT_BYTES, requestBytesMax))
   }
@@ -56,14 +56,17 @@ export class ResponseMemory {
     return this.#holdings.get(holder)?.bytes ?? 0
   }
 
-  /** How many bytes of records the next response to this consumer may have. Unless it is 0, one batch may exceed it. */
+  /** Returns the most record bytes for this consumer's next response. Unless it is 0, one batch may exceed it. */
   recordBytesFor(holder: ResponseHolder): number {
     const isExhausted = this.#usedBytes >= 2 * this.limitBytes
     if (isExhausted && (this.#bytesByPeer.get(holder.peer) ?? 0) >= this.limitBytes * PEER_SHARE) return 0
     return this.#shareBytes
   }
 
-  /** Reserves memory for a read from the disk: less when little is left, but never nothing. Replication is not slowed down. */
+  /**
+   * Reserves memory for a disk read. A consumer gets less as memory runs out, but never zero. A follower always gets
+   * the full amount.
+   */
   grant(wantedBytes: number, isFollower = false): number {
     const grantedBytes = isFollower ? wantedBytes : Math.min(wantedBytes, this.#shareBytes)
     this.#usedBytes += grantedBytes
@@ -71,13 +74,13 @@ export class ResponseMemory {
     return grantedBytes
   }
 
-  /** Ends a `grant`. */
+  /** Releases the memory of a `grant`. */
   releaseWhole(bytes: number): void {
     this.#usedBytes -= bytes
     this.#recordBytes -= bytes
   }
 
-  /** A response is ready. `recordBytes` of its `bytes` are records. */
+  /** Accounts for a new response of `bytes`, of which `recordBytes` are records. */
   take(holder: ResponseHolder, bytes: number, recordBytes: number): void {
     let holding = this.#holdings.get(holder)
     if (holding === undefined) {
@@ -95,7 +98,7 @@ export class ResponseMemory {
     if (holding.bytes === 0) this.#holdings.delete(holder)
   }
 
-  /** Releases all that the connection holds. */
+  /** Releases all memory that the connection holds. */
   leave(holder: ResponseHolder): void {
     const holding = this.#holdings.get(holder)
     if (holding !== undefined) this.release(holder, holding.bytes, holding.recordBytes)

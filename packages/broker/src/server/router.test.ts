@@ -15,7 +15,7 @@ const FOR_BROKERS = { listener: 'broker', isUnstableEnabled: false } as const
 const logged: string[] = []
 const logger = createLogger({ level: 'error', destination: { write: (line: string) => logged.push(line) } })
 
-/** The outcome of one frame, where Metadata is served by `handle`. */
+/** Routes one frame and returns its outcome, with `handle` as the Metadata handler. */
 async function outcomeOf(frame: Uint8Array, handle: () => unknown = () => ({})): Promise<RequestOutcome> {
   const handler = defineHandler({
     api: metadataApi,
@@ -65,12 +65,12 @@ function bytesOf(outcome: RequestOutcome): Buffer {
 
 function metadataIn(outcome: RequestOutcome) {
   const frame = bytesOf(outcome).subarray(4)
-  // Correlation id, and no tagged fields.
+  // The response header has only the correlation id.
   expect(frame.readInt32BE(0)).toBe(7)
   return frame
 }
 
-/** Metadata for so many topics without a name: two bytes each. */
+/** Builds a Metadata request for `count` topics with empty names, at two bytes each. */
 function topicsAsked(count: number): Uint8Array {
   const length = Buffer.alloc(4)
   length.writeInt32BE(count)
@@ -78,7 +78,7 @@ function topicsAsked(count: number): Uint8Array {
 }
 
 describe('Router', () => {
-  it('answers ApiVersions of an unknown version with error 35 in the oldest form', async () => {
+  it('responds to an unknown ApiVersions version with error 35 in version 0', async () => {
     const frame = bytesOf(await outcomeOf(headerOf(18, 99)))
     expect(frame.readInt32BE(4)).toBe(7)
     expect(frame.readInt16BE(8)).toBe(errorCodes.UNSUPPORTED_VERSION)
@@ -88,7 +88,7 @@ describe('Router', () => {
       apiVersionsApi.oldest,
       apiVersionsApi.latestStable,
     ])
-    // A header that is not whole is no question.
+    // A truncated header closes the connection instead.
     expect((await outcomeOf(headerOf(18, 99).subarray(0, 9))).kind).toBe('close')
   })
 
@@ -106,12 +106,12 @@ describe('Router', () => {
     expect(outcome).toMatchObject({ kind: 'close', reason: expect.stringContaining(reason) })
   })
 
-  it('answers at once, or when the promise resolves', async () => {
+  it('responds synchronously, or when the promise resolves', async () => {
     expect(metadataIn(await outcomeOf(metadataFrame(), () => ({}))).length).toBeGreaterThan(4)
     expect(metadataIn(await outcomeOf(metadataFrame(), () => Promise.resolve({}))).length).toBeGreaterThan(4)
   })
 
-  it('turns what a handler throws into the error of its API', async () => {
+  it("turns a thrown error into the API's error response", async () => {
     const codeOf = async (handle: () => unknown) => {
       const frame = metadataIn(await outcomeOf(metadataFrame(1), handle))
       // Version 1: brokers, controller id, topics, and the error code of the first topic.
@@ -130,14 +130,14 @@ describe('Router', () => {
     expect(logged.join()).toContain('surprise')
   })
 
-  it('closes where the handler asks for it', async () => {
+  it('closes the connection if the handler asks for it', async () => {
     const outcome = await outcomeOf(metadataFrame(), async () => {
       throw new CloseConnection('because')
     })
     expect(outcome).toEqual({ kind: 'close', reason: 'because' })
   })
 
-  it('comes to an end with whatever bytes', async () => {
+  it('reaches an outcome for arbitrary bytes', async () => {
     const bytes = fc.oneof(
       fc.uint8Array({ maxLength: 200 }),
       fc
@@ -154,13 +154,13 @@ describe('Router', () => {
 })
 
 describe('ServedApis', () => {
-  it('refuses a table that lists a key twice, or one that is not in the schema', () => {
+  it('rejects a table with a duplicate key or a key that is not in the schema', () => {
     const load = () => Promise.reject(new Error('not loaded'))
     expect(() => new ServedApis([...handlers, { key: 0, load }], FOR_BROKERS)).toThrow('twice')
     expect(() => new ServedApis([{ key: 999, load }], FOR_BROKERS)).toThrow('not in the schema')
   })
 
-  it('offers on each listener what the schema has there', () => {
+  it('offers each API only on the listeners that its schema names', () => {
     const load = () => Promise.reject(new Error('not loaded'))
     const table = [describeQuorumApi, metadataApi, voteApi].map(({ key }) => ({ key, load }))
     const namesOn = (listener: 'broker' | 'controller') =>
@@ -169,14 +169,14 @@ describe('ServedApis', () => {
     expect(namesOn('controller')).toEqual(['Vote', 'DescribeQuorum'])
   })
 
-  it('has every handler run without a broker that a controller has on its listeners', () => {
+  it('needs no broker for any handler on a controller listener', () => {
     const onlyOfBrokers = handlers.slice(nodeHandlers.length)
     const forControllers = onlyOfBrokers.filter(({ key }) => apisByKey.get(key)!.listeners.includes('controller'))
-    // Of the metadata log, not of partitions.
+    // Fetch has a separate handler for the metadata log.
     expect(forControllers.map(({ key }) => key)).toEqual([fetchApi.key])
   })
 
-  it('refuses a handler under the key of another', async () => {
+  it("rejects a handler that is listed under another API's key", async () => {
     const apis = new ServedApis([{ key: 0, load: () => import('../handlers/18-api-versions.ts') }], FOR_BROKERS)
     await expect(apis.get(0)!.load()).rejects.toThrow('the handler listed for Produce is that of ApiVersions')
   })

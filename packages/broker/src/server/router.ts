@@ -17,10 +17,10 @@ import type { RequestAccounting } from './request-accounting.ts'
 import type { AnyHandler, ServedApi, ServedApis } from './served-apis.ts'
 
 const API_VERSIONS_KEY = 18
-/** API key, version and correlation id: what every request header of every version begins with. */
+/** The size of the API key, version and correlation id, with which every request header starts. */
 const FIXED_HEADER_BYTES = 8
 
-/** From the frame of a request to its handler, and from what the handler gave or threw to a response. */
+/** Decodes a request frame, runs its handler, and encodes the handler's result or error as a response. */
 export class Router {
   readonly #apis: ServedApis
   readonly #logger: Logger
@@ -73,8 +73,8 @@ export class Router {
       request.closeConnection(`${api.info.name} version ${request.apiVersion} is not served, only ${range}`)
       return
     }
-    // A client cannot know which versions of this API there are before it has asked, so it is told in the
-    // one form that all of them can read (KIP-511).
+    // A client cannot know the supported ApiVersions versions in advance, so the error is sent in version 0, which
+    // every client can read (KIP-511).
     this.#withHandler(request, api, (handler) => {
       const apiKeys = [{ apiKey: API_VERSIONS_KEY, minVersion: api.oldest, maxVersion: api.newest }]
       const response = { errorCode: errorCodes.UNSUPPORTED_VERSION, apiKeys }
@@ -148,7 +148,7 @@ export class Router {
       return
     }
     if (error instanceof DecodeError) {
-      // What the handler has seen of the request may live on somewhere.
+      // Do not reuse the frame, because the handler may have kept references to it.
       closeOnDecodeError(request, what, error, undefined)
       return
     }
@@ -171,7 +171,10 @@ export class Router {
     }
   }
 
-  /** Several APIs have no field for the message, so it is logged too. */
+  /**
+   * Maps a response size error to POLICY_VIOLATION. It is logged too, because several APIs have no field for the
+   * message.
+   */
   #withSizeErrorMapped(request: Request, { api }: AnyHandler, thrown: unknown): unknown {
     const error =
       thrown instanceof MessageTooLargeError ? new ResponseTooLargeError(`${RESPONSE_BYTES_MAX} bytes`) : thrown
@@ -182,7 +185,7 @@ export class Router {
     return new KafkaError('POLICY_VIOLATION', error.message)
   }
 
-  /** A bug of ours: out of every promise, to the edge of the process. */
+  /** Handles a bug in the broker by rethrowing outside any promise, so that it becomes an uncaught exception. */
   #fatal(request: Request, error: unknown): void {
     request.closeConnection('the broker failed')
     queueMicrotask(() => {
@@ -191,7 +194,10 @@ export class Router {
   }
 }
 
-/** What an error says beyond its code: where Kafka says something, too, or would not know the reason. */
+/**
+ * Returns the error's message if it belongs in the response: either Kafka sends one too, or the cause is specific to
+ * Ottla.
+ */
 function detailOf(error: unknown): string | null {
   const hasText = error instanceof KafkaError && ERRORS_WITH_TEXT.includes(error.errorName)
   return hasText ? error.message : null

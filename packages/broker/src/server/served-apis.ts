@@ -3,27 +3,30 @@ import { type ApiInfo, apisByKey } from '@ottla/protocol'
 import type { RequestContext } from './context.ts'
 import type { Handler } from './handler.ts'
 
-/** One line of the handler table. The module, and with it the codec, is loaded when the API is first used. */
+/** One entry of the handler table. The module and its codecs are loaded when the API is first used. */
 export interface HandlerEntry<Context> {
   readonly key: number
-  /** Where later versions ask for what is not there. */
+  /** Caps the served version, if later versions need features that are not implemented. */
   readonly newest?: number
   // biome-ignore lint/suspicious/noExplicitAny: see `AnyHandler`
   readonly load: () => Promise<{ readonly handler: Handler<any, any, Context> }>
 }
 
-/** A line of the broker's own table. The audit log is derived from `effect`. */
+/** An entry of the broker's own handler table. `effect` decides what the audit log records. */
 export interface ListedHandler<Context> extends HandlerEntry<Context> {
   /**
-   * - `read` changes nothing, apart from topics that it creates automatically.
+   * The effect of the API's requests:
+   *
+   * - `read` changes nothing, apart from auto-created topics.
    * - `traffic` is the routine work of producers, group members and nodes.
    * - `admin` is an administrative change. Every request is audited.
-   * - `mixed` is traffic that admin tools also send. Their requests are audited.
+   * - `mixed` is traffic that admin tools also send. Only their requests are audited.
    */
   readonly effect: 'read' | 'traffic' | 'admin' | 'mixed'
 }
 
-// A table of handlers of different messages; the router gives each the request that its own codec read.
+// The table mixes handlers of different message types. The router passes each handler the request that its own codec
+// decoded.
 // biome-ignore lint/suspicious/noExplicitAny: see above
 export type AnyHandler = Handler<any, any>
 
@@ -39,12 +42,12 @@ export function loadHandler<Context>(entry: HandlerEntry<Context>): ReturnType<H
   return loading as ReturnType<HandlerEntry<Context>['load']>
 }
 
-/** An API that this broker serves, and the versions of it that it takes. */
+/** An API that this node serves, with its supported version range. */
 export class ServedApi {
   readonly info: ApiInfo
   readonly oldest: number
   readonly newest: number
-  /** `undefined` until it was loaded. */
+  /** The handler, or `undefined` until it is loaded. */
   handler: AnyHandler | undefined
   readonly #entry: HandlerEntry<RequestContext>
   #loading: Promise<AnyHandler> | undefined
@@ -72,20 +75,20 @@ export class ServedApi {
 interface ServedApisOptions {
   readonly listener: 'broker' | 'controller'
   readonly isUnstableEnabled: boolean
-  /** APIs that are answered, and that clients are not told of. */
+  /** APIs that are served but not advertised in ApiVersions. */
   readonly unlistedKeys?: readonly number[]
 }
 
 /**
- * What is served on the listeners of one kind, computed from the handler table and the schema alone: the router asks it,
- * and ApiVersions tells it to clients, so that nothing is promised that is not there.
+ * The APIs served on one kind of listener, derived only from the handler table and the schema. Both the router and
+ * ApiVersions use it, so the broker never advertises an API that it does not serve.
  */
 export class ServedApis {
   readonly listener: 'broker' | 'controller'
   readonly #byKey = new Map<number, ServedApi>()
   readonly #unlistedKeys: readonly number[]
 
-  /** With `isUnstableEnabled` (`unstable.api.versions.enable`) the versions that are not final are served too. */
+  /** With `isUnstableEnabled` (`unstable.api.versions.enable`), unstable versions are served too. */
   constructor(
     table: readonly HandlerEntry<RequestContext>[],
     { listener, isUnstableEnabled, unlistedKeys = [] }: ServedApisOptions,
@@ -98,7 +101,7 @@ export class ServedApis {
       assert(!this.#byKey.has(entry.key), `API key ${entry.key} is twice in the handler table`)
       if (!info.listeners.includes(listener)) continue
       const newest = Math.min(entry.newest ?? info.latest, isUnstableEnabled ? info.latest : info.latestStable)
-      // An API all of whose versions are unstable has no stable one to offer.
+      // Skip an API that has only unstable versions.
       if (newest < info.oldest) continue
       this.#byKey.set(entry.key, new ServedApi(entry, info, newest))
     }
@@ -108,7 +111,7 @@ export class ServedApis {
     return this.#byKey.get(apiKey)
   }
 
-  /** In the order of their keys. */
+  /** Returns the advertised APIs in order of API key. */
   all(): ServedApi[] {
     return [...this.#byKey.values()]
       .filter(({ info }) => !this.#unlistedKeys.includes(info.key))

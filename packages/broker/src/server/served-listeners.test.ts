@@ -25,7 +25,7 @@ it('leaves free ports free, and names the one that is taken', async () => {
   })
 })
 
-it('a first start whose port is taken formats nothing, and the next one begins as if it had never been', async () => {
+it('a first start on a taken port formats nothing, and the next start is a fresh one', async () => {
   const world = new World(1)
   const { platform } = world.node('a')
   const config = testConfig({ host: 'a', port: 9092, directory: '/data' })

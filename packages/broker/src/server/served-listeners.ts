@@ -2,7 +2,7 @@ import type { BrokerConfig, ListenerAddress } from '@ottla/broker-config'
 import { type Network, NetworkError, type Socket } from '@ottla/platform'
 import { ListenError } from './socket-server.ts'
 
-/** Those on which clients are served, and those on which the controller is. */
+/** Splits the configured listeners into client listeners and controller listeners. */
 export function listenersOf({ listeners, controllerListenerNames }: BrokerConfig): {
   forClients: ListenerAddress[]
   forController: ListenerAddress[]
@@ -15,11 +15,11 @@ export function listenersOf({ listeners, controllerListenerNames }: BrokerConfig
 }
 
 /**
- * Opens every listener for a moment and closes it again, so that a start that could not serve any client fails before it has
- * changed anything. Rejects with the `ListenError` of the first address that cannot be had.
+ * Briefly opens and closes every listener, so that a start that could not bind its ports fails before it changes
+ * anything. Rejects with a `ListenError` for the first address that is unavailable.
  */
 export async function probeListeners(network: Network, listeners: readonly ListenerAddress[]): Promise<void> {
-  // A client that comes too early finds the same as a moment before: no broker.
+  // Drop any client that connects during the probe, as if there were no broker yet.
   const onConnection = (socket: Socket) => socket.destroy()
   for (const { name, host, port } of listeners) {
     try {

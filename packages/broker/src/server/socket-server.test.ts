@@ -13,7 +13,7 @@ afterEach(async () => {
   for (const server of servers.splice(0)) await server.stop(0)
 })
 
-/** A server on a real socket, which sends back what it gets. */
+/** Creates an echo server on a real socket. */
 function echoServer(): SocketServer {
   const route = (request: Request, frame: Uint8Array) => {
     const prefix = Buffer.alloc(4)
@@ -44,7 +44,7 @@ function echoServer(): SocketServer {
 
 const LISTENER = { name: 'PLAINTEXT', host: '127.0.0.1', port: 0 }
 
-/** Sends these bytes, closes its half, and gives all that comes back until the other half is closed too. */
+/** Sends the bytes, half-closes the connection, and returns everything received until the server closes it. */
 function exchange(port: number, bytes: Buffer): Promise<Buffer> {
   return new Promise((resolve, reject) => {
     const socket = net.connect({ port, host: '127.0.0.1', allowHalfOpen: true }, () => socket.end(bytes))
@@ -61,7 +61,7 @@ function framed(sizeBytes: number, fill: number): Buffer {
   return frame
 }
 
-it('answers a peer that has closed its half of the connection', async () => {
+it('responds to a client that has half-closed the connection', async () => {
   const server = echoServer()
   const port = await server.listen(LISTENER)
   server.serve()
@@ -70,7 +70,7 @@ it('answers a peer that has closed its half of the connection', async () => {
   expect(server.memory.usedBytes).toBe(0)
 })
 
-it('keeps requests that come before the broker is ready', async () => {
+it('queues requests that arrive before the broker is ready', async () => {
   const server = echoServer()
   const port = await server.listen(LISTENER)
   const answered = exchange(port, framed(3, 1))

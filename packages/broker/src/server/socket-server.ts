@@ -9,7 +9,7 @@ import {
 } from '@ottla/platform'
 import type { BrokerServices } from '../access/broker-services.ts'
 import type { ListenerSecurity } from './authenticator.ts'
-import { Connection, type ConnectionSurroundings } from './connection.ts'
+import { Connection, type ConnectionEnvironment } from './connection.ts'
 import { ConnectionGate, type CreationRates } from './connection-gate.ts'
 import { type ConnectionLimitSettings, ConnectionLimits } from './connection-limits.ts'
 import type { Request } from './request.ts'
@@ -17,44 +17,44 @@ import type { RequestMemory } from './request-memory.ts'
 import { ResponseMemory } from './response-memory.ts'
 import type { Router } from './router.ts'
 
-/** The limits on connections are read anew for each: they change while the broker runs. */
+/** The socket server's settings. The connection limits are dynamic, so they are read for each new connection. */
 export interface SocketServerSettings extends ConnectionLimitSettings {
   /** `socket.request.max.bytes` */
   readonly requestBytesMax: number
-  /** `connections.max.idle.ms`; Infinity where there is no limit. */
+  /** `connections.max.idle.ms`, or Infinity for no limit. */
   readonly idleMsMax: number
 }
 
 export interface ListenerAddress {
   readonly name: string
-  /** Empty: every address of the machine. */
+  /** An empty host binds all interfaces. */
   readonly host: string
-  /** 0: any that is free. */
+  /** Port 0 picks a free port. */
   readonly port: number
 }
 
 export interface SocketServerOptions {
   readonly platform: Platform
   readonly settings: SocketServerSettings
-  /** Without them, connections come in at any rate. */
+  /** Without these limits, connections are accepted at any rate. */
   readonly creationRates?: CreationRates
   readonly broker: BrokerServices
-  /** `queued.max.request.bytes`: of all requests that are not answered. */
+  /** The memory limit for requests that have no response yet (`queued.max.request.bytes`). */
   readonly memory: RequestMemory
-  /** By default the server has its own. */
+  /** The memory limit for responses. By default the server creates its own. */
   readonly responses?: ResponseMemory | undefined
   readonly router: Router
-  /** Large requests are received into memory from here. */
+  /** The pool of receive buffers for large requests. */
   readonly pool: MemoryPool
-  /** See `ConnectionSurroundings`. */
+  /** Completes the waiting requests of a connection that will send no more requests. */
   readonly endWaits: (connectionId: number) => void
-  /** Hears of every connection that has closed. */
+  /** Called when a connection has closed. */
   readonly onClosed?: ((connectionId: number) => void) | undefined
-  /** Hears of every request that has ended. */
+  /** Called when a request has its outcome. */
   readonly onRequestEnded: (request: Request) => void
 }
 
-/** The listeners of a broker and all connections on them. */
+/** A set of listeners and all their connections. */
 export class SocketServer {
   readonly memory: RequestMemory
   readonly responses: ResponseMemory
@@ -63,7 +63,7 @@ export class SocketServer {
   readonly #connections = new Set<Connection>()
   readonly #listeners = new Map<string, NetworkListener>()
   readonly #closingTimers = new Set<Timer>()
-  readonly #around: ConnectionSurroundings
+  readonly #environment: ConnectionEnvironment
   readonly #gate: ConnectionGate | undefined
   #nextConnectionId = 1
   #sweepTimer: Timer | undefined
@@ -79,7 +79,7 @@ export class SocketServer {
     this.responses = options.responses ?? new ResponseMemory()
     this.limits = new ConnectionLimits(settings)
     this.#gate = options.creationRates && new ConnectionGate(options.creationRates, platform)
-    this.#around = {
+    this.#environment = {
       clock: platform.clock,
       logger: rateLimited(platform.logger, platform.clock, LOG_INTERVAL_MS),
       broker,
@@ -104,7 +104,10 @@ export class SocketServer {
     return this.#connections.size
   }
 
-  /** Starts the requests that came meanwhile and all later ones. Listening comes first, to know the ports. */
+  /**
+   * Starts handling requests, including those already queued. `listen` is called earlier, because the ports must be
+   * known first.
+   */
   serve(): void {
     this.#isServing = true
     for (const connection of this.#connections) connection.onServing()
@@ -120,7 +123,7 @@ export class SocketServer {
     this.#suspendedBecause = undefined
   }
 
-  /** Gives the port that the listener got. */
+  /** Opens a listener and returns its bound port. */
   async listen({ name, host, port }: ListenerAddress, security?: ListenerSecurity): Promise<number> {
     const onConnection = (socket: Socket) => this.#onConnection(name, socket, security)
     try {
@@ -134,7 +137,10 @@ export class SocketServer {
     }
   }
 
-  /** Closes one listener. Its connections have `graceMs` for their last responses, one of which may be to this very change. */
+  /**
+   * Closes one listener. Its connections have `graceMs` for their last responses, which may include the response to
+   * this change.
+   */
   async closeListener(name: string, graceMs: number): Promise<void> {
     const listener = this.#listeners.get(name)
     this.#listeners.delete(name)
@@ -142,7 +148,7 @@ export class SocketServer {
     if (this.#isStopping) return
     const own = [...this.#connections].filter(({ listenerName }) => listenerName === name)
     for (const connection of own) connection.drain()
-    const timer = this.#around.clock.setTimer(graceMs, () => {
+    const timer = this.#environment.clock.setTimer(graceMs, () => {
       this.#closingTimers.delete(timer)
       for (const connection of own) connection.close(undefined)
     })
@@ -150,8 +156,8 @@ export class SocketServer {
   }
 
   /**
-   * Takes no new connections and no new requests; gives the started ones up to `graceMs` to be answered and
-   * their responses to be taken.
+   * Stops accepting connections and requests. Started requests have up to `graceMs` to complete and send their
+   * responses.
    */
   async stop(graceMs: number): Promise<void> {
     this.#isStopping = true
@@ -160,7 +166,7 @@ export class SocketServer {
     for (const connection of this.#connections) connection.drain()
     if (this.#connections.size > 0) {
       await new Promise<void>((resolve) => {
-        const timer = this.#around.clock.setTimer(graceMs, resolve)
+        const timer = this.#environment.clock.setTimer(graceMs, resolve)
         this.#onEmpty = () => {
           timer.cancel()
           resolve()
@@ -175,16 +181,21 @@ export class SocketServer {
   #onConnection(listenerName: string, socket: Socket, security: ListenerSecurity | undefined): void {
     const { host, port } = socket.remote
     const refusedBy = this.#isStopping
-      ? 'the broker stops'
+      ? 'the broker is stopping'
       : (this.#suspendedBecause ?? security?.limitReachedBy(host) ?? this.limits.enter(listenerName, host))
     if (refusedBy !== undefined) {
       socket.setHandlers({ onData: () => {}, onClose: () => {} })
       socket.destroy()
       const fields = { listener: listenerName, remoteHost: host, remotePort: port, reason: refusedBy }
-      if (!this.#isStopping) this.#around.logger.warn(fields, 'refused a connection')
+      if (!this.#isStopping) this.#environment.logger.warn(fields, 'refused a connection')
       return
     }
-    const connection = new Connection(this.#nextConnectionId, { socket, listenerName, security, around: this.#around })
+    const connection = new Connection(this.#nextConnectionId, {
+      socket,
+      listenerName,
+      security,
+      around: this.#environment,
+    })
     this.#nextConnectionId += 1
     this.#connections.add(connection)
     this.#scheduleSweep()
@@ -202,7 +213,7 @@ export class SocketServer {
   #scheduleSweep(): void {
     if (this.#sweepTimer !== undefined || this.#connections.size === 0) return
     const intervalMs = Math.min(SWEEP_INTERVAL_MS, Math.max(1, this.#options.settings.idleMsMax / 2))
-    this.#sweepTimer = this.#around.clock.setTimer(intervalMs, () => {
+    this.#sweepTimer = this.#environment.clock.setTimer(intervalMs, () => {
       this.#sweepTimer = undefined
       this.#sweep()
       this.#scheduleSweep()
@@ -210,7 +221,7 @@ export class SocketServer {
   }
 
   #sweep(): void {
-    const nowMs = this.#around.clock.monotonicMs()
+    const nowMs = this.#environment.clock.monotonicMs()
     const { idleMsMax } = this.#options.settings
     const stalled: Connection[] = []
     for (const connection of this.#connections) {
@@ -232,7 +243,7 @@ export class SocketServer {
       }
     }
     if (!this.memory.isShort) return
-    // Memory is used up and these hold some of it without moving: they give way, the longest silent first.
+    // Request memory is exhausted, so close the stalled connections that hold some of it, longest stalled first.
     stalled.sort((left, right) => left.lastActiveMs - right.lastActiveMs)
     for (const connection of stalled) {
       if (!this.memory.isShort) return
@@ -241,7 +252,7 @@ export class SocketServer {
   }
 }
 
-/** A listener that cannot be opened. The message says what happened; what to do is the program's to say. */
+/** Thrown when a listener cannot be opened. The message describes the failure, and the application adds any advice. */
 export class ListenError extends Error {
   readonly listenerName: string
   readonly host: string
@@ -258,13 +269,19 @@ export class ListenError extends Error {
   }
 }
 
-/** An idle connection without anything half done is closed without a line in the log, as every pool does. */
+/**
+ * Returns the reason to log for closing an idle connection. A connection with nothing in progress is closed silently,
+ * which is normal for pools.
+ */
 function idleReason(connection: Connection, idleMsMax: number): string | undefined {
   if (connection.unsentBytes === 0 && !connection.isInsideRequest) return undefined
   return `${stateOf(connection)}; nothing moved for ${idleMsMax} ms`
 }
 
-/** Of the memory for requests. The few small requests that a slow consumer has sent ahead do not count. */
+/**
+ * Whether a connection holds significant request memory. The few small requests that a slow consumer pipelines do not
+ * count.
+ */
 function holdsMemory(connection: Connection): boolean {
   const { unsentBytes, unstartedBytes, isInsideRequest, isReading, isMutedWithRequests } = connection
   return (
@@ -278,16 +295,17 @@ function stateOf(connection: Connection): string {
   return 'the peer sent part of a request and went silent'
 }
 
-/** What one read brings at the most where no large request has begun. */
+/** The most bytes per read, unless a large request is being received into its own buffer. */
 const SCRATCH_BYTES = 64 * 1024
 const SWEEP_INTERVAL_MS = 1_000
 const LOG_INTERVAL_MS = 1_000
-/** While memory is short, a peer that neither sends nor takes a byte for this long loses its connection. */
+/** While request memory is short, a client that neither sends nor reads a byte for this long is disconnected. */
 const STALL_MS = 5_000
 /**
- * The same for a peer that takes no responses. The kernel reports progress only when a third of its send buffer of several
- * megabytes is free again, so a slow reader looks silent for a long time. Clients give a request up after half of this.
+ * While response memory is short, a client that reads nothing for this long is disconnected. The kernel reports
+ * progress only when a third of its multi-megabyte send buffer is free, so a slow reader looks stalled for a long time.
+ * Clients time out a request after half of this.
  */
 const UNREAD_MS = 60_000
-/** Closing a connection that holds less gains nothing. */
+/** Connections that hold less memory than this are not worth closing. */
 const HOLDER_BYTES_MIN = 16 * 1024

@@ -3,7 +3,7 @@ import { deliveryFailure } from '@ottla/protocol/records'
 
 export const AcknowledgeType = { GAP: 0, ACCEPT: 1, RELEASE: 2, REJECT: 3, RENEW: 4 } as const
 
-/** As requests have it: one type for all offsets, or one for each. */
+/** An acknowledgement batch as sent in a request, with one type for all offsets or one type per offset. */
 export interface AcknowledgementBatch {
   readonly firstOffset: number
   readonly lastOffset: number
@@ -15,14 +15,14 @@ export interface Acknowledgement {
   readonly first: number
   readonly last: number
   readonly type: number
-  /** The worker's error, which Ottla's client sends for the dead letters. */
+  /** The consumer's error message, which Ottla's client sends for inclusion in dead letters. */
   readonly failure?: string
 }
 
 const FAILURE_LENGTH_MAX = 1_000
 const FAILURE_TAGS_MAX = 16
 
-/** Ranges of one type each, in ascending order. Throws INVALID_REQUEST for batches that make no sense. */
+/** Converts batches to ascending ranges of one type each. Throws INVALID_REQUEST for a malformed batch. */
 export function acknowledgementsOf(batches: readonly AcknowledgementBatch[], mayRenew: boolean): Acknowledgement[] {
   const ranges: Acknowledgement[] = []
   for (const batch of batches) {
@@ -38,7 +38,7 @@ export function acknowledgementsOf(batches: readonly AcknowledgementBatch[], may
       const type = types[index]!
       if (types[index + 1] === type) continue
       if (type < AcknowledgeType.GAP || type > AcknowledgeType.RENEW) throw refuse(`has the unknown type ${type}`)
-      if (type === AcknowledgeType.RENEW && !mayRenew) throw refuse('renews, but the request does not say so')
+      if (type === AcknowledgeType.RENEW && !mayRenew) throw refuse('renews records, but IsRenewAck is not set')
       const last = index === types.length - 1 ? lastOffset : firstOffset + index
       ranges.push(failure === undefined ? { first, last, type } : { first, last, type, failure })
       first = last + 1
@@ -50,7 +50,7 @@ export function acknowledgementsOf(batches: readonly AcknowledgementBatch[], may
 function readFailure(batch: AcknowledgementBatch, refuse: (problem: string) => KafkaError): string | undefined {
   try {
     const message = extensionIn(deliveryFailure, batch, FAILURE_TAGS_MAX)?.message
-    // A slice alone would keep the whole string in memory until the letter is written.
+    // Copy the string, because a slice would keep the whole original in memory until the dead letter is written.
     return message && Buffer.from(message.slice(0, FAILURE_LENGTH_MAX)).toString()
   } catch (error) {
     throw error instanceof DecodeError ? refuse('has an error text that cannot be read') : error

@@ -6,7 +6,7 @@ import { DueHeap } from './due-heap.ts'
 import type { Prefetcher } from './prefetcher.ts'
 import type { RecordRules } from './record-rules.ts'
 
-/** The entries that all backlogs of a broker may have together. */
+/** The entry limit that all backlogs of a broker share. */
 export interface BacklogBudget {
   usedCount: number
   readonly countMax: number
@@ -18,29 +18,29 @@ export interface BacklogOptions {
   readonly rules: RecordRules
   readonly budget: BacklogBudget
   readonly prefetcher: Prefetcher
-  /** Records have become due. */
+  /** Called when delayed records become due. */
   readonly onDue: () => void
 }
 
-/** Times are rounded up to this, so that neighbours share an entry. */
+/** Due times are rounded up to this, so that adjacent records share an entry. */
 const TICK_MS = 20
-/** The wall clock may be set while a timer runs. */
+/** The longest timer, because the wall clock may be adjusted while a timer runs. */
 const TIMER_MS_MAX = 1_000
-/** What a backlog may have even when others have used up the budget. */
+/** The entries that a backlog may have even when others have used up the budget. */
 const OWN_ENTRIES = 1_000
 
 /**
- * The records of a share partition whose group delays them or gives them priorities. Each available record is read once and
- * sorted: into the lane of its priority, or into a heap until it is due. Workers are served from the lanes. Only offsets are
- * kept, and nothing is stored: a new leader sorts the unfinished records again.
+ * The pending records of a share partition whose group uses delays or priorities. Each available record is read once
+ * and sorted into the queue ("lane") of its priority, or into a heap until it is due. Consumers are served from the
+ * lanes. Only offsets are kept and nothing is persisted, so a new leader sorts the unfinished records again.
  */
 export class Backlog {
   readonly rules: RecordRules
   readonly prefetcher: Prefetcher
   readonly #options: BacklogOptions
-  /** By priority. The value is the number of deliveries so far. */
+  /** One queue of offsets per priority. Each run's value is its delivery count. */
   readonly #lanes: readonly OffsetRuns[]
-  /** The value is the priority: a record that waits has never been delivered. */
+  /** The delayed records. Each run's value is its priority, since a delayed record has never been delivered. */
   readonly #waiting = new DueHeap()
   /** One past the highest offset that was sorted. */
   #sortedTo = 0
@@ -58,23 +58,25 @@ export class Backlog {
     return this.#waiting.offsetCount
   }
 
-  /** The lane of the highest priority that has records. */
+  /** The highest-priority lane that has records. */
   get firstLane(): OffsetRuns | undefined {
     return this.#lanes.find((lane) => lane.runCount > 0)
   }
 
-  /** Whether records that are not sorted yet could rank above those of `firstLane`. */
+  /** Whether unsorted records could have a higher priority than those in `firstLane`. */
   get mayBeOvertaken(): boolean {
     return this.#lanes[0]!.runCount === 0
   }
 
-  /** Whether there is memory to sort the record. One that was released always gets its place back. */
+  /** Whether the budget has room to sort the record. A released record can always be sorted again. */
   hasRoomFor(offset: number): boolean {
     const { budget } = this.#options
     return offset < this.#sortedTo || this.#count() < OWN_ENTRIES || budget.usedCount < budget.countMax
   }
 
-  /** Sorts the available records of one batch. Throws where the batch is corrupt; what is left of it stays available. */
+  /**
+   * Sorts the available records of one batch. Throws if the batch is corrupt, and its unsorted records stay available.
+   */
   sort(span: OffsetRange, records: RecordIterator): void {
     const { deliveries, clock } = this.#options
     const nowMs = clock.now()
@@ -96,19 +98,19 @@ export class Backlog {
       }
       if (open !== undefined) this.#place(open, open.priority, open.dueMs)
     }
-    // Compaction has removed the records of the offsets that are left.
+    // The remaining offsets have no records, because compaction removed them.
     deliveries.discard(deliveries.available, span)
     this.#sorted(span)
   }
 
-  /** For a batch that cannot be read: workers get it at once, and decide about it. */
+  /** Queues an unreadable batch without a delay, so that consumers decide what to do with it. */
   passOn(span: OffsetRange): void {
     const { available } = this.#options.deliveries
     for (const run of available.within(span.first, span.last)) this.#place(run, this.rules.lowestPriority, 0)
     this.#sorted(span)
   }
 
-  /** Drops what the log no longer has, and gives the budget back for what has gone out. */
+  /** Drops offsets below the start offset, and returns the budget of delivered entries. */
   trim(): void {
     for (const lane of this.#lanes) lane.delete(0, this.#options.deliveries.startOffset - 1)
     this.#count()
@@ -147,7 +149,7 @@ export class Backlog {
     this.#setTimer()
   }
 
-  /** Brings the budget up to date. */
+  /** Updates the shared budget and returns this backlog's entry count. */
   #count(): number {
     const count = this.#lanes.reduce((sum, lane) => sum + lane.runCount, this.#waiting.size)
     this.#options.budget.usedCount += count - this.#countedEntries

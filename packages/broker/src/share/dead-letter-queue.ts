@@ -9,14 +9,15 @@ export interface DeadLetterQueueOptions extends Omit<DeadLetterSource, 'config'>
   readonly context: ShareContext
   readonly deliveries: Deliveries
   readonly config: () => ShareGroupConfig
-  /** The client whose produce quota pays for letters that are added now. */
+  /** Returns the client whose produce quota is charged for dead letters that are added now. */
   readonly payer: () => QuotaCaller | undefined
   readonly onFailure: (error: unknown) => void
 }
 
 /**
- * The records of one share partition that are on their way to the dead letter topic. A record is archived only after its letter
- * is written. While the topic refuses letters, the records wait and count against the limit on locks: none is dropped.
+ * The records of one share partition that are waiting to be written to the dead letter topic. A record is archived only
+ * after its dead letter is written. While the topic rejects writes, the records wait and count toward the record lock
+ * limit, so none is dropped.
  */
 export class DeadLetterQueue {
   readonly #options: DeadLetterQueueOptions
@@ -29,12 +30,12 @@ export class DeadLetterQueue {
     this.#options = options
   }
 
-  /** Runs that are not archived yet. */
+  /** The number of offset ranges that are not archived yet. */
   get count(): number {
     return this.#count
   }
 
-  /** Resolves when the runs that were added so far are archived, or the queue is closed. */
+  /** Resolves when the ranges added so far are archived, or the queue is closed. */
   get settled(): Promise<void> {
     return this.#last
   }
@@ -42,14 +43,14 @@ export class DeadLetterQueue {
   add(run: DeadRun): void {
     this.#count += 1
     const payer = this.#options.payer()
-    this.#last = this.#last.then(() => this.#bury(run, payer)).catch(this.#options.onFailure)
+    this.#last = this.#last.then(() => this.#writeAndArchive(run, payer)).catch(this.#options.onFailure)
   }
 
   close(): void {
     this.#isClosed = true
   }
 
-  async #bury(run: DeadRun, payer: QuotaCaller | undefined): Promise<void> {
+  async #writeAndArchive(run: DeadRun, payer: QuotaCaller | undefined): Promise<void> {
     const { context, deliveries, groupId, topic, partition } = this.#options
     for (let first = Math.max(run.first, deliveries.startOffset); first <= run.last && !this.#isClosed; ) {
       const last = await retrying(
@@ -71,7 +72,10 @@ export class DeadLetterQueue {
     this.#count -= 1
   }
 
-  /** The group may have given up its dead letter topic meanwhile. */
+  /**
+   * Writes the first dead letters of a range and returns the last offset handled. Skips the range if the group no
+   * longer has a dead letter topic.
+   */
   async #send(run: DeadRun, payer: QuotaCaller | undefined): Promise<number> {
     const { parts, meter } = this.#options.context
     const throttleMs = this.#throttledUntilMs - parts.clock.monotonicMs()

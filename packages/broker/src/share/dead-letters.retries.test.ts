@@ -45,7 +45,7 @@ async function work(jobs: string[], worker: (client: Client, world: World, signa
 
 const options = { groupId: 'g', topics: 'jobs', value: string() }
 
-it('dead-letters no job during an outage of 45 seconds, and the one that always fails with its error', async () => {
+it('dead-letters no job during a 45 second outage, only the job that always fails, with its error', async () => {
   const done: unknown[] = []
   const letters = await work([...JOBS, 'poison'], async (client, world, signal) => {
     let isDown = true
@@ -63,7 +63,7 @@ it('dead-letters no job during an outage of 45 seconds, and the one that always 
   expect(letters).toEqual([['poison', '5', 'RangeError: no such customer: Zoë; caused by 23503']])
 })
 
-it('gives each record of a loop its own error, cut to the limit', async () => {
+it('gives each record of a loop its own error, truncated to the limit', async () => {
   const letters = await work(['a', 'b', 'c', 'd'], async (client, _, signal) => {
     for await (const job of client.shareConsumer({ ...options, signal, retry: { backoffMs: 0 } })) {
       if (job.value === 'a') job.reject('invalid address')
@@ -106,7 +106,7 @@ it('describes whatever a handler throws, without passwords', async () => {
   ])
 })
 
-it('outlasts an outage when the application calls run again after each failure', async () => {
+it('survives an outage when the application calls run again after each failure', async () => {
   const failures: unknown[] = []
   const letters = await work(['a'], async (client, world, signal) => {
     const worker = client.shareConsumer({ ...options, signal })
@@ -121,7 +121,7 @@ it('outlasts an outage when the application calls run again after each failure',
   expect(letters).toEqual([])
 })
 
-it('takes a delay without an error, and rejects a misspelt one', async () => {
+it('accepts a delay without an error, and rejects a misspelled option', async () => {
   const counts: number[] = []
   await work(['a'], async (client, _, signal) => {
     for await (const job of client.shareConsumer({ ...options, signal })) {

@@ -37,7 +37,7 @@ it.each([true, false])(
   },
 )
 
-/** A worker that has acquired these records. */
+/** Starts a share consumer that has acquired the given records. */
 async function startWorker(values: readonly Uint8Array[], deadConfigs: Record<string, string> = {}) {
   const served = await ServedBroker.start('dead letters', {}, { schemaIds: { belongs: (id) => id === 7 } })
   const topicId = await served.createTopic('jobs')
@@ -69,7 +69,7 @@ async function startWorker(values: readonly Uint8Array[], deadConfigs: Record<st
   return { served, reject }
 }
 
-it('leaves out the copy of a record that fails the schema validation of the topic', async () => {
+it("omits the copy of a record that fails the topic's schema validation", async () => {
   const values = [Uint8Array.of(0, 0, 0, 0, 7, 1), Uint8Array.of(0, 0, 0, 0, 8, 1), Uint8Array.of(1)]
   const { served, reject } = await startWorker(values, { 'confluent.value.schema.validation': 'true' })
   await reject(0, 2)
@@ -85,7 +85,7 @@ it('leaves out the copy of a record that fails the schema validation of the topi
   ])
 })
 
-it("slows dead letters down to the worker's produce quota", async () => {
+it("throttles dead letters to the worker's produce quota", async () => {
   const { served, reject } = await startWorker([new Uint8Array(20_000), new Uint8Array(20_000)])
   const entries = [
     { entity: [{ entityType: 'client-id', entityName: null }], ops: [{ key: 'producer_byte_rate', value: 1_000 }] },
@@ -94,6 +94,6 @@ it("slows dead letters down to the worker's produce quota", async () => {
   await reject(0, 0)
   const startMs = served.world.nowMs
   await reject(1, 1)
-  // Simulated time: 20 KB in windows of ten seconds are 10 KB too many.
+  // In simulated time, 20 KB at 1 KB/s exceeds ten seconds of quota windows by 10 KB.
   expect(served.world.nowMs - startMs).toBeGreaterThan(9_000)
 })

@@ -19,7 +19,7 @@ export interface DeadLetterSource {
 
 type DeadRecord = Omit<RecordView, 'timestamp'>
 
-/** The names and texts of KIP-1191. */
+/** The header prefix and messages of KIP-1191. */
 const PREFIX = '__dlq.errors.'
 const MESSAGES = {
   rejected: 'Offset rejected by client.',
@@ -29,15 +29,16 @@ const OMITTED_HEADER = 'ottla.dlq.record.omitted'
 const ERROR_HEADER = 'ottla.dlq.error'
 
 const READ_BYTES = 1024 * 1024
-/** For the header of the batch and the lengths in a record. */
+/** An allowance for the batch header and a record's length fields. */
 const OVERHEAD_BYTES = 128
 const encoder = new TextEncoder()
 
 type Letter = ReturnType<typeof sized>
 
 /**
- * Writes the first records of a run to the dead letter topic of the group, as many as one read returns. Resolves with the last
- * offset that is dealt with, and the number and size of the letters; rejects with a `KafkaError`. A retry may write a letter twice.
+ * Writes the first records of a range, as many as one read returns, to the group's dead letter topic. Resolves with the
+ * last offset handled, and the number and size of the dead letters. Rejects with a `KafkaError`. A retry may duplicate
+ * a dead letter.
  */
 export async function sendDeadLetters(
   parts: ShareParts,
@@ -67,11 +68,14 @@ export async function sendDeadLetters(
     sent.sizeBytes += batch.sizeBytes
     await appendToLeader(parts, topic, partition, batch.buildSync())
   }
-  // Without a span the log has lost the first record, and may have the next.
+  // An empty read means that the first record was deleted, but later ones may still exist.
   return { last: Math.min(run.last, read.spans.at(-1)?.last ?? run.first), ...sent }
 }
 
-/** If the topic validates schemas, a copy that fails is replaced by a letter that only points to its record. */
+/**
+ * If the topic validates schemas, replaces each invalid copy with a dead letter that only references the original
+ * record.
+ */
 async function withValidSchemas(parts: ShareParts, topic: string, letters: Letter[]): Promise<Letter[]> {
   const schemas = parts.schemaTopics.of(parts.image(), parts.config()).get(topic)
   const isChecked = ({ key, value }: Letter) => (schemas?.key && key !== null) || (schemas?.value && value !== null)
@@ -89,7 +93,10 @@ async function withValidSchemas(parts: ShareParts, topic: string, letters: Lette
   return letters.map((letter, index) => (invalid.has(index) ? withoutCopy(letter, 'fails schema validation') : letter))
 }
 
-/** A batch that cannot be decoded may be the very reason why workers failed. Its letters only point to it. */
+/**
+ * Decodes the dead records of a batch. An undecodable batch may be why consumers failed, so its dead letters only
+ * reference the offsets.
+ */
 async function recordsOf({ decode, logger }: ShareParts, span: LogSpan, run: DeadRun): Promise<DeadRecord[]> {
   const first = Math.max(span.first, run.first)
   const last = Math.min(span.last, run.last)
@@ -106,14 +113,17 @@ async function recordsOf({ decode, logger }: ShareParts, span: LogSpan, run: Dea
   }
 }
 
-/** The topic has to opt in, because ACLs are checked only when the group's setting is changed. */
+/**
+ * Returns the dead letter topic, or throws. The topic must opt in, because ACLs are checked only when the group's
+ * config is changed.
+ */
 function targetOf({ image, config }: ShareParts, source: DeadLetterSource) {
   const name = source.config.deadLetterTopic
   const topic = image().topicsByName.get(name)
   const refuse = (problem: string) => new KafkaError('INVALID_CONFIG', `The dead letter topic ${name} ${problem}.`)
   if (topic === undefined) throw refuse('does not exist')
   if (name === source.topic) throw refuse('is read by the group itself')
-  // The setting may have been stored before it was checked.
+  // The config may have been stored without this check, so check again here.
   if (isReservedTopic(name, config())) throw refuse('is an internal topic')
   const settings = topicConfigIn(image(), config(), name)
   if (!settings.errorsDeadletterqueueGroupEnable) {
@@ -122,7 +132,10 @@ function targetOf({ image, config }: ShareParts, source: DeadLetterSource) {
   return { topic, bytesMax: settings.maxMessageBytes }
 }
 
-/** A record that is too large for the topic is replaced by a letter that only points to it. */
+/**
+ * Builds a record's dead letter. If the copy is too large for the topic, the dead letter only references the original
+ * record.
+ */
 function letterOf(record: DeadRecord, source: DeadLetterSource, run: DeadRun, bytesMax: number) {
   const context = Object.entries({
     topic: source.topic,
@@ -133,7 +146,7 @@ function letterOf(record: DeadRecord, source: DeadLetterSource, run: DeadRun, by
     message: MESSAGES[run.cause],
   }).map(([name, text]) => ({ key: PREFIX + name, value: encoder.encode(String(text)) }))
   const error = run.failure ? { key: ERROR_HEADER, value: encoder.encode(run.failure) } : undefined
-  // The error must not make a letter too large even without its copy, or the partition would stop.
+  // Omit the error if it would make even a dead letter without a copy too large, which would block the partition.
   if (error && sizeOfHeaders([...context, error]) + 2 * OVERHEAD_BYTES <= bytesMax) context.push(error)
   if (!source.config.copiesDeadRecords) return sized({ key: null, value: null, headers: context })
   const own = record.headers.filter(({ key }) => !isContextHeader(key))

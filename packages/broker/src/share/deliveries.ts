@@ -12,38 +12,41 @@ import { looksAhead, type ShareGroupConfig } from '../coordinator/share-group-co
 import { type Acknowledgement, AcknowledgeType } from './acknowledgements.ts'
 import { RecordLocks } from './record-locks.ts'
 
-/** A batch of the log, or offsets between two batches. */
+/** The offsets of one batch in the log, or a gap between two batches. */
 export interface Span extends OffsetRange {
-  /** No worker is to get these offsets: a marker, an aborted transaction, or a gap that compaction left. */
+  /** Whether the offsets have nothing to deliver: a transaction marker, an aborted transaction, or a compaction gap. */
   readonly isVoid: boolean
 }
 
-export interface Wish {
+export interface AcquireOptions {
   readonly memberId: string
   readonly maxRecords: number
-  /** Records that the response has already. */
+  /** The number of records already in the response. */
   readonly takenCount: number
-  /** `record_limit`: no more than `maxRecords`. Otherwise a batch that was begun is given to its end. */
+  /**
+   * True for the `record_limit` mode, which never exceeds `maxRecords`. Otherwise a started batch is acquired to its
+   * end.
+   */
   readonly isStrict: boolean
 }
 
 export interface Acquired {
-  /** The value is the delivery count. */
+  /** The acquired offset ranges. Each run's value is its delivery count. */
   readonly runs: readonly OffsetRun[]
   readonly count: number
-  /** The response is to take no more records of this partition. */
+  /** Whether the response must take no more records from this partition. */
   readonly isFull: boolean
-  /** Nor of any other: it has records that have failed often. */
+  /** Whether the records have failed repeatedly, so that the response must take none from other partitions either. */
   readonly isSuspect: boolean
 }
 
 export interface DeadRun extends OffsetRun {
   readonly cause: 'rejected' | 'exhausted'
-  /** The error that the worker reported with its last acknowledgement. */
+  /** The error that the consumer reported with its last acknowledgement. */
   readonly failure?: string | undefined
 }
 
-/** What goes to the share coordinator in one write. */
+/** The state changes that are sent to the share coordinator in one write. */
 export interface DeliveryChanges {
   readonly startOffset: number
   readonly deliveryCompleteCount: number
@@ -55,9 +58,11 @@ export interface DeliveriesOptions {
   readonly stateBatches: Iterable<StateBatch>
   readonly clock: Pick<Clock, 'setTimer'>
   readonly config: () => ShareGroupConfig
-  /** There is something for `takeChanges`. */
+  /** Called when `takeChanges` has something to return. */
   readonly onChange: () => void
-  /** The group has a dead letter topic. The run stays unfinished until `archive` is called for it. */
+  /**
+   * Called for records that must go to the group's dead letter topic. They stay unfinished until `archive` is called.
+   */
   readonly onDead: (run: DeadRun) => void
   readonly onLost: (what: 'lockTimeouts' | 'exhausted', count: number) => void
 }
@@ -65,27 +70,31 @@ export interface DeliveriesOptions {
 const INT32_MAX = 2 ** 31 - 1
 
 /**
- * The state of every record of one share partition, as its leader knows it. Reads no log and writes nothing itself.
+ * The delivery state of every record of one share partition, on its leader. This class does no I/O.
  *
- *   available ─ acquire ─▶ locked ─ accept, reject, last try ─▶ finished ─▶ below the start offset
- *       ▲                    │ release, lock expired, session closed
- *       └──── stored ────────┘
+ * ```
+ * available ─ acquire ─▶ locked ─ accept, reject, last try ─▶ finished ─▶ below the start offset
+ *     ▲                    │ release, lock expired, session closed
+ *     └──── stored ────────┘
+ * ```
  *
- * A released record is available again only when its delivery count is stored.
+ * A released record becomes available again only after its delivery count is persisted.
  */
 export class Deliveries {
-  /** The value is the number of deliveries so far. The last run reaches to the offsets that the log will have. */
+  /**
+   * The available offsets. Each run's value is its delivery count so far. The last run also covers all future offsets.
+   */
   readonly available = new OffsetRuns()
   readonly #options: DeliveriesOptions
   readonly #locks: RecordLocks
   readonly #finished = new OffsetRuns()
-  /** No longer locked, and not stored yet. */
+  /** Offsets that are no longer locked, but whose new state is not persisted yet. */
   readonly #leaving = new OffsetRuns()
   #changes: StateBatch[] = []
   #hasChanges = false
   #startOffset: number
   #storedStartOffset: number
-  /** One past the highest offset that has been handed out. */
+  /** One past the highest offset that has been acquired. */
   #endOffset: number
 
   constructor(options: DeliveriesOptions) {
@@ -126,17 +135,18 @@ export class Deliveries {
   }
 
   /**
-   * Whether the limit on locks lets this record go out. As in Kafka, the limit spans the offsets from the start offset on.
-   * A group that looks ahead passes over waiting records, so there it counts the locks themselves.
+   * Whether the record lock limit allows this record to be acquired. As in Kafka, the limit applies to the span of
+   * offsets from the start offset. A group with delays or priorities skips waiting records, so for it the limit counts
+   * actual locks.
    */
   mayAcquire(offset: number): boolean {
     return this.#roomFrom(offset) > 0
   }
 
-  /** Locks the records of `source` that lie in `spans`, as far as the wish and the limits go. */
-  acquire(source: OffsetRuns, spans: Iterable<Span>, wish: Wish): Acquired {
+  /** Locks the records of `source` that are within `spans`, up to the request's and the group's limits. */
+  acquire(source: OffsetRuns, spans: Iterable<Span>, limits: AcquireOptions): Acquired {
     const runs: OffsetRun[] = []
-    let { maxRecords, isStrict } = wish
+    let { maxRecords, isStrict } = limits
     let count = 0
     let isFull = false
     for (const span of spans) {
@@ -148,7 +158,7 @@ export class Deliveries {
       for (const { first, last, value } of source.within(span.first, span.last)) {
         const suspectsMax = this.#suspectsMax(value, span)
         if (suspectsMax !== undefined) {
-          maxRecords = Math.min(maxRecords, suspectsMax - wish.takenCount)
+          maxRecords = Math.min(maxRecords, suspectsMax - limits.takenCount)
           isStrict = true
         }
         const room = Math.min(maxRecords - count, this.#roomFrom(first, count))
@@ -164,12 +174,15 @@ export class Deliveries {
       if (isFull) break
     }
     this.#endOffset = Math.max(this.#endOffset, (runs.at(-1)?.last ?? -1) + 1)
-    this.#locks.lock(wish.memberId, runs, this.#options.config().lockDurationMs)
+    this.#locks.lock(limits.memberId, runs, this.#options.config().lockDurationMs)
     const isSuspect = runs.some((run) => this.#suspectsMax(run.value - 1, run) !== undefined)
     return { runs, count, isSuspect, isFull: isFull || isSuspect || count >= maxRecords }
   }
 
-  /** All of them or none: throws a `KafkaError`. Offsets below the start offset are finished already, and are skipped. */
+  /**
+   * Applies all acknowledgements, or throws a `KafkaError` and applies none. Offsets below the start offset are already
+   * finished and are skipped.
+   */
   acknowledge(memberId: string, acknowledgements: readonly Acknowledgement[]): void {
     const { isRenewEnabled, lockDurationMs } = this.#options.config()
     for (const { first, last, type } of acknowledgements) {
@@ -199,7 +212,7 @@ export class Deliveries {
     this.#release(this.#locks.unlockMember(memberId))
   }
 
-  /** Finishes those offsets of `source` in the range, which hold nothing for a worker. */
+  /** Archives the offsets of `source` in a range that has no deliverable records. */
   discard(source: OffsetRuns, { first, last }: OffsetRange): void {
     for (const run of source.within(first, last)) {
       source.delete(run.first, run.last)
@@ -207,12 +220,12 @@ export class Deliveries {
     }
   }
 
-  /** The dead letter topic has the run. */
+  /** Archives a range once its dead letters are written. */
   archive(run: OffsetRun): void {
     this.#finish(run, 'ARCHIVED')
   }
 
-  /** The log begins here now: the records before are gone, in whatever state they were. */
+  /** Advances to a new log start offset. Earlier records are dropped, whatever their state. */
   skipTo(offset: number): void {
     if (offset <= this.#startOffset) return
     this.#locks.unlock(0, offset - 1)
@@ -223,7 +236,7 @@ export class Deliveries {
     this.touch()
   }
 
-  /** Makes a write due even if nothing has changed. */
+  /** Schedules a state write even if nothing has changed. */
   touch(): void {
     this.#hasChanges = true
     this.#options.onChange()
@@ -253,7 +266,7 @@ export class Deliveries {
     this.#locks.unlock(0, LAST_OFFSET)
   }
 
-  /** How many records may go out from this offset on, beside `takenCount` that are not locked yet. */
+  /** Returns how many records may be acquired from this offset, in addition to `takenCount` that are not locked yet. */
   #roomFrom(offset: number, takenCount = 0): number {
     const config = this.#options.config()
     if (looksAhead(config)) return config.recordLocksMax - this.#locks.count - this.#leaving.offsetCount - takenCount
@@ -261,8 +274,9 @@ export class Deliveries {
   }
 
   /**
-   * Records that have failed often go out in smaller portions, and alone on their last try. So one that crashes its worker
-   * does not use up the tries of its neighbours. `undefined` for records that are not suspect.
+   * Returns the acquisition limit for records that have failed repeatedly, or `undefined` for other records. Such
+   * records are delivered in smaller portions, and alone on their last attempt, so that one that crashes its consumer
+   * does not use up its neighbours' attempts.
    */
   #suspectsMax(deliveryCount: number, { first, last }: OffsetRange): number | undefined {
     const { deliveryCountLimit: limit } = this.#options.config()
@@ -301,7 +315,8 @@ export class Deliveries {
     this.#finished.set(first, last, 0)
     this.#advance()
     const config = this.#options.config()
-    // Millions may finish behind one record that waits. Stored alike, they stay one batch of the state.
+    // With delays or priorities, millions of records may finish after one that still waits. Giving them all the same
+    // state keeps them in one state batch.
     if (!looksAhead(config)) this.#note({ first, last, value }, DeliveryState[state])
     else this.#note({ first, last, value: Math.max(value, config.deliveryCountLimit) }, DeliveryState.ARCHIVED)
   }

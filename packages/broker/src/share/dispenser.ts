@@ -5,30 +5,30 @@ import { looksAhead, type ShareGroupConfig } from '../coordinator/share-group-co
 import type { Partition } from '../replica/partition.ts'
 import type { FetchResult } from '../replica/replicas.ts'
 import { Backlog } from './backlog.ts'
-import type { Acquired, Deliveries, Span, Wish } from './deliveries.ts'
+import type { Acquired, AcquireOptions, Deliveries, Span } from './deliveries.ts'
 import type { LogSpan, PartitionReader } from './partition-reader.ts'
 import { Prefetcher } from './prefetcher.ts'
 import { RecordRules } from './record-rules.ts'
 import type { ShareContext } from './share-context.ts'
 import { batchesOf, thinBatch } from './thin-batch.ts'
 
-export interface FetchWish extends Wish {
+export interface DispenseOptions extends AcquireOptions {
   readonly maxBytes: number
-  /** The member or its connection has gone since it asked. */
+  /** Whether the member or its connection has gone since the request arrived. */
   readonly isAbandoned: () => boolean
 }
 
-/** What one fetch gets of one partition. */
+/** The records that one fetch acquires from one partition. */
 export class Portion {
-  /** Ascending; the value is the delivery count. */
+  /** The acquired offset ranges, ascending. Each run's value is its delivery count. */
   readonly runs: OffsetRun[] = []
-  /** Batches, which may hold other records too. */
+  /** The batches, which may also contain records that were not acquired. */
   readonly records: Uint8Array[] = []
-  /** Hold the memory of `records` until they are given back. */
+  /** The read results that own the memory of `records`, until they are released. */
   readonly results: FetchResult[] = []
   count = 0
   sizeBytes = 0
-  /** It has records that have failed often, and is to go out without others. */
+  /** Whether the records have failed repeatedly, and so must be delivered without others. */
   isSuspect = false
 }
 
@@ -41,13 +41,13 @@ export interface DispenserOptions {
   readonly onDue: () => void
 }
 
-/** Records that lie apart take a read each. */
+/** The most log reads per fetch. Scattered records need one read each. */
 const READS_MAX = 64
-/** In place of the next offset: the portion takes no more. */
+/** Returned instead of the next offset when the portion is full. */
 const FULL = Number.POSITIVE_INFINITY
 const SORT_BYTES = 1024 * 1024
 
-/** Finds the next records of one share partition in the log, and has them locked for a member. One call at a time. */
+/** Finds the next records of one share partition in the log, and locks them for a member. Calls must not overlap. */
 export class Dispenser {
   readonly #options: DispenserOptions
   #backlog: Backlog | undefined
@@ -61,7 +61,7 @@ export class Dispenser {
     return this.#backlog?.waitingCount ?? 0
   }
 
-  /** Whether `dispense` would get anywhere. */
+  /** Whether `dispense` could make progress. */
   get hasWork(): boolean {
     const { deliveries, partition, config } = this.#options
     if (partition.log.logStartOffset > deliveries.startOffset) return true
@@ -70,8 +70,11 @@ export class Dispenser {
     return !backlog.rules.follows(config()) || this.#canSort(backlog) || this.#canTakeFrom(backlog.firstLane)
   }
 
-  /** The portion may be empty even though there was work. Rejects with a `KafkaError` where the log cannot be read. */
-  async dispense(wish: FetchWish): Promise<Portion> {
+  /**
+   * Acquires records. The portion may be empty even if `hasWork` was true. Rejects with a `KafkaError` if the log
+   * cannot be read.
+   */
+  async dispense(limits: DispenseOptions): Promise<Portion> {
     const { deliveries, partition } = this.#options
     const portion = new Portion()
     deliveries.skipTo(partition.log.logStartOffset)
@@ -82,9 +85,9 @@ export class Dispenser {
     }
     const source = backlog === undefined ? deliveries.available : backlog.firstLane
     try {
-      if (source !== undefined) await this.#fill(portion, source, wish)
+      if (source !== undefined) await this.#fill(portion, source, limits)
     } catch (error) {
-      // The records that are locked already go out. The next fetch meets the error again.
+      // Deliver the records that are already locked. The next fetch will hit the error again.
       if (portion.count === 0 || !(error instanceof KafkaError)) throw error
     }
     return portion
@@ -99,43 +102,56 @@ export class Dispenser {
     return offset !== undefined && this.#options.reader.has(offset) && this.#options.deliveries.mayAcquire(offset)
   }
 
-  async #fill(portion: Portion, source: OffsetRuns, wish: FetchWish): Promise<void> {
+  async #fill(portion: Portion, source: OffsetRuns, limits: DispenseOptions): Promise<void> {
     let next = 0
-    for (let readCount = 0; readCount < READS_MAX && portion.sizeBytes < wish.maxBytes; readCount += 1) {
+    for (let readCount = 0; readCount < READS_MAX && portion.sizeBytes < limits.maxBytes; readCount += 1) {
       const run = source.from(next)
       const offset = Math.max(next, run?.first ?? 0)
       if (run === undefined || !this.#canTakeFrom(source, offset)) return
-      const behind = this.#addPrefetched(portion, source, offset, wish)
-      next = behind ?? (await this.#addRead(portion, source, { first: offset, last: run.last }, wish))
+      const behind = this.#addPrefetched(portion, source, offset, limits)
+      next = behind ?? (await this.#addRead(portion, source, { first: offset, last: run.last }, limits))
       if (next === FULL) return
     }
   }
 
-  /** Returns the offset at which to go on. */
-  async #addRead(portion: Portion, source: OffsetRuns, { first, last }: OffsetRange, wish: FetchWish): Promise<number> {
+  /** Reads and acquires records from the log. Returns the offset at which to continue. */
+  async #addRead(
+    portion: Portion,
+    source: OffsetRuns,
+    { first, last }: OffsetRange,
+    limits: DispenseOptions,
+  ): Promise<number> {
     const { reader } = this.#options
-    const leftBytes = wish.maxBytes - portion.sizeBytes
-    const read = await reader.read(first, Math.min(wish.maxRecords - portion.count, last - first + 1), leftBytes)
+    const leftBytes = limits.maxBytes - portion.sizeBytes
+    const read = await reader.read(first, Math.min(limits.maxRecords - portion.count, last - first + 1), leftBytes)
     // Only the first batch of a portion may exceed the limit.
     const fits = portion.count === 0 || (read.spans.at(-1)?.bytes?.length ?? 0) <= leftBytes
-    if (this.#isClosed || wish.isAbandoned() || read.spans.length === 0 || !fits) {
+    if (this.#isClosed || limits.isAbandoned() || read.spans.length === 0 || !fits) {
       reader.giveBack(read)
       return FULL
     }
-    const { runs, isFull } = this.#acquire(portion, source, read.spans, wish)
+    const { runs, isFull } = this.#acquire(portion, source, read.spans, limits)
     if (add(portion, runs, read.spans)) portion.results.push(read.result)
     else reader.giveBack(read)
     return isFull ? FULL : read.spans.at(-1)!.last + 1
   }
 
-  /** The same without a read; `undefined` where the record at `offset` was not read ahead. */
-  #addPrefetched(portion: Portion, source: OffsetRuns, offset: number, wish: FetchWish): number | undefined {
+  /**
+   * Acquires prefetched records and returns the offset at which to continue, or `undefined` if the record at `offset`
+   * was not prefetched.
+   */
+  #addPrefetched(portion: Portion, source: OffsetRuns, offset: number, limits: DispenseOptions): number | undefined {
     const prefetcher = this.#backlog?.prefetcher
-    if (prefetcher === undefined || this.#isClosed || wish.isAbandoned()) return undefined
-    const found = prefetcher.leading(source, offset, wish.maxRecords - portion.count, wish.maxBytes - portion.sizeBytes)
+    if (prefetcher === undefined || this.#isClosed || limits.isAbandoned()) return undefined
+    const found = prefetcher.leading(
+      source,
+      offset,
+      limits.maxRecords - portion.count,
+      limits.maxBytes - portion.sizeBytes,
+    )
     if (found.length === 0) return undefined
     const spans = found.map((record) => ({ first: record.offset, last: record.offset, isVoid: false }))
-    const { runs, count, isFull } = this.#acquire(portion, source, spans, wish)
+    const { runs, count, isFull } = this.#acquire(portion, source, spans, limits)
     if (count === 0) return FULL
     const taken = found.slice(0, count)
     const { bytes, lastOffset } = batchesOf(taken)
@@ -143,19 +159,19 @@ export class Dispenser {
     for (const run of runs) portion.runs.push(run)
     portion.records.push(bytes)
     portion.sizeBytes += bytes.length
-    // A response holds no batch twice, so other records of the last one wait for the next fetch.
+    // A response must not contain a batch twice, so the last batch's other records wait for the next fetch.
     return isFull ? FULL : lastOffset + 1
   }
 
-  #acquire(portion: Portion, source: OffsetRuns, spans: readonly Span[], wish: FetchWish): Acquired {
-    const left = { maxRecords: wish.maxRecords - portion.count, takenCount: wish.takenCount + portion.count }
-    const acquired = this.#options.deliveries.acquire(source, spans, { ...wish, ...left })
+  #acquire(portion: Portion, source: OffsetRuns, spans: readonly Span[], limits: DispenseOptions): Acquired {
+    const left = { maxRecords: limits.maxRecords - portion.count, takenCount: limits.takenCount + portion.count }
+    const acquired = this.#options.deliveries.acquire(source, spans, { ...limits, ...left })
     portion.isSuspect = acquired.isSuspect
     portion.count += acquired.count
     return acquired
   }
 
-  // ---- looking ahead ----
+  // ---- delays and priorities ----
 
   #backlogAsConfigured(): Backlog | undefined {
     const { context, deliveries, config, onDue } = this.#options
@@ -195,7 +211,7 @@ export class Dispenser {
     return this.#options.reader.has(lowest) && backlog.hasRoomFor(lowest)
   }
 
-  /** Sorts what one read gives. Returns whether the log went on behind it. */
+  /** Sorts the records of one read into the backlog. Returns whether the log has more records after them. */
   async #sort(backlog: Backlog): Promise<boolean> {
     const { reader, deliveries, context, partition } = this.#options
     const { first, last } = deliveries.available.from(0)!
@@ -222,7 +238,10 @@ export class Dispenser {
   }
 }
 
-/** Adds the runs, and the batches that hold them. Returns whether the portion now refers to the memory of the spans. */
+/**
+ * Adds acquired ranges and their batches to a portion. Returns whether the portion now references the memory of the
+ * spans.
+ */
 function add(portion: Portion, runs: readonly OffsetRun[], spans: readonly LogSpan[]): boolean {
   let isLent = false
   let index = 0

@@ -2,7 +2,7 @@ import { World } from '@ottla/platform/simulated'
 import { expect, it } from 'vitest'
 import { DueHeap } from './due-heap.ts'
 
-it('gives runs back whole and in the order of their times, while it grows and shrinks', () => {
+it('returns runs intact and in due order while it grows and shrinks', () => {
   const { random } = new World('heap')
   const heap = new DueHeap()
   const entries = Array.from({ length: 14_000 }, (_, index) => {
@@ -16,7 +16,7 @@ it('gives runs back whole and in the order of their times, while it grows and sh
   expect([heap.size, heap.offsetCount, heap.nextDueMs]).toEqual([0, 0, Number.POSITIVE_INFINITY])
 })
 
-it('finds the offsets of short runs that are due in a stretch of time', () => {
+it('finds the offsets of short runs that are due in a time range', () => {
   const heap = new DueHeap()
   for (let first = 0; first < 100; first += 10) {
     heap.push(100 - first, { first, last: first + (first === 50 ? 2 : 1), value: 0 })

@@ -1,6 +1,6 @@
 import type { OffsetRun } from '@ottla/coordinator'
 
-/** An entry takes three numbers: the time, the first offset, and length and value together. */
+/** Each entry is three numbers: the due time, the first offset, and the length and value packed together. */
 const WIDTH = 3
 const VALUES = 2 ** 21
 const DUE = 0
@@ -11,8 +11,8 @@ const PAGE_BITS = 12
 const PAGE_ENTRIES = 1 << PAGE_BITS
 
 /**
- * Runs of offsets by the time at which they are due: a binary heap, 24 bytes for each run. It lies in pages, because one array
- * that doubles would leave as much garbage as it holds. Only the first page starts small.
+ * A binary heap of offset runs ordered by due time, at 24 bytes per run. It is stored in pages, because one doubling
+ * array would create as much garbage as it holds. Only the first page starts small.
  */
 export class DueHeap {
   readonly #pages = [new Float64Array(ENTRIES_MIN * WIDTH)]
@@ -27,12 +27,12 @@ export class DueHeap {
     return this.#offsetCount
   }
 
-  /** Infinite while the heap is empty. */
+  /** The earliest due time, or Infinity if the heap is empty. */
   get nextDueMs(): number {
     return this.#size === 0 ? Number.POSITIVE_INFINITY : this.#get(0, DUE)
   }
 
-  /** The run lies within one batch, and its value is below 2^21. */
+  /** Adds a run, which must be within one batch and have a value below 2^21. */
   push(dueMs: number, { first, last, value }: OffsetRun): void {
     this.#makeRoom()
     let index = this.#size
@@ -47,7 +47,7 @@ export class DueHeap {
     this.#offsetCount += last - first + 1
   }
 
-  /** Takes out the run that is due first. The heap must not be empty. */
+  /** Removes the run that is due first. The heap must not be empty. */
   pop(): OffsetRun {
     const run = this.#runAt(0)
     this.#size -= 1
@@ -62,12 +62,15 @@ export class DueHeap {
       index = child
     }
     this.#move(size, index)
-    // One spare page stays, so that a size at the edge of a page allocates nothing.
+    // Keep one spare page, so that a size that hovers at a page boundary does not allocate repeatedly.
     if (this.#pages.length > (size >>> PAGE_BITS) + 2) this.#pages.pop()
     return run
   }
 
-  /** The offsets of runs of at most `runMax` that are due after `fromMs` and by `toMs`, ascending. Visits no later entries. */
+  /**
+   * Returns the ascending offsets of runs of at most `runMax` records that are due after `fromMs` and by `toMs`. Later
+   * entries are not visited.
+   */
   offsetsDue(
     fromMs: number,
     toMs: number,

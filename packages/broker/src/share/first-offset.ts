@@ -3,7 +3,10 @@ import { KafkaError } from '@ottla/protocol'
 import { ListOffsetsTimestamp } from '../replica/local-replicas.ts'
 import type { PartitionId, Replicas } from '../replica/replicas.ts'
 
-/** Where a group begins that has no start offset yet, by `share.auto.offset.reset`. Rejects with a `KafkaError`. */
+/**
+ * Returns the initial start offset of a share partition, according to `share.auto.offset.reset`. Rejects with a
+ * `KafkaError`.
+ */
 export async function firstOffsetOf(
   replicas: Pick<Replicas, 'listOffsets'>,
   partition: PartitionId & { readonly currentLeaderEpoch: number },
@@ -15,7 +18,7 @@ export async function firstOffsetOf(
     return found!.offset
   }
   if (reset === 'earliest') return offsetAt(ListOffsetsTimestamp.EARLIEST)
-  // Asked first: a record that arrives during the search must not be skipped.
+  // Get the latest offset first, so that a record that arrives during the timestamp search is not skipped.
   const latest = await offsetAt(ListOffsetsTimestamp.LATEST)
   const durationMs = resetDurationMs(reset)
   const offset = durationMs === undefined ? -1 : await offsetAt(Math.max(0, nowMs - durationMs))

@@ -1,6 +1,6 @@
 export const PAGE_BYTES = 64 * 1024
 
-/** Memory for the records that a broker reads shortly before they are due. Pages are reused, so they make no garbage. */
+/** A pool of pages for prefetched delayed records. Pages are reused to avoid garbage. */
 export class PagePool {
   readonly #countMax: number
   #free: Uint8Array[] = []
@@ -14,7 +14,7 @@ export class PagePool {
     return this.#takenCount
   }
 
-  /** `undefined` at the limit. */
+  /** Returns a page, or `undefined` if the pool is at its limit. */
   take(): Uint8Array | undefined {
     if (this.#takenCount >= this.#countMax) return undefined
     this.#takenCount += 1

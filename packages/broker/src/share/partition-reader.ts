@@ -10,25 +10,25 @@ export interface LogSpan extends Span {
 }
 
 export interface LogRead {
-  /** Without a hole, from the offset that was asked for. Empty where the log has no batch there yet. */
+  /** Contiguous spans from the requested offset. Empty if the log has no batch there yet. */
   readonly spans: readonly LogSpan[]
-  /** Holds the memory of the spans until it is given back. */
+  /** Owns the memory of the spans until it is released. */
   readonly result: FetchResult
 }
 
-/** Not the id of a connection: these reads never wait. */
+/** An owner id that no connection has. These reads never wait, so they are never cancelled. */
 const NO_OWNER = -1
 const FIRST_RECORD_BYTES = 256
 
-/** Reads the log for one share partition, about as much as the wanted records take. */
+/** Reads the log for one share partition, sizing each read to the number of records wanted. */
 export class PartitionReader {
   readonly #replicas: Pick<Replicas, 'fetch' | 'giveBack'>
   readonly #partition: Partition
   readonly #leaderEpoch: number
   readonly #isReadCommitted: () => boolean
-  /** Bytes for each offset, as the last read found them. */
+  /** The estimated bytes per offset, from the last read. */
   #recordBytes = FIRST_RECORD_BYTES
-  /** Compaction has removed the last batches: there is nothing from `offset` on until the log grows. */
+  /** Remembers that compaction removed the last batches, so there is nothing from `offset` on until the log grows. */
   #emptyTail = { offset: 0, endOffset: -1 }
 
   constructor(replicas: Pick<Replicas, 'fetch' | 'giveBack'>, partition: Partition, isReadCommitted: () => boolean) {
@@ -44,7 +44,10 @@ export class PartitionReader {
     return offset < endOffset && !(endOffset === this.#emptyTail.endOffset && offset >= this.#emptyTail.offset)
   }
 
-  /** At least one batch, where there is one. Rejects with a `KafkaError`, but not where the log has moved past `offset`. */
+  /**
+   * Reads at least one batch, if there is one. Returns no spans if `offset` is below the log start offset, and rejects
+   * with a `KafkaError` on other errors.
+   */
   async read(offset: number, recordCount: number, bytesMax: number): Promise<LogRead> {
     const { topicId, partition } = this.#partition
     const endOffset = this.#endOffset
@@ -89,7 +92,7 @@ function spansOf({ records, abortedTransactions }: FetchResult, offset: number):
       const { view } = cursor
       const last = view.lastOffset
       if (last < next) continue
-      // A compressed message of the old formats does not say where it begins.
+      // A compressed message in the old formats does not record its first offset.
       const first = view.magic < 2 ? next : view.baseOffset
       if (first > next) spans.push({ first: next, last: first - 1, isVoid: true })
       while (toAbort.length > 0 && toAbort.at(-1)!.firstOffset <= last) aborting.add(toAbort.pop()!.producerId)

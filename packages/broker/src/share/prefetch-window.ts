@@ -2,21 +2,21 @@ import { BATCH_HEADER_BYTES, type RecordCursor } from '@ottla/protocol/record'
 import { PAGE_BYTES, type PagePool } from './page-pool.ts'
 import type { LoneRecord } from './thin-batch.ts'
 
-/** A batch holds few records that are larger, so a read for each of them wastes little. */
+/** Larger records are not prefetched. A batch holds few of them, so one read per record wastes little. */
 const RECORD_BYTES_MAX = 8 * 1024
-/** Reading over so many records costs less than another read. */
+/** Reading across a gap of up to this many records is cheaper than a separate read. */
 const GAP_RECORDS_MAX = 1_000
-/** More than one read holds. */
+/** The longest offset range considered for one read. It is more than a read can hold. */
 const REACH_RECORDS_MAX = 50_000
 
-/** Copies of the records that are due in one stretch of time. It is filled in the order of the log, and usable meanwhile. */
+/** Copies of the records that are due in one time window. It is filled in log order, and can be used while it fills. */
 export class PrefetchWindow {
   readonly #pool: PagePool
   readonly #offsets: Float64Array
-  /** A place is a position in all pages together. */
+  /** Each record's byte position in the concatenated pages. */
   readonly #places: Uint32Array
   readonly #headerPlaces: Uint32Array
-  /** 0 for a record that is not here. */
+  /** Each record's size, or 0 if it is not held. */
   readonly #sizes: Uint16Array
   readonly #pages: Uint8Array[] = []
   #usedBytes = 0
@@ -24,7 +24,7 @@ export class PrefetchWindow {
   #next = 0
   #heldCount = 0
 
-  /** The offsets are ascending. */
+  /** `offsets` must be ascending. */
   constructor(offsets: Float64Array, pool: PagePool) {
     this.#pool = pool
     this.#offsets = offsets
@@ -33,7 +33,7 @@ export class PrefetchWindow {
     this.#sizes = new Uint16Array(offsets.length)
   }
 
-  /** `undefined` when the window is filled, closed, or out of memory. */
+  /** The next offset to copy, or `undefined` if the window is complete, closed or out of memory. */
   get nextWanted(): number | undefined {
     return this.#offsets[this.#next]
   }
@@ -42,7 +42,7 @@ export class PrefetchWindow {
     return this.#heldCount === 0 && this.nextWanted === undefined
   }
 
-  /** How many offsets from `nextWanted` on are worth one read. */
+  /** The number of offsets from `nextWanted` that one read should cover. */
   get reach(): number {
     const offsets = this.#offsets
     const first = offsets[this.#next]!
@@ -75,12 +75,12 @@ export class PrefetchWindow {
     }
   }
 
-  /** Gives up the wanted offsets below this one. */
+  /** Skips the wanted offsets below `offset`. */
   skipTo(offset: number): void {
     while (this.#next < this.#offsets.length && this.#offsets[this.#next]! < offset) this.#next += 1
   }
 
-  /** The bytes are valid until the window is closed. */
+  /** Returns a held record. Its bytes are valid until the window is closed. */
   find(offset: number): LoneRecord | undefined {
     const index = this.#indexOf(offset)
     if (index === undefined) return undefined

@@ -11,7 +11,7 @@ const textOf = (offset: number) => `${offset}`.padEnd(offset % 500 === 7 ? 10_00
 
 afterEach(() => void vi.restoreAllMocks())
 
-/** Works off records that are due in scattered order within six seconds. One of them is released once. */
+/** Consumes records that are due in scattered order within six seconds. One of them is released once. */
 async function workOff(options: { compressionType?: 'snappy'; trimTo?: number } = {}) {
   const world = new World('prefetch')
   const broker = await SimulatedBroker.prepare(world, {})
@@ -60,7 +60,7 @@ it.each([{}, { compressionType: 'snappy' }, { trimTo: 400 }] as const)(
   },
 )
 
-it('reads the records from the log where the memory for copies is used up', async () => {
+it('reads the records from the log if the prefetch memory is exhausted', async () => {
   vi.spyOn(PagePool.prototype, 'take').mockReturnValue(undefined)
   expect(await workOff()).toBeGreaterThan(COUNT / 2)
 })

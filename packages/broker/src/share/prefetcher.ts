@@ -14,28 +14,29 @@ export interface PrefetcherOptions {
   readonly logStartOffset: () => number
   readonly decode: ShareParts['decode']
   readonly pool: PagePool
-  /** The records that were not copied are read when they are due. */
+  /** Called when prefetching fails. Records that were not copied are then read when they are due. */
   readonly onError: (error: unknown) => void
 }
 
-/** A pass over the log begins this long before its first record is due. */
+/** A pass over the log starts this long before its first record is due. */
 const LEAD_MS = 2_000
 const WINDOW_MS = 3_000
-/** How long copies wait for a worker after the last of them was due. */
+/** How long a window's copies are kept after its last record was due. */
 const KEEP_MS = 10_000
-/** A read of its own costs little for a longer run, or for fewer records. */
+/** Longer runs and smaller windows are not prefetched, because reading them directly is cheap. */
 const RUN_RECORDS_MAX = 8
 const WINDOW_RECORDS_MIN = 500
 const WINDOW_RECORDS_MAX = 150_000
 const READ_BYTES = 512 * 1024
 
 /**
- * Reads scattered records shortly before they are due. One pass over the log serves all records of the next seconds, where
- * otherwise each would cost a read of its whole batch. It only saves time: a record that is not here is read from the log.
+ * Reads scattered delayed records shortly before they are due. One pass over the log serves all records of the next few
+ * seconds, whereas each would otherwise cost a read of its whole batch. It is only an optimization: a record that was
+ * not prefetched is read from the log.
  */
 export class Prefetcher {
   readonly #options: PrefetcherOptions
-  /** With the timer that ends each. */
+  /** The open windows, each with its expiry timer. */
   readonly #windows = new Map<PrefetchWindow, Timer>()
   #coveredToMs = 0
   #isFilling = false
@@ -44,7 +45,7 @@ export class Prefetcher {
     this.#options = options
   }
 
-  /** Begins the next pass if it is time. To be called at least once a second while records wait. */
+  /** Starts the next pass if one is due. Call it at least once a second while records are delayed. */
   lookAt(waiting: DueHeap, nowMs: number): void {
     if (this.#isFilling || this.#coveredToMs > nowMs + LEAD_MS) return
     const fromMs = Math.max(nowMs, this.#coveredToMs)
@@ -64,7 +65,10 @@ export class Prefetcher {
       })
   }
 
-  /** The records of `lane` from `offset` on, up to the first that is not here. Their bytes are valid until `forget`. */
+  /**
+   * Returns the records of `lane` from `offset` up to the first one that is not prefetched. Their bytes are valid until
+   * `forget`.
+   */
   leading(lane: OffsetRuns, offset: number, countMax: number, bytesMax: number): LoneRecord[] {
     const found: LoneRecord[] = []
     if (this.#windows.size === 0) return found
@@ -81,7 +85,7 @@ export class Prefetcher {
     return found
   }
 
-  /** These have gone out. */
+  /** Releases records that have been delivered. */
   forget(records: readonly LoneRecord[]): void {
     for (const window of this.#windows.keys()) {
       for (const { offset } of records) window.forget(offset)
@@ -118,7 +122,7 @@ export class Prefetcher {
           window.skipTo(span.last + 1)
         }
         if (read.spans.length > 0) continue
-        // Retention has deleted the record, or compaction the rest of the log.
+        // Either retention deleted the record, or compaction removed the rest of the log.
         const startOffset = logStartOffset()
         window.skipTo(startOffset > offset ? startOffset : Number.POSITIVE_INFINITY)
       } finally {
@@ -127,11 +131,11 @@ export class Prefetcher {
     }
   }
 
-  /** Gives a promise only where the codec does. */
+  /** Copies the wanted records of one batch. Returns a promise only if decompression is asynchronous. */
   #copy(window: PrefetchWindow, { bytes, last, isVoid }: LogSpan): Promise<void> | undefined {
     if (isVoid || (window.nextWanted ?? Number.POSITIVE_INFINITY) > last) return undefined
     const batch = new BatchView(bytes!)
-    // A new checksum must not hide damage from the worker.
+    // Skip corrupt batches, because a recomputed checksum would hide the corruption from the consumer.
     if (batch.magic !== 2 || !batch.isCrcValid()) return undefined
     const keep = (records: unknown) => {
       if (records instanceof RecordCursor) window.keep(bytes!, records, last)

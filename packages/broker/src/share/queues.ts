@@ -4,14 +4,14 @@ import type { ShareHost, ShareService } from '../coordinator/share-host.ts'
 import { shareMetrics } from '../coordinator/share-metrics.ts'
 import type { PartitionId } from '../replica/replicas.ts'
 import type { Acknowledgement } from './acknowledgements.ts'
-import type { Wish } from './deliveries.ts'
+import type { AcquireOptions } from './deliveries.ts'
 import { ShareContext } from './share-context.ts'
 import { type FetchOutcomes, ShareFetch } from './share-fetch.ts'
 import { ShareGroupAdmin } from './share-group-admin.ts'
 import { NO_LOCKS, SharePartition } from './share-partition.ts'
 import { partitionKey, type ShareSession, ShareSessions } from './share-sessions.ts'
 
-export interface FetchFromQueues extends Pick<Wish, 'maxRecords' | 'isStrict'> {
+export interface FetchFromQueues extends Pick<AcquireOptions, 'maxRecords' | 'isStrict'> {
   readonly maxBytes: number
   readonly minBytes: number
   readonly maxWaitMs: number
@@ -24,19 +24,19 @@ interface Group {
 }
 
 /**
- * What a broker does for share consumers: their sessions, and the share partitions that it leads. Those of a group are in memory
- * while the group has a session here, or changes to store.
+ * The share group service of a broker: the share sessions, and the share partitions that it leads. A group's partitions
+ * stay in memory while it has a session here or unsaved changes.
  */
 export class Queues implements ShareService {
   readonly sessions: ShareSessions
   readonly admin: ShareGroupAdmin
   readonly #context: ShareContext
   readonly #groups = new Map<string, Group>()
-  /** Those that run, by their connection. */
+  /** The running fetches, by connection id. */
   readonly #fetches = new Map<number, Set<ShareFetch>>()
   #isStopped = false
 
-  /** That of this broker, made at the first call. */
+  /** Returns the broker's service, creating it on first use. */
   static of(host: ShareHost): Queues {
     host.service ??= new Queues(host)
     return host.service as Queues
@@ -57,14 +57,14 @@ export class Queues implements ShareService {
     return (this.#groups.get(groupId)?.config ?? this.#context.configOf(groupId))()
   }
 
-  /** Throws a `KafkaError` to refuse. The member keeps the locks of a session that this one replaces. */
+  /** Opens a session, or throws a `KafkaError`. If it replaces an earlier session, the member keeps its locks. */
   openSession(groupId: string, memberId: string, connectionId: number): ShareSession {
     const session = this.sessions.open(groupId, memberId, connectionId)
     for (const partition of this.#groups.get(groupId)?.partitions.values() ?? []) partition.verify()
     return session
   }
 
-  /** Releases the records of the member. */
+  /** Closes a session and releases the member's records. */
   closeSession(session: ShareSession): void {
     if (session.isClosed) return
     this.sessions.close(session)
@@ -74,7 +74,10 @@ export class Queues implements ShareService {
     }
   }
 
-  /** Begins to load it where it is not in memory. Throws a `KafkaError` where this broker does not lead the partition. */
+  /**
+   * Returns a share partition, and starts loading it if necessary. Throws a `KafkaError` if this broker does not lead
+   * the partition.
+   */
   partitionOf({ groupId }: ShareSession, id: PartitionId): SharePartition {
     const key = partitionKey(id)
     const known = this.#groups.get(groupId)?.partitions.get(key)
@@ -97,7 +100,7 @@ export class Queues implements ShareService {
     return made
   }
 
-  /** See `SharePartition`. Throws a `KafkaError` to refuse. */
+  /** Applies acknowledgements (see `SharePartition`). Throws a `KafkaError` if they are invalid. */
   acknowledge(
     { groupId, memberId, caller }: ShareSession,
     id: PartitionId,
@@ -114,7 +117,7 @@ export class Queues implements ShareService {
 
   async fetch(session: ShareSession, all: readonly SharePartition[], asked: FetchFromQueues): Promise<FetchOutcomes> {
     const { connectionId, maxWaitMs, maxRecords, maxBytes, isStrict } = asked
-    // Each request begins at another partition, so that a busy one does not starve the rest.
+    // Each request starts at a different partition, so that a busy one does not starve the rest.
     const turn = session.epoch % Math.max(1, all.length)
     const partitions = [...all.slice(turn), ...all.slice(0, turn)]
     for (const partition of all) partition.lastCaller = session.caller
@@ -122,13 +125,14 @@ export class Queues implements ShareService {
       clock: this.#context.parts.clock,
       partitions,
       maxWaitMs,
-      wish: { memberId: session.memberId, maxRecords, maxBytes, isStrict },
+      limits: { memberId: session.memberId, maxRecords, maxBytes, isStrict },
       isSessionClosed: () => session.isClosed,
     })
     const running = this.#fetches.get(connectionId) ?? new Set()
     this.#fetches.set(connectionId, running.add(fetch))
     try {
-      // Where the group looks ahead, the bytes in the log say nothing about what is due.
+      // With delays or priorities, the bytes in the log say nothing about which records are due, so `minBytes` is
+      // ignored.
       const wantsBytes = asked.minBytes > 1 && !looksAhead(this.configOf(session.groupId))
       if (wantsBytes && maxWaitMs > 0) await this.#awaitBytes(session, partitions, asked)
       return await fetch.run()
@@ -151,7 +155,7 @@ export class Queues implements ShareService {
     for (const partition of [...this.#partitions()]) partition.close()
   }
 
-  /** Waits as a consumer would that reads from the next available offsets. */
+  /** Waits for `minBytes`, like a consumer that fetches from the next available offsets. */
   async #awaitBytes(session: ShareSession, all: readonly SharePartition[], asked: FetchFromQueues): Promise<void> {
     const { replicas } = this.#context.parts
     const { maxWaitMs, connectionId: ownerId } = asked

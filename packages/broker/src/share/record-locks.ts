@@ -1,7 +1,7 @@
 import { type OffsetRange, type OffsetRun, OffsetRuns } from '@ottla/coordinator'
 import type { Clock, Timer } from '@ottla/platform'
 
-/** Records that one member got at one moment, and that expire together. */
+/** Records that one member acquired together, and whose locks expire together. */
 interface Lock {
   readonly memberId: string
   readonly ranges: readonly OffsetRange[]
@@ -9,10 +9,13 @@ interface Lock {
   heldCount: number
 }
 
-/** The id of the lock and the delivery count are one number. */
+/** The multiplier that packs a lock id and a delivery count into one number. */
 const COUNTS = 2 ** 15
 
-/** Which member holds which records of a share partition, and until when. In all runs the value is the delivery count. */
+/**
+ * The acquisition locks of a share partition: which member holds which records, and until when. In the runs that it
+ * takes and returns, the value is the delivery count.
+ */
 export class RecordLocks {
   readonly #clock: Pick<Clock, 'setTimer'>
   readonly #onExpired: (runs: readonly OffsetRun[]) => void
@@ -42,7 +45,7 @@ export class RecordLocks {
     this.#locks.set(id, { memberId, ranges: runs, timer, heldCount })
   }
 
-  /** The first offset of the range that the member does not hold; `undefined` where it holds all. */
+  /** Returns the first offset in the range that the member does not hold, or `undefined` if it holds all of them. */
   firstNotHeld(memberId: string, first: number, last: number): number | undefined {
     let next = first
     for (const run of this.#held.within(first, last)) {
@@ -52,7 +55,7 @@ export class RecordLocks {
     return next > last ? undefined : next
   }
 
-  /** Returns what was held of the range. */
+  /** Unlocks a range, and returns the parts of it that were locked. */
   unlock(first: number, last: number): OffsetRun[] {
     const runs = [...this.#held.within(first, last)]
     this.#held.delete(first, last)

@@ -1,9 +1,9 @@
 import type { RecordView } from '@ottla/protocol/record'
 import type { ShareGroupConfig } from '../coordinator/share-group-config.ts'
 
-/** Milliseconds after the timestamp of the record, as decimal text. */
+/** The header with a delivery delay: milliseconds after the record's timestamp, as a decimal string. */
 export const DELAY_HEADER = 'ottla.delay.ms'
-/** Milliseconds since 1970, as decimal text. It wins over the delay. */
+/** The header with a delivery time: milliseconds since 1970, as a decimal string. It overrides the delay. */
 export const DELIVER_AT_HEADER = 'ottla.deliver.at.ms'
 
 const DIGITS_MAX = 15
@@ -11,7 +11,7 @@ const ZERO = 0x30
 
 type Settings = Pick<ShareGroupConfig, 'delayMs' | 'readsDelayHeaders' | 'priorityKeyPrefixes'>
 
-/** When a record may go out, and with which priority, by the settings of a group. */
+/** Computes each record's due time and priority from a group's settings. */
 export class RecordRules {
   readonly #settings: Settings
   readonly #prefixes: readonly Uint8Array[]
@@ -27,7 +27,7 @@ export class RecordRules {
     return this.#prefixes.length
   }
 
-  /** Whether these settings would make the same rules. */
+  /** Whether the given settings would produce the same rules. */
   follows(other: Settings): boolean {
     const own = this.#settings
     if (own === other) return true
@@ -35,7 +35,7 @@ export class RecordRules {
     return hasSameDelay && own.priorityKeyPrefixes.join() === other.priorityKeyPrefixes.join()
   }
 
-  /** 0 for a record without a delay. A header that is not a number is ignored. */
+  /** Returns the record's due time, or 0 if it has no delay. A non-numeric header is ignored. */
   dueMsOf(record: RecordView): number {
     let { delayMs } = this.#settings
     if (this.#settings.readsDelayHeaders) {

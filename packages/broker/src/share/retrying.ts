@@ -3,7 +3,7 @@ import { KafkaError } from '@ottla/protocol'
 
 const BACKOFF = { backoffMs: 20, backoffMaxMs: 1_000 }
 
-/** Repeats an attempt, with growing pauses, for as long as `isRetried` says so of its `KafkaError`. */
+/** Retries an operation with exponential backoff while `isRetried` accepts its `KafkaError`. */
 export async function retrying<Result>(
   clock: Pick<Clock, 'setTimer'>,
   attempt: () => Promise<Result>,

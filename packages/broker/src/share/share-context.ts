@@ -11,11 +11,11 @@ const LOG_INTERVAL_MS = 10_000
 const PREFETCH_BYTES_MAX = 32 * 1024 * 1024
 const ACKNOWLEDGE_TYPE_NAMES = [undefined, 'Accept', 'Release', 'Reject', 'Renew']
 
-/** What all share partitions of a broker have in common. */
+/** The services and budgets that all share partitions of a broker share. */
 export class ShareContext {
   readonly parts: ShareParts
   readonly states: ShareStates
-  /** Repeats no line more often than every ten seconds. */
+  /** A logger that repeats a message at most once every ten seconds. */
   readonly logger: Logger
   readonly meter: ReturnType<typeof meterOf>
   readonly budget: BacklogBudget
@@ -30,7 +30,10 @@ export class ShareContext {
     this.budget = { usedCount: 0, countMax: config().groupShareLookaheadMaxEntries }
   }
 
-  /** The settings of a group as they are at each call; resolved again only when they have changed. */
+  /**
+   * Returns a function that gets a group's current config. It is resolved again only when the metadata or the broker
+   * config changes.
+   */
   configOf(groupId: string): () => ShareGroupConfig {
     const { image, config } = this.parts
     const key = configKey(ConfigResourceType.GROUP, groupId)
@@ -47,7 +50,7 @@ export class ShareContext {
 
 function meterOf(metrics: Metrics) {
   return {
-    /** By the number of the type. */
+    /** The counters, indexed by acknowledge type. */
     acknowledgements: ACKNOWLEDGE_TYPE_NAMES.map((name) =>
       name === undefined ? undefined : metrics.counter(shareMetrics.acknowledgements, { ack_type: name }),
     ),

@@ -1,21 +1,21 @@
 import { type Clock, nextTurn } from '@ottla/platform'
 import { KafkaError } from '@ottla/protocol'
-import type { FetchWish, Portion } from './dispenser.ts'
+import type { DispenseOptions, Portion } from './dispenser.ts'
 import type { SharePartition } from './share-partition.ts'
 
 export interface ShareFetchOptions {
   readonly clock: Pick<Clock, 'monotonicMs' | 'setTimer' | 'afterTurn'>
-  /** In the order in which they are served. */
+  /** The partitions, in the order in which they are served. */
   readonly partitions: readonly SharePartition[]
-  readonly wish: Omit<FetchWish, 'isAbandoned' | 'takenCount'>
+  readonly limits: Omit<DispenseOptions, 'isAbandoned' | 'takenCount'>
   readonly maxWaitMs: number
   readonly isSessionClosed: () => boolean
 }
 
-/** Only partitions with records or an error are in it. */
+/** The results of a fetch. Only partitions with records or an error are included. */
 export type FetchOutcomes = Map<SharePartition, Portion | KafkaError>
 
-/** One ShareFetch: takes records from its partitions, and waits until one of them has some. */
+/** One ShareFetch request: acquires records from its partitions, waiting until one of them has some. */
 export class ShareFetch {
   readonly #options: ShareFetchOptions
   readonly #outcomes: FetchOutcomes = new Map()
@@ -35,15 +35,15 @@ export class ShareFetch {
       const leftMs = this.#deadlineMs - clock.monotonicMs()
       if (this.#outcomes.size > 0 || leftMs <= 0 || this.#isAbandoned()) break
       const isReady = partitions.some((partition) => partition.hasWork || partition.failure !== undefined)
-      // A long stretch without records for a worker must not keep other requests waiting.
+      // Yield to the event loop, so that a long stretch of undeliverable records does not block other requests.
       await (isReady ? nextTurn(clock) : this.#wait(leftMs))
     }
-    // This fetch may have been woken for a partition from which it took nothing.
+    // Pass the wake-up on, because this fetch may have been woken for a partition from which it took nothing.
     for (const partition of partitions) partition.wakeOne()
     return this.#outcomes
   }
 
-  /** Answers now, and acquires no more. */
+  /** Completes the fetch now, without acquiring more records. */
   end(): void {
     this.#isEnded = true
     this.#wake?.()
@@ -54,17 +54,17 @@ export class ShareFetch {
   }
 
   async #round(): Promise<void> {
-    const { partitions, wish } = this.#options
+    const { partitions, limits } = this.#options
     const isAbandoned = () => this.#isAbandoned()
-    let { maxRecords, maxBytes } = wish
+    let { maxRecords, maxBytes } = limits
     for (const partition of partitions) {
       if (partition.hasWork && maxRecords > 0 && maxBytes > 0) {
         try {
           const portion = await partition.acquire({
-            ...wish,
+            ...limits,
             maxRecords,
             maxBytes,
-            takenCount: wish.maxRecords - maxRecords,
+            takenCount: limits.maxRecords - maxRecords,
             isAbandoned,
           })
           if (portion.count > 0) this.#outcomes.set(partition, portion)
@@ -77,7 +77,7 @@ export class ShareFetch {
         }
       }
     }
-    // The locks of a partition that has closed meanwhile are void.
+    // If a partition closed during the round, its locks are invalid, so report its error instead of the records.
     for (const partition of partitions) if (partition.failure) this.#outcomes.set(partition, partition.failure)
   }
 

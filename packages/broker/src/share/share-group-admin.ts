@@ -5,19 +5,22 @@ import { listOffsetsApi } from '@ottla/protocol/messages'
 import { ListOffsetsTimestamp } from '../replica/local-replicas.ts'
 import type { PartitionId } from '../replica/replicas.ts'
 import type { ShareContext } from './share-context.ts'
-import type { Patience } from './share-states.ts'
+import type { ShouldRetry } from './share-states.ts'
 
 export interface Progress extends StateSummary {
-  /** Records that are not finished; -1 where that is not known. */
+  /** The number of unfinished records, or -1 if it is unknown. */
   readonly lag: number
 }
 
-/** Below the 30 seconds after which clients give a request up. */
-const PATIENCE_MS = 20_000
-/** Partitions that are asked about at the same time. */
+/** How long operations retry. It is below the clients' 30 second request timeout. */
+const RETRY_TIMEOUT_MS = 20_000
+/** The most partitions that are processed concurrently. */
 const TOGETHER_MAX = 200
 
-/** What takes both the group coordinator and the share coordinator. A refusal of the whole is a rejection with a `KafkaError`. */
+/**
+ * Share group operations that involve both the group coordinator and the share coordinator. If a whole operation fails,
+ * it rejects with a `KafkaError`.
+ */
 export class ShareGroupAdmin {
   readonly #context: ShareContext
 
@@ -25,15 +28,16 @@ export class ShareGroupAdmin {
     this.#context = context
   }
 
-  /** Runs in the background. What fails here is asked for again by a later heartbeat. */
+  /** Initializes share partition state in the background. A later heartbeat retries any partitions that fail. */
   initialize(groupId: string, { stateEpoch, partitions, added }: Initialization): void {
     const { states, logger } = this.#context
-    const patience = this.#patience()
+    const shouldRetry = this.#retryUntilDeadline()
     const ids = idsOf(groupId, partitions)
     const run = async () => {
       const startOffsetOf = ({ topicId, partition }: PartitionId) => (added?.get(topicId)?.has(partition) ? 0 : -1)
-      const outcomes = await forEach(ids, (id) => states.initialize(id, stateEpoch, startOffsetOf(id), patience))
-      // A new topic is done as a whole. Otherwise the retry would take its remaining partitions for added ones.
+      const outcomes = await forEach(ids, (id) => states.initialize(id, stateEpoch, startOffsetOf(id), shouldRetry))
+      // A new topic is marked as initialized only as a whole. Otherwise the retry would treat its remaining partitions
+      // as newly added.
       const failed = byTopic(ids.filter((_id, index) => outcomes[index] !== undefined))
       const isDone = (id: PartitionId, index: number) =>
         outcomes[index] === undefined && (added?.has(id.topicId) === true || !failed.has(id.topicId))
@@ -45,24 +49,24 @@ export class ShareGroupAdmin {
     run().catch((error: unknown) => logger.warn({ groupId, error }, 'creating the state of a share group failed'))
   }
 
-  /** Sets start offsets, and forgets all deliveries. Answers for each of them in order. */
+  /** Sets start offsets and discards all delivery state. Returns an error or `undefined` per offset, in order. */
   async alterOffsets(
     groupId: string,
     offsets: readonly (PartitionId & { readonly startOffset: number })[],
   ): Promise<(KafkaError | undefined)[]> {
     const { states } = this.#context
-    const patience = this.#patience()
+    const shouldRetry = this.#retryUntilDeadline()
     const others = await this.#restOfNewTopics(groupId, byTopic(offsets))
     const all = byTopic([...offsets, ...others])
     const stateEpoch = await this.#run(groupId, (shard) => shard.share.states.beginAltering(groupId, all))
     const outcomes = await forEach(offsets, async ({ topicId, partition, startOffset }) => {
       const id = { groupId, topicId, partition }
-      // An existing state survives being initialized without an offset.
-      if (startOffset === -1) await states.delete(id, patience)
-      await states.initialize(id, stateEpoch, startOffset, patience)
+      // Delete first, because initializing without an offset would keep the existing state.
+      if (startOffset === -1) await states.delete(id, shouldRetry)
+      await states.initialize(id, stateEpoch, startOffset, shouldRetry)
       return undefined
     })
-    const ofOthers = await forEach(others, (id) => states.initialize({ groupId, ...id }, stateEpoch, -1, patience))
+    const ofOthers = await forEach(others, (id) => states.initialize({ groupId, ...id }, stateEpoch, -1, shouldRetry))
     const initialized = byTopic([
       ...offsets.filter((_offset, index) => outcomes[index] === undefined),
       ...others.filter((_id, index) => ofOthers[index] === undefined),
@@ -72,8 +76,8 @@ export class ShareGroupAdmin {
   }
 
   /**
-   * The partitions that a reset leaves out of topics that the group has never read. Without a state they would later count as added
-   * partitions, and start at offset 0 whatever `share.auto.offset.reset` says.
+   * Returns the partitions that a reset omits from topics that the group has never read. Without a state they would
+   * later count as newly added, and start at offset 0 regardless of `share.auto.offset.reset`.
    */
   async #restOfNewTopics(groupId: string, reset: ReadonlyMap<Uuid, ReadonlySet<number>>): Promise<PartitionId[]> {
     const known = await this.partitionsOf(groupId)
@@ -87,15 +91,15 @@ export class ShareGroupAdmin {
       )
   }
 
-  /** Answers for the topics of which the group had state. */
+  /** Deletes the group's state for topics. Returns an error or `undefined` for each topic that had state. */
   async deleteOffsets(
     groupId: string,
     topicIds: ReadonlySet<Uuid> | 'all',
   ): Promise<Map<Uuid, KafkaError | undefined>> {
-    const patience = this.#patience()
+    const shouldRetry = this.#retryUntilDeadline()
     const doomed = await this.#run(groupId, (shard) => shard.share.states.beginDeleting(groupId, topicIds))
     const ids = idsOf(groupId, doomed)
-    const outcomes = await forEach(ids, (id) => this.#context.states.delete(id, patience))
+    const outcomes = await forEach(ids, (id) => this.#context.states.delete(id, shouldRetry))
     const failures = new Map<Uuid, KafkaError | undefined>([...doomed.keys()].map((topicId) => [topicId, undefined]))
     for (const [index, outcome] of outcomes.entries()) if (outcome) failures.set(ids[index]!.topicId, outcome)
     const deleted = [...failures.keys()].filter((topicId) => failures.get(topicId) === undefined)
@@ -103,24 +107,27 @@ export class ShareGroupAdmin {
     return failures
   }
 
-  /** The partitions of which the group has state. */
+  /** Returns the partitions for which the group has state. */
   partitionsOf(groupId: string): Promise<ReadonlyMap<Uuid, ReadonlySet<number>>> {
     return this.#run(groupId, (shard) => shard.share.states.initializedOf(groupId))
   }
 
-  /** Answers for each partition in order. */
+  /** Returns the start offset and lag of each partition, in order. */
   progress(groupId: string, topic: TopicImage, partitions: readonly number[]): Promise<(Progress | KafkaError)[]> {
-    const patience = this.#patience()
+    const shouldRetry = this.#retryUntilDeadline()
     return forEach(partitions, async (partition) => {
       if (topic.partitions[partition] === undefined) throw new KafkaError('UNKNOWN_TOPIC_OR_PARTITION')
-      const summary = await this.#context.states.summary({ groupId, topicId: topic.id, partition }, patience)
+      const summary = await this.#context.states.summary({ groupId, topicId: topic.id, partition }, shouldRetry)
       const { startOffset, deliveryCompleteCount } = summary
       const endOffset = startOffset < 0 || deliveryCompleteCount < 0 ? -1 : await this.#endOffsetOf(topic, partition)
       return { ...summary, lag: endOffset < 0 ? -1 : Math.max(0, endOffset - startOffset - deliveryCompleteCount) }
     })
   }
 
-  /** -1 while the partition has no leader that answers: the start offset is worth telling without the lag. */
+  /**
+   * Returns the high watermark, or -1 if the leader is unavailable. The start offset is still reported then, without
+   * the lag.
+   */
   async #endOffsetOf({ id: topicId, name, partitions }: TopicImage, partition: number): Promise<number> {
     const { brokerId, replicas, others } = this.#context.parts
     const { leader } = partitions[partition]!
@@ -138,9 +145,9 @@ export class ShareGroupAdmin {
     return this.#context.parts.groups.run(groupId, operation)
   }
 
-  #patience(): Patience {
+  #retryUntilDeadline(): ShouldRetry {
     const { clock } = this.#context.parts
-    const deadlineMs = clock.monotonicMs() + PATIENCE_MS
+    const deadlineMs = clock.monotonicMs() + RETRY_TIMEOUT_MS
     return () => clock.monotonicMs() < deadlineMs
   }
 }
@@ -157,7 +164,7 @@ async function forEach<Item, Result>(
   return outcomes
 }
 
-/** The result, or the `KafkaError` in its place. */
+/** Resolves with the promise's result, or with its `KafkaError` instead of rejecting. */
 export function outcomeOf<Result>(promise: Promise<Result>): Promise<Result | KafkaError> {
   return promise.catch((error: unknown) => {
     if (error instanceof KafkaError) return error

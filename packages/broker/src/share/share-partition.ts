@@ -6,7 +6,7 @@ import type { Partition, PartitionWatcher } from '../replica/partition.ts'
 import type { Acknowledgement } from './acknowledgements.ts'
 import { DeadLetterQueue } from './dead-letter-queue.ts'
 import { Deliveries } from './deliveries.ts'
-import { Dispenser, type FetchWish, type Portion } from './dispenser.ts'
+import { type DispenseOptions, Dispenser, type Portion } from './dispenser.ts'
 import { firstOffsetOf } from './first-offset.ts'
 import { PartitionReader } from './partition-reader.ts'
 import { retrying } from './retrying.ts'
@@ -18,7 +18,7 @@ export interface SharePartitionOptions {
   readonly context: ShareContext
   readonly partition: Partition
   readonly config: () => ShareGroupConfig
-  /** Nothing is left to store. */
+  /** Called when all changes are persisted. */
   readonly onIdle: () => void
   readonly onClosed: () => void
 }
@@ -30,26 +30,30 @@ interface Loaded {
   readonly deadLetters: DeadLetterQueue
 }
 
-/** Below the 30 seconds after which clients give a request up. The write itself goes on. */
+/**
+ * How long an acknowledgement waits for its write, which continues afterwards. It is below the clients' 30 second
+ * request timeout.
+ */
 const ACKNOWLEDGE_TIMEOUT_MS = 20_000
 
 /**
- * One partition as one share group reads it, for one epoch of its leader. It loads its state from the share coordinator, serves
- * one fetch at a time, and wakes one waiting fetch at a time. After a failure it is closed, and the next request makes a new one.
+ * One share group's view of one partition during one leader epoch. It loads its state from the share coordinator,
+ * serves one fetch at a time, and wakes one waiting fetch at a time. After a failure it is closed, and the next request
+ * creates a new instance.
  */
 export class SharePartition implements PartitionWatcher {
-  /** The client that has fetched or acknowledged last. Dead letters count against its produce quota. */
+  /** The client that last fetched or acknowledged. Dead letters count against its produce quota. */
   lastCaller: QuotaCaller | undefined
   readonly id: SharePartitionId
   readonly partition: Partition
-  /** Fetches that wait, oldest first. Each removes itself when it is woken. */
+  /** The waiting fetches, oldest first. Each removes itself when it is woken. */
   readonly waiters = new Set<() => void>()
   readonly #options: SharePartitionOptions
   readonly #leaderEpoch: number
   #loaded: Loaded | undefined
   #failure: KafkaError | undefined
   #isReading = false
-  /** A write is finding out whether the stored state is still the one that was loaded. */
+  /** True while a write checks that the persisted state is still the one that was loaded. */
   #isInDoubt = false
 
   constructor(options: SharePartitionOptions) {
@@ -62,7 +66,7 @@ export class SharePartition implements PartitionWatcher {
     this.#load().catch((error: unknown) => this.#fail(error))
   }
 
-  /** Why it is closed. */
+  /** The error with which the partition was closed, if it is closed. */
   get failure(): KafkaError | undefined {
     return this.#failure
   }
@@ -72,7 +76,7 @@ export class SharePartition implements PartitionWatcher {
     return this.#loaded?.dispenser.hasWork === true
   }
 
-  /** Closing it now would lose nothing. */
+  /** Whether the partition can be closed without losing changes. */
   get isIdle(): boolean {
     return this.#loaded === undefined || (this.#loaded.writer.isIdle && this.#loaded.deadLetters.count === 0)
   }
@@ -85,23 +89,26 @@ export class SharePartition implements PartitionWatcher {
     return this.#loaded?.dispenser.waitingCount ?? 0
   }
 
-  /** Where the next records are expected; `undefined` while the state is loaded. */
+  /** The next available offset, or `undefined` while the state is still loading. */
   get nextOffset(): number | undefined {
     return this.#loaded?.deliveries.available.lowest
   }
 
-  /** Only where `hasWork` is true. Rejects where the log cannot be read; the locks of other members stay. */
-  async acquire(wish: FetchWish): Promise<Portion> {
+  /**
+   * Acquires records. Call it only if `hasWork` is true. Rejects if the log cannot be read, leaving other members'
+   * locks intact.
+   */
+  async acquire(limits: DispenseOptions): Promise<Portion> {
     this.#isReading = true
     try {
-      return await this.#loaded!.dispenser.dispense(wish)
+      return await this.#loaded!.dispenser.dispense(limits)
     } finally {
       this.#isReading = false
       this.wakeOne()
     }
   }
 
-  /** Takes effect at once, and resolves when it is stored; with the error where it is not. */
+  /** Applies acknowledgements immediately. Resolves when they are persisted, or with the error if that fails. */
   acknowledge(memberId: string, acknowledgements: readonly Acknowledgement[]): Promise<KafkaError | undefined> {
     const { parts, meter } = this.#options.context
     if (this.#loaded === undefined) throw new KafkaError('INVALID_RECORD_STATE', NO_LOCKS)
@@ -126,7 +133,10 @@ export class SharePartition implements PartitionWatcher {
     this.#loaded?.deliveries.releaseMember(memberId)
   }
 
-  /** An administrator may have reset the offsets since the last write. Only a write finds that out: it is then fenced. */
+  /**
+   * Checks whether an administrator has reset the offsets since the last write. Only a write can detect that, by being
+   * fenced.
+   */
   verify(): void {
     const loaded = this.#loaded
     if (loaded === undefined || !loaded.writer.isIdle || this.lockedCount > 0) return
@@ -165,7 +175,8 @@ export class SharePartition implements PartitionWatcher {
     const isOpen = () => this.#failure === undefined
     let stored = await states.read(this.id, this.#leaderEpoch, isOpen)
     if (stored.startOffset < 0) {
-      // Stored before any record goes out: the next leader would find another end of the log.
+      // Persist the start offset before delivering any record, because the next leader would compute a different one
+      // from the log end.
       const first = { startOffset: await this.#firstOffset(), deliveryCompleteCount: 0, stateBatches: [] }
       await states.write(this.id, { ...first, stateEpoch: stored.stateEpoch, leaderEpoch: this.#leaderEpoch }, isOpen)
       stored = { ...stored, ...first }
@@ -227,7 +238,10 @@ export class SharePartition implements PartitionWatcher {
     return { deliveries, writer, deadLetters, dispenser }
   }
 
-  /** Clients know few errors of a partition. One that is fenced is told as a change of leader, after which they ask again. */
+  /**
+   * Closes the partition with an error that clients understand. Fencing is reported as a leader change, which they
+   * retry.
+   */
   #fail(error: unknown): void {
     if (this.#failure !== undefined) return
     const isFenced = error instanceof KafkaError && FENCED.includes(error.errorName)

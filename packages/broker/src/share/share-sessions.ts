@@ -5,19 +5,19 @@ import type { PartitionId } from '../replica/replicas.ts'
 export const OPEN_EPOCH = 0
 export const CLOSE_EPOCH = -1
 const EPOCH_MAX = 2 ** 31 - 1
-/** Of all sessions together: a session remembers also partitions that do not exist. */
+/** The partition limit for all sessions together. Sessions also hold nonexistent partitions. */
 const PARTITIONS_MAX = 1_000_000
 
-/** What a broker remembers of one member between its requests. It ends with the connection that opened it. */
+/** A broker's state for one share group member between requests. It ends with the connection that opened it. */
 export interface ShareSession {
   readonly groupId: string
   readonly memberId: string
   readonly connectionId: number
   readonly partitions: Map<string, PartitionId>
-  /** That the next request has to bear. */
+  /** The epoch that the next request must have. */
   epoch: number
   isClosed: boolean
-  /** Of the latest request. */
+  /** The client that sent the latest request. */
   caller?: QuotaCaller
 }
 
@@ -25,7 +25,7 @@ export function partitionKey({ topicId, partition }: PartitionId): string {
   return `${topicId}:${partition}`
 }
 
-/** The share sessions of a broker. Methods throw a `KafkaError` to refuse. */
+/** The share sessions of a broker. Methods throw a `KafkaError` to reject a request. */
 export class ShareSessions {
   readonly #countMax: number
   readonly #byGroup = new Map<string, Map<string, ShareSession>>()
@@ -53,7 +53,7 @@ export class ShareSessions {
     return [...(this.#byConnection.get(connectionId) ?? [])]
   }
 
-  /** Replaces the session that the member has. */
+  /** Opens a session, replacing the member's existing one. */
   open(groupId: string, memberId: string, connectionId: number): ShareSession {
     const before = this.#byGroup.get(groupId)?.get(memberId)
     if (before !== undefined) this.close(before)
@@ -68,7 +68,7 @@ export class ShareSessions {
     return session
   }
 
-  /** The session of a request that is not its first. */
+  /** Returns the session for a follow-up request, after validating and advancing its epoch. */
   next(groupId: string, memberId: string, epoch: number): ShareSession {
     if (epoch === OPEN_EPOCH) throw new KafkaError('INVALID_SHARE_SESSION_EPOCH')
     const session = this.#byGroup.get(groupId)?.get(memberId)

@@ -20,8 +20,8 @@ import {
 import type { ShareHost } from '../coordinator/share-host.ts'
 import { retrying } from './retrying.ts'
 
-/** Whether the caller still wants an answer. */
-export type Patience = () => boolean
+/** Returns whether a failed call should still be retried. */
+export type ShouldRetry = () => boolean
 
 interface Results<Result> {
   readonly results: readonly { readonly partitions: readonly Result[] }[]
@@ -32,18 +32,21 @@ interface PartitionResult {
   readonly errorMessage: string | null
 }
 
-/** A retry would get the same answer. */
+/** Errors that are not retried, because a retry would get the same response. */
 const FINAL: readonly ErrorName[] = [
   'FENCED_LEADER_EPOCH',
   'FENCED_STATE_EPOCH',
   'INVALID_REQUEST',
   'UNSUPPORTED_VERSION',
 ]
-/** A coordinator that moves or loads causes a few failures, which are not worth a line. */
+/** The failures that are not logged, because a few are normal while a coordinator moves or loads. */
 const QUIET_FAILURES = 8
 const LOG_INTERVAL_MS = 10_000
 
-/** The share coordinator of each share partition, here or on another broker. Calls retry, and reject with a `KafkaError`. */
+/**
+ * The client for the share coordinator of each share partition, local or remote. Calls retry, and reject with a
+ * `KafkaError`.
+ */
 export class ShareStates {
   readonly #host: ShareHost
   readonly #logger: Logger
@@ -54,30 +57,41 @@ export class ShareStates {
     this.#logger = rateLimited(host.parts.logger, host.parts.clock, LOG_INTERVAL_MS)
   }
 
-  async initialize(id: SharePartitionId, stateEpoch: number, startOffset: number, patience: Patience): Promise<void> {
+  async initialize(
+    id: SharePartitionId,
+    stateEpoch: number,
+    startOffset: number,
+    shouldRetry: ShouldRetry,
+  ): Promise<void> {
     const request = requestOf(id, { stateEpoch, startOffset })
     const here = (shard: ShareStateShard) => shard.initialize(id, stateEpoch, startOffset)
-    await this.#call(id, here, initializeShareGroupStateApi, request, patience)
+    await this.#call(id, here, initializeShareGroupStateApi, request, shouldRetry)
   }
 
-  read(id: SharePartitionId, leaderEpoch: number, patience: Patience): Promise<StoredState> {
+  read(id: SharePartitionId, leaderEpoch: number, shouldRetry: ShouldRetry): Promise<StoredState> {
     const request = requestOf(id, { leaderEpoch })
-    return this.#call(id, (shard) => shard.read(id, leaderEpoch), readShareGroupStateApi, request, patience)
+    return this.#call(id, (shard) => shard.read(id, leaderEpoch), readShareGroupStateApi, request, shouldRetry)
   }
 
-  async write(id: SharePartitionId, change: StateChange, patience: Patience): Promise<void> {
-    await this.#call(id, (shard) => shard.write(id, change), writeShareGroupStateApi, requestOf(id, change), patience)
+  async write(id: SharePartitionId, change: StateChange, shouldRetry: ShouldRetry): Promise<void> {
+    await this.#call(
+      id,
+      (shard) => shard.write(id, change),
+      writeShareGroupStateApi,
+      requestOf(id, change),
+      shouldRetry,
+    )
   }
 
-  summary(id: SharePartitionId, patience: Patience): Promise<StateSummary> {
-    return this.#call(id, (shard) => shard.summary(id), readShareGroupStateSummaryApi, requestOf(id, {}), patience)
+  summary(id: SharePartitionId, shouldRetry: ShouldRetry): Promise<StateSummary> {
+    return this.#call(id, (shard) => shard.summary(id), readShareGroupStateSummaryApi, requestOf(id, {}), shouldRetry)
   }
 
-  async delete(id: SharePartitionId, patience: Patience): Promise<void> {
-    await this.#call(id, (shard) => shard.delete(id), deleteShareGroupStateApi, requestOf(id, {}), patience)
+  async delete(id: SharePartitionId, shouldRetry: ShouldRetry): Promise<void> {
+    await this.#call(id, (shard) => shard.delete(id), deleteShareGroupStateApi, requestOf(id, {}), shouldRetry)
   }
 
-  /** No call is retried from now on. */
+  /** Stops all retries. */
   stop(): void {
     this.#isStopped = true
   }
@@ -87,7 +101,7 @@ export class ShareStates {
     here: Operation<ShareStateShard, Local>,
     api: ApiSpec<Request, Results<Result>>,
     request: MessageInput<Request>,
-    patience: Patience,
+    shouldRetry: ShouldRetry,
   ): Promise<Local | Result> {
     const { clock, topics, others, brokerId } = this.#host.parts
     const key = sharePartitionKey(id)
@@ -102,7 +116,7 @@ export class ShareStates {
       throw new KafkaError(errorNameOf(result?.errorCode ?? -1), result?.errorMessage ?? undefined)
     }
     return retrying(clock, attempt, (error, failureCount) => {
-      if (this.#isStopped || FINAL.includes(error.errorName) || !patience()) return false
+      if (this.#isStopped || FINAL.includes(error.errorName) || !shouldRetry()) return false
       if (failureCount > QUIET_FAILURES) {
         this.#logger.warn({ ...id, api: api.name, error }, 'the share coordinator is not available; retrying')
       }

@@ -5,16 +5,19 @@ import type { Deliveries, DeliveryChanges } from './deliveries.ts'
 export interface StateWriterOptions {
   readonly clock: Pick<Clock, 'afterTurn'>
   readonly deliveries: Deliveries
-  /** Retries by itself, and rejects only where this leader may not write any more. */
+  /** Persists changes. It retries internally, and rejects only if this leader may no longer write. */
   readonly write: (changes: DeliveryChanges) => Promise<void>
   readonly onStored: () => void
   readonly onFailure: (error: unknown) => void
 }
 
-/** Hears that a write has ended; `error` is absent where it was stored. */
+/** Called when a write has ended, without `error` if it succeeded. */
 export type WriteWaiter = (error?: KafkaError) => void
 
-/** Stores the changes of one share partition. One write is in flight; all that changes meanwhile goes into the next. */
+/**
+ * Persists the changes of one share partition. One write is in flight at a time, and changes made meanwhile go into the
+ * next.
+ */
 export class StateWriter {
   readonly #options: StateWriterOptions
   #isBusy = false
@@ -36,7 +39,7 @@ export class StateWriter {
     this.#options.clock.afterTurn(() => void this.#writeAll())
   }
 
-  /** Calls back when all changes so far are stored. */
+  /** Calls back when all changes so far are persisted. */
   whenStored(waiter: WriteWaiter): void {
     if (this.#failure !== undefined || !this.#isBusy) waiter(this.#failure)
     else if (this.#options.deliveries.hasChanges) this.#waitingForNext.push(waiter)

@@ -17,7 +17,7 @@ const runs = [
 ]
 
 describe('thinBatch', () => {
-  it('keeps the wanted records as they were, in a valid batch, and leaves the original alone', () => {
+  it('keeps the wanted records unchanged in a valid batch, without modifying the original', () => {
     const whole = batch()
     const thin = new BatchView(thinBatch(whole, runs))
     const all = [...new BatchView(whole).records()]
@@ -26,7 +26,7 @@ describe('thinBatch', () => {
     expect(whole).toEqual(batch())
   })
 
-  it('does not give a damaged batch a new checksum', () => {
+  it('does not give a corrupt batch a new checksum', () => {
     const damaged = batch()
     damaged[100]! ^= 1
     expect(thinBatch(damaged, runs)).toBe(damaged)

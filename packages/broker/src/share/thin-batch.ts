@@ -11,19 +11,20 @@ import {
   writeInt32,
 } from '@ottla/protocol/record'
 
-/** Below these, the copy costs more than it saves. */
+/** Below these thresholds, copying a batch costs more than it saves. */
 const BATCH_BYTES_MIN = 4096
 const RECORDS_PER_WANTED_MIN = 8
 
 /**
- * The batch with only the records in `runs`, as compaction would leave it. A worker that gets one record of a thousand then need
- * not receive and skip the others. Gives the batch itself where it is small, compressed, or wanted for the most part.
+ * Returns a copy of the batch with only the records in `runs`, as compaction would leave it. A consumer that acquires
+ * one record of a thousand then does not have to receive and skip the rest. Returns the original batch if it is small,
+ * compressed or mostly wanted.
  */
 export function thinBatch(bytes: Uint8Array, runs: readonly OffsetRange[]): Uint8Array {
   const batch = new BatchView(bytes)
   if (bytes.length < BATCH_BYTES_MIN || batch.magic !== 2 || batch.compression !== 'none') return bytes
   const wantedCount = runs.reduce((sum, { first, last }) => sum + last - first + 1, 0)
-  // A new checksum must not hide damage from the worker.
+  // Corrupt batches are not thinned, because a recomputed checksum would hide the corruption from the consumer.
   if (wantedCount * RECORDS_PER_WANTED_MIN > batch.recordCount || !batch.isCrcValid()) return bytes
   const parts = [bytes.subarray(0, BATCH_HEADER_BYTES)]
   const records = batch.recordCursor()
@@ -39,15 +40,15 @@ export function thinBatch(bytes: Uint8Array, runs: readonly OffsetRange[]): Uint
   return thin
 }
 
-/** One record outside its batch, decompressed. */
+/** A single decompressed record, separated from its batch. */
 export interface LoneRecord {
   readonly offset: number
-  /** That of its batch. */
+  /** The header of the record's original batch. */
   readonly header: Uint8Array
   readonly bytes: Uint8Array
 }
 
-/** Uncompressed thin batches of these ascending records, and the offset at which the last of the batches ends. */
+/** Builds uncompressed batches from records in ascending order. Also returns the last offset of the last batch. */
 export function batchesOf(records: readonly LoneRecord[]): { readonly bytes: Uint8Array; readonly lastOffset: number } {
   const parts: Uint8Array[] = []
   const batches: { sizeBytes: number; recordCount: number }[] = []
@@ -71,7 +72,7 @@ export function batchesOf(records: readonly LoneRecord[]): { readonly bytes: Uin
   return { bytes, lastOffset }
 }
 
-/** Makes the header fit the uncompressed records behind it. */
+/** Updates a batch header to match the uncompressed records that follow it. */
 function seal(batch: Uint8Array, recordCount: number): void {
   batch[ATTRIBUTES_AT + 1]! &= ~CODEC_BITS
   writeInt32(batch, LENGTH_AT, batch.length - BATCH_PREFIX_BYTES)

@@ -32,7 +32,7 @@ async function telemetryBroker() {
   return { served, pushed, subscribe, told, push, wait: () => served.world.run(() => served.world.sleep(5_000)) }
 }
 
-it('merges the matching subscriptions, takes one push for each interval, and a last one at any time', async () => {
+it('merges the matching subscriptions, accepts one push per interval, and a terminating push at any time', async () => {
   const { told, push, pushed, wait } = await telemetryBroker()
   expect(told).toMatchObject({ requestedMetrics: ['a.', 'b.'], pushIntervalMs: 5_000, telemetryMaxBytes: 100 })
   expect([await push(), await push()]).toEqual(['NONE', 'THROTTLING_QUOTA_EXCEEDED'])
@@ -41,7 +41,7 @@ it('merges the matching subscriptions, takes one push for each interval, and a l
   expect([await push(), await push({ terminating: true }), await push()]).toEqual(['NONE', 'NONE', 'INVALID_REQUEST'])
 })
 
-it('refuses bad pushes, and lets a client ask again at once when its subscription has changed', async () => {
+it('rejects invalid pushes, and lets a client resubscribe immediately when its subscription has changed', async () => {
   const { served, told, push, pushed, subscribe } = await telemetryBroker()
   expect(await push({ compressionType: 9 })).toBe('UNSUPPORTED_COMPRESSION_TYPE')
   expect(await push({ metrics: new Uint8Array(101) })).toBe('TELEMETRY_TOO_LARGE')
@@ -51,7 +51,7 @@ it('refuses bad pushes, and lets a client ask again at once when its subscriptio
   expect(pushed).toEqual([])
 })
 
-it('does not offer the APIs where metrics would go nowhere', async () => {
+it('does not advertise the APIs if client metrics have no receiver', async () => {
   const { apiKeys } = await (await ServedBroker.start('no telemetry')).send(apiVersionsApi, {}, { versionMax: 2 })
   expect(apiKeys.map(({ apiKey }) => apiKey).filter((key) => key > 70 && key < 75)).toEqual([74])
 })

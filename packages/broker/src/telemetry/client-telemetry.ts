@@ -20,13 +20,13 @@ export const telemetryMetrics = defineMetrics({
   instances: gauge(
     'kafka_server_client_metrics_instances',
     [],
-    'Clients that have asked for a subscription or pushed metrics lately.',
+    'Clients that recently requested a subscription or pushed metrics.',
     `${CLIENT_METRICS}instance-count`,
   ),
   unknownSubscriptions: counter(
     'kafka_server_client_metrics_unknown_subscription_requests_total',
     [],
-    'Pushes for a subscription that has changed since.',
+    'Pushes with an outdated subscription id.',
     `${CLIENT_METRICS}unknown-subscription-request-count`,
   ),
   pushes: counter('kafka_server_client_metrics_pushes_total', [], 'Pushes that were handed to the exporter.'),
@@ -43,20 +43,22 @@ export interface ClientTelemetryOptions {
 interface Instance extends WantedMetrics {
   readonly client: ClientProperties
   readonly subscriptionId: number
-  /** The last request that was accepted. Undefined where the client has to ask for its subscription, and may do so at once. */
+  /**
+   * The last accepted request. Undefined if the client must fetch its subscription, which it may then do immediately.
+   */
   last: { readonly kind: 'subscribe' | 'push'; readonly atMs: number } | undefined
   isTerminating: boolean
 }
 
 const INSTANCE_LIMITS = { sizeMax: 16_384, idleMsMax: 900_000 }
-/** The best first. */
+/** The accepted compression types, in order of preference. */
 const ACCEPTED_COMPRESSION = [compressionIds.zstd, compressionIds.lz4, compressionIds.gzip, compressionIds.snappy]
-/** `telemetry.max.bytes` is about the compressed size. */
+/** The maximum decompression ratio, needed because `telemetry.max.bytes` limits only the compressed size. */
 const EXPANSION_MAX = 8
-/** A request may come this much before its time: the previous one may have been late. */
+/** A request may be early by this fraction of the interval, because the previous one may have been late. */
 const INTERVAL_TOLERANCE = 0.2
 
-/** Tells clients which of their metrics to push, and takes the pushes (KIP-714). Methods throw `KafkaError`. */
+/** Tells clients which metrics to push, and receives the pushes (KIP-714). Methods throw `KafkaError`. */
 export class ClientTelemetry {
   readonly #options: ClientTelemetryOptions
   readonly #subscriptions: Subscriptions
@@ -107,7 +109,7 @@ export class ClientTelemetry {
       throw new KafkaError('UNSUPPORTED_COMPRESSION_TYPE')
     }
     if (request.metrics.length > this.#options.bytesMax) throw new KafkaError('TELEMETRY_TOO_LARGE')
-    // A client that no subscription matches cannot fill the monitoring system.
+    // Discard pushes from clients that match no subscription, so that they cannot flood the monitoring system.
     if (request.metrics.length > 0 && instance.prefixes.length > 0) await this.#export(request, instance)
   }
 
@@ -122,12 +124,15 @@ export class ClientTelemetry {
       this.#pushes.add(1)
     } catch (error) {
       const isTooLarge = error instanceof DecompressionError && error.kind === 'too-large'
-      this.#options.platform.logger.debug({ ...client, error }, 'refused the metrics of a client')
+      this.#options.platform.logger.debug({ ...client, error }, 'rejected the metrics of a client')
       throw new KafkaError(isTooLarge ? 'TELEMETRY_TOO_LARGE' : 'INVALID_RECORD', undefined, { cause: error })
     }
   }
 
-  /** The first push may come at any time after the subscription, because clients add jitter to it. */
+  /**
+   * Enforces the push interval. The first push may come at any time after the subscription, because clients add jitter
+   * to it.
+   */
   #takeTurn(instance: Instance, kind: 'subscribe' | 'push'): void {
     const atMs = this.#options.platform.clock.monotonicMs()
     const { last, intervalMs } = instance
@@ -137,11 +142,14 @@ export class ClientTelemetry {
     instance.last = { kind, atMs }
   }
 
-  /** Each broker computes the same subscription id, so a client may push to any of them. */
+  /**
+   * Returns the state of a client instance. Every broker computes the same subscription id, so a client may push to any
+   * of them.
+   */
   #instanceOf(id: Uuid, properties: ClientProperties): Instance {
     const { metadata, platform } = this.#options
     const nowMs = platform.clock.monotonicMs()
-    // With the principal in the key, one user cannot end or throttle the telemetry of another.
+    // The key includes the principal, so that one user cannot terminate or throttle another's telemetry.
     const key = `${id} ${properties.principal}`
     const known = this.#instances.get(key, nowMs)
     const client = known?.client ?? { ...properties, client_instance_id: id }

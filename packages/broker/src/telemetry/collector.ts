@@ -1,11 +1,11 @@
 import type { BrokerConfig } from '@ottla/broker-config'
 
-/** The OpenTelemetry collector that the settings name. The program around the broker sends to it. */
+/** The configured OpenTelemetry collector. The application that runs the broker sends data to it. */
 export interface Collector {
   readonly url: string
   /** Comma-separated NAME=VALUE pairs, which may be secrets. */
   readonly headers: string
-  /** 0 where the metrics of the broker are not sent. */
+  /** The export interval, or 0 if the broker's metrics are not exported. */
   readonly metricsIntervalMs: number
 }
 

@@ -6,7 +6,7 @@ import { KafkaError } from '@ottla/protocol'
 
 export type ClientProperties = Readonly<Record<string, string>>
 
-/** What all subscriptions that match a client ask of it together. */
+/** The combined requirements of all subscriptions that match a client. */
 export interface WantedMetrics {
   readonly prefixes: readonly string[]
   readonly intervalMs: number
@@ -18,10 +18,10 @@ interface Subscription extends WantedMetrics {
 
 const KEY_PREFIX = configKey(ConfigResourceType.CLIENT_METRICS, '')
 const ALL_METRICS = '*'
-/** A client asks again after this time at the latest. */
+/** The longest interval before a client requests its subscription again. */
 const INTERVAL_MS_MAX = 300_000
 
-/** The CLIENT_METRICS resources of the metadata, compiled once for each change of settings. */
+/** The CLIENT_METRICS subscriptions in the metadata, compiled once per config change. */
 export class Subscriptions {
   readonly #logger: Logger
   #configs: MetadataImage['configs'] | undefined
@@ -49,7 +49,7 @@ export class Subscriptions {
     return { prefixes: metrics, intervalMs, selectors: match.map((selector) => this.#selectorOf(selector)) }
   }
 
-  /** Clients choose the text that is matched, so matching has to take linear time. */
+  /** Compiles a selector. Clients control the matched strings, so matching must take linear time. */
   #selectorOf(selector: string): Subscription['selectors'][number] {
     const [name = '', pattern = ''] = selector.split('=').map((part) => part.trim())
     try {

@@ -1,15 +1,18 @@
-/** Takes what a broker observes and does not keep itself. The functions must not wait. */
+/** Receives telemetry that the broker does not store itself. The functions must not block. */
 export interface TelemetrySink {
-  /** With this function the broker offers the telemetry APIs to clients. Where it throws, the client gets INVALID_RECORD. */
+  /**
+   * Receives a client's metrics. The broker advertises the telemetry APIs only if this is defined. If it throws, the
+   * client gets INVALID_RECORD.
+   */
   clientMetrics?(push: ClientMetricsPush): void
-  /** Gets the share of requests that `otlp.traces.sample.ratio` names, when they have ended. */
+  /** Receives completed requests, sampled at `otlp.traces.sample.ratio`. */
   request?(summary: RequestSummary): void
 }
 
 export interface ClientMetricsPush {
-  /** An OpenTelemetry `MetricsData` message, decompressed and not validated. Valid during the call only. */
+  /** An OpenTelemetry `MetricsData` message, decompressed but not validated. Valid only during the call. */
   readonly metrics: Uint8Array
-  /** The sender as the broker knows it, under the names of KIP-714: `client_instance_id`, `client_id`, `principal` and others. */
+  /** The sender's properties under their KIP-714 names: `client_instance_id`, `client_id`, `principal` and others. */
   readonly client: Readonly<Record<string, string>>
 }
 

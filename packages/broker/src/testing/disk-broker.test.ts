@@ -31,7 +31,7 @@ async function createTopic(connection: Connection, numPartitions: number, config
   expect(topics[0]!.errorCode).toBe(0)
 }
 
-/** One record, all of whose bytes are `fill`. */
+/** Builds a batch of one record whose bytes are all `fill`. */
 function batchOf(sizeBytes: number, fill: number): Uint8Array {
   const builder = new RecordBatchBuilder({})
   builder.append(1_000, null, Buffer.alloc(sizeBytes, fill))
@@ -44,7 +44,7 @@ async function produce(connection: Connection, partitionData: { index: number; r
   return responses[0]!.partitionResponses.map(({ errorCode }) => errorCode)
 }
 
-/** The fill of each record of a partition. */
+/** Returns the fill byte of each record in a partition. */
 async function fillsIn(connection: Connection, partition: number, count: number): Promise<number[]> {
   const fills: number[] = []
   while (fills.length < count) {
@@ -61,7 +61,7 @@ async function fillsIn(connection: Connection, partition: number, count: number)
   return fills
 }
 
-it('takes a request that is larger than any memory it keeps, over many partitions', async () => {
+it('accepts a multi-partition request that is larger than any pooled buffer', async () => {
   const broker = await start({})
   const connection = await connect(broker)
   await createTopic(connection, 40)
@@ -71,7 +71,7 @@ it('takes a request that is larger than any memory it keeps, over many partition
   for (const index of [0, 17, 39]) expect(await fillsIn(connection, index, 2)).toEqual([index + 1, index + 1])
 })
 
-it('goes on to take large requests where each waits for an fsync, and with little memory', async () => {
+it('keeps accepting large requests with little memory when each waits for an fsync', async () => {
   const broker = await start({
     'queued.max.request.bytes': '8000000',
     'socket.request.max.bytes': '4000000',

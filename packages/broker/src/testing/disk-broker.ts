@@ -10,18 +10,18 @@ import type { SchemaIds } from '../schemas/schema-ids.ts'
 import { testConfig } from './test-settings.ts'
 
 export interface DiskBrokerOptions {
-  /** Kafka property names. */
+  /** Broker settings, by Kafka property name. */
   readonly settings?: Readonly<Record<string, string>>
-  /** Kept by `stop`; a temporary folder, removed by `stop`, where it is left out. */
+  /** The log directory, which `stop` keeps. By default, a temporary directory that `stop` removes. */
   readonly directory?: string
   readonly authentication?: AuthenticationHooks
   readonly logger?: Logger
-  /** The cluster that it joins; one of its own where it is left out. */
+  /** The id of the cluster to join. By default, the broker creates a new cluster. */
   readonly clusterId?: string
   readonly schemaIds?: SchemaIds
 }
 
-/** A whole broker inside the process of a test, on a real disk and a free port of this machine. */
+/** A complete broker inside the test process, on a real disk and a free local port. */
 export interface DiskBroker {
   readonly broker: Broker
   readonly platform: Platform

@@ -31,13 +31,13 @@ interface Answered {
   }[]
 }
 
-/** What a follower and a leader of Apache Kafka said to each other, from the first fetch of a session on. */
+/** A recording of fetches between an Apache Kafka follower and leader, from the first fetch of a session. */
 export interface Conversation {
   readonly name: string
   readonly calls: readonly { readonly asked: Asked; readonly answered: Answered }[]
 }
 
-/** Gives a follower the answers of such a leader, one after the other, and then none. */
+/** A fake leader that replays the recorded responses in order, and then stops responding. */
 export class RecordedLeader {
   readonly asked: Asked[] = []
   readonly #conversation: Conversation
@@ -62,7 +62,7 @@ export class RecordedLeader {
         return { topicId, partition, currentLeaderEpoch, fetchOffset, lastFetchedEpoch, logStartOffset }
       }),
     )
-    // In the order of the recorded ones: which comes first means nothing.
+    // Sort like the recording, because the order of partitions does not matter.
     partitions.sort((a, b) => (a.topicId < b.topicId ? -1 : 1))
     this.asked.push({ sessionId, sessionEpoch, partitions })
     await this.#world.sleep(1)
@@ -76,7 +76,7 @@ export class RecordedLeader {
   }
 }
 
-/** A batch of empty records at these offsets. */
+/** Builds a batch of minimal records at the given offsets. */
 export function batchOf(baseOffset: number, lastOffset: number, epoch: number): Uint8Array {
   const builder = new RecordBatchBuilder()
   for (let offset = baseOffset; offset <= lastOffset; offset += 1) builder.append(1_000, null, Buffer.from('v'))

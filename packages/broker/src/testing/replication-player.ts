@@ -22,8 +22,8 @@ const BROKERS = [1, 2, 3]
 type Command = (...words: string[]) => Promise<readonly string[]>
 
 /**
- * Plays a scenario of replication: three brokers, a controller, and topics of one partition. Each command gives the lines that say
- * what came of it. A log is told as its records, each with the epoch of the leader that wrote it: `a0 b0 c2`.
+ * Plays a replication scenario with three brokers, a controller and single-partition topics. Each command returns lines
+ * that describe its result. A log is printed as its records, each followed by its leader epoch: `a0 b0 c2`.
  */
 export class ReplicationPlayer {
   readonly #world: World
@@ -33,7 +33,7 @@ export class ReplicationPlayer {
     this.#world = new World(name)
   }
 
-  /** The settings are for all nodes. */
+  /** Plays the scenario, with `settings` applied to all nodes. */
   async play(
     blocks: readonly { readonly commands: readonly (readonly string[])[] }[],
     settings: Readonly<Record<string, string>> = {},
@@ -105,7 +105,7 @@ export class ReplicationPlayer {
       return []
     },
 
-    /** rate BROKER BYTES: of both sides, for all brokers. */
+    /** rate BROKER BYTES: sets the leader and follower throttle rates for all brokers. */
     rate: async (broker, value) => {
       const configs = ['leader', 'follower'].map((side) => {
         return { name: `${side}.replication.throttled.rate`, configOperation: 0, value: value! }
@@ -116,14 +116,14 @@ export class ReplicationPlayer {
       return []
     },
 
-    /** write NAME BROKER ACKS VALUE...: one batch each, one after the other. */
+    /** write NAME BROKER ACKS VALUE...: produces one batch per value, sequentially. */
     write: async (name, broker, acks, ...values) => {
       const lines: string[] = []
       for (const value of values) lines.push(await this.#write(name!, Number(broker), acks === 'all' ? -1 : 1, value))
       return lines
     },
 
-    /** trim NAME BROKER OFFSET: deletes the records before, and waits for a second. */
+    /** trim NAME BROKER OFFSET: deletes the records before the offset, with a timeout of one second. */
     trim: async (name, broker, offset) => {
       const topics = [{ name: name!, partitions: [{ partitionIndex: 0, offset: Number(offset) }] }]
       const answer = await this.#ask(Number(broker), (connection) =>
@@ -133,7 +133,9 @@ export class ReplicationPlayer {
       return [errorCode === 0 ? `all begin at ${lowWatermark}` : `${errorNameOf(errorCode)} at ${lowWatermark}`]
     },
 
-    /** What a consumer gets of it at that broker, which may stand next to another one. */
+    /**
+     * read NAME BROKER [near OTHER]: fetches from a broker as a consumer, optionally from the rack of another broker.
+     */
     read: async (name, broker, _near, other) => {
       const { id } = await this.#topic(name!, Number(broker))
       const asked = { partition: 0, fetchOffset: 0, partitionMaxBytes: 1_000_000 }
@@ -145,17 +147,17 @@ export class ReplicationPlayer {
       )
       const { errorCode, records, preferredReadReplica } = answer.responses[0]!.partitions[0]!
       if (preferredReadReplica !== -1) return [`${broker} sends the consumer to ${preferredReadReplica}`]
-      return errorCode === 0 ? [`${broker} gives ${told(records ?? new Uint8Array())}`] : [errorNameOf(errorCode)]
+      return errorCode === 0 ? [`${broker} gives ${formatLog(records ?? new Uint8Array())}`] : [errorNameOf(errorCode)]
     },
 
-    /** What the brokers have of it on their disks. */
+    /** logs NAME: prints each broker's log as stored on disk. */
     logs: async (name) =>
       BROKERS.flatMap((id) => {
         const log = this.#logOf(id, name!)
-        return log === undefined ? [] : [`${id}: ${told(log)}`]
+        return log === undefined ? [] : [`${id}: ${formatLog(log)}`]
       }),
 
-    /** Who leads, as that broker knows. */
+    /** state NAME BROKER: prints the leader, epoch and ISR according to a broker. */
     state: async (name, broker) => {
       const { partition } = await this.#topic(name!, Number(broker))
       const { leaderId, leaderEpoch, isrNodes } = partition
@@ -163,7 +165,7 @@ export class ReplicationPlayer {
       return [`${leader}, epoch ${leaderEpoch}, in sync: ${isrNodes.toSorted().join(' ') || 'none'}`]
     },
 
-    /** move NAME BROKER REPLICA...: asked of that broker. */
+    /** move NAME BROKER REPLICA...: sends a reassignment to a broker. */
     move: async (name, broker, ...replicas) => {
       const topics = [{ name: name!, partitions: [{ partitionIndex: 0, replicas: replicas.map(Number) }] }]
       const answer = await this.#ask(Number(broker), (connection) =>
@@ -181,7 +183,7 @@ export class ReplicationPlayer {
       return errorCode === 0 ? [] : [errorNameOf(errorCode)]
     },
 
-    /** Neither of the two hears from the other; 4 is the controller. */
+    /** cut A B: partitions two nodes from each other. Node 4 is the controller. */
     cut: async (left, right) => {
       this.#world.network.cut(`node-${left}`, `node-${right}`)
       this.#world.network.cut(`node-${right}`, `node-${left}`)
@@ -193,13 +195,13 @@ export class ReplicationPlayer {
       return []
     },
 
-    /** kill -9, of all at the same time. */
+    /** kill ID...: kills the processes simultaneously, like kill -9. */
     kill: async (...ids) => {
       for (const id of ids) this.#cluster.node(Number(id)).kill()
       return []
     },
 
-    /** The machine loses power, and what was not synced. */
+    /** crash ID: cuts the machine's power, which loses unsynced data. */
     crash: async (id) => {
       this.#cluster.node(Number(id)).crash()
       return []
@@ -215,7 +217,7 @@ export class ReplicationPlayer {
       return []
     },
 
-    /** A new disk in place of the old one. */
+    /** empty ID: replaces a broker's disk with an empty one. */
     empty: async (id) => {
       const { disk } = this.#cluster.node(Number(id)).node.restart()
       for (const { name } of await disk.list('/data')) await disk.remove(`/data/${name}`)
@@ -260,7 +262,7 @@ export class ReplicationPlayer {
     try {
       return await act(connection)
     } catch (error) {
-      if (error instanceof ConnectionError) throw new Error(`broker ${broker} does not answer`, { cause: error })
+      if (error instanceof ConnectionError) throw new Error(`broker ${broker} does not respond`, { cause: error })
       throw error
     } finally {
       connection.close()
@@ -284,7 +286,7 @@ export class ReplicationPlayer {
   }
 }
 
-function told(log: Uint8Array): string {
+function formatLog(log: Uint8Array): string {
   const records = [...batches(log)].flatMap((batch) =>
     [...batch.records()].map(({ value }) => `${Buffer.from(value!)}${batch.partitionLeaderEpoch}`),
   )

@@ -1,4 +1,4 @@
-import { onCluster, withoutRights } from './required-permissions/cluster.ts'
+import { onCluster, withoutPermissions } from './required-permissions/cluster.ts'
 import { onGroups } from './required-permissions/groups.ts'
 import type { Need } from './required-permissions/need.ts'
 import { onSettings } from './required-permissions/settings.ts'
@@ -6,7 +6,10 @@ import { onShareGroups } from './required-permissions/share-groups.ts'
 import { onTopics } from './required-permissions/topics.ts'
 import { onTransactions } from './required-permissions/transactions.ts'
 
-/** For tests: requests of every API. The test creates the topics, groups and transactional ids that they name. */
+/**
+ * Test requests for every API, with the permissions that each needs. The test creates the topics, groups and
+ * transactional ids that they name.
+ */
 export const requiredPermissions: readonly Need[] = [
   ...onTopics,
   ...onGroups,
@@ -14,5 +17,5 @@ export const requiredPermissions: readonly Need[] = [
   ...onTransactions,
   ...onSettings,
   ...onCluster,
-  ...withoutRights,
+  ...withoutPermissions,
 ]

@@ -4,7 +4,9 @@ import { expect, it } from 'vitest'
 
 type Play = (name: string, blocks: ReturnType<typeof parseScenario>) => Promise<string[][]>
 
-/** One test for each scenario in the folder. `UPDATE_SCENARIOS=1` writes down what comes of the commands now. */
+/**
+ * Defines one test per scenario file in the folder. With `UPDATE_SCENARIOS=1`, rewrites the expected output instead.
+ */
 export function itPlaysScenarios(folder: string, play: Play): void {
   for (const name of readdirSync(folder)) {
     it(name, async () => {

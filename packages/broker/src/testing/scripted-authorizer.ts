@@ -8,11 +8,11 @@ import type {
 } from '../security/authorizer.ts'
 
 /**
- * For tests: allows what a test lists, such as `READ TOPIC orders` or `ALTER CLUSTER kafka-cluster`, and records what it was
- * asked. As with Kafka's ACLs, some operations imply others.
+ * A test authorizer that allows the listed permissions, such as `READ TOPIC orders` or `ALTER CLUSTER kafka-cluster`,
+ * and records every check. As with Kafka's ACLs, some operations imply others.
  */
 export class ScriptedAuthorizer implements Authorizer {
-  /** `undefined`: everything. */
+  /** The allowed permissions. `undefined` allows everything. */
   allowed: readonly string[] | undefined
   readonly asked: { readonly request: AuthorizableRequest; readonly action: Action }[] = []
 

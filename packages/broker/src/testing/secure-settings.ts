@@ -1,6 +1,9 @@
 import type { TestAuthority } from '@ottla/platform/testing'
 
-/** Settings for PLAIN on a listener. Each user has the password `NAME-secret`; the node itself logs in as the first. */
+/**
+ * Returns the settings for PLAIN on a listener. Each user has the password `NAME-secret`, and the node itself logs in
+ * as the first user.
+ */
 export function plainSettings(listener: string, users: readonly string[]): Record<string, string> {
   const own = `username="${users[0]}" password="${users[0]}-secret"`
   const others = users.map((user) => `user_${user}="${user}-secret"`).join(' ')
@@ -8,7 +11,10 @@ export function plainSettings(listener: string, users: readonly string[]): Recor
   return { [`listener.name.${listener.toLowerCase()}.plain.sasl.jaas.config`]: login }
 }
 
-/** Settings for TLS with a new certificate for this machine. Each value is one line, so that it fits a properties file. */
+/**
+ * Returns TLS settings with a new certificate for localhost. Each value is one line, so that it fits in a properties
+ * file.
+ */
 export function tlsSettings(authority: TestAuthority, name = 'localhost'): Record<string, string> {
   const { certificate, key } = authority.issue({ name, hosts: ['localhost', '127.0.0.1'] })
   const oneLine = (pem: string) => pem.replaceAll('\n', ' ')
@@ -21,7 +27,9 @@ export function tlsSettings(authority: TestAuthority, name = 'localhost'): Recor
   }
 }
 
-/** Listeners on free local ports, by name and protocol. The first is for other brokers. */
+/**
+ * Returns the settings for listeners on free local ports, by name and protocol. The first is the inter-broker listener.
+ */
 export function listenerSettings(protocols: Readonly<Record<string, string>>): Record<string, string> {
   const all = Object.entries({ ...protocols, CONTROLLER: protocols.CONTROLLER ?? 'PLAINTEXT' })
   return {

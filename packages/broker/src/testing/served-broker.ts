@@ -5,7 +5,7 @@ import { createTopicsApi, deleteTopicsApi, fetchApi, metadataApi, produceApi } f
 import { RecordBatchBuilder, type RecordBatchOptions } from '@ottla/protocol/record'
 import { SimulatedBroker, type SimulatedBrokerOptions } from './index.ts'
 
-/** A broker in a simulated world with one connection to it, for tests of handlers. */
+/** A simulated broker with one client connection, for handler tests. */
 export class ServedBroker {
   readonly world: World
   readonly simulated: SimulatedBroker
@@ -35,7 +35,7 @@ export class ServedBroker {
     return this.#connection!
   }
 
-  /** One request on the connection; time goes on until it is answered. */
+  /** Sends one request, and runs the simulation until the response arrives. */
   send<Request, Response>(
     api: ApiSpec<Request, Response>,
     request: MessageInput<Request>,
@@ -72,7 +72,7 @@ export class ServedBroker {
     return topics[0]!.partitions[0]!.leaderEpoch
   }
 
-  /** The answer for one partition of one topic. */
+  /** Produces to one partition and returns that partition's response. */
   async produce(
     topic: string,
     records: Uint8Array | null,
@@ -93,7 +93,7 @@ export class ServedBroker {
     return responses[0]!.partitionResponses[0]!
   }
 
-  /** On a connection of its own, while another waits. */
+  /** Produces on another connection, for use while the main connection is waiting. */
   async produceOn(connection: Connection, topic: string, records: Uint8Array): Promise<void> {
     const topicData = [{ name: topic, partitionData: [{ index: 0, records }] }]
     await connection.send(produceApi, { acks: -1, timeoutMs: 1_000, topicData }, { versionMax: 12 })
@@ -103,7 +103,7 @@ export class ServedBroker {
     await connection.send(deleteTopicsApi, { topicNames: [name], timeoutMs: 10_000 }, { versionMax: 5 })
   }
 
-  /** The answer for one partition of one topic. */
+  /** Fetches from one partition and returns the response, with that partition's data in `partition`. */
   async fetch(
     topic: string,
     fetchOffset: number,
@@ -144,7 +144,7 @@ interface FetchTargetFields {
 export const UNKNOWN_ID: Uuid = 'AAAAAAAAAAAAAAAAAAAABQ'
 export const RECORD_MS = 1_700_000_000_000
 
-/** A batch of records `k0` to `v0`, `k1` to `v1` and so on, a millisecond apart. */
+/** Builds a batch of records with keys `k0`, `k1`, ... and values `v0`, `v1`, ..., one millisecond apart. */
 export function batchOf(count: number, options: RecordBatchOptions = {}): Uint8Array {
   const builder = new RecordBatchBuilder(options)
   for (let index = 0; index < count; index += 1) {

@@ -14,8 +14,8 @@ const STATE_NAMES = ['available', 'acquired', 'acknowledged', 'archiving', 'arch
 const SHARE_KEY_TYPE = 2
 
 /**
- * Plays a scenario of one share group that reads the topic `jobs`. A command that begins with a capital is one of a worker:
- * `A fetch max=2`. The command `brokers NAME=VALUE...` gives settings to all nodes.
+ * Plays a scenario of one share group that reads the topic `jobs`. A command that starts with a capital letter is sent
+ * by that worker, as in `A fetch max=2`. The command `brokers NAME=VALUE...` applies settings to all nodes.
  */
 export class SharePlayer {
   readonly #world: World
@@ -67,21 +67,24 @@ export class SharePlayer {
     brokers: async () => [],
     wait: (ms) => this.#world.sleep(Number(ms)).then(() => []),
 
-    /** Starts a command; `outcomes` waits for all that were started. */
+    /** Starts a command in the background. `outcomes` waits for all such commands. */
     meanwhile: (...words) => {
       this.#background.push(this.#run(words))
       return this.#commands.wait!('20')
     },
     outcomes: async () => (await Promise.all(this.#background.splice(0))).flat(),
 
-    /** kill leader|coordinator: the leader of the queue, or the share coordinator. The others have noticed when it ends. */
+    /**
+     * kill leader|coordinator: kills the queue's leader or the share coordinator, and waits until the other nodes have
+     * noticed.
+     */
     kill: async (role) => {
       const id = role === 'leader' ? (await this.#stage.topic(QUEUE)).leader : await this.#shareCoordinator()
       this.#stage.cluster.node(id).kill()
       return this.#commands.wait!('5000')
     },
 
-    /** Kills the brokers that run, and starts all of them. */
+    /** Kills all running brokers, and then starts all brokers. */
     restart: async () => {
       for (const id of [1, 2, 3]) this.#stage.cluster.node(id).kill()
       for (const worker of this.#workers.values()) worker.disconnect()
@@ -89,7 +92,7 @@ export class SharePlayer {
       return this.#commands.wait!('5000')
     },
 
-    /** topic NAME [partitions=N] [SETTING=VALUE...]. The share coordinator does not lead the queue. */
+    /** topic NAME [partitions=N] [SETTING=VALUE...]: creates a topic whose leader is not the share coordinator. */
     topic: async (name, ...words) => {
       const { partitions = 1, ...settings } = optionsIn(words)
       const coordinator = await this.#shareCoordinator()
@@ -117,11 +120,16 @@ export class SharePlayer {
       return this.#change(messages.updateFeaturesApi, { featureUpdates }, (answer) => [answer])
     },
 
-    /** write RECORD...: one batch. A record is `[KEY/]VALUE[,HEADER=TEXT]`, and `x*50` is fifty of them. */
+    /**
+     * write RECORD...: produces one batch. A record is `[KEY/]VALUE[,HEADER=TEXT]`, and `x*50` repeats it fifty times.
+     */
     write: (...words) => this.#write(words, {}),
     'write-gzip': (...words) => this.#write(words, { compression: 'gzip' }),
 
-    /** begin RECORD...: one batch in the transaction of a new producer. `commit N` and `abort N` end that of the Nth. */
+    /**
+     * begin RECORD...: produces one batch in a new producer's transaction. `commit N` and `abort N` end the Nth
+     * producer's transaction.
+     */
     begin: (...words) => {
       this.#lastProducerId += 1
       return this.#write(words, {
@@ -141,7 +149,7 @@ export class SharePlayer {
       return errorLines(answer.topics[0]!.partitions[0]!)
     },
 
-    /** read TOPIC: its records with their headers. */
+    /** read TOPIC: prints the topic's records with their headers. */
     read: async (name) => {
       const lines: string[] = []
       const text = (bytes: Uint8Array | null) => (bytes === null ? 'null' : Buffer.from(bytes).toString())
@@ -164,7 +172,7 @@ export class SharePlayer {
       return [`records in the state log: ${(await offsetAt(-1)) - (await offsetAt(-2))}`]
     },
 
-    /** What the share coordinator has. */
+    /** Prints the state that the share coordinator has persisted. */
     stored: async () => {
       const { topicId } = await this.#stage.topic(QUEUE)
       const request = { groupId: GROUP, topics: [{ topicId, partitions: [{ partition: 0, leaderEpoch: -1 }] }] }
@@ -199,7 +207,7 @@ export class SharePlayer {
       return [[`${group!.groupState} at epoch ${group!.groupEpoch}`, ...members].join('; ')]
     },
 
-    /** reset OFFSET [TOPIC] */
+    /** reset OFFSET [TOPIC]: sets the group's start offset. */
     reset: async (offset, topicName = QUEUE) => {
       const topics = [{ topicName, partitions: [{ partitionIndex: 0, startOffset: Number(offset) }] }]
       const answer = await this.#stage.askGroup(messages.alterShareGroupOffsetsApi, { groupId: GROUP, topics })
@@ -215,7 +223,7 @@ export class SharePlayer {
     'delete-group': async () =>
       (await this.#stage.askGroup(messages.deleteGroupsApi, { groupsNames: [GROUP] })).results.flatMap(errorLines),
 
-    /** A consumer of the classic protocol tries the id of the group. */
+    /** Tries to join the group as a classic consumer. */
     'join-classic': async () => {
       const protocols = [{ name: 'range', metadata: new Uint8Array() }]
       const request = { groupId: GROUP, sessionTimeoutMs: 10_000, protocolType: 'consumer', protocols }
@@ -224,12 +232,12 @@ export class SharePlayer {
   }
 
   #shareCoordinator(): Promise<number> {
-    // The topic has one partition, so any key finds it.
+    // The share state topic has one partition, so any key finds its coordinator.
     const key = sharePartitionKey({ groupId: GROUP, topicId: 'AAAAAAAAAAAAAAAAAAAABQ', partition: 0 })
     return this.#stage.coordinatorOf(SHARE_KEY_TYPE, key)
   }
 
-  /** Sends a request that changes metadata, and lets the change reach all brokers. */
+  /** Sends a request that changes metadata, and waits for the change to reach all brokers. */
   async #change<Request, Response>(
     api: ApiSpec<Request, Response>,
     request: MessageInput<Request>,
@@ -251,7 +259,7 @@ export class SharePlayer {
     const nowMs = this.#stage.cluster.node(1).clientPlatform.clock.now()
     for (const word of words) {
       const [, key, value, times = 1, header, text] = /^(?:([^/]+)\/)?([^*,]+)(?:\*(\d+))?(?:,(.+)=(.*))?$/.exec(word)!
-      // `now+N` is a moment.
+      // `now+N` stands for the timestamp N milliseconds from now.
       const headerText = text?.replace(/^now\+(\d+)$/, (_, ms) => String(nowMs + Number(ms)))
       const headers = header === undefined ? [] : [{ key: header, value: Buffer.from(headerText!) }]
       for (let count = 0; count < Number(times); count += 1) {

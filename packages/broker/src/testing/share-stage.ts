@@ -22,7 +22,10 @@ const SETTINGS = {
   'share.coordinator.state.topic.min.isr': '2',
 }
 
-/** Three brokers and a controller for the scenarios of share groups, and requests to whichever broker is in charge. */
+/**
+ * The cluster for share group scenarios: three brokers and a controller, with helpers that send requests to the right
+ * broker.
+ */
 export class ShareStage {
   readonly world: World
   readonly cluster: SimulatedCluster
@@ -55,7 +58,7 @@ export class ShareStage {
     }
   }
 
-  /** Asks the coordinator of the group. */
+  /** Sends a request to the group's coordinator. */
   async askGroup<Request, Response>(
     api: ApiSpec<Request, Response>,
     request: MessageInput<Request>,
@@ -63,7 +66,7 @@ export class ShareStage {
     return this.ask(await this.coordinatorOf(0, GROUP), api, request)
   }
 
-  /** With the leader of its first partition. */
+  /** Returns a topic's id and the leader of its first partition. */
   async topic(name: string): Promise<{ readonly topicId: string; readonly leader: number }> {
     const { topics } = await this.ask(this.anyBroker, metadataApi, { topics: [{ name }] })
     return { topicId: topics[0]!.topicId, leader: topics[0]!.partitions[0]?.leaderId ?? this.anyBroker }
@@ -71,19 +74,19 @@ export class ShareStage {
 
   async coordinatorOf(keyType: number, key: string): Promise<number> {
     const { coordinators } = await this.ask(this.anyBroker, findCoordinatorApi, { keyType, coordinatorKeys: [key] })
-    // It may have been made just now.
+    // Wait for the coordinator to load, in case its topic was just created.
     await this.world.sleep(100)
     return coordinators[0]!.nodeId
   }
 }
 
-/** The line for an error; none for success. */
+/** Returns the output line for an error, or no lines on success. */
 export function errorLines(answer: { readonly errorCode: number; readonly errorMessage?: string | null }): string[] {
   const { errorCode, errorMessage } = answer
   return errorCode === 0 ? [] : [errorMessage ? `${errorNameOf(errorCode)}: ${errorMessage}` : errorNameOf(errorCode)]
 }
 
-/** The words of a command that are `NAME=VALUE`. */
+/** Parses the `NAME=VALUE` words of a command. */
 export function optionsIn(words: readonly string[]): Record<string, string> {
   return Object.fromEntries(words.filter((word) => word.includes('=')).map((word) => word.split(/=(.*)/)))
 }

@@ -21,7 +21,10 @@ export class ShareWorker {
     this.#memberId = memberId
   }
 
-  /** heartbeat [epoch=N] [topics=A,B]. Says the epoch, the partitions if they are told, and when to come back. */
+  /**
+   * heartbeat [epoch=N] [topics=A,B]: prints the member epoch, the assignment if there is one, and the heartbeat
+   * interval.
+   */
   async heartbeat(words: readonly string[]): Promise<string[]> {
     const { epoch = this.#memberEpoch, topics = Number(epoch) === 0 ? QUEUE : undefined } = optionsIn(words)
     const answer = await this.#stage.askGroup(shareGroupHeartbeatApi, {
@@ -34,13 +37,16 @@ export class ShareWorker {
     this.#memberEpoch = Math.max(0, answer.memberEpoch)
     if (answer.memberEpoch < 0) return []
     const partitions = answer.assignment?.topicPartitions.map((topic) => `[${topic.partitions}]`).join(' ')
-    const told = partitions === undefined ? '' : `, has ${partitions || 'nothing'}`
-    // The exact rest of an interval moves with every other event in the world.
+    const assignment = partitions === undefined ? '' : `, has ${partitions || 'nothing'}`
+    // Round the interval, because its exact value changes with every other event in the simulation.
     const againMs = Math.round(answer.heartbeatIntervalMs / 100) * 100
-    return [`${this.#memberId}: epoch ${answer.memberEpoch}${told}, again in ${againMs}`]
+    return [`${this.#memberId}: epoch ${answer.memberEpoch}${assignment}, again in ${againMs}`]
   }
 
-  /** fetch [max=N] [strict] [wait=MS] [min-bytes=N] [epoch=N] [ACKNOWLEDGEMENT...]. A record is `OFFSET:VALUE`, with `#N` from its second delivery on. */
+  /**
+   * fetch [max=N] [strict] [wait=MS] [min-bytes=N] [epoch=N] [ACKNOWLEDGEMENT...]: prints each record as
+   * `OFFSET:VALUE`, with `#N` from its second delivery.
+   */
   async fetch(words: readonly string[]): Promise<string[]> {
     const { max = 500, wait = 500, 'min-bytes': minBytes = 1, epoch } = optionsIn(words)
     const { topicId, leader } = await this.#stage.topic(QUEUE)
@@ -62,10 +68,12 @@ export class ShareWorker {
     const { acknowledgeErrorCode: errorCode = 0, acknowledgeErrorMessage: errorMessage = null } = partition ?? {}
     const errors = [...errorLines({ errorCode, errorMessage }), ...errorLines(partition ?? { errorCode: 0 })]
     const tookMs = Math.round((this.#stage.world.nowMs - startedMs) / 100) * 100
-    return [...errors, `${this.#memberId} gets ${textOf(partition)}${wait === 500 ? '' : ` after ${tookMs} ms`}`]
+    return [...errors, `${this.#memberId} gets ${formatRecords(partition)}${wait === 500 ? '' : ` after ${tookMs} ms`}`]
   }
 
-  /** ack [epoch=N] ACKNOWLEDGEMENT..., each a type and offsets: `accept:0-2`, `release:3`. */
+  /**
+   * ack [epoch=N] ACKNOWLEDGEMENT...: each acknowledgement is a type and offsets, such as `accept:0-2` or `release:3`.
+   */
   async acknowledge(words: readonly string[]): Promise<string[]> {
     const { topicId } = await this.#stage.topic(QUEUE)
     const { epoch } = optionsIn(words)
@@ -95,8 +103,8 @@ export class ShareWorker {
   }
 }
 
-/** More than ten records are told as ranges. An offset without a record has the value `-`. */
-function textOf(partition: ShareFetchResponsePartitionData | undefined): string {
+/** Formats acquired records. More than ten are printed as a range. An offset without a record has the value `-`. */
+function formatRecords(partition: ShareFetchResponsePartitionData | undefined): string {
   const values = new Map<number, string>()
   for (const batch of batches(partition?.records ?? new Uint8Array())) {
     for (const { offset, value } of batch.decodedRecordsSync(2 ** 24))

@@ -16,26 +16,26 @@ import { loadHandler } from '../server/served-apis.ts'
 import { testConfig } from './test-settings.ts'
 
 export interface SimulatedBrokerOptions {
-  /** The machine that it runs on, which is also its address. */
+  /** The name of the simulated machine, which is also its host name. */
   readonly name?: string
   readonly port?: number
-  /** Kafka property names. */
+  /** Broker settings, by Kafka property name. */
   readonly settings?: Readonly<Record<string, string>>
-  /** Finalised levels of a new folder that differ from those of the newest release. */
+  /** Feature levels to format with, if they differ from those of the newest release. */
   readonly features?: ReadonlyMap<string, number>
-  /** How the coordinators of transactions are asked. */
+  /** Replaces the route to the transaction coordinator for verification. */
   readonly admission?: BrokerOptions['admission']
   /** Decides what clients may do. */
   readonly authorizer?: BrokerOptions['authorizer']
-  /** Takes the metrics that clients push. */
+  /** Receives the metrics that clients push. */
   readonly telemetry?: BrokerOptions['telemetry']
-  /** Stands in for the Schema Registry. */
+  /** A fake schema registry. */
   readonly schemaIds?: BrokerOptions['schemaIds']
 }
 
 /**
- * A whole broker in a simulated world: its disk, its clock and its network are the world's, so a test can kill
- * it, cut it off, break its disk or let days pass. All calls but `prepare` belong into `world.run`.
+ * A complete broker in the simulator. Its disk, clock and network are simulated, so a test can kill it, partition it,
+ * break its disk or skip days. Call all methods except `prepare` inside `world.run`.
  *
  * @example
  * const world = new World(42)
@@ -62,10 +62,10 @@ export class SimulatedBroker {
   readonly #schemaIds: BrokerOptions['schemaIds']
   #broker: Broker | undefined
   #lastWords: string | undefined
-  /** Rejects when the process ends by itself. */
+  /** Rejects when the process exits because of a fatal error. */
   #ended: Promise<never> | undefined
 
-  /** Loads what is otherwise loaded when first used: the simulated world does not wait for real files. */
+  /** Preloads the lazily loaded modules, because the simulator cannot wait for real files. */
   static async prepare(world: World, options: SimulatedBrokerOptions = {}): Promise<SimulatedBroker> {
     await Promise.all([
       loadSyncCodecs(),
@@ -97,24 +97,23 @@ export class SimulatedBroker {
   }
 
   get broker(): Broker {
-    if (this.#broker === undefined) throw new Error(`the broker on ${this.node.name} does not run`)
+    if (this.#broker === undefined) throw new Error(`the broker on ${this.node.name} is not running`)
     return this.#broker
   }
 
-  /** Why the process has ended by itself, where it has. */
+  /** The message of the fatal error with which the process exited, if there was one. */
   get lastWords(): string | undefined {
     return this.#lastWords
   }
 
-  /** The outside world of the client that `connect` connects. */
+  /** The platform of the simulated client machine that `connect` uses. */
   get clientPlatform(): Platform {
     return this.#client.platform
   }
 
   /**
-   * Starts a process, on a new machine or on what earlier ones have left there. A promise that was given before a
-   * kill or a crash never settles, as nothing of a process that is gone does; those of `start` and `stop` reject where the
-   * process has ended by itself.
+   * Starts a process on the machine, with any data that earlier processes left there. Promises from before a kill or
+   * crash never settle. Those of `start` and `stop` reject if the process exits with a fatal error.
    */
   async start(): Promise<Broker> {
     const platform = this.node.restart()
@@ -124,7 +123,7 @@ export class SimulatedBroker {
     const ended = new Promise<never>((_, reject) => {
       end = reject
     })
-    // Most tests never wait for it.
+    // Prevent an unhandled rejection, because most tests never await this promise.
     ended.catch(() => undefined)
     this.#ended = ended
     if (this.#features !== undefined) await this.#format(platform, [this.directory])
@@ -149,7 +148,9 @@ export class SimulatedBroker {
     return this.#broker
   }
 
-  /** Formats those of `log.dirs` that are empty, as an operator does for a new disk. No process may run. */
+  /**
+   * Formats the empty directories of `log.dirs`, as an operator would for a new disk. The broker must not be running.
+   */
   format(): Promise<void> {
     return this.#format(this.node.restart(), this.#config.logDirs)
   }
@@ -174,13 +175,13 @@ export class SimulatedBroker {
     this.node.kill()
   }
 
-  /** kill -9. */
+  /** Kills the process, like kill -9. */
   kill(): void {
     this.#broker = undefined
     this.node.kill()
   }
 
-  /** The machine loses power: what was not synced is gone, or torn. */
+  /** Cuts the machine's power. Unsynced data is lost or partially written. */
   crash(): void {
     this.#broker = undefined
     this.node.crash()
@@ -192,5 +193,5 @@ export class SimulatedBroker {
   }
 }
 
-/** Of folders that are formatted for a test. */
+/** The cluster id with which test directories are formatted. */
 const CLUSTER_ID = 'c2ltdWxhdGVkLWJyb2tlcg'

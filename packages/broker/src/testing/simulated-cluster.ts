@@ -5,19 +5,19 @@ import { SimulatedBroker } from './simulated-broker.ts'
 export interface SimulatedClusterOptions {
   readonly controllerIds: readonly number[]
   readonly brokerIds?: readonly number[]
-  /** Kafka property names, for all nodes. */
+  /** Settings for all nodes, by Kafka property name. */
   readonly settings?: Readonly<Record<string, string>>
-  /** Finalised levels that differ from those of the newest release. */
+  /** Feature levels, if they differ from those of the newest release. */
   readonly features?: ReadonlyMap<string, number>
-  /** For one of them. */
+  /** Returns additional settings for one node. */
   readonly settingsOf?: (id: number) => Readonly<Record<string, string>>
 }
 
-/** Where controllers listen, each on a machine of its own. */
+/** The controller port. Every node has its own simulated machine, so all use the same port. */
 const CONTROLLER_PORT = 9093
 const BROKER_PORT = 9092
 
-/** A cluster of several nodes in a simulated world. A node whose id is among both kinds is broker and controller. */
+/** A simulated cluster of several nodes. A node whose id is in both lists is a combined broker and controller. */
 export class SimulatedCluster {
   readonly nodes: ReadonlyMap<number, SimulatedBroker>
   readonly #world: World
@@ -64,7 +64,7 @@ export class SimulatedCluster {
     return node
   }
 
-  /** All of them at once, as none can do without the others. */
+  /** Starts the nodes concurrently, because none can finish starting without the others. */
   async start(ids: Iterable<number> = this.nodes.keys()): Promise<void> {
     await Promise.all([...ids].map((id) => this.node(id).start()))
   }
@@ -73,18 +73,18 @@ export class SimulatedCluster {
     await Promise.all([...ids].map((id) => this.node(id).stop()))
   }
 
-  /** On the port for clients, or, of a controller alone, on its own. */
+  /** Connects to a node's client port, or to the controller port of a controller-only node. */
   connect(id: number): Promise<Connection> {
     return this.node(id).connect()
   }
 
-  /** Time goes on until it holds. */
+  /** Runs the simulation until the condition holds, for at most one simulated minute. */
   async until(what: string, holds: () => boolean | Promise<boolean>): Promise<void> {
     for (let waitedMs = 0; waitedMs < 60_000; waitedMs += 50) {
       if (await holds()) return
       await this.#world.sleep(50)
     }
-    throw new Error(`it did not come to be within a minute that ${what}`)
+    throw new Error(`timed out after a minute waiting until ${what}`)
   }
 }
 

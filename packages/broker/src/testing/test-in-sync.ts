@@ -1,11 +1,11 @@
 import type { IsrProposal } from '../replica/leader-state.ts'
 import type { InSyncReplicas, Partition } from '../replica/partition.ts'
 
-/** What a partition in a test has in place of the controller: every broker may be in sync, and proposals are kept. */
+/** A fake controller for partition tests. By default every broker may join the ISR, and proposals are only recorded. */
 export class TestInSync implements InSyncReplicas {
   readonly lagMaxMs = 30_000
   readonly proposals: IsrProposal[] = []
-  /** Brokers that the controller would refuse. */
+  /** Brokers that the controller would reject. */
   readonly ineligible = new Set<number>()
 
   canBeInSync(brokerId: number): boolean {
@@ -20,7 +20,7 @@ export class TestInSync implements InSyncReplicas {
     return !this.ineligible.has(brokerId)
   }
 
-  /** Each in a rack of its own. */
+  /** Puts each broker in its own rack. */
   rackOf(brokerId: number): string {
     return `r${brokerId}`
   }

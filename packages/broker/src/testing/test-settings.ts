@@ -1,6 +1,6 @@
 import { type BrokerConfig, parseBrokerConfig, singleNodeSettings } from '@ottla/broker-config'
 
-/** Settings of a single node, as a folder that formats itself has them; `settings` go before them. */
+/** Builds a single-node config with the defaults of a self-formatting node. `settings` override the defaults. */
 export function testConfig(options: {
   readonly host: string
   readonly port: number
@@ -10,7 +10,7 @@ export function testConfig(options: {
   const { host, port, directory, settings = {} } = options
   const defaults = new Map([
     ...singleNodeSettings,
-    // On a real machine many tests run at once.
+    // Let the controller pick a free port too, because many tests run at once on a real machine.
     ['listeners', `PLAINTEXT://${host}:${port},CONTROLLER://${host}:${port === 0 ? 0 : 9093}`],
     ['log.dirs', directory],
   ])

@@ -3,21 +3,23 @@ import { errorCodes } from '@ottla/protocol'
 import type { AclBindingFilter } from '@ottla/security/acl'
 import { CloseConnection } from '../../server/handler.ts'
 
-/** Only the standard authorizer enforces ACLs. Without it a stored rule would protect nothing. */
+/**
+ * Whether ACLs are enforced, which only the standard authorizer does. Without it, a stored ACL would protect nothing.
+ */
 export function enforcesAcls(config: BrokerConfig): boolean {
   return config.authorizerClassName !== ''
 }
 
-/** The answer to every request about ACLs on a node that does not enforce them. */
+/** The error for every ACL request on a node that does not enforce ACLs. */
 export const noAuthorizer = {
   errorCode: errorCodes.SECURITY_DISABLED,
   errorMessage: 'the broker has no authorizer',
 }
 
-/** Kafka closes the connection of a client that leaves a kind UNKNOWN. */
+/** Closes the connection if an enum field of an ACL is UNKNOWN, as Kafka does. */
 export function refuseUnknownKinds(kinds: Readonly<Record<string, number>>): void {
   for (const [kind, number] of Object.entries(kinds)) {
-    if (number === 0) throw new CloseConnection(`the ${kind} of an access rule is UNKNOWN`)
+    if (number === 0) throw new CloseConnection(`the ${kind} of an ACL is UNKNOWN`)
   }
 }
 

@@ -16,8 +16,8 @@ export interface AlteredResource extends Resource {
 }
 
 /**
- * Settings of one broker are altered by that broker alone: only it can tell whether it can act on them. Throws for those of
- * another. A controller that is asked itself takes those of every node.
+ * Throws if the resource is another broker. Only the broker itself can validate its per-broker configs. A controller
+ * listener accepts the configs of any node.
  */
 export function refuseOtherBroker({ resourceType, resourceName }: Resource, { broker }: NodeContext): undefined {
   if (resourceType !== ConfigResourceType.BROKER || resourceName === '' || broker.apis.listener === 'controller') return
@@ -27,8 +27,8 @@ export function refuseOtherBroker({ resourceType, resourceName }: Resource, { br
 }
 
 /**
- * Throws where a listener of this broker could not work with the outcome of a change, such as with a key store that does not open.
- * A change that is wrong in another way is left to the controller.
+ * Throws if a config change would break a listener of this broker, for example with a key store that cannot be opened.
+ * Other validation is left to the controller.
  */
 export async function refuseBrokenListeners(
   { resourceType, resourceName }: Resource,
@@ -47,20 +47,20 @@ export async function refuseBrokenListeners(
 }
 
 /**
- * Answers each resource of a request, in its order: `answerHere` decides what this broker can decide by
- * itself (by throwing, or by answering), and what it leaves goes to the controller in one request.
+ * Returns a result for each resource, in request order. `handleLocally` may reject or complete a resource on this node.
+ * The remaining resources go to the controller in one request.
  */
 export async function alterResources<Altered extends Resource>(
   resources: readonly Altered[],
   access: NodeAccess,
-  answerHere: (resource: Altered, own: ReadonlyMap<string, string>) => 'done' | undefined | Promise<undefined>,
+  handleLocally: (resource: Altered, own: ReadonlyMap<string, string>) => 'done' | undefined | Promise<undefined>,
   forward: (rest: Authorized<Altered>[]) => Promise<readonly AlteredResource[]>,
 ): Promise<AlteredResource[]> {
   const answerOf = async (resource: Altered): Promise<AlteredResource | Authorized<Altered>> => {
     const { resourceType, resourceName } = resource
     try {
       const { resource: authorized, own } = access.settings('ALTER_CONFIGS', resource)
-      return (await answerHere(resource, own)) === 'done'
+      return (await handleLocally(resource, own)) === 'done'
         ? { resourceType, resourceName, errorCode: 0, errorMessage: null }
         : authorized
     } catch (error) {
@@ -71,7 +71,7 @@ export async function alterResources<Altered extends Resource>(
   const answers: (AlteredResource | Authorized<Altered>)[] = []
   for (const resource of resources) answers.push(await answerOf(resource))
   const rest = answers.filter((answer): answer is Authorized<Altered> => !isAnswer(answer))
-  // The controller answers every resource, in the order of its request.
+  // The controller returns one result per resource, in request order.
   const forwarded = (rest.length === 0 ? [] : await forward(rest))[Symbol.iterator]()
   return answers.map((answer) => (isAnswer(answer) ? answer : forwarded.next().value!))
 }

@@ -6,12 +6,12 @@ import type { NodeContext } from '../../server/context.ts'
 
 type Resource = IncrementalAlterConfigsRequest['resources'][number]
 
-/** Whether a name is the number of a broker, however it is written. */
+/** Whether a resource name is the given broker id, allowing a sign or leading zeros. */
 export function isBrokerId(resourceName: string, brokerId: number): boolean {
   return /^[+-]?\d+$/.test(resourceName) && Number(resourceName) === brokerId
 }
 
-/** The loggers of this node as settings; all of them where `names` is null. */
+/** Describes this node's logger levels as configs. Returns all loggers if `names` is null. */
 export function describeLoggers(
   resourceName: string,
   names: readonly string[] | null,
@@ -34,7 +34,7 @@ export function describeLoggers(
     }))
 }
 
-/** Changes all levels of the resource, or throws and changes none. They last until the node stops. */
+/** Applies all level changes of the resource, or throws and applies none. The levels last until the node stops. */
 export function alterLoggers({ resourceName, configs }: Resource, validateOnly: boolean, context: NodeContext): void {
   refuseOtherLogger(resourceName, context)
   const { logLevels, logger } = context.access.cluster('ALTER_CONFIGS')
@@ -67,7 +67,7 @@ function levelAfter({ name, configOperation, value }: Resource['configs'][number
   throw new KafkaError('INVALID_CONFIG', `${value} is not a valid level for ${name}; use ${levelNames.join(', ')}`)
 }
 
-/** Each node answers for its own log. */
+/** Throws if the resource is another node, because each node manages only its own loggers. */
 function refuseOtherLogger(resourceName: string, { broker }: NodeContext): void {
   if (!isBrokerId(resourceName, broker.brokerId)) {
     throw new KafkaError('INVALID_REQUEST', `this is broker ${broker.brokerId} and not '${resourceName}'`)

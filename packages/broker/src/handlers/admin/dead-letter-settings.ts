@@ -5,8 +5,9 @@ import { resolveShareGroupConfig } from '../../coordinator/share-group-config.ts
 import type { NodeContext } from '../../server/context.ts'
 
 /**
- * The broker writes dead letters with its own permissions. So the caller who names the topic, or who has records copied into it,
- * needs WRITE on it. Throws a `KafkaError` otherwise. A change that is invalid in another way is left to the controller.
+ * Throws a `KafkaError` unless a caller that sets a dead letter topic, or enables copying records to it, has WRITE on
+ * that topic. The check is needed because the broker writes dead letters with its own permissions. Other validation is
+ * left to the controller.
  */
 export function authorizeDeadLetters(
   { resourceType }: { readonly resourceType: number },

@@ -10,7 +10,7 @@ interface DescribedGroup {
   readonly members?: readonly { readonly assignment?: Assignment; readonly targetAssignment?: Assignment }[]
 }
 
-/** Members tell of the topics that they read. One that the caller may not see hides the whole group. */
+/** Replaces a described group with an error if its members are assigned a topic that the caller may not describe. */
 export function withoutHiddenTopics<Group extends DescribedGroup>(group: Group, { rights }: Access) {
   const assignments = (group.members ?? []).flatMap(({ assignment, targetAssignment }) => [
     assignment,

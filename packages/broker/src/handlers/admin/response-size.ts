@@ -1,6 +1,6 @@
 /**
- * The most that one answer to a fetch holds, whatever was asked for: the limits of a request are upper ones, and consumers
- * ask for 50 MB where 8 MB keep the connection just as busy. At least one whole batch is given all the same.
+ * The maximum size of a fetch response, even if the request allows more. Consumers ask for 50 MB, but 8 MB keep a
+ * connection just as busy. At least one complete batch is always returned.
  */
 export const RESPONSE_BYTES_MAX = 8 * 1024 * 1024
 

@@ -2,7 +2,7 @@ import { boundedName } from '@ottla/platform'
 import type { RequestContext } from '../../server/context.ts'
 import type { ClientProperties } from '../../telemetry/subscriptions.ts'
 
-/** The caller under the names of KIP-714, by which subscriptions select clients. */
+/** Returns the client's properties under their KIP-714 names, which subscriptions match against. */
 export function telemetryClientOf({ connection, clientId, principal, broker }: RequestContext): ClientProperties {
   return {
     client_id: boundedName(clientId ?? ''),

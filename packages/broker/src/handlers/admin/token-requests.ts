@@ -3,14 +3,20 @@ import type { TokenAccess } from '../../access/delegation-tokens.ts'
 import { ANONYMOUS } from '../../server/authenticator.ts'
 import type { NodeContext } from '../../server/context.ts'
 
-/** Only a client that authenticated with its own credential may manage tokens. Otherwise a token could prolong itself. */
+/**
+ * Returns token access for the caller. Anonymous and token-authenticated clients are rejected, or a token could extend
+ * itself.
+ */
 export function tokensFor({ principal, connection, access }: NodeContext): TokenAccess {
   if (principal === ANONYMOUS || connection.isTokenAuthenticated)
     throw new KafkaError('DELEGATION_TOKEN_REQUEST_NOT_ALLOWED')
   return access.tokens(principal)
 }
 
-/** Kafka's brokers fill in -1, and its controllers leave 0. */
+/**
+ * Builds the error response for renewing or expiring a token. The timestamp is -1 for errors that Kafka's brokers
+ * return, and 0 for those from its controllers.
+ */
 export function failedExpiry(_request: unknown, errorCode: number) {
   return { errorCode, expiryTimestampMs: errorCode === errorCodes.DELEGATION_TOKEN_REQUEST_NOT_ALLOWED ? -1 : 0 }
 }

@@ -1,7 +1,7 @@
 import type { ControllerContext } from '@ottla/controller'
 import type { NodeContext } from '../../server/context.ts'
 
-/** What the controller is told beside the request. A timeout counts from now; without one nothing runs out. */
+/** Builds the request context for the controller. The timeout starts now. Without one, the request has no deadline. */
 export function controllerContext(context: NodeContext, timeoutMs?: number): ControllerContext {
   const { apiVersion, principal, clientHost, clientId, broker, connection } = context
   return {
@@ -14,7 +14,7 @@ export function controllerContext(context: NodeContext, timeoutMs?: number): Con
   }
 }
 
-/** For APIs whose timeout Kafka ignores: one that has already run out does not fail the request. */
+/** Like `controllerContext`, for APIs whose timeout Kafka ignores: a timeout of 0 or less does not fail the request. */
 export function lenientControllerContext(context: NodeContext, timeoutMs: number): ControllerContext {
   return controllerContext(context, timeoutMs > 0 ? timeoutMs : undefined)
 }

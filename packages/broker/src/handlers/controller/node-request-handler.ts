@@ -3,7 +3,7 @@ import type { ApiSpec, MessageInput } from '@ottla/protocol'
 import { defineNodeHandler } from '../../server/handler.ts'
 import { controllerContext } from './controller-context.ts'
 
-/** For what brokers and controllers ask the active controller for themselves. */
+/** Creates a handler for an API that brokers and controllers send to the active controller on their own behalf. */
 export function nodeRequestHandler<Request, Response>(
   api: ApiSpec<Request, Response>,
   methodOf: (controller: Controller) => (request: Request, context: ControllerContext) => Promise<Response>,

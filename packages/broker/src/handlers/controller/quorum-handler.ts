@@ -1,7 +1,7 @@
 import type { ApiSpec, MessageInput } from '@ottla/protocol'
 import { defineNodeHandler } from '../../server/handler.ts'
 
-/** For what the nodes of a quorum ask each other. `endpointsFrom` is the first version with a field for the leader's address. */
+/** Creates a handler for a Raft API. `endpointsFrom` is the first version whose response has the leader's endpoint. */
 export function quorumHandler<Request, Response>(
   api: ApiSpec<Request, Response>,
   refused: (errorCode: number) => MessageInput<Response>,

@@ -1,9 +1,11 @@
 import type { Access } from '../../access/access.ts'
 
-/** What a response says of the caller's rights where the request did not ask. */
+/** The value of `authorizedOperations` if the request did not ask for it. */
 export const OPERATIONS_NOT_ASKED = -2147483648
 
-/** What a caller may do to a group that was described. Of one that was not found nothing is said. */
+/**
+ * Returns the caller's authorized operations on a described group, if they were requested and the group has no error.
+ */
 export function groupOperations(
   { groupId, errorCode = 0 }: { readonly groupId?: string; readonly errorCode?: number },
   isAsked: boolean,

@@ -7,10 +7,10 @@ import type { RequestContext } from '../../server/context.ts'
 
 const GROUPS_MAX = 100
 const POINTS_MAX = 1_000
-/** A query with more is not decoded, like a request with too many elements. */
+/** The element limit when decoding the query, like the limit for a whole request. */
 const ELEMENTS_MAX = 10_000
 
-/** The tagged fields of the response: the lag history, where the request asks for it and this broker keeps one. */
+/** Returns the response's tagged fields with the lag history, if the request asks for it and this broker keeps one. */
 export async function lagHistoryFor(request: DescribeGroupsRequest, { access }: RequestContext): Promise<UnknownTag[]> {
   const query = extensionIn(lagHistoryQuery, request, ELEMENTS_MAX)
   if (query === undefined) return []

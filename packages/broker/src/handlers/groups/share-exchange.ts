@@ -8,7 +8,7 @@ import type { ShareSession } from '../../share/share-sessions.ts'
 import { LeaderHints } from '../partitions/current-leader.ts'
 import { requireShareGroups } from './share-group-gate.ts'
 
-/** What ShareFetch and ShareAcknowledge have in common. */
+/** The request fields that ShareFetch and ShareAcknowledge have in common. */
 interface SessionRequest {
   readonly groupId: string | null
   readonly memberId: string | null
@@ -26,10 +26,13 @@ export interface Acknowledged extends PartitionId {
   readonly error: KafkaError | undefined
 }
 
-/** As in Kafka: the length of a UUID with its dashes. */
+/** The length of a UUID with dashes, which is Kafka's limit too. */
 export const MEMBER_ID_LENGTH_MAX = 36
 
-/** One request in a share session: its member, its acknowledgements, and the partitions of its response. */
+/**
+ * One request in a share session: validates the member, applies its acknowledgements and collects the response
+ * partitions.
+ */
 export class ShareExchange<Answer extends object> {
   readonly queues: AuthorizedQueues
   readonly groupId: string
@@ -40,7 +43,7 @@ export class ShareExchange<Answer extends object> {
   readonly #topics = new Map<Uuid, ReturnType<RequestContext['access']['topics']['withId']>>()
   readonly #answers = new Map<Uuid, Map<number, Answer>>()
 
-  /** Throws the `KafkaError` of the whole request. */
+  /** Throws a `KafkaError` if the whole request is invalid or unauthorized. */
   constructor(request: SessionRequest, context: RequestContext) {
     const { groupId, memberId } = request
     requireShareGroups(context.broker)
@@ -56,7 +59,7 @@ export class ShareExchange<Answer extends object> {
     this.#hints = new LeaderHints(context)
   }
 
-  /** Throws a `KafkaError` where the partition does not exist, or the caller may not read it. */
+  /** Authorizes a partition. Throws a `KafkaError` if it does not exist or the caller may not read it. */
   authorized({ topicId, partition }: PartitionId) {
     const topic = this.#topicOf(topicId)
     if (typeof topic === 'string') throw new KafkaError(topic)
@@ -64,7 +67,7 @@ export class ShareExchange<Answer extends object> {
     return { topicId: topic.id, partition }
   }
 
-  /** All acknowledgements have taken effect when this returns; it resolves when they are stored. */
+  /** Applies the request's acknowledgements synchronously. The promise resolves when they are persisted. */
   acknowledge(session: ShareSession): Promise<Acknowledged[]> {
     const { topics, isRenewAck } = this.#request
     session.caller = { principal: this.#context.principal, clientId: this.#context.clientId }
@@ -86,7 +89,7 @@ export class ShareExchange<Answer extends object> {
     )
   }
 
-  /** Adds to what the response says of a partition. An error that is about leadership brings the leader along. */
+  /** Merges fields into a partition's response. For a leadership error, also adds the current leader. */
   answer({ topicId, partition }: PartitionId, fields: Answer, error?: KafkaError): void {
     const topic = error && this.#topicOf(topicId)
     const currentLeader = typeof topic === 'object' ? this.#hints.of(error!.errorName, topic, partition) : undefined

@@ -4,7 +4,7 @@ import type { OpenServices } from '../../access/broker-services.ts'
 
 const DISABLED = 'Share groups are not enabled. Enable them with: ottla features upgrade --feature share.version=1'
 
-/** Throws UNSUPPORTED_VERSION while the cluster has no share groups. */
+/** Throws UNSUPPORTED_VERSION unless share groups are enabled in the cluster. */
 export function requireShareGroups({ metadata }: OpenServices): void {
   if ((metadata.image.features.get(SHARE_VERSION) ?? 0) < 1) throw new KafkaError('UNSUPPORTED_VERSION', DISABLED)
 }
@@ -14,7 +14,7 @@ export interface ErrorFields {
   readonly errorMessage: string | null
 }
 
-/** An outcome as the responses of share groups have it. */
+/** Converts an error, or none, to the `errorCode` and `errorMessage` fields of a share group response. */
 export function errorFields(error: KafkaError | ErrorName | number | undefined): ErrorFields {
   if (error === undefined) return { errorCode: errorCodes.NONE, errorMessage: null }
   if (error instanceof KafkaError) return { errorCode: error.code, errorMessage: error.message }
@@ -22,8 +22,11 @@ export function errorFields(error: KafkaError | ErrorName | number | undefined):
   return { errorCode: errorCodes[errorName], errorMessage: errorText(errorName) }
 }
 
-/** The response, or the `KafkaError` of the whole request. Its text goes with it where that says more than the code. */
-export async function orRefusal<Response>(answer: () => Promise<Response>): Promise<Response | ErrorFields> {
+/**
+ * Runs a handler and turns a `KafkaError` with a specific message into a response that carries the message. Other
+ * errors are rethrown.
+ */
+export async function withErrorMessage<Response>(answer: () => Promise<Response>): Promise<Response | ErrorFields> {
   try {
     return await answer()
   } catch (error) {

@@ -10,10 +10,12 @@ interface StateRequest {
 
 type AskedOf<Request extends StateRequest> = Request['topics'][number]['partitions'][number]
 
-/** All operations of a request are in flight together, and each holds kilobytes. */
+/**
+ * The partition limit of one request. All its operations are in flight together, and each holds kilobytes of memory.
+ */
 const PARTITIONS_MAX = 25_000
 
-/** The handler of an API by which brokers ask the share coordinator. All of them answer for each partition on its own. */
+/** Creates a handler for an API that brokers send to the share coordinator. Each partition gets its own result. */
 export function shareStateHandler<Request extends StateRequest, Response>(
   api: ApiSpec<Request, Response>,
   operate: (shard: ShareStateShard, id: SharePartitionId, asked: AskedOf<Request>) => Outcome<object> | Outcome<void>,
@@ -42,7 +44,8 @@ export function shareStateHandler<Request extends StateRequest, Response>(
         topicId,
         partitions: await Promise.all(partitions.map((asked) => answer(topicId, asked))),
       }))
-      // The operations have their place in the log, so the writes of many partitions share one append.
+      // The operations are now ordered in the log. Let the next request start, so that writes for many partitions share
+      // one append.
       context.accepted()
       return { results: await Promise.all(answering) } as MessageInput<Response>
     },

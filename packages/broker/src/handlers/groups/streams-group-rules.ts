@@ -2,7 +2,7 @@ import { STREAMS_VERSION } from '@ottla/metadata'
 import { KafkaError } from '@ottla/protocol'
 import type { OpenServices } from '../../access/broker-services.ts'
 
-/** Throws UNSUPPORTED_VERSION while the cluster, or this broker, has no streams groups. */
+/** Throws UNSUPPORTED_VERSION unless streams groups are enabled in both the cluster and this broker. */
 export function requireStreamsGroups({ config, metadata }: OpenServices): void {
   const isEnabled = config.groupCoordinatorRebalanceProtocols.some((name) => name === 'streams')
   if (!isEnabled || (metadata.image.features.get(STREAMS_VERSION) ?? 0) < 1) throw new KafkaError('UNSUPPORTED_VERSION')
@@ -15,7 +15,7 @@ interface Subtopology {
   readonly stateChangelogTopics?: readonly { readonly name?: string }[]
 }
 
-/** Every topic that a topology names. A caller needs the right to describe each of them. */
+/** Returns every topic in a topology. The caller needs DESCRIBE on each of them. */
 export function topicsOfTopology(subtopologies: readonly Subtopology[] | null | undefined): string[] {
   const names = (subtopologies ?? []).flatMap((one) => [
     ...(one.sourceTopics ?? []),

@@ -1,30 +1,33 @@
 import type { StreamsHeartbeatResult } from '@ottla/coordinator'
 import { errorCodes, errorNameOf } from '@ottla/protocol'
 import { type CreateTopicsRequest, createTopicsApi, createTopicsRequest } from '@ottla/protocol/messages'
-import { type Authorized, sift } from '../../access/authorized.ts'
+import { type Authorized, partitionByAuthorization } from '../../access/authorized.ts'
 import type { OpenServices } from '../../access/broker-services.ts'
 import type { RequestContext } from '../../server/context.ts'
 import { controllerContext } from '../controller/controller-context.ts'
 
 const CREATE_TIMEOUT_MS = 30_000
-/** After this, a topic that is still missing is tried again. */
+/** The backoff before another attempt to create a topic that is still missing. */
 const RETRY_MS = 5_000
 const ATTEMPTS_MAX = 10_000
 const PROBLEMS_SHOWN = 3
 const PROBLEM_LENGTH_MAX = 500
 
 interface Attempt {
-  /** Infinite while the controller has not answered. */
+  /** Infinity while the controller's response is pending. */
   retryAtMs: number
   problem: string | undefined
 }
 
-/** By topic name, the oldest first. Every heartbeat of every member asks for the same missing topics. */
+/**
+ * Each broker's creation attempts by topic name, oldest first. They suppress duplicates, because every heartbeat of
+ * every member reports the same missing topics.
+ */
 const attemptsOfBrokers = new WeakMap<OpenServices, Map<string, Attempt>>()
 
 /**
- * Asks the controller for the internal topics of a streams group, with the rights of the member, and does not wait.
- * Returns what has stood in the way so far, for the member's log.
+ * Asks the controller to create a streams group's internal topics, with the member's permissions and without waiting.
+ * Returns the failures so far, for the member to log.
  */
 export function createStreamsTopics(
   wanted: StreamsHeartbeatResult['topicsToCreate'],
@@ -41,7 +44,7 @@ export function createStreamsTopics(
       configs: topicConfigs.map(({ key, value }) => ({ name: key, value })),
     })),
   })
-  const { allowed, refused } = sift(topics, ({ name }) => access.topics.refusalOf('CREATE', name))
+  const { allowed, refused } = partitionByAuthorization(topics, ({ name }) => access.topics.refusalOf('CREATE', name))
   const problems = [
     ...refused.map(({ name }) => `Unauthorized to CREATE topic ${name}`),
     ...allowed.flatMap(({ name }) => attempts.get(name)?.problem ?? []),
@@ -72,7 +75,7 @@ async function create(
   for (const { name } of topics)
     note(name, { retryAtMs: Number.POSITIVE_INFINITY, problem: attempts.get(name)?.problem })
   try {
-    // The version of the member's request is that of another API.
+    // The context's version is that of the heartbeat request, so replace it with a CreateTopics version.
     const asked = { ...controllerContext(context, CREATE_TIMEOUT_MS), apiVersion: createTopicsApi.latestStable }
     const request = { topics, timeoutMs: CREATE_TIMEOUT_MS, validateOnly: false }
     const response = await context.access.controller.createTopics(request, asked)

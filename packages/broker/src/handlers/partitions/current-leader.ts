@@ -2,7 +2,7 @@ import type { ErrorName } from '@ottla/protocol'
 import type { AuthorizedTopic } from '../../access/authorized.ts'
 import type { RequestContext } from '../../server/context.ts'
 
-/** Who leads a partition, for a client that asked the wrong broker (KIP-951). */
+/** The current leader of a partition, returned to a client that asked the wrong broker (KIP-951). */
 export interface CurrentLeader {
   readonly leaderId: number
   readonly leaderEpoch: number
@@ -15,7 +15,7 @@ export interface NodeEndpoint {
   readonly rack: string | null
 }
 
-/** Collects, over one response, the leaders that its errors point to and where these can be reached. */
+/** Collects the leader hints of one response, and the endpoints of those leaders. */
 export class LeaderHints {
   readonly #context: RequestContext
   readonly #leaderIds = new Set<number>()
@@ -24,7 +24,7 @@ export class LeaderHints {
     this.#context = context
   }
 
-  /** `undefined` where the error says nothing about leadership. */
+  /** Returns the partition's current leader, or `undefined` if the error is not about leadership. */
   of(errorName: ErrorName, topic: AuthorizedTopic | undefined, partition: number): CurrentLeader | undefined {
     if (errorName !== 'NOT_LEADER_OR_FOLLOWER' && errorName !== 'FENCED_LEADER_EPOCH') return undefined
     const image = topic && this.#context.access.topics.latest(topic)?.partitions[partition]
@@ -33,7 +33,7 @@ export class LeaderHints {
     return { leaderId: image.leader, leaderEpoch: image.leaderEpoch }
   }
 
-  /** On the listener that the client came by. */
+  /** Returns the hinted leaders' endpoints for the listener that the client is connected to. */
   endpoints(): NodeEndpoint[] {
     const { broker, connection } = this.#context
     const endpoints: NodeEndpoint[] = []

@@ -7,8 +7,8 @@ import type { FetchFromReplicas, FetchResult } from '../../replica/replicas.ts'
 import type { RequestContext } from '../../server/context.ts'
 
 /**
- * Rewrites records for consumers from before record batches: Fetch up to version 1 reads messages of magic 0,
- * versions 2 and 3 of magic 1. Newer ones take what is in the file, and nothing happens here.
+ * Down-converts fetched records for old consumers: to magic 0 for Fetch versions 0 and 1, and to magic 1 for versions 2
+ * and 3. Does nothing for later versions.
  */
 export function convertForOldConsumer(
   asked: readonly Convertible[],
@@ -51,8 +51,8 @@ async function convert({ topic, result, toReplica }: Convertible, toMagic: 0 | 1
 }
 
 /**
- * Old consumers know no zstd. They get what comes before it, and an error only where nothing does, for a whole answer
- * without records would hold them up before those that they can read.
+ * Returns the batches before the first zstd batch, which old consumers cannot read. The conversion then fails only if
+ * zstd comes first, so the consumer still gets all the records before it.
  */
 function beforeZstd(bytes: Uint8Array): Uint8Array {
   const cursor = new BatchCursor(bytes)

@@ -6,7 +6,7 @@ import type { SchemaIds, SchemaPlace } from '../../schemas/schema-ids.ts'
 import { type DiskBroker, startDiskBroker } from '../../testing/disk-broker.ts'
 
 const GUID = '01020304-0506-0708-090a-0b0c0d0e0f10'
-/** What the registry was asked, and what it says. */
+/** The lookups that the fake registry received, and the function that decides its responses. */
 let asked: (readonly [number | string, SchemaPlace])[] = []
 let answer: (id: number | string) => boolean | Promise<boolean>
 const schemaIds: SchemaIds = {
@@ -68,7 +68,7 @@ async function produce(topic: string, sent: readonly Sent[], compression: 'none'
 const withId = (id: number) => ({ value: Buffer.from([0, 0, 0, 0, id, 1, 2]) })
 const fine = { errorCode: 0, errorMessage: null, recordErrors: [] }
 
-it('takes records with a schema of their subject, by id or by GUID, and those that delete a key', async () => {
+it('accepts records with a schema of their subject, by id or GUID, and tombstones', async () => {
   const header = { key: '__value_schema_id', value: Buffer.from(`01${GUID.replaceAll('-', '')}`, 'hex') }
   const records = [withId(7), withId(7), { value: null }, { value: Buffer.from('x'), headers: [header] }]
   expect(await produce('values', records)).toEqual(fine)
@@ -79,20 +79,23 @@ it('takes records with a schema of their subject, by id or by GUID, and those th
   ])
 })
 
-it.each(['none', 'gzip'] as const)('refuses a batch with others, and names each of them (%s)', async (compression) => {
-  const records = [withId(7), { value: Buffer.from('{"a":1}') }, withId(8), { value: Buffer.from([0, 0]) }]
-  expect(await produce('values', records, compression)).toEqual({
-    errorCode: 87,
-    errorMessage: '3 records have no schema of the topic',
-    recordErrors: [
-      [1, 'the value does not begin with the id of a schema'],
-      [2, 'schema 8 of the value does not belong to a subject of values'],
-      [3, 'the value does not begin with the id of a schema'],
-    ],
-  })
-})
+it.each(['none', 'gzip'] as const)(
+  'rejects a batch with other records, and lists each of them (%s)',
+  async (compression) => {
+    const records = [withId(7), { value: Buffer.from('{"a":1}') }, withId(8), { value: Buffer.from([0, 0]) }]
+    expect(await produce('values', records, compression)).toEqual({
+      errorCode: 87,
+      errorMessage: '3 records have no schema of the topic',
+      recordErrors: [
+        [1, 'the value does not begin with the id of a schema'],
+        [2, 'schema 8 of the value does not belong to a subject of values'],
+        [3, 'the value does not begin with the id of a schema'],
+      ],
+    })
+  },
+)
 
-it('asks once for what is not known, and has the producer try again where no registry answers', async () => {
+it('looks up each unknown schema once, and returns a retriable error if the registry is down', async () => {
   answer = async (id) => id === 7
   const records = [withId(8), withId(7), withId(8), withId(7)]
   const { recordErrors } = await produce('values', records)
@@ -101,11 +104,11 @@ it('asks once for what is not known, and has the producer try again where no reg
   answer = () => Promise.reject(new Error('gone'))
   expect(await produce('values', [withId(7)])).toMatchObject({
     errorCode: 7,
-    errorMessage: 'the schema registry does not answer: gone',
+    errorMessage: 'the schema registry does not respond: gone',
   })
 })
 
-it('looks at keys where that is asked for, and at nothing in other topics', async () => {
+it('validates keys if configured, and nothing in other topics', async () => {
   const recordName = 'io.confluent.kafka.serializers.subject.RecordNameStrategy'
   await create(connection, 'keys', {
     'confluent.key.schema.validation': 'true',
@@ -118,14 +121,14 @@ it('looks at keys where that is asked for, and at nothing in other topics', asyn
   asked = []
   expect(await produce('plain', [{ value: Buffer.from('x') }])).toEqual(fine)
   expect(asked).toEqual([])
-  // A change of the settings counts at once.
+  // A config change takes effect immediately.
   const setting = { name: 'confluent.value.schema.validation', configOperation: 0, value: 'true' }
   const resources = [{ resourceType: 2, resourceName: 'plain', configs: [setting] }]
   await connection.send(incrementalAlterConfigsApi, { resources })
   expect((await produce('plain', [{ value: Buffer.from('x') }])).errorCode).toBe(87)
 })
 
-it('refuses a strategy that there is not, and all records where the broker has no registry', async () => {
+it('rejects an unknown subject name strategy, and all records if the broker has no registry', async () => {
   expect(await create(connection, 'wrong', { 'confluent.value.subject.name.strategy': 'Mine' })).toBe(40)
   const without = await startDiskBroker()
   const other = await connect(without)

@@ -4,9 +4,8 @@ import type { RequestContext } from '../../server/context.ts'
 import type { RequestedPartition } from './requested-partition.ts'
 
 /**
- * Keeps out records that do not carry a schema of their subject, where the settings of their topic want one. Refused partitions get
- * their result. It gives a promise only where schemas have to be asked for, or a codec takes one: `undefined` where there is nothing
- * to wait for.
+ * Validates records against their subject's schemas, for topics that require it, and sets the result of each rejected
+ * partition. Returns a promise only if a schema lookup or decompression is asynchronous.
  */
 export function checkSchemas(asked: readonly RequestedPartition[], context: RequestContext): Promise<void> | undefined {
   const topics = context.access.topics.withSchemas

@@ -20,7 +20,7 @@ beforeAll(async () => {
     'coordinator elsewhere',
     {},
     {
-      // The coordinator says at once what it thinks, and the partition hears of it later.
+      // The coordinator decides immediately, but its response reaches the partition after a delay.
       admission: (local) => ({
         async admit(request) {
           const outcomes = await local.admit(request)
@@ -35,7 +35,7 @@ beforeAll(async () => {
   await served.world.advance(1_000)
 })
 
-/** Asks for something, and ends the transaction while the answer of its coordinator is on the way. */
+/** Sends a request, and ends the transaction while the coordinator's verification response is in flight. */
 async function whileEnding<Answer>(
   transactionalId: string,
   ask: (producer: { producerId: number; producerEpoch: number }) => Promise<Answer>,
@@ -53,12 +53,12 @@ async function whileEnding<Answer>(
   })
 }
 
-describe('when a transaction ends while its coordinator is asked', () => {
+describe('when a transaction ends during verification', () => {
   it.each([
     [12, 'TRANSACTION_ABORTABLE', null],
     [11, 'TRANSACTION_ABORTABLE', null],
     [9, 'INVALID_TXN_STATE', 'The partition does not belong to the transaction.'],
-  ] as const)('its records are refused, and hold back no reader (Produce %i)', async (versionMax, ...expected) => {
+  ] as const)('its records are rejected, and do not block consumers (Produce %i)', async (versionMax, ...expected) => {
     const transactionalId = `produces ${versionMax}`
     const { responses } = await whileEnding(transactionalId, async ({ producerId, producerEpoch }) => {
       const topics = [{ name: 'orders', partitions: [0] }]
@@ -82,7 +82,7 @@ describe('when a transaction ends while its coordinator is asked', () => {
     expect(read.every(({ isControl }) => isControl)).toBe(true)
   })
 
-  it('its offsets are refused, and hold back no group', async () => {
+  it('its offsets are rejected, and do not block the group', async () => {
     const topics = [{ name: 'orders', partitions: [{ partitionIndex: 0, committedOffset: 3, committedMetadata: '' }] }]
     const { topics: answers } = await whileEnding('commits', ({ producerId, producerEpoch }) =>
       served.connection.send(

@@ -5,17 +5,17 @@ import { failedProduce } from '../../replica/failed-produce.ts'
 import type { RequestContext } from '../../server/context.ts'
 import { isOfTransaction } from './produced-records.ts'
 import type { RequestedPartition } from './requested-partition.ts'
-import { ofVerification } from './transaction-errors.ts'
+import { mapVerificationError } from './transaction-errors.ts'
 
 const ABORTABLE_FROM = 11
-/** From here on, Produce itself adds partitions to the transaction. */
+/** From this version, Produce implicitly adds partitions to the transaction. */
 const ADDING_FROM = 12
 
 /**
- * Keeps out what is not part of a transaction that is open: a record that comes after the end of its transaction would be
- * the first of one that never ends (KIP-890). The log of each partition gives a guard, then the coordinator is asked, and
- * the log refuses the records where the transaction has ended in between. Refused partitions get their result.
- * `undefined` where there is nothing to wait for.
+ * Rejects records that are not part of an open transaction. A record that arrives after its transaction has ended would
+ * otherwise start a hanging transaction (KIP-890). Each partition's log issues a guard, then the coordinator verifies
+ * the partition, and finally the log rejects the append if the transaction ended in between. Sets the result of each
+ * rejected partition, and returns `undefined` if there is nothing to wait for.
  */
 export function admitTransaction(
   asked: readonly RequestedPartition[],
@@ -38,7 +38,7 @@ export function admitTransaction(
     }
     partition.guard = context.access.topics.replicas.beginVerification(
       { topicId: partition.topic!.id, partition: partition.index },
-      // Producers that leave it to Produce to add partitions have an epoch for each transaction, which begins at 0.
+      // With implicit partition adds, each transaction has its own epoch, and its sequence numbers start at 0.
       { producerId, producerEpoch, baseSequence: raisesEpoch ? 0 : baseSequence, raisesEpoch },
     )
     if (partition.guard !== IN_OPEN_TRANSACTION) unknown.push(partition)
@@ -53,21 +53,21 @@ export function admitTransaction(
   })
 }
 
-/** What a producer is told where the log has refused its records because their transaction has ended. */
-export function tellOfEndedTransaction(partition: RequestedPartition, apiVersion: number): void {
+/** Translates the log's rejection of records whose transaction has ended into the error for this Produce version. */
+export function reportEndedTransaction(partition: RequestedPartition, apiVersion: number): void {
   if (partition.result?.errorName === 'TRANSACTION_ABORTABLE') refuse(partition, 'TRANSACTION_ABORTABLE', apiVersion)
 }
 
-/** With a text where the error alone would not say what is wrong. */
+/** Fails a partition, adding a message if the error code alone would be misleading. */
 function refuse(partition: RequestedPartition, errorName: ErrorName, apiVersion: number): void {
-  const told = asProduceError(errorName, apiVersion)
-  partition.result = failedProduce(told)
-  if (told === 'INVALID_TXN_STATE') partition.refusalText = 'The partition does not belong to the transaction.'
-  if (told !== 'NOT_ENOUGH_REPLICAS') return
-  partition.refusalText = `Whether the partition belongs to the transaction could not be found out: ${errorName}.`
+  const mapped = asProduceError(errorName, apiVersion)
+  partition.result = failedProduce(mapped)
+  if (mapped === 'INVALID_TXN_STATE') partition.refusalText = 'The partition does not belong to the transaction.'
+  if (mapped !== 'NOT_ENOUGH_REPLICAS') return
+  partition.refusalText = `Could not verify that the partition belongs to the transaction: ${errorName}.`
 }
 
-/** Producers know what to do about the errors of Produce alone: one of them stands for those of the coordinator. */
+/** Maps a coordinator error to an error that producers know how to handle in a Produce response. */
 function asProduceError(errorName: ErrorName, apiVersion: number): ErrorName {
   switch (errorName) {
     case 'CONCURRENT_TRANSACTIONS':
@@ -78,6 +78,6 @@ function asProduceError(errorName: ErrorName, apiVersion: number): ErrorName {
     case 'NETWORK_EXCEPTION':
       return 'NOT_ENOUGH_REPLICAS'
     default:
-      return ofVerification(errorName, apiVersion >= ABORTABLE_FROM)
+      return mapVerificationError(errorName, apiVersion >= ABORTABLE_FROM)
   }
 }

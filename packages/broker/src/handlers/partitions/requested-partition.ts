@@ -2,18 +2,18 @@ import type { ErrorName } from '@ottla/protocol'
 import type { AuthorizedTopic } from '../../access/authorized.ts'
 import type { ProduceResult } from '../../replica/replicas.ts'
 
-/** One partition of a Produce request, on its way from the request to the response. */
+/** The state of one partition while a Produce request is being handled. */
 export interface RequestedPartition {
   readonly name: string
   readonly topicId: string
   readonly index: number
   readonly topic: AuthorizedTopic | undefined
-  /** Why there is no topic. */
+  /** The error if the topic is unknown or unauthorized. */
   readonly absence: ErrorName | undefined
   records: Uint8Array | null
   result: ProduceResult | undefined
-  /** Of the log, for records of a transaction that is verified. */
+  /** The log's verification guard, for transactional records. */
   guard?: number
-  /** What a refusal says besides, where it has a text. */
+  /** The error message for the response, if there is one. */
   refusalText?: string
 }

@@ -91,7 +91,7 @@ export const onCluster: readonly Need[] = [
   need('removeraftvoter/static-quorum', messages.removeRaftVoterApi, { voterId: 77 }, [NO_CLUSTER], cluster('ALTER')),
 ]
 
-export const withoutRights: readonly Need[] = [
+export const withoutPermissions: readonly Need[] = [
   need(
     'apiversions/plain',
     messages.apiVersionsApi,
@@ -106,7 +106,7 @@ export const withoutRights: readonly Need[] = [
     { includeClusterAuthorizedOperations: true },
     [],
     [cluster(...CLUSTER_OPERATIONS).flat()],
-    { tellsRights: true },
+    { listsOperations: true },
   ),
   need('saslhandshake/after-authentication', messages.saslHandshakeApi, { mechanism: 'PLAIN' }, [], NOTHING_NEEDED),
   need('saslauthenticate', messages.saslAuthenticateApi, {}, [], NOTHING_NEEDED),

@@ -43,7 +43,7 @@ export const onGroups: readonly Need[] = [
     messages.offsetFetchApi,
     { groups: [{ groupId: 'readers', topics: null }] },
     [NO_GROUP],
-    // The second right is for the one topic that it has an offset in.
+    // The second permission is for the only topic in which the group has an offset.
     [['DESCRIBE GROUP readers', 'DESCRIBE TOPIC shop']],
     { version: 9 },
   ),
@@ -110,7 +110,7 @@ export const onGroups: readonly Need[] = [
     { groups: ['readers'], includeAuthorizedOperations: true },
     [NO_GROUP],
     [['READ GROUP readers', 'DELETE GROUP readers', 'ALTER_CONFIGS GROUP readers']],
-    { tellsRights: true },
+    { listsOperations: true },
   ),
   need(
     'listgroups/plain',

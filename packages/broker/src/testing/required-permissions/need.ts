@@ -1,22 +1,22 @@
 import type { ApiSpec, MessageInput, Uuid } from '@ottla/protocol'
 
-/** For tests: one request, and the rights that a caller needs for a whole answer. */
+/** A test request, and the permissions that a caller needs to get a complete response. */
 export interface Need {
   readonly name: string
   readonly api: ApiSpec<unknown, unknown>
   readonly version: number
   readonly request: (ids: TopicIds) => object
-  /** The errors for a caller without any right. Empty where the answer only tells less. */
+  /** The errors for a caller without permissions. Empty if the response is only filtered. */
   readonly refusals: readonly string[]
-  /** The rights in each list are enough, and each of them is needed. */
+  /** Alternative sets of permissions. Each set is sufficient, and every permission in it is necessary. */
   readonly enough: readonly (readonly string[])[]
-  /** The answer lists the rights of the caller. */
-  readonly tellsRights?: true
-  /** The topic that the request deletes: the test creates it before each try. */
+  /** Set if the response lists the caller's authorized operations. */
+  readonly listsOperations?: true
+  /** The topic that the request deletes. The test creates it before each attempt. */
   readonly takes?: string
 }
 
-/** The id of a topic that the test has made, or one that is unknown. */
+/** Returns the id of a topic that the test created, or else an unknown id. */
 export type TopicIds = (topic: string) => Uuid
 
 export function need<Request, Response>(
@@ -45,7 +45,7 @@ export const NO_CLUSTER = 'CLUSTER_AUTHORIZATION_FAILED'
 export const NO_TRANSACTIONS = 'TRANSACTIONAL_ID_AUTHORIZATION_FAILED'
 export const NOTHING_NEEDED: readonly (readonly string[])[] = [[]]
 
-/** On the one cluster. */
+/** Builds one alternative permission set for each operation on the cluster. */
 export const cluster = (...operations: string[]) =>
   operations.map((operation) => [`${operation} CLUSTER kafka-cluster`])
 export const CLUSTER_OPERATIONS = ['CREATE', 'ALTER', 'CLUSTER_ACTION', 'ALTER_CONFIGS', 'IDEMPOTENT_WRITE']

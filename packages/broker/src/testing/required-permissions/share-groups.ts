@@ -8,7 +8,7 @@ const state = (ids: TopicIds) => ({
 const shop = (ids: TopicIds) => [{ topicId: ids('shop'), partitions: [{ partitionIndex: 0 }] }]
 const FOR_BROKERS = cluster('CLUSTER_ACTION')
 
-/** The test has made the share group `pickers`, with one member that reads `shop`. */
+/** These cases assume the share group `pickers`, with one member that reads `shop`. */
 export const onShareGroups: readonly Need[] = [
   need(
     'sharegroupheartbeat/join',

@@ -63,7 +63,7 @@ export const onTopics: readonly Need[] = [
     'fetch/replica',
     messages.fetchApi,
     (ids) => ({ ...fetchedFrom(ids, 'shop'), replicaState: { replicaId: 77 } }),
-    // Not CLUSTER_AUTHORIZATION_FAILED, although the caller lacks a right on the cluster.
+    // The error is not CLUSTER_AUTHORIZATION_FAILED, although the missing permission is on the cluster.
     [NO_TOPIC],
     cluster('CLUSTER_ACTION'),
   ),
@@ -129,7 +129,7 @@ export const onTopics: readonly Need[] = [
   need(
     'metadata/auto-create',
     messages.metadataApi,
-    // The broker does not create an internal topic here, but the caller needs the right all the same.
+    // The broker does not auto-create an internal topic, but the caller still needs the permission.
     { topics: [{ name: '__share_group_state' }], allowAutoTopicCreation: true },
     [NO_TOPIC],
     [
@@ -143,7 +143,7 @@ export const onTopics: readonly Need[] = [
     { topics: [{ name: 'shop' }], includeTopicAuthorizedOperations: true },
     [NO_TOPIC],
     [['READ', 'WRITE', 'CREATE', 'DELETE', 'ALTER', 'ALTER_CONFIGS'].map((operation) => `${operation} TOPIC shop`)],
-    { tellsRights: true },
+    { listsOperations: true },
   ),
   need(
     'metadata/cluster-operations',
@@ -151,7 +151,7 @@ export const onTopics: readonly Need[] = [
     { topics: [], includeClusterAuthorizedOperations: true },
     [],
     [cluster(...CLUSTER_OPERATIONS).flat()],
-    { version: 10, tellsRights: true },
+    { version: 10, listsOperations: true },
   ),
   need(
     'describetopicpartitions/one',
@@ -179,7 +179,7 @@ export const onTopics: readonly Need[] = [
     messages.createTopicsApi,
     { topics: [{ name: 'new', numPartitions: 1, replicationFactor: 1 }], timeoutMs: 5_000, validateOnly: true },
     [NO_TOPIC],
-    // Without the second right the broker creates the topic and does not describe it.
+    // Without the second permission, the broker creates the topic but does not describe it.
     [
       ['CREATE TOPIC new', 'DESCRIBE_CONFIGS TOPIC new'],
       ['CREATE CLUSTER kafka-cluster', 'DESCRIBE_CONFIGS TOPIC new'],
