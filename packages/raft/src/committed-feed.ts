@@ -17,20 +17,20 @@ interface WaitingAppend {
   readonly resolve: (end: AppendEnd) => void
 }
 
-/** Bytes of the end of the log that are kept for the listener. What is older is read from the log. */
+/** How much of the log's tail is cached for the listener. Older records are read from the log. */
 const RECENT_BYTES_MAX = 16 * 1024 * 1024
 const READ_BYTES = 1024 * 1024
 const COMMITTED: AppendEnd = { kind: 'committed' }
 
 /**
- * Tells the program above what is committed and who leads, in order. It goes its own pace, beside of the node: a long log that has
- * to be read does not keep the node from answering.
+ * Delivers committed records and leadership changes to the `QuorumListener`, in order. The feed runs independently of
+ * the Raft node, so reading a long log does not delay the node's responses.
  */
 export class CommittedFeed {
   readonly #log: LogStore
   readonly #listener: QuorumListener
   readonly #fail: (error: unknown) => void
-  /** The listener has heard of everything below. */
+  /** The listener has received all records below this offset. */
   #offset: number
   readonly #events: FeedEvent[] = []
   #recent: Records[] = []
@@ -38,10 +38,13 @@ export class CommittedFeed {
   #appends: WaitingAppend[] = []
   #isRunning = false
   #reading: Promise<unknown> = Promise.resolve()
-  /** The listener will hear of this snapshot instead of what is below. */
+  /**
+   * The end offset of an installed snapshot. The listener receives that snapshot instead of the records below this
+   * offset.
+   */
   #snapshotOffset = 0
 
-  /** `fail` hears of a log that cannot be read. */
+  /** `fail` is called if the log cannot be read. */
   constructor(log: LogStore, listener: QuorumListener, heardOffset: number, fail: (error: unknown) => void) {
     this.#log = log
     this.#offset = heardOffset
@@ -49,19 +52,19 @@ export class CommittedFeed {
     this.#fail = fail
   }
 
-  /** These follow in the log. */
+  /** Caches records that were just appended to the log. */
   written(records: Records): void {
     this.#recent.push(records)
     this.#recentBytes += records.bytes.length
     while (this.#recentBytes > RECENT_BYTES_MAX && this.#recent.length > 1) this.#forgetOldest()
   }
 
-  /** Nothing at `offset` and behind is in the log any more. */
+  /** Drops cached records at and after `offset`, after the log was truncated there. */
   cut(offset: number): void {
     this.#recent = this.#recent
       .filter(({ baseOffset }) => baseOffset < offset)
       .map((records) => {
-        // What came in one answer may be gone in part.
+        // The truncation point can fall between the batches of one fetch response.
         if (records.endOffset <= offset) return records
         return { ...records, endOffset: offset, bytes: batchesBetween(records.bytes, records.baseOffset, offset) }
       })
@@ -73,27 +76,27 @@ export class CommittedFeed {
     if (!this.#isRunning) this.#run()
   }
 
-  /** A snapshot takes the place of the log. Resolves when nothing of that is being read any more. */
+  /** Prepares for a snapshot to replace the log. Resolves when the feed's log read in flight has finished. */
   async leaveLog(snapshot: LogEnd): Promise<void> {
     this.cut(0)
     this.#snapshotOffset = snapshot.offset
     await this.#reading
   }
 
-  /** Resolves when the listener has heard of everything below `endOffset`, or that this node does not lead any more. */
+  /** Resolves when the listener has received all records below `endOffset`, or when this node loses leadership. */
   whenCommitted(endOffset: number): Promise<AppendEnd> {
     if (endOffset <= this.#offset) return Promise.resolve(COMMITTED)
     return new Promise((resolve) => this.#appends.push({ endOffset, resolve }))
   }
 
-  /** Records from `offset` on were not written. */
+  /** Fails the pending appends that end after `offset`, because their records could not be written. */
   refuse(offset: number, error: KafkaError): void {
     const refused = this.#appends.filter(({ endOffset }) => endOffset > offset)
     this.#appends = this.#appends.filter(({ endOffset }) => endOffset <= offset)
     for (const { resolve } of refused) resolve({ kind: 'refused', error })
   }
 
-  /** Without a promise, as long as nothing has to be read. */
+  /** Delivers the queued events. Runs synchronously unless a disk read is needed. */
   #run(): void {
     this.#isRunning = true
     for (;;) {
@@ -112,31 +115,33 @@ export class CommittedFeed {
         return
       }
       this.#events.shift()
-      this.#tell(event)
+      this.#dispatch(event)
     }
     this.#isRunning = false
   }
 
-  /** A snapshot has come that holds what the listener would hear of next, and that may not be in the log any more. */
+  /** Whether an installed snapshot covers the listener's next records, which may no longer be in the log. */
   get #isSuperseded(): boolean {
     return this.#offset < this.#snapshotOffset
   }
 
-  /** What has to be waited for before the listener can hear of the event. */
+  /**
+   * Delivers the records or snapshot that must precede the event. Returns a promise if they have to be read from disk.
+   */
   #prepare(event: FeedEvent): Promise<void> | undefined {
     if (event.kind === 'snapshot' && event.snapshot.offset > this.#offset) return this.#load(event.snapshot)
-    if (event.kind === 'commit' && !this.#giveRecent(event.offset)) return this.#readUpTo(event.offset)
+    if (event.kind === 'commit' && !this.#deliverCached(event.offset)) return this.#readUpTo(event.offset)
     return undefined
   }
 
   async #load(snapshot: LogEnd): Promise<void> {
     const part = await this.#log.readSnapshot(snapshot, 0, Number.MAX_SAFE_INTEGER)
-    assert(part !== undefined, `raft: the snapshot at ${snapshot.offset} is gone before the listener has heard of it`)
+    assert(part !== undefined, `raft: the snapshot at ${snapshot.offset} was deleted before the listener received it`)
     this.#offset = snapshot.offset
     this.#listener.snapshot(snapshot, part.bytes)
   }
 
-  #tell(event: FeedEvent): void {
+  #dispatch(event: FeedEvent): void {
     switch (event.kind) {
       case 'snapshot':
         return
@@ -163,14 +168,14 @@ export class CommittedFeed {
     }
   }
 
-  /** Gives what is in memory; false where the log has to be read first. */
-  #giveRecent(offset: number): boolean {
+  /** Delivers cached records up to `offset`. Returns false if the log must be read first. */
+  #deliverCached(offset: number): boolean {
     while (this.#offset < offset) {
       while ((this.#recent[0]?.endOffset ?? Number.POSITIVE_INFINITY) <= this.#offset) this.#forgetOldest()
       const records = this.#recent[0]
       if (records === undefined || records.baseOffset > this.#offset) return false
       const isWhole = records.baseOffset === this.#offset && records.endOffset <= offset
-      this.#give(isWhole ? records.bytes : batchesBetween(records.bytes, this.#offset, offset))
+      this.#deliver(isWhole ? records.bytes : batchesBetween(records.bytes, this.#offset, offset))
     }
     return true
   }
@@ -183,16 +188,16 @@ export class CommittedFeed {
       this.#reading = reading
       for (const chunk of await reading) {
         const batches = batchesBetween(chunk, this.#offset, untilOffset)
-        if (batches.length > 0) this.#give(batches)
+        if (batches.length > 0) this.#deliver(batches)
       }
       assert(
         this.#offset > fromOffset || this.#isSuperseded,
-        `raft: the log has nothing at offset ${fromOffset}, which is committed`,
+        `raft: committed offset ${fromOffset} is missing from the log`,
       )
     }
   }
 
-  #give(batches: Uint8Array): void {
+  #deliver(batches: Uint8Array): void {
     const records = recordsIn(batches, { isTrusted: true })
     assert(records !== undefined, 'raft: committed bytes are complete batches')
     this.#offset = records.endOffset

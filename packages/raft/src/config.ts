@@ -1,10 +1,16 @@
-/** The settings that a quorum lives by, `controller.quorum.*`. All nodes of a quorum should have the same ones. */
+/** The `controller.quorum.*` settings. All nodes of a quorum should use the same values. */
 export interface RaftConfig {
-  /** `controller.quorum.election.timeout.ms`: up to twice this long a node waits for the end of an election. */
+  /**
+   * `controller.quorum.election.timeout.ms`: an election times out after a random time between one and two times this
+   * value.
+   */
   readonly electionTimeoutMs: number
-  /** `controller.quorum.fetch.timeout.ms`: a follower that has not fetched for this long looks for another leader. */
+  /** `controller.quorum.fetch.timeout.ms`: a follower starts an election after this long without a successful fetch. */
   readonly fetchTimeoutMs: number
-  /** `controller.quorum.election.backoff.max.ms`: the longest wait of a preferred successor that is not the first one. */
+  /**
+   * `controller.quorum.election.backoff.max.ms`: the longest delay before a voter starts an election after the leader
+   * resigns.
+   */
   readonly electionBackoffMaxMs: number
   /** `controller.quorum.request.timeout.ms` */
   readonly requestTimeoutMs: number
@@ -14,7 +20,7 @@ export interface RaftConfig {
   readonly fetchMaxBytes: number
   /** `controller.quorum.fetch.snapshot.max.bytes` */
   readonly fetchSnapshotMaxBytes: number
-  /** How long a leader may hold a fetch back that it has nothing for. */
+  /** How long the leader may delay a fetch response while it has no new records. */
   readonly fetchMaxWaitMs: number
   /** `controller.quorum.auto.join.enable`: a controller that is not a voter asks to become one (KIP-1186). */
   readonly autoJoin: boolean

@@ -8,7 +8,7 @@ import type { QuorumListener } from './quorum-listener.ts'
 import { recordsIn } from './record-bytes.ts'
 import { MemoryDisk, MemoryFiles } from './testing/memory-files.ts'
 
-/** A node that is the only voter, and what its listener has heard. */
+/** A single-voter quorum that records the calls to its listener. */
 class Alone {
   readonly world = new World('alone')
   readonly disk = new MemoryDisk()
@@ -53,7 +53,7 @@ class Alone {
 }
 
 describe('QuorumDriver', () => {
-  it('commits what the only voter has synced, and begins a new epoch with each start', async () => {
+  it('commits what a sole voter has synced, and starts a new epoch after each restart', async () => {
     const alone = new Alone()
     await alone.world.run(async () => {
       await alone.start()
@@ -72,7 +72,7 @@ describe('QuorumDriver', () => {
     })
   })
 
-  it('refuses what a full disk does not take, leads on, and takes the next append when there is room', async () => {
+  it('rejects appends while the disk is full, stays leader, and recovers when there is space', async () => {
     const alone = new Alone()
     await alone.world.run(async () => {
       await alone.start()
@@ -87,7 +87,7 @@ describe('QuorumDriver', () => {
     })
   })
 
-  it('describes the quorum, and brings the voters of the settings into the log', async () => {
+  it('describes the quorum, and writes the static voters to the log on upgrade', async () => {
     const alone = new Alone()
     await alone.world.run(async () => {
       await alone.start()
@@ -111,7 +111,7 @@ describe('QuorumDriver', () => {
     })
   })
 
-  it('refuses requests of another cluster, and all when it has stopped', async () => {
+  it('rejects requests from another cluster, and all requests after stopping', async () => {
     const alone = new Alone()
     await alone.world.run(async () => {
       await alone.start()

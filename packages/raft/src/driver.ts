@@ -2,7 +2,7 @@ import { AssertionError, assert, type Clock, type Logger, type Random, type Time
 import { type ApiSpec, type ErrorName, KafkaError, type MessageInput } from '@ottla/protocol'
 import { CommittedFeed } from './committed-feed.ts'
 import type { Election } from './core/election.ts'
-import type { Happening } from './core/input.ts'
+import type { RaftEvent } from './core/input.ts'
 import type { Request, Response } from './core/messages.ts'
 import type { NodeOptions, RaftNode, RoleName } from './core/node.ts'
 import type { LogEnd } from './core/records.ts'
@@ -18,12 +18,12 @@ import { decodeQuorumState, QuorumStateError } from './quorum-state.ts'
 import type { QuorumStore } from './quorum-store.ts'
 import { recordsIn } from './record-bytes.ts'
 import type { QuorumTransport } from './transport.ts'
-import type { Place, Wire } from './wire/wire.ts'
+import type { Wire, WireContext } from './wire/wire.ts'
 import { wireFor } from './wire/wires.ts'
 
 export interface QuorumDriverOptions extends NodeOptions {
   readonly clusterId: string
-  /** `controller.quorum.voters`. They count as long as the log has none. */
+  /** The voters from `controller.quorum.voters`, which apply until the log contains a voter set. */
   readonly staticVoters: readonly Voter[]
   readonly log: LogStore
   readonly quorumState: QuorumStore
@@ -31,25 +31,29 @@ export interface QuorumDriverOptions extends NodeOptions {
   readonly clock: Clock
   readonly random: Random
   readonly logger: Logger
-  /** Called with the cause while this node cannot store the log or its vote, and with `undefined` when it can again. */
+  /**
+   * Called with the error when this node cannot write its log or election state, and with `undefined` when it recovers.
+   */
   readonly onStorageFailure?: ((error: unknown) => void) | undefined
 }
 
-/** A node of the quorum at one moment. */
+/** A point-in-time view of a Raft node's state. */
 export interface QuorumNodeState {
   readonly role: RoleName
   readonly epoch: number
-  /** -1 while no leader is known. */
+  /** The leader's node ID, or -1 if it is unknown. */
   readonly leaderId: number
-  /** -1 where it has not voted in this epoch. */
+  /** The node that this node voted for in this epoch, or -1. */
   readonly votedId: number
   readonly committedOffset: number
-  /** This node has stored everything that was committed when it last heard from the leader of its epoch. */
+  /**
+   * Whether this node has stored all records below the last high watermark that it received from the current leader.
+   */
   readonly isCaughtUp: boolean
   readonly endOffset: number
   readonly endEpoch: number
   readonly voterCount: number
-  /** As the leader knows; 0 on all others. */
+  /** The number of observers known to the leader. It is 0 on other nodes. */
   readonly observerCount: number
 }
 
@@ -58,22 +62,23 @@ interface WaitingRequest {
   refuse(error: ErrorName): void
 }
 
-const DOES_WITHOUT_SNAPSHOT = 'a snapshot of the metadata is damaged; an older one and the log make up for it'
+const USING_OLDER_SNAPSHOT = 'a snapshot of the metadata is damaged; recovering from an older snapshot and the log'
 const ASKS_FOR_SNAPSHOT = 'a snapshot of the metadata is damaged; the leader of the quorum is asked for another one'
 
-/** With more effects than this in front of a disk that does not answer, a node takes nothing more from others. */
+/** The node rejects incoming requests while more effects than this are queued behind a stalled disk. */
 const WAITING_EFFECTS_MAX = 10_000
 
 /**
- * A node of the quorum in the real world: gives the core what happens, and has done what it wants. The program above appends here
- * while this node leads, and hears of all that is committed under any leader.
+ * Runs a Raft node: passes network, disk and timer events to the pure core, and performs the core's effects. The
+ * application appends through the driver while this node is the leader, and receives all committed records through a
+ * `QuorumListener`.
  */
 export class QuorumDriver {
   readonly #options: QuorumDriverOptions
   readonly #node: RaftNode
-  /** At the start. */
+  /** The newest snapshot found at startup. */
   readonly #newestSnapshot: LogEnd | undefined
-  /** That the start has found, and passed over. */
+  /** The corrupt snapshots that were skipped at startup. */
   readonly damagedSnapshots: readonly LogEnd[]
   readonly #replies = new Map<number, WaitingRequest>()
   #requestCount = 0
@@ -84,16 +89,16 @@ export class QuorumDriver {
   #closed: KafkaError | undefined
   #onStep: (() => void) | undefined
 
-  /** Reads what the disk has. Nothing is sent before `start`. */
+  /** Loads the node's state from disk. The node sends nothing until `start` is called. */
   static async open(options: QuorumDriverOptions): Promise<QuorumDriver> {
     const { log, clock, staticVoters } = options
     const election = await loadElection(options)
-    // An earlier process may have written what no sync has reached, and others will be told that it is here.
+    // A previous process may have left unsynced records, and this node is about to report them as durable.
     await log.flush()
     const found = await findLog(log)
     const { newestSnapshot } = found.log
-    const whatNow = found.log.lacksBeginning ? ASKS_FOR_SNAPSHOT : DOES_WITHOUT_SNAPSHOT
-    for (const { id, error } of found.damaged) options.logger.error({ ...id, error }, whatNow)
+    const damageMessage = found.log.needsSnapshot ? ASKS_FOR_SNAPSHOT : USING_OLDER_SNAPSHOT
+    for (const { id, error } of found.damaged) options.logger.error({ ...id, error }, damageMessage)
     const committedOffset = newestSnapshot?.offset ?? 0
     const node = startNode(options, { ...found, election, staticVoters, committedOffset }, clock.monotonicMs())
     return new QuorumDriver(options, node, found)
@@ -107,8 +112,8 @@ export class QuorumDriver {
   }
 
   /**
-   * Begins to take part. From now on the listener hears what happens, in order. It knows all below `heardOffset`; where that is
-   * below the newest snapshot, it hears of that first.
+   * Joins the quorum and starts delivering events to the listener, in order. The listener already has all records below
+   * `heardOffset`. If the newest snapshot ends after that offset, the listener receives the snapshot first.
    */
   start(listener: QuorumListener, heardOffset = 0): void {
     const { log, quorumState, transport, clock, logger, config, canVote } = this.#options
@@ -119,30 +124,30 @@ export class QuorumDriver {
       transport,
       clock,
       logger,
-      place: () => this.#place,
+      place: () => this.#wireContext,
       requestTimeoutMs: config.requestTimeoutMs,
       isDurable: canVote,
       voterIds: () => this.#node.voters.map(({ id }) => id),
       feed: this.#feed,
-      take: (happening) => this.#take(happening),
+      take: (raftEvent) => this.#take(raftEvent),
       reply: (id, response, records) => this.#reply(id, response, records),
       fail: (error) => this.#fail(error),
       onStorageFailure: this.#options.onStorageFailure,
     })
     this.#isStarted = true
     if (this.#newestSnapshot !== undefined) this.#feed.push({ kind: 'snapshot', snapshot: this.#newestSnapshot })
-    this.#tellOfKnownLeader()
+    this.#reportStoredLeader()
     this.#take({ kind: 'tick' })
   }
 
-  /** Of the epoch in which this node has stopped. It may lead still, and then nothing changes that would be told of. */
-  #tellOfKnownLeader(): void {
+  /** Reports the leader stored in `quorum-state`. If that node still leads, no leader change would ever report it. */
+  #reportStoredLeader(): void {
     const { election, leaderEndpoints: endpoints, hasLeader, self } = this.#node
     const { leaderId: id, epoch } = election
     if (hasLeader && id !== self.id) this.#feed.push({ kind: 'leader', leader: { id, epoch, endpoints } })
   }
 
-  /** For gauges. */
+  /** The current state, for metrics. */
   get state(): QuorumNodeState {
     const { role, election, log, committedOffset, voters, leadersHighWatermark } = this.#node
     const highWatermark = role instanceof Leader ? role.highWatermark : leadersHighWatermark
@@ -160,36 +165,36 @@ export class QuorumDriver {
     }
   }
 
-  /** For a person who looks for what is wrong. */
+  /** Returns a one-line summary for debugging. */
   describe(): string {
     const { role, election, log, committedOffset } = this.#node
     const { epoch, leaderId } = election
-    return `${role.name} in epoch ${epoch} of ${leaderId}, log to ${log.endOffset}, synced to ${log.syncedOffset}, committed to ${committedOffset}`
+    return `${role.name} in epoch ${epoch}, leader ${leaderId}, log end ${log.endOffset}, synced ${log.syncedOffset}, committed ${committedOffset}`
   }
 
-  /** Who votes, as this node knows. */
+  /** The current voter set, as known to this node. */
   get voters(): readonly Voter[] {
     return this.#node.voters
   }
 
-  /** This node needs no other one to commit. */
+  /** Whether this node is the sole voter and can commit by itself. */
   get isOnlyVoter(): boolean {
     return this.#node.isOnlyVoter
   }
 
-  /** Of `kraft.version`: from 1 on the voters stand in the log. */
+  /** The current `kraft.version`. From level 1, the voter set is stored in the log. */
   get kraftVersion(): number {
     return this.#node.history.kraftVersion
   }
 
-  /** Where the next append begins. Read it, make the batches, and append them, all in one turn of the event loop. */
+  /** The base offset for the next append. Read it, build the batches and append them in the same event loop turn. */
   get nextOffset(): number {
     return this.#node.log.endOffset
   }
 
   /**
-   * Appends whole batches while this node leads in `epoch`. Without any bytes it resolves when what came before is committed.
-   * Rejects for a bug only.
+   * Appends complete batches if this node is the leader of `epoch`. An empty append resolves when all earlier records
+   * are committed. Failures are returned as values; the promise rejects only on a bug.
    */
   append({ epoch, baseOffset, batches }: QuorumAppend): Promise<AppendEnd> {
     const error = this.#closed ?? (leadsIn(this.#node, epoch) ? undefined : notLeading(epoch))
@@ -202,39 +207,41 @@ export class QuorumDriver {
     return this.#feed.whenCommitted(records?.endOffset ?? this.nextOffset)
   }
 
-  /** Answers a request of another node, or of a client that asks about the quorum. */
+  /** Handles a Raft request from another node, or a quorum admin request from a client. */
   answer<RequestMessage, ResponseMessage>(
     api: ApiSpec<RequestMessage, ResponseMessage>,
     message: RequestMessage,
   ): Promise<MessageInput<ResponseMessage>> {
     const wire = wireFor(api) as Wire<Request, Response, RequestMessage, ResponseMessage>
     const refusal = this.#refusal(message as { readonly clusterId?: string | null })
-    const request = refusal === undefined ? wire.decodeRequest(message, this.#place) : undefined
+    const request = refusal === undefined ? wire.decodeRequest(message, this.#wireContext) : undefined
     if (request === undefined) return Promise.resolve(wire.refuse(refusal ?? 'INVALID_REQUEST'))
     return new Promise((resolve) => {
       this.#ask(request, {
-        answer: (response, records) => resolve(wire.encodeResponse(response, this.#place, records)),
+        answer: (response, records) => resolve(wire.encodeResponse(response, this.#wireContext, records)),
         refuse: (error) => resolve(wire.refuse(error)),
       })
     })
   }
 
-  /** Has the program write a snapshot of what it has heard of up to this end. */
+  /**
+   * Checks that the snapshot covers only committed records, calls `write`, and then offers the snapshot to followers.
+   */
   async writeSnapshot(snapshot: LogEnd, write: () => Promise<void>): Promise<void> {
     checkSnapshot(this.#node, snapshot)
     await write()
     this.#take({ kind: 'snapshot-written', snapshot })
   }
 
-  /** Has it remove what lies before the end of this snapshot. */
+  /** Calls `trim` to delete the log before the snapshot's end offset, and then advances the log start offset. */
   async trimLog(snapshot: LogEnd, trim: () => Promise<void>): Promise<void> {
     await trim()
     this.#take({ kind: 'log-trimmed', snapshot })
   }
 
   /**
-   * Raises `kraft.version`: from 1 on the voters stand in the log, and can change while the cluster runs. Rejects with a
-   * `KafkaError` where that is not possible, and resolves when it is committed.
+   * Upgrades `kraft.version`. From level 1, the voter set is stored in the log and can change at runtime. Resolves when
+   * the upgrade is committed, and rejects with a `KafkaError` if it is not possible.
    */
   async upgrade(kraftVersion: number, options: { readonly isDryRun?: boolean } = {}): Promise<void> {
     const request = { kind: 'upgrade', kraftVersion, isDryRun: options.isDryRun === true } as const
@@ -247,12 +254,12 @@ export class QuorumDriver {
     if (end.kind !== 'committed') throw end.error
   }
 
-  /** Gives the leadership up, if this node has it. */
+  /** Resigns if this node is the leader of `epoch`. */
   resign(epoch: number): void {
     this.#take({ kind: 'resign', epoch })
   }
 
-  /** Hands the leadership over, waits for a successor, but not for longer than `timeoutMs`, and takes no part any more. */
+  /** Resigns if this node is the leader, waits up to `timeoutMs` for a new epoch, and then leaves the quorum. */
   async stop(timeoutMs: number): Promise<void> {
     this.#take({ kind: 'stop' })
     let timer: Timer | undefined
@@ -268,7 +275,7 @@ export class QuorumDriver {
     this.#close(new KafkaError('BROKER_NOT_AVAILABLE', 'this node has stopped'))
   }
 
-  get #place(): Place {
+  get #wireContext(): WireContext {
     const { clusterId, listenerName, clock } = this.#options
     return { clusterId, listenerName, wallOffsetMs: clock.now() - clock.monotonicMs() }
   }
@@ -282,13 +289,13 @@ export class QuorumDriver {
   #refusal({ clusterId }: { readonly clusterId?: string | null }): ErrorName | undefined {
     if (!this.#isStarted || this.#performer.waitingCount > WAITING_EFFECTS_MAX) return 'BROKER_NOT_AVAILABLE'
     if (this.#closed !== undefined) return this.#closed.errorName
-    // A sender that names no cluster means this one.
+    // The cluster ID is optional in requests.
     return clusterId == null || clusterId === this.#options.clusterId ? undefined : 'INCONSISTENT_CLUSTER_ID'
   }
 
-  #take(happening: Happening): void {
+  #take(raftEvent: RaftEvent): void {
     if (!this.#isStarted || this.#closed !== undefined) return
-    this.#performer.perform(step(this.#node, { nowMs: this.#options.clock.monotonicMs(), ...happening }))
+    this.#performer.perform(step(this.#node, { nowMs: this.#options.clock.monotonicMs(), ...raftEvent }))
     this.#wake()
     this.#onStep?.()
   }
@@ -310,7 +317,10 @@ export class QuorumDriver {
 
   #fail(error: unknown): void {
     if (error instanceof AssertionError) throw error
-    this.#options.logger.error({ error }, 'the metadata log failed: this node takes no part until a restart')
+    this.#options.logger.error(
+      { error },
+      'the metadata log failed; this node has left the quorum until it is restarted',
+    )
     if (this.#closed === undefined) this.#options.onStorageFailure?.(error)
     this.#close(new KafkaError('KAFKA_STORAGE_ERROR', 'the metadata log failed', { cause: error }))
   }
@@ -327,10 +337,10 @@ export class QuorumDriver {
 }
 
 function notLeading(epoch: number): KafkaError {
-  return new KafkaError('NOT_CONTROLLER', `this node does not lead epoch ${epoch} of the quorum`)
+  return new KafkaError('NOT_CONTROLLER', `this node is not the quorum leader in epoch ${epoch}`)
 }
 
-/** `undefined` where the file is not there, or has lost what stood in it. */
+/** Reads the election state. Returns undefined if `quorum-state` is missing or corrupt. */
 async function loadElection({ quorumState, logger }: QuorumDriverOptions): Promise<Election | undefined> {
   const text = await quorumState.load()
   if (text === undefined) return undefined
@@ -338,7 +348,7 @@ async function loadElection({ quorumState, logger }: QuorumDriverOptions): Promi
     return decodeQuorumState(text).election
   } catch (error) {
     if (!(error instanceof QuorumStateError) || error.kind !== 'damaged') throw error
-    logger.warn({ error }, 'quorum-state is made anew from the epochs in the metadata log')
+    logger.warn({ error }, 'quorum-state is corrupt; rebuilding it from the epochs in the metadata log')
     return undefined
   }
 }

@@ -3,7 +3,7 @@ import { KafkaError, UnsupportedFieldError, UnsupportedVersionError } from '@ott
 import type { CommittedFeed } from './committed-feed.ts'
 import type { Complaint, Effect, SnapshotRead } from './core/effects.ts'
 import { NO_LEADER } from './core/election.ts'
-import type { Happening } from './core/input.ts'
+import type { RaftEvent } from './core/input.ts'
 import type { Response } from './core/messages.ts'
 import type { LogEnd, QuorumChange, Records } from './core/records.ts'
 import type { LogStore, SnapshotPart } from './log-store.ts'
@@ -13,7 +13,7 @@ import type { QuorumStore } from './quorum-store.ts'
 import { recordsIn } from './record-bytes.ts'
 import { SnapshotScan } from './snapshot-scan.ts'
 import type { QuorumTransport } from './transport.ts'
-import type { Place } from './wire/wire.ts'
+import type { WireContext } from './wire/wire.ts'
 import { wireOf } from './wire/wires.ts'
 
 export interface PerformerOptions {
@@ -22,48 +22,56 @@ export interface PerformerOptions {
   readonly transport: QuorumTransport
   readonly clock: Clock
   readonly logger: Logger
-  readonly place: () => Place
+  readonly place: () => WireContext
   readonly requestTimeoutMs: number
-  /** Whether others may count on what this node has: a broker, which never votes, does not wait for its disk. */
+  /** Whether writes must be synced before they are acknowledged. A broker never votes, so it skips the sync. */
   readonly isDurable: boolean
   readonly voterIds: () => readonly number[]
   readonly feed: CommittedFeed
-  /** Something has come of an effect. */
-  take(happening: Happening): void
+  /** Passes the outcome of an effect back to the core. */
+  take(raftEvent: RaftEvent): void
   reply(id: number, response: Response, records: readonly Uint8Array[]): void
-  /** The disk has failed in a way that leaves unknown what is on it. */
+  /** Reports a disk failure that leaves the on-disk state unknown. */
   fail(error: unknown): void
-  /** Why this node cannot store what it must, after each failed attempt; `undefined` when it can again. */
+  /** Called with the error after each failed write, and with `undefined` when writes succeed again. */
   onStorageFailure?: ((error: unknown) => void) | undefined
 }
 
-/** How often a `quorum-state` that cannot be written is tried again. The node says nothing meanwhile. */
+/** The retry interval for a failed `quorum-state` write. The node sends nothing until the write succeeds. */
 const SAVE_RETRY_MS = 1000
 const TROUBLE_INTERVAL_MS = 60_000
 
-/** Does what the core wants done, in order. Only reads and syncs of the log, and other nodes, are not waited for. */
+/**
+ * Performs the Raft core's effects in order. Each effect blocks the next, except log reads, log syncs and network
+ * requests.
+ */
 export class EffectPerformer {
   readonly #options: PerformerOptions
-  /** For what each append meets as long as a disk is full. */
-  readonly #troubleLogger: Logger
+  /** A rate-limited logger for errors that repeat on every append, such as a full disk. */
+  readonly #rateLimitedLogger: Logger
   readonly #queue: Effect[] = []
   readonly #reads = new Set<Promise<void>>()
   #isRunning = false
   #isClosed = false
   #isSyncing = false
   #mustSync = false
-  /** Of the last cut that was done. */
+  /** The `cutCount` of the last completed truncation. */
   #cutCount = 0
-  /** A write has failed: those that follow have no place up to this cut, which takes back what was not written. */
+  /**
+   * After a failed write, later writes are skipped until the truncation with this `cutCount` removes their records from
+   * the core's view.
+   */
   #skipsUntilCut: number | undefined
-  /** Of the snapshot that is coming in; `undefined` when a part of it is lost. */
+  /** Validates the snapshot that is being fetched. Undefined after a chunk has failed. */
   #scan: SnapshotScan | undefined
-  /** Kept apart, because a full disk may have room for one of the files and not for the other. */
+  /**
+   * The last write error of each file. They are separate because a full disk may have room for only one of the files.
+   */
   readonly #failures: { election?: unknown; log?: unknown } = {}
 
   constructor(options: PerformerOptions) {
     this.#options = options
-    this.#troubleLogger = rateLimited(options.logger, options.clock, TROUBLE_INTERVAL_MS)
+    this.#rateLimitedLogger = rateLimited(options.logger, options.clock, TROUBLE_INTERVAL_MS)
   }
 
   get waitingCount(): number {
@@ -75,13 +83,13 @@ export class EffectPerformer {
     if (!this.#isRunning) this.#run()
   }
 
-  /** Does nothing more. What is under way comes to its end. */
+  /** Discards the queued effects. Operations in flight still finish. */
   close(): void {
     this.#isClosed = true
     this.#queue.length = 0
   }
 
-  /** Without a promise, as long as nothing has to be waited for. What rejects here is a bug, and ends the process. */
+  /** Runs the queued effects, synchronously until one needs I/O. A rejection here is a bug and ends the process. */
   #run(): void {
     this.#isRunning = true
     for (;;) {
@@ -99,7 +107,7 @@ export class EffectPerformer {
     const { feed, log } = this.#options
     switch (effect.kind) {
       case 'save-election':
-        return this.#isOvertaken ? undefined : this.#save(effect)
+        return this.#isSaveSuperseded ? undefined : this.#save(effect)
       case 'write':
         return this.#write(effect.records)
       case 'write-control': {
@@ -134,10 +142,7 @@ export class EffectPerformer {
         feed.push(effect)
         return undefined
       case 'resign': {
-        const reason = new KafkaError(
-          'NOT_CONTROLLER',
-          `this node does not lead the quorum since epoch ${effect.epoch}`,
-        )
+        const reason = new KafkaError('NOT_CONTROLLER', `this node resigned as quorum leader of epoch ${effect.epoch}`)
         feed.push({ kind: 'resign', reason })
         return undefined
       }
@@ -147,8 +152,11 @@ export class EffectPerformer {
     }
   }
 
-  /** The next election is known already, and nothing that leaves this node rests on the one before it. The only voter wins at once. */
-  get #isOvertaken(): boolean {
+  /**
+   * Whether this `quorum-state` write can be skipped, because a newer one is queued and no message depends on this one.
+   * That happens when a sole voter elects itself.
+   */
+  get #isSaveSuperseded(): boolean {
     return this.#queue.find(({ kind }) => kind !== 'leader')?.kind === 'save-election'
   }
 
@@ -162,7 +170,7 @@ export class EffectPerformer {
         return
       } catch (error) {
         if (error instanceof AssertionError) throw error
-        this.#troubleLogger.error(
+        this.#rateLimitedLogger.error(
           { error, epoch: election.epoch },
           'quorum-state cannot be written: this node waits until it can',
         )
@@ -179,7 +187,7 @@ export class EffectPerformer {
       await log.append(records.bytes)
     } catch (error) {
       if (error instanceof AssertionError) throw error
-      this.#takeBack(records, error)
+      this.#rollBack(records, error)
       return
     }
     this.#noteFailure('log', undefined)
@@ -193,10 +201,13 @@ export class EffectPerformer {
     this.#options.onStorageFailure?.(this.#failures.election ?? this.#failures.log)
   }
 
-  /** Tells the core where the log really ends. It has decided on more since, none of which can be written now. */
-  #takeBack({ baseOffset }: Records, cause: unknown): void {
+  /**
+   * Reports the real log end offset to the core after a failed write. The writes queued after the failed one are
+   * dropped too.
+   */
+  #rollBack({ baseOffset }: Records, cause: unknown): void {
     const { log, feed, take } = this.#options
-    this.#troubleLogger.error({ error: cause, offset: baseOffset }, 'the metadata log cannot be written')
+    this.#rateLimitedLogger.error({ error: cause, offset: baseOffset }, 'the metadata log cannot be written')
     this.#noteFailure('log', cause)
     const cuts = this.#queue.filter((effect) => effect.kind === 'cut').map(({ offset }) => offset)
     feed.refuse(log.endOffset, new KafkaError('KAFKA_STORAGE_ERROR', 'the metadata log cannot be written', { cause }))
@@ -206,7 +217,7 @@ export class EffectPerformer {
 
   async #cut({ offset, cutCount }: Effect & { kind: 'cut' }): Promise<void> {
     const { log, feed } = this.#options
-    // What has been promised to a follower is read before it goes.
+    // Finish the reads for pending fetch responses before their records are truncated.
     await Promise.all(this.#reads)
     feed.cut(offset)
     try {
@@ -252,21 +263,21 @@ export class EffectPerformer {
     }
     this.#cutCount = cutCount
     this.#noteFailure('log', undefined)
-    logger.info({ ...snapshot }, 'took over a snapshot of the leader')
+    logger.info({ ...snapshot }, 'took over a snapshot from the quorum leader')
     take({ kind: 'snapshot-installed', snapshot, changes, keepsLog })
     feed.push({ kind: 'snapshot', snapshot })
   }
 
-  /** The log is as before, and the leader is asked again. */
+  /** Abandons a fetched snapshot. The log is unchanged, and the core fetches again. */
   #dropSnapshot(snapshot: LogEnd, error: unknown): void {
     if (error instanceof AssertionError) throw error
-    this.#options.logger.error({ error, ...snapshot }, 'a snapshot of the leader cannot be taken over')
+    this.#options.logger.error({ error, ...snapshot }, 'cannot install a snapshot from the quorum leader')
     this.#scan = undefined
     this.#noteFailure('log', error)
     this.#options.take({ kind: 'snapshot-failed' })
   }
 
-  /** One sync after the other, each for all that was written before it. */
+  /** Schedules a log sync. Syncs run one at a time, and each covers all earlier writes. */
   #sync(): void {
     this.#mustSync = true
     if (this.#isSyncing) return
@@ -278,14 +289,14 @@ export class EffectPerformer {
     const { log, isDurable, take } = this.#options
     while (this.#mustSync && !this.#isClosed) {
       this.#mustSync = false
-      const happening = { kind: 'synced', offset: log.endOffset, cutCount: this.#cutCount } as const
+      const raftEvent = { kind: 'synced', offset: log.endOffset, cutCount: this.#cutCount } as const
       try {
         if (isDurable) await log.flush()
       } catch (error) {
         this.#options.fail(error)
         return
       }
-      take(happening)
+      take(raftEvent)
     }
     this.#isSyncing = false
   }
@@ -296,12 +307,15 @@ export class EffectPerformer {
     const wire = wireOf(request.kind)
     const decode = (message: unknown): Response => {
       const response = wire.decodeResponse(message, place)
-      if (response === undefined) throw new Error(`the ${wire.api.name} request was refused as a whole`)
+      if (response === undefined) throw new Error(`the ${wire.api.name} request failed with a top-level error`)
       return response
     }
     const failed = (error: unknown) => {
       if (error instanceof AssertionError) throw error
-      logger.debug({ error, nodeId: to.id, host: to.host, port: to.port, request: request.kind }, 'no answer')
+      logger.debug(
+        { error, nodeId: to.id, host: to.host, port: to.port, request: request.kind },
+        'quorum request failed',
+      )
       const isTooOld = error instanceof UnsupportedFieldError || error instanceof UnsupportedVersionError
       take({ kind: 'failure', number, reason: isTooOld ? 'unsupported-version' : 'failed' })
     }
@@ -318,7 +332,7 @@ export class EffectPerformer {
       return
     }
     const failed = (error: unknown) => {
-      logger.error({ error, ...read }, 'the metadata log cannot be read for another node')
+      logger.error({ error, ...read }, 'cannot read the metadata log for a fetch request')
       reply(id, { ...response, error: 'KAFKA_STORAGE_ERROR' }, [])
     }
     const reading =
@@ -335,19 +349,22 @@ export class EffectPerformer {
     const { logger } = this.#options
     switch (about.problem) {
       case 'leader-lacks-committed':
-        logger.error(about, 'the leader of the quorum lacks committed records: it is not followed')
+        logger.error(about, 'the quorum leader is missing committed records; not following it')
         return
       case 'leader-has-no-snapshot':
-        this.#troubleLogger.warn(about, 'the metadata log lacks its beginning, and the leader has no snapshot yet')
+        this.#rateLimitedLogger.warn(
+          about,
+          'the start of the metadata log is missing, and the leader has no snapshot yet',
+        )
         return
       case 'records-do-not-fit':
-        logger.error(about, 'the leader of the quorum has sent records that do not fit to the log')
+        logger.error(about, 'the quorum leader sent records that do not continue the local log')
         return
     }
   }
 }
 
-/** A part of a snapshot, or why there is none. */
+/** Adds a snapshot chunk to a FetchSnapshot response, or sets the error if there is none. */
 function withPart(response: Response, { position }: SnapshotRead, part: SnapshotPart | undefined): Response {
   if (response.kind !== 'fetch-snapshot') return response
   if (part === undefined) return { ...response, error: 'SNAPSHOT_NOT_FOUND' }

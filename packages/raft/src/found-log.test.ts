@@ -14,7 +14,7 @@ function controlRecord(type: 'SNAPSHOT_HEADER' | 'SNAPSHOT_FOOTER', baseOffset: 
 
 const snapshot = joinBytes([controlRecord('SNAPSHOT_HEADER', 0), controlRecord('SNAPSHOT_FOOTER', 1)])
 
-/** A log with a snapshot of epoch 2 at offset 15. `restarts` tells where it was begun anew. */
+/** A log with a snapshot of epoch 2 at offset 15. `restarts` records the calls to `truncateFullyAndStartAt`. */
 function logEndingAt(endOffset: number, epochs: LogStore['epochs']) {
   const restarts: number[] = []
   const log = {
@@ -33,7 +33,7 @@ function logEndingAt(endOffset: number, epochs: LogStore['epochs']) {
   return { log: log as unknown as LogStore, restarts }
 }
 
-it('leaves a log alone that ends with its snapshot, and takes the epoch from there', async () => {
+it('keeps a log that ends at its snapshot, and takes the epoch from the snapshot', async () => {
   const { log, restarts } = logEndingAt(15, [])
   const found = await findLog(log)
   expect(restarts).toEqual([])
@@ -43,7 +43,7 @@ it('leaves a log alone that ends with its snapshot, and takes the epoch from the
 it.each([
   ['ends before its snapshot', logEndingAt(9, [{ epoch: 2, startOffset: 0 }])],
   ['has only epochs from before it', logEndingAt(15, [{ epoch: 1, startOffset: 0 }])],
-])('restarts a log where its snapshot ends if it %s', async (_, { log, restarts }) => {
+])("restarts the log at the snapshot's end offset if the log %s", async (_, { log, restarts }) => {
   const found = await findLog(log)
   expect(restarts).toEqual([15])
   expect(found.log).toMatchObject({ startOffset: 15, startEpoch: 2, endOffset: 15 })

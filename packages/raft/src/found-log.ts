@@ -8,9 +8,9 @@ import { SnapshotScan } from './snapshot-scan.ts'
 
 export interface FoundLog {
   readonly log: LogFound
-  /** What the newest snapshot and the log behind it say about the quorum. */
+  /** The quorum changes in the newest valid snapshot and in the log after it. */
   readonly changes: readonly QuorumChange[]
-  /** Newer snapshots that cannot be used: the log reaches back to an older one, or to its beginning. */
+  /** The corrupt snapshots that are newer than the one in use. */
   readonly damaged: readonly DamagedSnapshot[]
 }
 
@@ -27,14 +27,14 @@ interface FoundSnapshot {
 
 const READ_BYTES = 1024 * 1024
 
-/** What a start has to know of the log. Ends what the arrival of a snapshot has left undone. */
+/** Loads the state of the log at startup, and completes a snapshot installation that a crash interrupted. */
 export async function findLog(log: LogStore): Promise<FoundLog> {
   const snapshots = await log.listSnapshots()
   const { newest, changes, damaged } = await findSnapshot(log, snapshots)
-  // A folder that was formatted for a voter has one of offset 0, with the first voters and nothing else.
+  // Formatting a voter creates a snapshot at offset 0 that contains only the initial voters.
   const newestSnapshot = newest === undefined || newest.offset === 0 ? undefined : newest
   const lastEpoch = log.epochs.at(-1)?.epoch ?? 0
-  // A log knows no epochs where it ends with its snapshot, and lacks nothing.
+  // A log that ends exactly at its snapshot can have no epochs, and is still complete.
   const isAllInSnapshot = log.epochs.length === 0 && log.endOffset === newestSnapshot?.offset
   const isLogBehind =
     newestSnapshot !== undefined &&
@@ -44,7 +44,7 @@ export async function findLog(log: LogStore): Promise<FoundLog> {
     await log.truncateFullyAndStartAt(newestSnapshot.offset)
     await log.flush()
   }
-  const lacksBeginning = newestSnapshot === undefined && log.startOffset > 0
+  const needsSnapshot = newestSnapshot === undefined && log.startOffset > 0
   const { endOffset, epochs } = log
   const startOffset = isAllInSnapshot ? endOffset : log.startOffset
   const startEpoch = snapshots.find(({ offset }) => offset === startOffset)?.epoch ?? epochs[0]?.epoch ?? 0
@@ -54,16 +54,16 @@ export async function findLog(log: LogStore): Promise<FoundLog> {
     endOffset,
     epochs,
     newestSnapshot,
-    lacksBeginning,
+    needsSnapshot,
   }
-  const changesBehind = await changesInLog(log, Math.max(startOffset, newest?.offset ?? 0))
-  return { log: found, changes: [...changes, ...changesBehind], damaged }
+  const laterChanges = await changesInLog(log, Math.max(startOffset, newest?.offset ?? 0))
+  return { log: found, changes: [...changes, ...laterChanges], damaged }
 }
 
 async function findSnapshot(log: LogStore, snapshots: readonly LogEnd[]): Promise<FoundSnapshot> {
   const damaged: DamagedSnapshot[] = []
   for (const id of [...snapshots].reverse()) {
-    // Behind an older one the log has a gap.
+    // An older snapshot is unusable, because there would be a gap between it and the log.
     if (id.offset < log.startOffset) break
     try {
       return { newest: id, changes: await changesInSnapshot(log, id), damaged }

@@ -1,40 +1,45 @@
 import type { EpochStart, LogEnd } from './core/records.ts'
 
-/** A part of a snapshot, as it is in the file: it may begin and end within a batch. */
+/** A chunk of a snapshot file. It may start or end in the middle of a batch. */
 export interface SnapshotPart {
-  /** Of the whole snapshot. */
+  /** The total size of the snapshot. */
   readonly sizeBytes: number
   readonly bytes: Uint8Array
 }
 
-/** The metadata log on a disk, as a quorum needs it. Calls come one after the other, but for reads and flushes. */
+/** The storage interface for the metadata log. Calls never overlap, except for reads and flushes. */
 export interface LogStore {
-  /** First offset that can be read; above 0 only behind a snapshot. */
+  /** The first readable offset. It is above 0 only if a snapshot covers the earlier records. */
   readonly startOffset: number
-  /** Of the next record. */
+  /** The offset of the next record. */
   readonly endOffset: number
-  /** Where each leader epoch begins, in order. */
+  /** The start offset of each leader epoch, in order. */
   readonly epochs: readonly EpochStart[]
-  /** Whole batches from `offset` on, at least one: about `maxBytes` of them. None at the end, and none for an offset below the start. */
+  /**
+   * Reads about `maxBytes` of complete batches from `offset`, and at least one batch. Returns nothing at the log end or
+   * below the log start.
+   */
   read(offset: number, maxBytes: number): Promise<readonly Uint8Array[]>
   /**
-   * Writes batches that begin at `endOffset`, with offsets and epochs as they are: all of them or, where it rejects, none. They
-   * can be read when it resolves, and survive a crash of the machine after the next `flush`.
+   * Atomically appends batches that start at `endOffset`, keeping their offsets and epochs. They are readable when the
+   * promise resolves, and durable after the next `flush`.
    */
   append(batches: Uint8Array): Promise<void>
-  /** All that was appended or cut off before is proof against a crash. After it rejected it is unknown what is on disk. */
+  /** Makes all earlier appends and truncations durable. If it rejects, the on-disk state is unknown. */
   flush(): Promise<void>
-  /** Removes what stands at `offset` and behind. */
+  /** Removes the records at and after `offset`. */
   truncateTo(offset: number): Promise<void>
-  /** Removes everything and begins anew at `offset`. */
+  /** Removes all records and restarts the log at `offset`. */
   truncateFullyAndStartAt(offset: number): Promise<void>
-  /** Whole ones by the end of the log that they hold, oldest first. */
+  /** Returns the IDs of the complete snapshots, oldest first. */
   listSnapshots(): Promise<readonly LogEnd[]>
-  /** At most `maxBytes` from `position` on; `undefined` where there is no such snapshot. */
+  /** Reads at most `maxBytes` of a snapshot from `position`. Returns undefined if the snapshot does not exist. */
   readSnapshot(snapshot: LogEnd, position: number, maxBytes: number): Promise<SnapshotPart | undefined>
-  /** Takes a part of a snapshot of another node. The one at position 0 begins it anew. */
+  /** Writes a chunk of a fetched snapshot. A chunk at position 0 restarts the file. */
   receiveSnapshot(snapshot: LogEnd, position: number, bytes: Uint8Array): Promise<void>
-  /** All of it was received: it is one of the snapshots, and proof against a crash, when this resolves. */
+  /**
+   * Completes a fetched snapshot. When the promise resolves, the snapshot is durable and `listSnapshots` includes it.
+   */
   keepSnapshot(snapshot: LogEnd): Promise<void>
   /** Tells the log that everything below `offset` is committed. */
   commit(offset: number): void

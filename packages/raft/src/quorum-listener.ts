@@ -2,17 +2,29 @@ import type { KafkaError } from '@ottla/protocol'
 import type { LogEnd } from './core/records.ts'
 import type { Endpoint } from './core/voters.ts'
 
-/** The program above a quorum. None of these may wait. What they throw is a bug, and ends the process. */
+/**
+ * The callbacks of the application that uses the quorum. They must be synchronous. An exception is treated as a bug and
+ * ends the process.
+ */
 export interface QuorumListener {
-  /** Takes the place of all before it, where this node was too far behind for the log of the others. */
+  /**
+   * Replaces all earlier state with a snapshot, at startup or when this node has fallen behind the leader's log start
+   * offset.
+   */
   snapshot(id: LogEnd, snapshot: Uint8Array): void
-  /** Whole batches that follow those before. On the leader they are the very bytes that were appended, where possible. */
+  /**
+   * Delivers the next committed batches. On the leader, these are usually the same bytes that were appended, without a
+   * copy.
+   */
   committed(batches: Uint8Array): void
-  /** Before the first append of an epoch. The listener has heard of all that earlier leaders have committed. */
+  /** Called before the first append of an epoch, after all records committed by earlier leaders have been delivered. */
   becameLeader(epoch: number): void
-  /** Before the appends of that epoch end. `reason` is what callers hear until this node leads again. */
+  /**
+   * Called when this node loses leadership, before its pending appends resolve. `reason` is the error to return to
+   * callers until it leads again.
+   */
   resigned(reason: KafkaError): void
-  /** Who leads, this node or another; `undefined` while no leader is known. */
+  /** Reports the current leader, which may be this node, or `undefined` if it is unknown. */
   leaderChanged?(leader: QuorumLeader | undefined): void
 }
 
@@ -28,11 +40,11 @@ export interface QuorumAppend {
   readonly batches: Uint8Array
 }
 
-/** How an append ended. `error` says why, in the code that a caller may hear. */
+/** The outcome of an append. `error` has an error code that can be returned to a client. */
 export type AppendEnd =
-  /** The listener has heard of the batches. */
+  /** The batches are committed and were delivered to the listener. */
   | { readonly kind: 'committed' }
-  /** Nothing of them is in the log, nor ever will be. */
+  /** The batches were not written and will never be committed. */
   | { readonly kind: 'refused'; readonly error: KafkaError }
-  /** A restart or the next leader finds them in the log, or does not. */
+  /** The batches may still be committed, after a restart or by the next leader. */
   | { readonly kind: 'unknown'; readonly error: KafkaError }

@@ -9,7 +9,7 @@ import { kRaftVersionRecord, leaderChangeMessage, type VotersRecord, votersRecor
 import type { ControlRecord, QuorumChange } from './core/records.ts'
 import type { Voter } from './core/voters.ts'
 
-/** The batch of records that a leader writes itself. */
+/** Encodes the leader's control records as one control batch. */
 export function encodeControlRecords(
   records: readonly ControlRecord[],
   place: { readonly baseOffset: number; readonly epoch: number; readonly timestampMs: number },
@@ -46,7 +46,7 @@ function encodeVoter({ id, directoryId, endpoints, kraftVersions }: Voter) {
   }
 }
 
-/** What the control records of a batch say about the quorum. */
+/** Extracts the voter sets and `kraft.version` changes from a control batch. */
 export function quorumChangesIn(batch: BatchView): readonly QuorumChange[] {
   if (!batch.isControl) return []
   const changes: QuorumChange[] = []
@@ -69,7 +69,7 @@ function decodeVoter({
   return { id: voterId, directoryId: voterDirectoryId, endpoints, kraftVersions: { min, max } }
 }
 
-/** Control records begin with their own version. */
+/** Decodes a control record value, whose first field is its version. */
 function decode<Message>(codec: MessageCodec<Message>, value: Uint8Array): Message {
   return codec.read(new Reader(value), new Reader(value).int16())
 }

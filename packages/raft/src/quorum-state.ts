@@ -3,23 +3,23 @@ import { type Election, NO_LEADER } from './core/election.ts'
 import { NO_DIRECTORY } from './core/replica-key.ts'
 
 /**
- * The content of `quorum-state`, as Kafka writes it: JSON on one line.
+ * The content of `quorum-state`: one line of JSON in Kafka's format. `data_version` equals `kraft.version`.
  *
- *   kraft.version 0:
- *     {"clusterId":"","leaderId":1,"leaderEpoch":3,"votedId":-1,"appliedOffset":0,"currentVoters":[{"voterId":1}],"data_version":0}
- *   kraft.version 1:
- *     {"leaderId":1,"leaderEpoch":3,"votedId":-1,"votedDirectoryId":"AAAAAAAAAAAAAAAAAAAAAA","data_version":1}
+ * ```text
+ * {"clusterId":"","leaderId":1,"leaderEpoch":3,"votedId":-1,"appliedOffset":0,"currentVoters":[{"voterId":1}],"data_version":0}
+ * {"leaderId":1,"leaderEpoch":3,"votedId":-1,"votedDirectoryId":"AAAAAAAAAAAAAAAAAAAAAA","data_version":1}
+ * ```
  */
 export interface QuorumState {
   readonly election: Election
-  /** Version 0 only; with version 1 the voters stand in the log. */
+  /** The voter IDs in a version 0 file. With version 1, the voters are stored in the log. */
   readonly voterIds: readonly number[]
 }
 
 const NOT_VOTED = -1
 
 export class QuorumStateError extends Error {
-  /** `damaged`: it has lost what stood in it. `unsupported`: a later release has written it. */
+  /** `damaged` if the file is corrupt, or `unsupported` if a newer release wrote it. */
   readonly kind: 'damaged' | 'unsupported'
 
   constructor(kind: QuorumStateError['kind'], detail: string, options?: { cause?: unknown }) {
@@ -31,7 +31,7 @@ export class QuorumStateError extends Error {
 
 export function encodeQuorumState({ election, voterIds }: QuorumState, kraftVersion: number): string {
   const { epoch: leaderEpoch, leaderId } = election
-  // A leader has voted for itself, and says no more about it.
+  // A leader's vote for itself is implied, and is not stored.
   const vote = election.vote?.id === leaderId ? undefined : election.vote
   const votedId = vote?.id ?? NOT_VOTED
   if (kraftVersion > 0) {
@@ -50,7 +50,7 @@ export function encodeQuorumState({ election, voterIds }: QuorumState, kraftVers
   })
 }
 
-/** Throws a `QuorumStateError`. */
+/** Parses `quorum-state`. Throws a `QuorumStateError` if the content is invalid. */
 export function decodeQuorumState(text: string): QuorumState {
   const fields = objectIn(text)
   const version = fields.data_version
@@ -87,7 +87,7 @@ function voterIdsIn(voters: unknown): number[] {
   if (voters === null || voters === undefined) return []
   if (!Array.isArray(voters)) throw damaged('currentVoters is not an array')
   return voters.map((voter: unknown) => {
-    if (typeof voter !== 'object' || voter === null) throw damaged('currentVoters holds no objects')
+    if (typeof voter !== 'object' || voter === null) throw damaged('currentVoters has an element that is not an object')
     return integer(voter as Record<string, unknown>, 'voterId')
   })
 }

@@ -1,7 +1,7 @@
-/** The file `quorum-state` beside the log. */
+/** The storage interface for the `quorum-state` file in the metadata log's directory. */
 export interface QuorumStore {
-  /** `undefined` where there is none. */
+  /** Returns the file's content, or undefined if it does not exist. */
   load(): Promise<string | undefined>
-  /** On disk, and proof against a crash, when it resolves. */
+  /** Replaces the file's content. The content is durable when the promise resolves. */
   save(text: string): Promise<void>
 }

@@ -3,9 +3,9 @@ import type { EpochStart, QuorumChange, Records } from './core/records.ts'
 import { quorumChangesIn } from './quorum-records.ts'
 
 /**
- * What the core has to know of the batches in `bytes`. What follows the last whole one is left out: an answer may end within a
- * batch. Throws a `CorruptBatchError` for batches that are damaged or do not follow each other, unless they are our own;
- * `undefined` where there are none.
+ * Extracts the offsets, epochs and quorum changes of the batches in `bytes`, or returns undefined if there is no
+ * complete batch. A trailing partial batch, which a fetch response may contain, is dropped. Unless `isTrusted` is set,
+ * throws a `CorruptBatchError` for corrupt or non-consecutive batches.
  */
 export function recordsIn(bytes: Uint8Array, options: { readonly isTrusted?: boolean } = {}): Records | undefined {
   const epochs: EpochStart[] = []
@@ -31,13 +31,17 @@ function check(batch: BatchView, expectedOffset: number): void {
   if (magic !== 2)
     throw new CorruptBatchError('bad-magic', position, `The batch at offset ${baseOffset} has magic ${magic}`)
   if (baseOffset !== expectedOffset || batch.lastOffset < baseOffset) {
-    throw new CorruptBatchError('bad-record', position, `A batch at offset ${baseOffset} and not at ${expectedOffset}`)
+    throw new CorruptBatchError(
+      'bad-record',
+      position,
+      `Expected a batch at offset ${expectedOffset}, but found offset ${baseOffset}`,
+    )
   }
   if (!batch.isCrcValid())
     throw new CorruptBatchError('bad-crc', position, `The batch at offset ${baseOffset} is damaged`)
 }
 
-/** The batches in `bytes` that hold the offsets from `from` up to `to`. */
+/** Returns the batches in `bytes` that lie within the offset range from `from` (inclusive) to `to` (exclusive). */
 export function batchesBetween(bytes: Uint8Array, from: number, to: number): Uint8Array {
   let start = bytes.length
   let end = 0

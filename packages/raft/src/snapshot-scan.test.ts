@@ -22,7 +22,7 @@ const footer = controlBatch({ ...place, baseOffset: 2 }, [
   { type: 'SNAPSHOT_FOOTER', value: written(snapshotFooterRecord) },
 ])
 
-/** In parts of so many bytes. */
+/** Scans a snapshot in chunks of `partBytes` bytes. */
 function scan(snapshot: Uint8Array, partBytes: number): void {
   const scanned = new SnapshotScan()
   for (let position = 0; position < snapshot.length; position += partBytes) {
@@ -32,21 +32,21 @@ function scan(snapshot: Uint8Array, partBytes: number): void {
 }
 
 describe('SnapshotScan', () => {
-  it('takes a whole snapshot, however it is cut into parts', () => {
+  it('accepts a complete snapshot with any chunk size', () => {
     const snapshot = joinBytes([header, body, footer])
     for (const partBytes of [1, 7, 64, snapshot.length]) scan(snapshot, partBytes)
   })
 
-  it('refuses one that is not whole', () => {
-    expect(() => scan(joinBytes([header, body]), 50)).toThrow('has no end')
-    expect(() => scan(joinBytes([header, body, footer.subarray(0, 40)]), 50)).toThrow('has no end')
+  it('rejects a snapshot with a missing or misplaced header or footer', () => {
+    expect(() => scan(joinBytes([header, body]), 50)).toThrow('has no footer')
+    expect(() => scan(joinBytes([header, body, footer.subarray(0, 40)]), 50)).toThrow('has no footer')
     expect(() => scan(joinBytes([body, footer]), 50)).toThrow('has no header')
-    expect(() => scan(joinBytes([header, footer, body]), 50)).toThrow('behind the end')
+    expect(() => scan(joinBytes([header, footer, body]), 50)).toThrow('a batch after the footer')
   })
 
-  it('refuses one with a flipped bit', () => {
+  it('rejects a snapshot with a flipped bit', () => {
     const snapshot = joinBytes([header, body, footer]).slice()
     snapshot[header.length + 80]! ^= 1
-    expect(() => scan(snapshot, 1000)).toThrow('A damaged batch')
+    expect(() => scan(snapshot, 1000)).toThrow('wrong checksum')
   })
 })

@@ -4,18 +4,18 @@ import { snapshotFooterRecord, snapshotHeaderRecord } from '@ottla/protocol/reco
 import type { QuorumChange } from './core/records.ts'
 import { quorumChangesIn } from './quorum-records.ts'
 
-/** More than any node writes. A part that claims a longer batch would have us wait for it, and keep what comes meanwhile. */
+/** No node writes larger batches. The limit stops a corrupt length field from making the scan buffer unbounded data. */
 const BATCH_BYTES_MAX = 16 * 1024 * 1024
 
-/** Reads along while the parts of a snapshot come in, so that a damaged one never takes the place of a log. */
+/** Validates a snapshot chunk by chunk as it arrives, so that a corrupt snapshot never replaces the log. */
 export class SnapshotScan {
-  /** The beginning of a batch whose rest is still to come. */
+  /** The start of a batch that continues in the next chunk. */
   #rest: Uint8Array = new Uint8Array(0)
   #hasHeader = false
   #hasFooter = false
   readonly #changes: QuorumChange[] = []
 
-  /** Throws a `CorruptBatchError`. */
+  /** Validates the next chunk. Throws a `CorruptBatchError` if it is corrupt. */
   push(part: Uint8Array): void {
     const bytes = this.#rest.length === 0 ? part : joined(this.#rest, part)
     let position = 0
@@ -27,19 +27,22 @@ export class SnapshotScan {
   }
 
   /**
-   * Nothing more comes. Gives what the snapshot, which ends at `endOffset`, says about the quorum. Throws a `CorruptBatchError`
-   * for one that is not whole.
+   * Ends the scan and returns the quorum changes in the snapshot, which ends at `endOffset`. Throws a
+   * `CorruptBatchError` if the snapshot is incomplete.
    */
   finish(endOffset: number): readonly QuorumChange[] {
     if (this.#rest.length > 0 || !this.#hasFooter)
-      throw new CorruptBatchError('truncated', 0, 'The snapshot has no end')
+      throw new CorruptBatchError('truncated', 0, 'The snapshot has no footer')
     return this.#changes.map((change) => ({ ...change, offset: endOffset - 1 }))
   }
 
   #take(batch: BatchView): void {
-    if (batch.magic !== 2) throw new CorruptBatchError('bad-magic', batch.position, `A batch of magic ${batch.magic}`)
-    if (!batch.isCrcValid()) throw new CorruptBatchError('bad-crc', batch.position, 'A damaged batch')
-    if (this.#hasFooter) throw new CorruptBatchError('trailing-bytes', batch.position, 'A batch behind the end')
+    if (batch.magic !== 2)
+      throw new CorruptBatchError('bad-magic', batch.position, `A snapshot batch has magic ${batch.magic}`)
+    if (!batch.isCrcValid())
+      throw new CorruptBatchError('bad-crc', batch.position, 'A snapshot batch has a wrong checksum')
+    if (this.#hasFooter)
+      throw new CorruptBatchError('trailing-bytes', batch.position, 'The snapshot has a batch after the footer')
     this.#changes.push(...quorumChangesIn(batch))
     if (batch.isControl) for (const { key, value } of batch.records()) this.#takeControl(key, value)
     if (!this.#hasHeader)

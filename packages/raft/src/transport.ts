@@ -1,12 +1,12 @@
 import type { ApiSpec, MessageInput } from '@ottla/protocol'
 import type { Peer } from './core/effects.ts'
 
-/** The way to the other nodes. */
+/** The network interface for sending requests to other quorum nodes. */
 export interface QuorumTransport {
   /**
-   * Sends a request in a version that both sides know, and gives the answer. Rejects where none comes within `timeoutMs`; with an
-   * `UnsupportedVersionError` where there is no such version, and with an `UnsupportedFieldError` where it cannot say what the
-   * request says.
+   * Sends a request in a version that both nodes support, and returns the response. Rejects after `timeoutMs`, with an
+   * `UnsupportedVersionError` if there is no common version, and with an `UnsupportedFieldError` if that version cannot
+   * represent the request.
    */
   send<Request, Response>(
     to: Peer,

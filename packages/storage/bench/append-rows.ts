@@ -4,18 +4,17 @@ import type { LogManager, PartitionLog } from '../src/index.ts'
 import { asSent, type BatchOptions, batchesOf, isSealed, newLog, openManager, removeLog } from './logs.ts'
 import { type Bench, comparison, inTurn, measure, rateRow, type Used } from './row.ts'
 
-/** Written in one turn: little enough to stay in the page cache, and to have many turns. */
+/** The bytes written per turn: few enough to stay in the page cache and to allow many turns. */
 const TURN_BYTES = 32 * 1024 * 1024
 const COUNT = TURN_BYTES / (64 * 1024)
 const TURNS_PER_ROUND = 4
 
 /**
- * The bare loop calls the same asynchronous `writev` for the same batches, each in memory of its own that was not touched for
- * as long as everything else takes its turn. It has as many batches on their way as the log has appends: all of them in one
- * call, then the next call. It neither checks nor numbers anything.
+ * The baseline loop calls the same asynchronous `writev` with the same batches, each in its own buffer that has not
+ * been touched since the previous turn. One call writes as many batches as the log has appends in flight. The loop
+ * neither validates batches nor assigns offsets.
  *
- * A broker has to check what it stores. So a second row stands beside a loop that also does the one check that no
- * broker can leave out: the CRC-32C of each batch before its call.
+ * A second baseline also verifies each batch's CRC-32C, the one check that every broker must do.
  */
 const BARE_IS = 'writev of as many batches as are in flight, one call at a time, nothing checked'
 const CHECKED_IS = 'the same loop with the CRC-32C of each batch before its call'
@@ -64,7 +63,7 @@ async function idempotentRow(bench: Bench, manager: LogManager): Promise<void> {
 
 let partition = 0
 
-/** What was written is on the disk and gone before the next round begins. */
+/** Runs `work` on a new log, then flushes and deletes the log so that it does not affect the next round. */
 async function onNewLog(manager: LogManager, work: (log: PartitionLog) => Promise<Used>): Promise<Used> {
   const log = await newLog(manager, partition++)
   const used = await work(log)

@@ -20,7 +20,7 @@ const ROUNDS_MAX = 3
 const topicId = '90IiYherR-Ssn3l5gWQwhw'
 const quiet = { error() {}, warn() {}, info() {}, debug() {}, trace() {}, isEnabled: () => false, child: () => quiet }
 
-/** Compaction on its own thread, and what a producer of the same node notices of it. */
+/** Measures compaction throughput on a worker thread, and its effect on append latency on the same node. */
 export const compactionRows: Section = async (bench) => {
   for (const [records, load] of [
     ['1 KB records', { recordBytes: 1000, keyCount: 25_000 }],
@@ -105,7 +105,7 @@ async function compaction(folder: string, { taskModule }: Bench, load: Load): Pr
   return { rate, p99Alone: alone, p99During: during }
 }
 
-/** Records whose keys come again and again, ten times each or so; gives their bytes. */
+/** Fills the log with records whose keys repeat about ten times. Returns the bytes written. */
 async function fill(log: PartitionLog, { recordBytes, keyCount }: Load): Promise<number> {
   const value = new Uint8Array(recordBytes).fill(0x76)
   const encoder = new TextEncoder()
@@ -129,7 +129,7 @@ async function cleaned(folder: string, wait: () => Promise<void>): Promise<true>
   return true
 }
 
-/** One append every few milliseconds, as a producer in no hurry sends them; gives the p99 of their times. */
+/** Appends a batch every few milliseconds until `end` resolves, and returns the p99 latency. */
 async function produceUntil(log: PartitionLog, end: Promise<true>): Promise<number> {
   const times: number[] = []
   let isOver = false

@@ -9,7 +9,7 @@ const APPENDS = 2000
 const IN_FLIGHT = 64
 const ROUNDS_MAX = 5
 
-/** With `flush.messages=1` producers are answered after an fsync that began after the write. */
+/** Measures appends with `flush.messages=1`, where each response waits for an fsync that started after the write. */
 export async function flushRows({ folder, rounds, isWanted, onRow }: Bench): Promise<void> {
   const name = `appends of 1 KB with flush.messages=1, ${IN_FLIGHT} in flight`
   if (!isWanted(name)) return
@@ -74,7 +74,7 @@ function bareAppend(file: string, batches: readonly Uint8Array[]) {
   })
 }
 
-/** The same disk; tells of each fsync of a file. */
+/** Instruments a disk to call `onSync` for each file fsync. */
 function counting(disk: Disk, onSync: () => void): Disk {
   const open = disk.open.bind(disk)
   disk.open = async (file, mode) => {

@@ -1,8 +1,8 @@
 /**
- * What the log engine costs on top of the disk: `pnpm bench storage`, see `--help`.
+ * Measures the overhead of the log engine over raw disk I/O. Run `pnpm bench storage --help` for the options.
  *
- * Every row does its work in turn with a bare loop of the same system calls, in the same run and on the same file
- * system, and shows both. Absolute figures tell about the machine, their ratio about us.
+ * Each row alternates with a baseline loop of the same system calls on the same file system. The absolute figures
+ * describe the machine, and the ratio describes Ottla.
  */
 import fs from 'node:fs'
 import os from 'node:os'
@@ -11,9 +11,9 @@ import { fileURLToPath, pathToFileURL } from 'node:url'
 import { buildSync } from 'esbuild'
 
 const here = path.dirname(fileURLToPath(import.meta.url))
-// Beside the package that has the native codecs, so that their names resolve.
+// Write the bundles inside the package that depends on the native codecs, so that those imports resolve.
 const bundleOf = (name) => path.join(here, `../../protocol/dist/bench-storage-${name}-${process.pid}.mjs`)
-// What worker threads load is a bundle of its own.
+// Worker threads load a separate bundle.
 for (const name of ['main', 'tasks']) {
   buildSync({
     entryPoints: [path.join(here, `${name}.ts`)],

@@ -9,7 +9,7 @@ import { DEFAULT_LOG_CONFIG, DEFAULT_STORAGE_CONFIG, LogManager, type PartitionL
 export const BATCH_BYTES = 64 * 1024
 export const TOPIC_ID = '90IiYherR-Ssn3l5gWQwhw'
 
-/** As a broker has it. */
+/** The same pool size as in a broker. */
 const POOL_BYTES_MAX = 32 * 1024 * 1024
 
 export function openManager(directory: string, wrap = (disk: Disk) => disk): Promise<LogManager> {
@@ -41,7 +41,7 @@ export function newLog(manager: LogManager, partition: number): Promise<Partitio
   return manager.createLog({ topic: 'bench', topicId: TOPIC_ID, partition, config: DEFAULT_LOG_CONFIG })
 }
 
-/** Away with a log and its files, at once. */
+/** Deletes a log and removes its files without the usual delay. */
 export async function removeLog(manager: LogManager, log: PartitionLog): Promise<void> {
   await manager.deleteLog(TOPIC_ID, log.partition)
   const directory = path.dirname(log.path)
@@ -54,7 +54,7 @@ export interface BatchOptions {
   readonly recordBytes: number
   readonly producerId?: number
   readonly timestampMs?: number
-  /** Records are added until it is as large. */
+  /** The target batch size. Records are added until the batch reaches it. */
   readonly batchBytes?: number
 }
 
@@ -80,7 +80,7 @@ const PRODUCER_ID_AT = 43
 const BASE_SEQUENCE_AT = 53
 const RECORD_COUNT_AT = 57
 
-/** A turn's batches, each in memory of its own, as those of real producers are. The sequences of a producer go on. */
+/** Builds batches with consecutive sequence numbers, each in its own buffer like the batches of real producers. */
 export function batchesOf(options: BatchOptions, count: number): Uint8Array[] {
   const first = batchOf(options)
   const view = new DataView(first.buffer)
@@ -96,7 +96,7 @@ export function batchesOf(options: BatchOptions, count: number): Uint8Array[] {
 const CRC_AT = 17
 const CHECKED_FROM = 21
 
-/** With the checksum of what it holds now. */
+/** Recomputes the batch's CRC in place. */
 export function sealed(batch: Uint8Array): Uint8Array {
   new DataView(batch.buffer).setUint32(CRC_AT, crc32c(batch.subarray(CHECKED_FROM)))
   return batch
@@ -106,7 +106,7 @@ export function isSealed(batch: Uint8Array): boolean {
   return new DataView(batch.buffer).getUint32(CRC_AT) === crc32c(batch.subarray(CHECKED_FROM))
 }
 
-/** A producer sends base offset 0; the log writes the real one over it. */
+/** Resets the base offset to 0, as a producer sends it. The log overwrites it on append. */
 export function asSent(batch: Uint8Array): Uint8Array {
   return batch.fill(0, 0, 8)
 }

@@ -8,7 +8,7 @@ import { type Bench, median } from './row.ts'
 
 const LOGS = 2000
 const OPEN_PARALLELISM = 16
-/** What Kafka's broker writes into the folder of a partition with records, and what is read of it at a start. */
+/** The files in a partition directory that are read at startup. */
 const FILES_READ = ['partition.metadata', 'leader-epoch-checkpoint', '00000000000000000000.index']
 
 const names = {
@@ -96,7 +96,7 @@ async function idleCost(directory: string): Promise<{ heapBytes: number; descrip
   return { heapBytes, descriptors }
 }
 
-/** What is held after everything that can go has gone. */
+/** Returns the heap and external memory in use after garbage collection. */
 function heldBytes(): number {
   v8.setFlagsFromString('--expose-gc')
   const collect = vm.runInNewContext('gc') as () => void
@@ -105,7 +105,7 @@ function heldBytes(): number {
   return heapUsed + external
 }
 
-/** Only Linux tells; elsewhere nothing is counted. */
+/** Counts open file descriptors on Linux, and returns 0 elsewhere. */
 function descriptorCount(): number {
   return fs.existsSync('/proc/self/fd') ? fs.readdirSync('/proc/self/fd').length : 0
 }

@@ -6,9 +6,9 @@ import { type Bench, measure, median, rateRow, type Used } from './row.ts'
 
 const READ_BYTES = 1024 * 1024
 const LOOKUPS = 2000
-/** Read in one round of the sequential rows. */
+/** The bytes read in one round of the sequential benchmarks. */
 const ROUND_BYTES = 256 * 1024 * 1024
-/** As large as a segment gets, less than a batch. */
+/** Just under the default segment size, so that the log does not roll. */
 const SEGMENT_BYTES = DEFAULT_LOG_CONFIG.segmentSizeBytes - 128 * 1024
 const BASE_TIMESTAMP_AT = 27
 const RECORD_COUNT_AT = 57
@@ -44,7 +44,7 @@ export async function readRows(bench: Bench): Promise<void> {
   fs.rmSync(directory, { recursive: true })
 }
 
-/** One segment, each batch a millisecond after the one before it. */
+/** Fills one segment with batches whose timestamps are one millisecond apart. */
 async function fill(log: PartitionLog, startMs: number): Promise<void> {
   const template = batchOf({ recordBytes: 1024 })
   for (let count = 0; log.sizeBytes + template.length < SEGMENT_BYTES; count += 1) {
@@ -59,7 +59,7 @@ async function fill(log: PartitionLog, startMs: number): Promise<void> {
 }
 
 function readThrough(log: PartitionLog): Promise<Used> {
-  // All batches are alike, so that the next offset can be told without a look at them: that is a consumer's work.
+  // All batches are identical, so compute the next offset without parsing them, which would be a consumer's cost.
   const template = batchOf({ recordBytes: 1024 })
   const recordCount = new DataView(template.buffer).getInt32(RECORD_COUNT_AT)
   return measure(async () => {
@@ -80,7 +80,7 @@ function readThrough(log: PartitionLog): Promise<Used> {
   })
 }
 
-/** Reads whole batches, as answers hold them: a consumer would not read the beginning of the next one twice. */
+/** The baseline reads a multiple of the batch size, as the log does, so that no bytes are read twice. */
 async function bareRead(file: string, batchBytes: number): Promise<Used> {
   const fd = fs.openSync(file, 'r')
   const buffer = new Uint8Array(READ_BYTES - (READ_BYTES % batchBytes))
@@ -104,7 +104,7 @@ async function lookupRows({ isWanted, onRow }: Bench, log: PartitionLog, segment
   const recordCount = new DataView(template.buffer).getInt32(RECORD_COUNT_AT)
   const batchCount = Math.floor(log.logEndOffset / recordCount) - 200
   const fd = fs.openSync(segment, 'r')
-  // The index leads to the batch before the wanted one, as Kafka's does: the log reads both at once.
+  // As in Kafka, the index points to the batch before the target, so the log reads two batches.
   const maxBytes = template.length * 2
   const buffer = new Uint8Array(maxBytes)
   const random = () => Math.floor(Math.random() * batchCount)
@@ -132,7 +132,7 @@ async function lookupRows({ isWanted, onRow }: Bench, log: PartitionLog, segment
   fs.closeSync(fd)
 }
 
-/** Median µs of each and of the difference, one call of ours and a bare one in turn. */
+/** Alternates the two calls, and returns the median latency of each and of their difference, in microseconds. */
 async function latencies(ours: () => Promise<void>, bare: () => Promise<unknown>) {
   const times: { ours: number; known: number }[] = []
   for (let count = 0; count < LOOKUPS; count += 1) times.push({ ours: await timeOf(ours), known: await timeOf(bare) })
@@ -149,7 +149,7 @@ async function timeOf(work: () => Promise<unknown>): Promise<number> {
   return (performance.now() - started) * 1000
 }
 
-/** The log in a directory that was not stopped cleanly and has no checkpoint: everything is read again. */
+/** Measures full recovery of a log after an unclean shutdown with no checkpoint. */
 async function recoveryRow(bench: Bench, logPath: string, segment: string): Promise<void> {
   const sizeBytes = fs.statSync(segment).size
   await rateRow(
@@ -169,7 +169,7 @@ async function recoveryRow(bench: Bench, logPath: string, segment: string): Prom
           return sizeBytes
         })
         const recovered = manager.get(TOPIC_ID, 0)
-        if (recovered?.sizeBytes !== sizeBytes) throw new Error('the log was not recovered whole')
+        if (recovered?.sizeBytes !== sizeBytes) throw new Error('the log was not fully recovered')
         await manager.shutdown({ brokerEpoch: 1 })
         fs.rmSync(directory, { recursive: true })
         return used

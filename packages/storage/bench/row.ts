@@ -1,23 +1,23 @@
-/** One line of the table. */
+/** One row of the result table. */
 export interface Row {
   readonly name: string
   readonly unit: string
   readonly ours: number
-  /** What the bare loop gave, and what it is. */
+  /** The result of the baseline loop, which `bareIs` describes. */
   readonly bare?: number
   readonly ratio?: number
   readonly bareIs?: string
-  /** What is aimed at, in words, and whether it was met; nothing for a row that only informs. */
+  /** A description of the target. Informational rows have none. */
   readonly aim?: string
   readonly isMet?: boolean
-  /** CPU seconds per GB, user and system, where bytes are moved. */
+  /** User and system CPU seconds per GB, for throughput rows. */
   readonly oursCpu?: number
   readonly bareCpu?: number
 }
 
 export interface Bench {
   readonly folder: string
-  /** What worker threads load. */
+  /** The module that worker threads load. */
   readonly taskModule: URL
   readonly rounds: number
   readonly isWanted: (name: string) => boolean
@@ -26,7 +26,7 @@ export interface Bench {
 
 export type Section = (bench: Bench) => Promise<void>
 
-/** What one round did. */
+/** The measurements of one round. */
 export interface Used {
   readonly bytes: number
   readonly wallMs: number
@@ -44,7 +44,7 @@ export async function measure(work: () => Promise<number>): Promise<Used> {
 
 export type Sides<Name extends string> = Readonly<Record<Name, () => Promise<Used>>>
 
-/** Takes turns, so that whatever else the machine does meets all sides; the first round only warms up. */
+/** Alternates between the variants, so that background load affects them equally. An extra first round warms up. */
 export async function inTurn<Name extends string>(sides: Sides<Name>, rounds: number): Promise<Record<Name, Used[]>> {
   const names = Object.keys(sides) as Name[]
   const used = Object.fromEntries(names.map((name) => [name, [] as Used[]])) as Record<Name, Used[]>
@@ -56,10 +56,10 @@ export async function inTurn<Name extends string>(sides: Sides<Name>, rounds: nu
   return used
 }
 
-/** What to reach: a share of the bare rate, or MB/s. */
+/** A target: a fraction of the baseline rate, or an absolute rate in MB/s. */
 export type Aim = { readonly share: number } | { readonly mbPerSecond: number }
 
-/** MB/s of both sides. */
+/** Measures the throughput of Ottla and the baseline, and reports the row. */
 export async function rateRow(
   bench: Bench,
   row: { name: string; bareIs: string; aim?: Aim | undefined },
@@ -69,7 +69,10 @@ export async function rateRow(
   bench.onRow(comparison(row, ours, bare))
 }
 
-/** Their ratio is the median over the rounds too: what stands next to each other in time goes together. */
+/**
+ * Builds a throughput row. The ratio is the median of the per-round ratios, so it compares measurements taken close
+ * together.
+ */
 export function comparison(
   { name, bareIs, aim }: { name: string; bareIs: string; aim?: Aim | undefined },
   ours: readonly Used[],

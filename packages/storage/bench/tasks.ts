@@ -1,4 +1,4 @@
 import { compactionTasks } from '../src/index.ts'
 
-/** What the threads of a bench load. */
+/** The tasks that the benchmark's worker threads load. */
 export const tasks = compactionTasks

@@ -1,12 +1,12 @@
-/** What holds for the compaction of all logs of a node. May be changed while it runs. */
+/** The node-wide log cleaner settings. They can be changed at runtime. */
 export interface LogCleanerConfig {
-  /** `log.cleaner.threads`: logs that are compacted at the same time. */
+  /** `log.cleaner.threads`: the number of logs that are compacted concurrently. */
   readonly threads: number
-  /** `log.cleaner.io.max.bytes.per.second`: read and written, over all threads. */
+  /** `log.cleaner.io.max.bytes.per.second`: the limit on reads plus writes, across all threads. */
   readonly ioMaxBytesPerSecond: number
-  /** `log.cleaner.dedupe.buffer.size`: for keys, over all threads. */
+  /** `log.cleaner.dedupe.buffer.size`: the memory for offset maps, across all threads. */
   readonly dedupeBufferBytes: number
-  /** `log.cleaner.io.buffer.size`: for reading and writing, over all threads. */
+  /** `log.cleaner.io.buffer.size`: the memory for I/O buffers, across all threads. */
   readonly ioBufferBytes: number
   /** `log.cleaner.io.buffer.load.factor` */
   readonly loadFactor: number
@@ -14,7 +14,7 @@ export interface LogCleanerConfig {
   readonly backoffMs: number
 }
 
-/** Kafka's own defaults. */
+/** The same defaults as in Kafka. */
 export const DEFAULT_LOG_CLEANER_CONFIG: LogCleanerConfig = Object.freeze({
   threads: 1,
   ioMaxBytesPerSecond: Number.POSITIVE_INFINITY,

@@ -2,8 +2,8 @@ import type { CompressionType } from '@ottla/protocol/compression'
 import { DEFAULT_LOG_CLEANER_CONFIG, type LogCleanerConfig } from './cleaner-config.ts'
 
 /**
- * What a topic's settings mean to its logs: plain, parsed, and the same for all partitions of a topic.
- * A time or size without limit is `Number.POSITIVE_INFINITY`, whatever Kafka writes for it.
+ * A topic's parsed log settings, shared by all its partitions. An unlimited time or size is always
+ * `Number.POSITIVE_INFINITY`, however Kafka's setting spells it.
  */
 export interface LogConfig {
   /** `segment.bytes` */
@@ -16,7 +16,7 @@ export interface LogConfig {
   readonly indexSizeBytesMax: number
   /** `index.interval.bytes` */
   readonly indexIntervalBytes: number
-  /** `max.message.bytes`: of one batch as it is stored. */
+  /** `max.message.bytes`: the size limit of one batch as stored. */
   readonly maxMessageBytes: number
   /** `message.timestamp.type` */
   readonly timestampType: 'create' | 'append'
@@ -28,7 +28,7 @@ export interface LogConfig {
   readonly compressionType: 'producer' | CompressionType
   /** `compression.gzip.level`, `compression.lz4.level`, `compression.zstd.level` */
   readonly compressionLevels: { readonly gzip: number; readonly lz4: number; readonly zstd: number }
-  /** `cleanup.policy` has `compact`: every record needs a key. */
+  /** Whether `cleanup.policy` includes `compact`. Every record then needs a key. */
   readonly isCompacted: boolean
   /** `min.cleanable.dirty.ratio` */
   readonly minCleanableDirtyRatio: number
@@ -36,19 +36,19 @@ export interface LogConfig {
   readonly minCompactionLagMs: number
   /** `max.compaction.lag.ms` */
   readonly maxCompactionLagMs: number
-  /** `delete.retention.ms`: for how long tombstones stay. */
+  /** `delete.retention.ms`: how long compaction retains tombstones. */
   readonly deleteRetentionMs: number
-  /** `cleanup.policy` has `delete`: time and size limit what is kept. */
+  /** Whether `cleanup.policy` includes `delete`, which enables retention by time and size. */
   readonly isDeleted: boolean
   /** `retention.ms` */
   readonly retentionMs: number
   /** `retention.bytes` */
   readonly retentionBytes: number
-  /** `flush.messages`: so many records may be there that a loss of power would take. */
+  /** `flush.messages`: the number of unsynced records that triggers a flush. */
   readonly flushMessages: number
-  /** `flush.ms`: and for so long. */
+  /** `flush.ms`: how long records may stay unsynced. */
   readonly flushMs: number
-  /** `preallocate`: the file of a new segment is as long from the beginning as a segment may get. */
+  /** `preallocate`: whether a new segment file is created at the full segment size. */
   readonly isPreallocated: boolean
   /** `file.delete.delay.ms` */
   readonly fileDeleteDelayMs: number
@@ -56,7 +56,7 @@ export interface LogConfig {
   readonly isTiered?: boolean
 }
 
-/** Kafka's own defaults. */
+/** The same defaults as in Kafka. */
 export const DEFAULT_LOG_CONFIG: LogConfig = Object.freeze({
   segmentSizeBytes: 1_073_741_824,
   segmentMs: 604_800_000,
@@ -83,11 +83,13 @@ export const DEFAULT_LOG_CONFIG: LogConfig = Object.freeze({
   isPreallocated: false,
 })
 
-/** What holds for all logs of a node. */
+/** The storage settings that apply to all logs of a node. */
 export interface StorageConfig {
-  /** Nothing is compacted without one: `log.cleaner.enable=false`. */
+  /** The log cleaner settings, or undefined for `log.cleaner.enable=false`. */
   readonly cleaner: LogCleanerConfig | undefined
-  /** How many logs of one directory are opened at the same time; some for each of `num.recovery.threads.per.data.dir`. */
+  /**
+   * The number of logs opened concurrently in each log directory: a multiple of `num.recovery.threads.per.data.dir`.
+   */
   readonly recoveryParallelism: number
   /** `log.flush.offset.checkpoint.interval.ms` */
   readonly recoveryPointCheckpointMs: number
@@ -97,29 +99,31 @@ export interface StorageConfig {
   readonly highWatermarkCheckpointMs: number
   /** `log.retention.check.interval.ms` */
   readonly retentionCheckMs: number
-  /** `log.flush.scheduler.interval.ms`; without a limit the broker does not look for logs to flush. */
+  /** `log.flush.scheduler.interval.ms`. Infinity disables the periodic flush check. */
   readonly flushCheckMs: number
-  /** `log.initial.task.delay.ms`: nothing of that before. */
+  /** `log.initial.task.delay.ms`: the delay before the periodic tasks first run. */
   readonly initialTaskDelayMs: number
   /** `producer.id.expiration.ms` */
   readonly producerIdExpirationMs: number
   /** `producer.id.expiration.check.interval.ms` */
   readonly producerIdExpirationCheckMs: number
-  /** `replica.alter.log.dirs.io.max.bytes.per.second`: of all logs that move to another directory. */
+  /** `replica.alter.log.dirs.io.max.bytes.per.second`: the combined limit for all moves between log directories. */
   readonly moveBytesPerSecondMax: number
-  /** `num.replica.alter.log.dirs.threads`: so many logs move at the same time; `undefined`: as many as directories. */
+  /**
+   * `num.replica.alter.log.dirs.threads`: the number of concurrent log moves. Undefined means one per log directory.
+   */
   readonly moveParallelism: number | undefined
-  /** Segment files kept open at the same time, over all logs. */
+  /** The maximum number of open segment files, across all logs. */
   readonly openFilesMax: number
   /**
-   * When as many bytes wait for one log they are written at once; fewer wait for the end of the turn, and share a call with
-   * whatever else comes in it.
+   * A log starts writing immediately once this many bytes are queued. Smaller appends wait until the end of the event
+   * loop turn and share one write.
    */
   readonly writeAtOnceBytes: number
-  /** Bytes of recent batches kept for readers at the tail: over all logs, and in one of them. */
+  /** The size of the tail cache across all logs. `recentBytesPerLogMax` limits a single log. */
   readonly recentBytesMax: number
   readonly recentBytesPerLogMax: number
-  /** Bytes of loaded indexes of segments that are no longer written. */
+  /** The memory limit for the loaded indexes of inactive segments. */
   readonly loadedIndexBytesMax: number
 }
 

@@ -7,33 +7,35 @@ import type { StorageError } from './errors.ts'
 import type { OpenFiles } from './files/open-files.ts'
 import type { LoadedIndexes } from './indexes/loaded-indexes.ts'
 
-/** What all logs of a node share. */
+/** The resources and callbacks shared by all logs of a node. */
 export interface LogEnvironment {
   readonly disk: Disk
   readonly clock: Clock
   readonly random: Random
   readonly logger: Logger
-  /** For want of room and of file descriptors, which concerns all logs at once and lasts: a line a minute. */
+  /**
+   * Logs a full disk or a file descriptor shortage at most once a minute, because those affect all logs and persist.
+   */
   readonly shortageLogger: Logger
   readonly codecs: Codecs
   readonly flushTimeMs?: Histogram | undefined
-  /** Another one after settings were changed while the node runs. */
+  /** The node's storage settings. The object is replaced on a dynamic reconfiguration. */
   config: StorageConfig
   readonly files: OpenFiles
   readonly pool: MemoryPool
   readonly recentBytes: RecentBytes
   readonly loadedIndexes: LoadedIndexes
-  /** A log has gone offline. */
+  /** Called when a log goes offline. */
   readonly onFailure: (directory: string, error: StorageError) => void
-  /** Writes down that the start of a log has moved. Resolves too where that failed, which is reported elsewhere. */
+  /** Checkpoints an advanced log start offset. It resolves even on failure, which is reported elsewhere. */
   readonly onLogStartMoved: (directory: string) => Promise<void>
-  /** Writes down a recovery point that has moved back. Where that rejects, the log must not be truncated. */
+  /** Checkpoints a lowered recovery point. If it rejects, the log must not be truncated. */
   readonly onRecoveryPointMoved: (directory: string) => Promise<void>
   /**
-   * Runs `work`, which truncates a log. The cleaner leaves the log alone meanwhile, and takes it for dirty from
-   * `endOffset` on. Rejects only as `work` does.
+   * Runs `work`, which truncates a log, while cleaning is paused, and marks the log dirty from `endOffset`. Rejects
+   * only if `work` does.
    */
   readonly whileCut: <T>(log: CleanableLog, endOffset: number, work: () => Promise<T>) => Promise<T>
-  /** Calls after a while, unless the process ends before. What is then not done is done at the next start. */
+  /** Schedules a delayed action. If the process ends first, the next startup does the equivalent cleanup. */
   readonly later: (delayMs: number, action: () => Promise<void>) => void
 }

@@ -2,14 +2,15 @@ import { DiskError } from '@ottla/platform'
 import type { ErrorName } from '@ottla/protocol'
 
 /**
- * What the world can do to a log. The kind says who has to act:
- *  - `full`            no room on the volume; the same call may succeed later
- *  - `too-many-files`  no file descriptors for some time; the same
- *  - `io`              the disk failed; the log is offline until a restart
- *  - `corrupt`         a file holds what neither we nor Kafka would write
- *  - `wrong-cluster`, `wrong-node`, `not-formatted`, `duplicate-directory`
- *                      the folder is not this broker's, or not alone
- *  - `offline`         the log or its directory failed earlier, or is closed
+ * The kinds of storage failure:
+ *
+ * - `full`: the volume has no space. A retry may succeed.
+ * - `too-many-files`: no file descriptor became available. A retry may succeed.
+ * - `io`: the disk failed, and the log is offline until a restart.
+ * - `corrupt`: a file has content that neither Ottla nor Kafka would write.
+ * - `wrong-cluster`, `wrong-node`, `not-formatted`, `duplicate-directory`: the log directory does not belong to this
+ *   broker, or is not unique.
+ * - `offline`: the log or its directory failed earlier, or is closed.
  */
 export type StorageErrorKind =
   | 'full'
@@ -24,7 +25,10 @@ export type StorageErrorKind =
 
 export class StorageError extends Error {
   readonly kind: StorageErrorKind
-  /** What an operator can do, for the log. Absent where the message has it, or where nothing helps but to read on. */
+  /**
+   * What an operator can do about the error, for logging. Absent if the message already says so or there is no general
+   * advice.
+   */
   readonly remedy?: string
 
   constructor(kind: StorageErrorKind, message: string, options?: { cause?: unknown }) {
@@ -35,12 +39,12 @@ export class StorageError extends Error {
     if (remedy !== undefined) this.remedy = remedy
   }
 
-  /** The message for clients, which must not see the folders of a broker. */
+  /** The message for clients, which must not see the broker's paths. */
   get told(): string {
     return words[this.kind].told
   }
 
-  /** Nothing is broken: there was no room for it, and may be later. */
+  /** Whether the error is a transient shortage of disk space or file descriptors. */
   get isPassing(): boolean {
     return this.kind === 'full' || this.kind === 'too-many-files'
   }
@@ -49,26 +53,25 @@ export class StorageError extends Error {
 const words: Readonly<Record<StorageErrorKind, { readonly told: string; readonly remedy?: string }>> = {
   full: {
     told: 'the disk of the broker is full',
-    remedy:
-      'make room on the disk, or have records deleted earlier (retention.ms, retention.bytes); writes go on by themselves',
+    remedy: 'free disk space, or lower retention.ms or retention.bytes; writes resume automatically',
   },
   'too-many-files': {
-    told: 'the broker can open no more files',
-    remedy: 'raise the limit of open files (ulimit -n) and start the broker again',
+    told: 'the broker has run out of file descriptors',
+    remedy: 'raise the open file limit (ulimit -n) and restart the broker',
   },
   io: {
     told: 'the disk of the broker has failed',
-    remedy: 'see to the disk and to the rights on its folders, then start the broker again',
+    remedy: 'check the disk and the permissions of the log directory, then restart the broker',
   },
   corrupt: { told: 'files of the broker are damaged' },
-  'wrong-cluster': { told: 'the folder of the broker is that of another cluster' },
-  'wrong-node': { told: 'the folder of the broker is that of another node' },
-  'not-formatted': { told: 'the folder of the broker is not formatted' },
-  'duplicate-directory': { told: 'two folders of the broker have the same id' },
+  'wrong-cluster': { told: "the broker's log directory belongs to another cluster" },
+  'wrong-node': { told: "the broker's log directory belongs to another node" },
+  'not-formatted': { told: "the broker's log directory is not formatted" },
+  'duplicate-directory': { told: "two of the broker's log directories have the same id" },
   offline: { told: 'the log is offline at the broker' },
 }
 
-/** The one table from our failures to Kafka's codes. */
+/** Maps each kind of storage failure to its Kafka error code. */
 export const storageErrorNames: Readonly<Record<StorageErrorKind, ErrorName>> = {
   full: 'KAFKA_STORAGE_ERROR',
   'too-many-files': 'KAFKA_STORAGE_ERROR',
@@ -81,7 +84,7 @@ export const storageErrorNames: Readonly<Record<StorageErrorKind, ErrorName>> = 
   offline: 'KAFKA_STORAGE_ERROR',
 }
 
-/** Wraps what a disk call threw. Anything that is not the disk's is a bug and goes on as it is. */
+/** Wraps a `DiskError` in a `StorageError`. Any other error is a bug and is rethrown. */
 export function storageErrorOf(error: unknown, what: string): StorageError {
   if (error instanceof StorageError) return error
   if (!(error instanceof DiskError)) throw error

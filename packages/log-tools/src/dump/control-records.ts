@@ -14,15 +14,16 @@ import {
   votersRecord,
 } from '@ottla/protocol/records'
 
-/** What a control record says. */
+/** The decoded content of a control record. */
 export interface ControlContent {
   readonly type: string
-  /** As a line of text goes on with it. */
+  /** The text that the dump appends to the record's line. */
   readonly text: string
   readonly data: Json
 }
 
-// The value of a codec is not known here; what comes out of `read` goes into `recordToJson` of the same codec.
+// The value types are erased. That is safe because the result of a codec's `read` only goes to `recordToJson` with the
+// same codec.
 const messages: readonly ({ readonly label: string; readonly codec: MessageCodec<never> } | undefined)[] = [
   undefined,
   undefined,
@@ -33,7 +34,7 @@ const messages: readonly ({ readonly label: string; readonly codec: MessageCodec
   { label: 'KRaftVoters', codec: votersRecord as unknown as MessageCodec<never> },
 ]
 
-/** Throws a `CorruptBatchError` or a `DecodeError` for bytes that are no control record. */
+/** Throws a `CorruptBatchError` or a `DecodeError` if the record is not a valid control record. */
 export function controlContent({ key, value }: RecordIterator): ControlContent {
   if (key === null || key.length < 4) {
     throw new CorruptBatchError('bad-control-record', 0, `Control record key of ${key?.length ?? 'no'} bytes`)
@@ -49,7 +50,7 @@ export function controlContent({ key, value }: RecordIterator): ControlContent {
   const message = messages[typeId]
   if (message === undefined) return { type, text: `controlType: ${type}(${typeId})`, data: { typeId } }
   if (value === null) throw new CorruptBatchError('bad-control-record', 0, `${type} without a value`)
-  // The version of such a message is its own first field.
+  // A KRaft control record stores its version in its first field.
   const codec = message.codec as unknown as MessageCodec<object>
   const version = Math.min(new Reader(value).int16(), codec.highestVersion)
   const data = recordToJson(codec, codec.read(new Reader(value), version), version)

@@ -9,8 +9,9 @@ type AnyCodec = MessageCodec<object>
 const KEY_VERSION = 0
 
 /**
- * Records of a coordinator's log: `{"type":"1","data":{...}}` and `{"version":"3","data":{...}}`, numbers of type and
- * version as text as Kafka has them. A record of an unknown type is named and skipped.
+ * Returns a decoder for a coordinator's log. Keys look like `{"type":"1","data":{...}}` and values like
+ * `{"version":"3","data":{...}}`; the type and version are strings, as in Kafka. A record of an unknown type is
+ * reported and skipped.
  */
 export function coordinatorDecoder(types: readonly CoordinatorRecord[]): (record: RecordIterator) => Shown {
   const byType = new Map(types.map((type) => [type.key.apiKey!, type]))

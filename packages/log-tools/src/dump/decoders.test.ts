@@ -34,8 +34,8 @@ function versioned<T>(codec: MessageCodec<T>, value: MessageInput<T>, version: n
   })
 }
 
-describe('records with a frame', () => {
-  it('are shown with their type, version and content', () => {
+describe('metadata record decoders', () => {
+  it('show the type, version and content of a record', () => {
     const value = framed(topicRecord, { name: 'orders', topicId: 'JEXY6aqzQY-32P5TStzaFg' })
     expect(clusterMetadataDecoder(record(null, value))).toMatchObject({
       payload: { type: 'TOPIC_RECORD', version: 0, data: { name: 'orders', topicId: 'JEXY6aqzQY-32P5TStzaFg' } },
@@ -47,7 +47,7 @@ describe('records with a frame', () => {
     })
   })
 
-  it('that are none are named and passed over', () => {
+  it('report and skip an invalid record', () => {
     const whole = framed(topicRecord, { name: 'orders' })
     const shown = (value: Uint8Array | null) => String(clusterMetadataDecoder(record(null, value)).payload)
     expect(shown(null)).toBe('Error at 7, skipping. The record has no value')
@@ -60,8 +60,8 @@ describe('records with a frame', () => {
   })
 })
 
-describe('records of coordinators', () => {
-  it('are shown with type and version as text', () => {
+describe('coordinator record decoders', () => {
+  it('show the type and version as strings', () => {
     const key = versioned(shareUpdateKey, { groupId: 'g', topicId: 'JEXY6aqzQY-32P5TStzaFg', partition: 2 }, 0, 1)
     const value = versioned(shareUpdateValue, { snapshotEpoch: 4 }, 0)
     expect(shareGroupStateDecoder(record(key, value))).toMatchObject({
@@ -71,7 +71,7 @@ describe('records of coordinators', () => {
     expect(shareGroupStateDecoder(record(key, null)).payload).toBe('<DELETE>')
   })
 
-  it('that are none are named and passed over', () => {
+  it('report and skip an invalid record', () => {
     const key = versioned(shareUpdateKey, { groupId: 'g' }, 0, 1)
     const shown = (bytes: Uint8Array | null, value: Uint8Array | null = null) =>
       String(shareGroupStateDecoder(record(bytes, value)).key)
@@ -81,7 +81,7 @@ describe('records of coordinators', () => {
     expect(shown(key, Uint8Array.of(0, 99, 1))).toMatch(/^Error at offset 7, skipping\. .*99/)
   })
 
-  it('show what a member of a group put into its bytes only where that is what it says', () => {
+  it("show a member's subscription and assignment as base64 if they cannot be decoded", () => {
     const key = versioned(groupMetadataKey, { group: 'g' }, 0, 2)
     const members = [{ memberId: 'm', subscription: Uint8Array.of(9), assignment: Uint8Array.of(0, 0, 1) }]
     const payloadOf = (protocolType: string) =>

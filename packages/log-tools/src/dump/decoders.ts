@@ -3,14 +3,14 @@ import { type Json, recordToJson } from '@ottla/protocol/record-json'
 import * as records from '@ottla/protocol/records'
 import { isUndecodable, offsetsRecords, shareStateRecords, transactionRecords } from '@ottla/record-io/internal-topics'
 import { coordinatorDecoder } from './coordinator-decoder.ts'
-import { kafkaTextOf } from './kafka-text.ts'
+import { formatLikeKafka } from './kafka-text.ts'
 import type { RecordDecoder, Shown } from './record-decoder.ts'
 
 type ValueDecoder = (bytes: Uint8Array) => Json
 
 const utf8 = new TextDecoder()
 
-/** Kafka's own decoders of keys and values, by their names without the package. */
+/** Kafka's built-in key and value decoders, by simple class name. */
 const valueDecoders: Readonly<Record<string, ValueDecoder>> = {
   StringDecoder: (bytes) => utf8.decode(bytes),
   DefaultDecoder: (bytes) => Buffer.from(bytes).toString('base64'),
@@ -23,12 +23,14 @@ const DECODER_CLASS = /^(?:org\.apache\.kafka\.tools\.api|kafka\.serializer)\.(\
 export class UnknownDecoderError extends RangeError {
   constructor(className: string) {
     const known = Object.keys(valueDecoders).map((name) => `org.apache.kafka.tools.api.${name}`)
-    super(`${className} is a Java class, which this program cannot load; there are ${known.join(', ')}`)
+    super(
+      `${className} is a Java class, which this program cannot load. The available decoders are ${known.join(', ')}`,
+    )
     this.name = 'UnknownDecoderError'
   }
 }
 
-/** The decoder for keys and values by the names of their classes. */
+/** Returns a record decoder for the given Kafka key and value decoder class names. */
 export function plainDecoder(keyClass: string, valueClass: string): RecordDecoder {
   const decodeKey = valueDecoderOf(keyClass)
   const decodeValue = valueDecoderOf(valueClass)
@@ -44,7 +46,9 @@ function valueDecoderOf(className: string): ValueDecoder {
   return decoder
 }
 
-/** Bytes that are too few for a number are the choice of the wrong decoder, not damage. */
+/**
+ * A value that is too short for a number means that the user chose the wrong decoder, so it is not reported as damage.
+ */
 function decoded(decoder: ValueDecoder, bytes: Uint8Array): Json {
   try {
     return decoder(bytes)
@@ -94,7 +98,10 @@ const remoteLogCodecs = framedCodecs([
 export const clusterMetadataDecoder: RecordDecoder = ({ offset, value }) =>
   framedRecord(metadataCodecs, value, `Error at ${offset}, skipping.`)
 
-/** Records of `__remote_log_metadata`: as JSON in the same form, as text like Kafka's tool. */
+/**
+ * Decodes records of `__remote_log_metadata`. JSON output has the same form as for cluster metadata; text output
+ * matches kafka-dump-log.
+ */
 export const remoteLogMetadataDecoder: RecordDecoder = ({ offset, value }) =>
   framedRecord(remoteLogCodecs, value, `Error at offset ${offset}, skipping.`)
 
@@ -104,7 +111,8 @@ export const shareGroupStateDecoder = coordinatorDecoder(shareStateRecords)
 
 type AnyCodec = MessageCodec<object>
 
-// The value of a codec is not known here; what comes out of `read` goes into `recordToJson` of the same codec.
+// The value types are erased. That is safe because the result of a codec's `read` only goes to `recordToJson` with the
+// same codec.
 function framedCodecs(codecs: readonly unknown[]): ReadonlyMap<number, AnyCodec> {
   return new Map((codecs as readonly AnyCodec[]).map((codec) => [codec.apiKey!, codec]))
 }
@@ -124,7 +132,7 @@ function framedRecord(codecs: ReadonlyMap<number, AnyCodec>, value: Uint8Array |
     if (codec === undefined) return none(`Record type ${type} is unknown`)
     const content = codec.read(reader, version)
     const data = recordToJson(codec, content, version)
-    const payloadText = kafkaTextOf(codec.name, content, data as { readonly [name: string]: Json })
+    const payloadText = formatLikeKafka(codec.name, content, data as { readonly [name: string]: Json })
     return { key: undefined, payload: { type: upperSnake(codec.name), version, data }, payloadText }
   } catch (error) {
     if (!isUndecodable(error)) throw error

@@ -15,12 +15,12 @@ import type { DumpOptions } from './dump-options.ts'
 import type { DumpOutput } from './dump-output.ts'
 import { shownText } from './record-decoder.ts'
 
-/** Records of one batch may not take more memory than this when they are decompressed. */
+/** The memory limit for the decompressed records of one batch. */
 const DECOMPRESSED_BYTES_MAX = 1024 * 1024 * 1024
 
 /**
- * Dumps the batches of a `.log` or a `.checkpoint` file, and their records where asked. What is damaged is named, and
- * the dump goes on with the next batch for as long as it is known where that begins.
+ * Dumps the batches of a `.log` or `.checkpoint` file, and their records if requested. After reporting damage, the dump
+ * continues as long as the position of the next batch is known.
  */
 export async function dumpBatches(
   file: string,
@@ -112,12 +112,12 @@ function printBatch(file: string, batch: BatchView, position: number, isValid: b
 
 const PRODUCER_ID_AT = 43
 
-/** The number itself, or all of its bits where it was rounded. */
+/** Returns an int64 header field exactly, reading it again from the batch if it does not fit in a safe integer. */
 function exact({ bytes, position }: BatchView, rounded: number, at: number): bigint {
   return Number.isSafeInteger(rounded) ? BigInt(rounded) : int64At(bytes, position + at)
 }
 
-/** As Java prints one. */
+/** Formats a value like Java's `OptionalLong.toString`. */
 export function optionalLong(value: number | bigint | undefined): string {
   return value === undefined ? 'OptionalLong.empty' : `OptionalLong[${value}]`
 }
@@ -229,7 +229,10 @@ function printRecordJson(
   output.json(row)
 }
 
-/** Messages of magic 0 and 1 carry a checksum each, also inside a compressed one. Walks beside the records. */
+/**
+ * Reads the per-message checksums of magic 0 and 1, including those inside a compressed wrapper. Advances in step with
+ * the record iterator.
+ */
 class LegacyChecksums {
   readonly #bytes: Uint8Array
   #at: number
@@ -246,7 +249,7 @@ class LegacyChecksums {
   }
 }
 
-/** Where one record does not follow the one before it: usual in a compacted topic, and a question elsewhere. */
+/** Collects non-consecutive offsets. Gaps are normal in a compacted topic and suspicious elsewhere. */
 class OffsetGaps {
   #last: number | undefined
   readonly #pairs: [number, number][] = []
@@ -266,5 +269,5 @@ class OffsetGaps {
   }
 }
 
-/** A compacted log may have one after every record; the list must not grow with the file. */
+/** Bounds memory use: a compacted log can have a gap after every record. */
 const GAPS_MAX = 10_000

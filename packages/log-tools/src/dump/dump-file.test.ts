@@ -53,7 +53,7 @@ const strings = plainDecoder('StringDecoder', 'StringDecoder')
 const LOG = 'txn-0/00000000000000000010.log'
 const INDEXES = ['txn-0/00000000000000000010.index', 'txn-0/00000000000000000010.timeindex']
 
-describe('the text is that of Kafka', () => {
+describe('text output matches kafka-dump-log', () => {
   it.each<[string, readonly string[], DumpOptions]>([
     ['batches', [LOG], {}],
     ['records', [LOG, 'magic-0/00000000000000000100.log'], decoded(strings, { maxBytes: 3000 })],
@@ -85,8 +85,8 @@ describe('the text is that of Kafka', () => {
   })
 })
 
-describe('files that the tool of Kafka passes over', () => {
-  it('are shown line by line', async () => {
+describe('files that kafka-dump-log ignores', () => {
+  it('dumps checkpoint files and partition.metadata line by line', async () => {
     const files = ['recovery-point-offset-checkpoint', 'txn-0/leader-epoch-checkpoint', 'txn-0/partition.metadata']
     const { out, damageCount } = await dump(files)
     expect(damageCount).toBe(0)
@@ -95,7 +95,7 @@ describe('files that the tool of Kafka passes over', () => {
     expect(out).toMatch(/version: 0\ntopic_id: [\w-]{22}\n$/)
   })
 
-  it('are shown name by name', async () => {
+  it('dumps properties and JSON files as names and values', async () => {
     const { out } = await dump([
       'meta.properties',
       '__cluster_metadata-0/quorum-state',
@@ -109,14 +109,14 @@ describe('files that the tool of Kafka passes over', () => {
   })
 })
 
-describe('as JSON', () => {
+describe('JSON output', () => {
   const rowsOf = ({ out }: Dumped) =>
     out
       .trim()
       .split('\n')
       .map((line) => JSON.parse(line) as Record<string, unknown>)
 
-  it('each line is an object', async () => {
+  it('has one object per line', async () => {
     const rows = rowsOf(await dump([LOG], decoded(strings), 'json'))
     expect(rows[0]).toEqual({ kind: 'file', file: LOG, type: 'log', baseOffset: 10 })
     expect(rows[1]).toMatchObject({ kind: 'batch', position: 0, baseOffset: 10, isControl: true, isValid: true })
@@ -129,7 +129,7 @@ describe('as JSON', () => {
     })
   })
 
-  it('decoded keys and values are objects too', async () => {
+  it('shows decoded keys and values as objects', async () => {
     const rows = rowsOf(await dump(['__consumer_offsets-4/00000000000000000000.log'], decoded(offsetsDecoder), 'json'))
     expect(rows.find(({ offset }) => offset === 2)).toMatchObject({
       key: { type: '1', data: { group: 'group-classic', topic: 'plain', partition: 2 } },
@@ -137,7 +137,7 @@ describe('as JSON', () => {
     })
   })
 
-  it('every kind of file has its rows', async () => {
+  it('has rows for every file type', async () => {
     const files = [...INDEXES, 'txn-0/00000000000000000010.txnindex', 'txn-0/00000000000000000144.snapshot']
     const rows = rowsOf(await dump([...files, 'txn-0/leader-epoch-checkpoint', 'meta.properties'], {}, 'json'))
     expect(new Set(rows.map(({ kind }) => kind))).toEqual(
@@ -154,7 +154,7 @@ describe('as JSON', () => {
   })
 })
 
-describe('damage', () => {
+describe('damaged files', () => {
   let folder: string
   beforeAll(() => {
     folder = `${mkdtempSync(join(tmpdir(), 'ottla-dump-'))}/`
@@ -162,7 +162,7 @@ describe('damage', () => {
   afterAll(() => rmSync(folder, { recursive: true }))
 
   const log = readFileSync(join(data, LOG))
-  /** Dumps a changed file; the log, unless another is named, whose siblings stand beside it. */
+  /** Dumps a modified copy of a file (the log by default), with the segment's other files next to it. */
   async function damaged(change: (bytes: Buffer) => Buffer, options: DumpOptions = {}, file = LOG) {
     const names = [LOG, ...INDEXES, file].map((name) => name.slice('txn-0/'.length))
     for (const name of names) writeFileSync(join(folder, name), readFileSync(join(data, 'txn-0', name)))
@@ -179,7 +179,7 @@ describe('damage', () => {
   const name = (file: string) => file.slice('txn-0/'.length)
   const lines = (text: string) => text.split('\n').length - 1
 
-  it('in a record: the batch is named and shown, and so are those behind it', async () => {
+  it('reports a batch with a wrong checksum, and still shows it and the following batches', async () => {
     const whole = await dump([LOG])
     const { out, err, damageCount } = await damaged(set(156 + 80, 0xff))
     expect(err).toBe(`ottla: ${name(LOG)}: position 156: wrong checksum of the batch at offset 12\n`)
@@ -187,30 +187,30 @@ describe('damage', () => {
     expect([damageCount, lines(out)]).toEqual([1, lines(whole.out)])
   })
 
-  it('that makes records unreadable: the dump goes on with the next batch', async () => {
+  it('continues with the next batch if records cannot be decoded', async () => {
     const { out, err } = await damaged(set(156 + 61, 0xff, 0xff, 0xff), decoded(strings))
     expect(err).toContain('position 156: record 0 of the batch at offset 12: ')
     expect(out).toContain('offset: 143 ')
   })
 
-  it('of a length: what comes behind is not guessed at', async () => {
+  it('stops at an invalid batch length', async () => {
     const { err } = await damaged(set(156 + 8, 0xff, 0xff, 0xff, 0xff))
     const rest = log.length - 156
     expect(err).toContain(`position 156: a batch of -1 bytes is less than a header; ${rest} bytes are not read`)
   })
 
-  it('of a length that passes the end: as a cut file', async () => {
+  it('treats a batch that extends past the end of the file as a truncated file', async () => {
     const { err } = await damaged(set(156 + 8, 0x7f, 0xff, 0xff, 0xff))
     expect(err).toContain(`position 156: ${log.length - 156} bytes after the last whole batch`)
   })
 
-  it('at the end', async () => {
+  it('reports a partial batch at the end of the file', async () => {
     const { out, err } = await damaged((bytes) => bytes.subarray(0, 200))
     expect(out).toContain(`Found 44 invalid bytes at the end of ${name(LOG)}\n`)
     expect(err).toContain('position 156: 44 bytes after the last whole batch')
   })
 
-  it('of the magic', async () => {
+  it('reports an unknown magic', async () => {
     const { err } = await damaged(set(156 + 16, 9))
     expect(err).toContain('position 156: magic 9 is unknown')
   })
@@ -222,20 +222,20 @@ describe('damage', () => {
     ['an offset of the time index', INDEXES[1]!, 11, [2], 'position 0: Indexed offset: 12, found log offset: 16'],
     ['a version', 'txn-0/00000000000000000010.txnindex', 1, [5], 'position 0: version 5 is unknown'],
     ['a producer', 'txn-0/00000000000000000144.snapshot', 20, [5], 'wrong checksum'],
-  ])('of %s', async (_what, file, at, bytes, expected) => {
+  ])('reports corruption of %s', async (_what, file, at, bytes, expected) => {
     const { err, damageCount } = await damaged(set(at, ...bytes), {}, file)
     expect(err).toContain(expected)
     expect(damageCount).toBeGreaterThan(0)
   })
 
-  it('of a checkpoint', async () => {
+  it('reports an invalid checkpoint line', async () => {
     writeFileSync(join(folder, 'leader-epoch-checkpoint'), '0\n2\n0 0\nx 1\n')
     const { out, err } = await dump(['leader-epoch-checkpoint'], {}, 'text', folder)
     expect(out).toContain('epoch: 0 startOffset: 0\n')
-    expect(err).toContain('line 4: "x 1" is no entry')
+    expect(err).toContain('line 4: "x 1" is not a valid entry')
   })
 
-  it('is a row of JSON too', async () => {
+  it('reports damage as a JSON row too', async () => {
     writeFileSync(join(folder, '00000000000000000000.log'), Buffer.alloc(20))
     const { out } = await dump(['00000000000000000000.log'], {}, 'json', folder)
     expect(JSON.parse(out.trim().split('\n').at(-1)!)).toEqual({
@@ -246,7 +246,7 @@ describe('damage', () => {
     })
   })
 
-  it('of a name: the next file has its turn', async () => {
+  it('reports a missing file and continues with the next file', async () => {
     const { out, err, damageCount } = await dump(['none.log', 'meta.properties'])
     expect(err).toContain('none.log: cannot be read: ENOENT')
     expect(out).toContain('node.id: 1')
@@ -254,7 +254,7 @@ describe('damage', () => {
   })
 })
 
-describe('whatever the bytes are', () => {
+describe('randomly corrupted files', () => {
   let folder: string
   beforeAll(() => {
     folder = `${mkdtempSync(join(tmpdir(), 'ottla-dump-'))}/`
@@ -278,11 +278,11 @@ describe('whatever the bytes are', () => {
     ['__cluster_metadata-0/quorum-state', undefined],
   ]
 
-  it.each(files)('a dump of %s ends', async (file, decoder) => {
+  it.each(files)('finishes the dump of %s', async (file, decoder) => {
     const random = new SeededRandom(11)
     const whole = readFileSync(join(data, file))
     const name = file.replace(/^.*\//, '')
-    // The siblings of an index stay as they are; everything else stands alone.
+    // An index is checked against the segment's other files, so keep intact copies of them.
     for (const sibling of [LOG, ...INDEXES]) {
       writeFileSync(join(folder, sibling.slice('txn-0/'.length)), readFileSync(join(data, sibling)))
     }
@@ -300,7 +300,7 @@ describe('whatever the bytes are', () => {
   })
 })
 
-it('knows a file by its name, also one on its way out', () => {
+it('classifies a file by name, ignoring a .deleted suffix', () => {
   expect(classifyFile('a/00000000000000000007.log.deleted')).toEqual({ type: 'log', baseOffset: 7 })
   expect(classifyFile('00000000000000000123-0000000004.checkpoint')).toEqual({
     type: 'snapshot',

@@ -6,7 +6,7 @@ import type { DumpOptions } from './dump-options.ts'
 import type { DumpOutput } from './dump-output.ts'
 import { dumpCheckpoint, dumpJsonFile, dumpProducerSnapshot, dumpProperties } from './dump-small-files.ts'
 
-/** What a file is, by its name alone. */
+/** The type of a file, determined only from its name. */
 export type DumpedFile =
   | { readonly type: 'log'; readonly baseOffset: number | undefined }
   | { readonly type: 'snapshot'; readonly endOffset: number; readonly epoch: number }
@@ -33,7 +33,7 @@ const byName: Readonly<Record<string, TypeName>> = {
 
 const byEnding: Readonly<Record<string, TypeName>> = {
   log: 'log',
-  // One that was renamed; those of a broker were told from it before.
+  // A renamed metadata snapshot. Standard `.checkpoint` names are matched before this table is used.
   checkpoint: 'log',
   index: 'offset-index',
   timeindex: 'time-index',
@@ -41,7 +41,7 @@ const byEnding: Readonly<Record<string, TypeName>> = {
   snapshot: 'producer-snapshot',
 }
 
-/** A segment on its way out or in is looked at like any other. */
+/** Suffixes of segment files that are being deleted or replaced. They are ignored when classifying a file. */
 const LEFTOVER = /\.(deleted|cleaned|swap)$/
 
 export function classifyFile(path: string): DumpedFile {
@@ -112,23 +112,23 @@ async function dumpContent(
     case 'offset-index':
     case 'time-index': {
       const { baseOffset } = file
-      if (baseOffset === undefined) return output.damage(path, undefined, 'the name does not begin with an offset')
+      if (baseOffset === undefined) return output.damage(path, undefined, 'the file name does not start with an offset')
       return dumpIndex(open, path, { ...file, baseOffset }, source, options, output)
     }
     case 'transaction-index':
-      return dumpTransactionIndex(path, bytesOf(source), output)
+      return dumpTransactionIndex(path, readBytes(source), output)
     case 'producer-snapshot':
-      return dumpProducerSnapshot(path, bytesOf(source), output)
+      return dumpProducerSnapshot(path, readBytes(source), output)
     case 'offset-checkpoint':
-      return dumpCheckpoint(path, offsetCheckpointLines(textOf(source)), output)
+      return dumpCheckpoint(path, offsetCheckpointLines(readText(source)), output)
     case 'epoch-checkpoint':
-      return dumpCheckpoint(path, epochCheckpointLines(textOf(source)), output)
+      return dumpCheckpoint(path, epochCheckpointLines(readText(source)), output)
     case 'properties':
-      return dumpProperties(path, parseProperties(textOf(source)).entries, output)
+      return dumpProperties(path, parseProperties(readText(source)).entries, output)
     case 'partition-metadata':
-      return dumpProperties(path, colonPairs(textOf(source)), output)
+      return dumpProperties(path, colonPairs(readText(source)), output)
     case 'json':
-      return dumpJsonFile(path, textOf(source), output)
+      return dumpJsonFile(path, readText(source), output)
     case 'unknown':
       return
   }
@@ -145,8 +145,8 @@ async function dumpIndex(
   const log = sibling(open, path, 'log')
   const offsetIndexFile = type === 'time-index' ? sibling(open, path, 'index') : undefined
   try {
-    const offsetIndex = offsetIndexFile === undefined ? undefined : bytesOf(offsetIndexFile)
-    const content = { bytes: bytesOf(source), baseOffset, log, offsetIndex }
+    const offsetIndex = offsetIndexFile === undefined ? undefined : readBytes(offsetIndexFile)
+    const content = { bytes: readBytes(source), baseOffset, log, offsetIndex }
     const dump = type === 'offset-index' ? dumpOffsetIndex : dumpTimeIndex
     await dump(path, content, options, output)
   } finally {
@@ -155,7 +155,7 @@ async function dumpIndex(
   }
 }
 
-/** Another file of the same segment; undefined where there is none. */
+/** Opens another file of the same segment, or returns undefined if it does not exist. */
 function sibling(open: OpenFile, path: string, ending: string): ReadOnlyFile | undefined {
   try {
     return open(path.replace(/\.(index|timeindex)((?:\.(?:deleted|cleaned|swap))?)$/, `.${ending}$2`))
@@ -165,14 +165,14 @@ function sibling(open: OpenFile, path: string, ending: string): ReadOnlyFile | u
   }
 }
 
-/** The whole of a file that is small by its nature: an index has at most `segment.index.bytes`, 10 MiB by default. */
-function bytesOf(source: ReadOnlyFile): Uint8Array {
+/** Reads a whole file. Only for small files: an index has at most `segment.index.bytes`, 10 MiB by default. */
+function readBytes(source: ReadOnlyFile): Uint8Array {
   const bytes = new Uint8Array(source.sizeBytes())
   return bytes.subarray(0, source.read(bytes, 0))
 }
 
-function textOf(source: ReadOnlyFile): string {
-  return new TextDecoder().decode(bytesOf(source))
+function readText(source: ReadOnlyFile): string {
+  return new TextDecoder().decode(readBytes(source))
 }
 
 function colonPairs(text: string): [string, string][] {

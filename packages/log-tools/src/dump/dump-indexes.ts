@@ -12,7 +12,7 @@ import {
 import type { DumpOptions } from './dump-options.ts'
 import type { DumpOutput } from './dump-output.ts'
 
-/** The files of the same segment, where they are there. */
+/** The other files of the same segment, if they exist. */
 export interface Siblings {
   readonly log: ByteSource | undefined
   readonly offsetIndex: Uint8Array | undefined
@@ -37,7 +37,7 @@ export async function dumpOffsetIndex(
   }
   const { entries, isUnused, tornBytes } = offsetIndexEntries(bytes, baseOffset)
   if (log === undefined && entries.length > 0)
-    output.damage(file, undefined, 'there is no .log beside it to check the entries against')
+    output.damage(file, undefined, "the segment's .log file is missing, so the entries cannot be verified")
   let lastOffset = Number.NEGATIVE_INFINITY
   for (const [index, { offset, position }] of entries.entries()) {
     const at = index * OFFSET_ENTRY_BYTES
@@ -75,7 +75,7 @@ export async function dumpTimeIndex(
   }
   const { entries, isUnused, tornBytes } = timeIndexEntries(bytes, baseOffset)
   if (log === undefined && entries.length > 0) {
-    output.damage(file, undefined, 'there is no .log beside it to check the entries against')
+    output.damage(file, undefined, "the segment's .log file is missing, so the entries cannot be verified")
   }
   const positions = offsetIndex === undefined ? [] : offsetIndexEntries(offsetIndex, baseOffset).entries
   let lastTimestamp: bigint | undefined
@@ -102,7 +102,7 @@ export async function dumpTimeIndex(
   reportTorn(file, bytes.length, tornBytes, output)
 }
 
-/** The first batch that reaches `offset`, from where the offset index sends us. */
+/** Finds the first batch whose last offset is at least `offset`, scanning from the closest offset index entry. */
 function batchWith(log: ByteSource, offset: number, positions: readonly OffsetEntry[]): BatchSummary | undefined {
   let [low, high] = [0, positions.length]
   while (low < high) {
@@ -134,7 +134,8 @@ export async function dumpTransactionIndex(file: string, bytes: Uint8Array, outp
     }
     const at = index * TRANSACTION_ENTRY_BYTES
     if (version !== TRANSACTION_VERSION) output.damage(file, at, `version ${version} is unknown`)
-    else if (lastOffset < firstOffset) output.damage(file, at, `a transaction from ${firstOffset} to ${lastOffset}`)
+    else if (lastOffset < firstOffset)
+      output.damage(file, at, `the transaction's last offset ${lastOffset} is below its first offset ${firstOffset}`)
     if (output.isFull) await output.flush()
   }
   reportTorn(file, bytes.length, tornBytes, output)

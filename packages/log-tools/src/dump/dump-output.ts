@@ -1,12 +1,12 @@
 import { type Json, jsonText } from '@ottla/protocol/record-json'
 
-/** Renders one row, with its line end. */
+/** Formats one row, including the trailing newline. */
 export type RowFormat = (row: { readonly [name: string]: Json }) => string
 
 /** `text` is the output of kafka-dump-log, and `json` has one object on each line. */
 export type DumpFormat = 'text' | 'json' | RowFormat
 
-/** Where lines go: standard output and standard error, each waiting while its reader is slow. */
+/** Standard output and standard error. The returned promises apply backpressure. */
 export interface DumpStreams {
   out(text: string): Promise<void>
   err(text: string): Promise<void>
@@ -15,12 +15,12 @@ export interface DumpStreams {
 const FULL_CHARACTERS = 64 * 1024
 
 /**
- * What a dump says, gathered into larger pieces: rows go to standard output, damage to standard error as well, in
- * the order in which they were found.
+ * Buffers the output of a dump and preserves its order. Rows go to standard output, and damage reports go to standard
+ * error.
  */
 export class DumpOutput {
   readonly format: DumpFormat
-  /** How often damage was found. */
+  /** The number of damage reports so far. */
   damageCount = 0
   readonly #streams: DumpStreams
   #pieces: { readonly to: 'out' | 'err'; text: string }[] = []
@@ -31,32 +31,32 @@ export class DumpOutput {
     this.#streams = streams
   }
 
-  /** Rows go out as objects, in JSON or YAML. */
+  /** Whether rows are written as objects (JSON or YAML) instead of text. */
   get isJson(): boolean {
     return this.format !== 'text'
   }
 
-  /** Time to `flush`. */
+  /** Whether the buffer is large enough that the caller should `flush`. */
   get isFull(): boolean {
     return this.#characters >= FULL_CHARACTERS
   }
 
-  /** A line for people; without a line end. */
+  /** Writes a line of text output. The newline is added. */
   text(line: string): void {
     this.#add('out', `${line}\n`)
   }
 
-  /** An object for programs. */
+  /** Writes a row of structured output. */
   json(row: { readonly [name: string]: Json }): void {
     this.#add('out', typeof this.format === 'function' ? this.format(row) : `${jsonText(row)}\n`)
   }
 
-  /** Something that people should know and that is no damage. */
+  /** Writes a notice to standard error without counting it as damage. */
   note(line: string): void {
     this.#add('err', `${line}\n`)
   }
 
-  /** `position` in bytes, where the damage has one. */
+  /** Reports damage. `position` is the byte position in the file, if known. */
   damage(file: string, position: number | undefined, detail: string): void {
     this.damageCount += 1
     const where = position === undefined ? file : `${file}: position ${position}`

@@ -9,7 +9,7 @@ export function dumpProducerSnapshot(file: string, bytes: Uint8Array, output: Du
   for (const producer of producers) {
     const { producerId, producerEpoch, coordinatorEpoch, timestamp, lastSequence, lastOffset, offsetDelta } = producer
     const firstOffset = producer.currentTxnFirstOffset < 0n ? undefined : producer.currentTxnFirstOffset
-    // Kafka keeps no batch of a producer of which only the end of a transaction is known.
+    // A producer that has only a transaction marker in the log has no last batch.
     const hasBatch = lastOffset >= 0n
     const firstSequence = firstSequenceOf(lastSequence, offsetDelta)
     if (output.isJson) {
@@ -37,7 +37,7 @@ export function dumpProducerSnapshot(file: string, bytes: Uint8Array, output: Du
   if (damage !== undefined) output.damage(file, undefined, damage)
 }
 
-/** Sequence numbers go from 2^31 - 1 on to 0. */
+/** Sequence numbers wrap around from 2^31 - 1 to 0. */
 function firstSequenceOf(lastSequence: number, delta: number): number {
   return lastSequence >= delta ? lastSequence - delta : 0x7fffffff - (delta - lastSequence) + 1
 }
@@ -63,7 +63,7 @@ export function dumpProperties(file: string, entries: Iterable<readonly [string,
   else for (const [name, value] of entries) output.text(`${name}: ${value}`)
 }
 
-/** Dumps a file that is JSON already: `quorum-state` and the mark of a clean stop. */
+/** Dumps a JSON file: `quorum-state` or the clean shutdown marker. */
 export function dumpJsonFile(file: string, text: string, output: DumpOutput): void {
   let values: unknown
   try {

@@ -8,7 +8,7 @@ import {
   remotePartitionDeleteMetadataRecord,
 } from '@ottla/protocol/records'
 import { expect, it } from 'vitest'
-import { kafkaTextOf } from './kafka-text.ts'
+import { formatLikeKafka } from './kafka-text.ts'
 
 const topicIdPartition = { name: 'orders', id: 'JEXY6aqzQY-32P5TStzaFg', partition: 2 }
 const remoteLogSegmentId = { topicIdPartition, id: 'MvDxzVmcRsaTz33bUuRU6A' }
@@ -71,14 +71,14 @@ it.each([
     'RemotePartitionDeleteMetadata{topicPartition=JEXY6aqzQY-32P5TStzaFg:orders-2, state=DELETE_PARTITION_FINISHED, ' +
       'eventTimestampMs=18, brokerId=1}',
   ],
-])('%s is shown as an object of Java', (name, value, text) => {
-  expect(kafkaTextOf(name, value, {})).toBe(text)
+])("formats %s like Java's toString", (name, value, text) => {
+  expect(formatLikeKafka(name, value, {})).toBe(text)
 })
 
-it('shows a quota as Java shows a number', () => {
+it('formats a quota value like a Java double', () => {
   const value = clientQuotaRecord.create({ entity: [{ entityType: 'user', entityName: null }], key: 'k', value: 1e7 })
   const json = recordToJson(clientQuotaRecord, value, 0) as { readonly [name: string]: Json }
-  expect(kafkaTextOf('ClientQuotaRecord', value, json)).toBe(
+  expect(formatLikeKafka('ClientQuotaRecord', value, json)).toBe(
     '{"type":"CLIENT_QUOTA_RECORD","version":0,"data":{"entity":[{"entityType":"user","entityName":null}],"key":"k",' +
       '"value":1.0E7,"remove":false}}',
   )
@@ -88,6 +88,6 @@ it('shows a quota as Java shows a number', () => {
   )
 })
 
-it('leaves all other records to their JSON', () => {
-  expect(kafkaTextOf('TopicRecord', {}, {})).toBeUndefined()
+it('returns undefined for records that are printed as plain JSON', () => {
+  expect(formatLikeKafka('TopicRecord', {}, {})).toBeUndefined()
 })

@@ -9,10 +9,14 @@ import type {
 } from '@ottla/protocol/records'
 
 /**
- * What Kafka's tool prints of a record where that is not its JSON: Java's text form of an object, and a number that
- * Java writes in its own way. Undefined for all other records.
+ * Returns kafka-dump-log's text for the records that it does not print as plain JSON: remote log metadata (Java's
+ * `toString`) and client quotas (Java's format for doubles). Returns undefined for other records.
  */
-export function kafkaTextOf(name: string, value: object, json: { readonly [name: string]: Json }): string | undefined {
+export function formatLikeKafka(
+  name: string,
+  value: object,
+  json: { readonly [name: string]: Json },
+): string | undefined {
   switch (name) {
     case 'ClientQuotaRecord':
       return quotaText(value as ClientQuotaRecord, json)

@@ -2,7 +2,7 @@ import { UsageError } from '@ottla/record-io'
 import type { MetadataShell, ShellOutput } from './shell.ts'
 import type { Node } from './tree-node.ts'
 
-/** A file or folder of the metadata, for programs. */
+/** A file or folder of the metadata tree, as a row of structured output. */
 export interface EntryRow {
   readonly path: string
   readonly kind: Node['kind']
@@ -16,7 +16,7 @@ const commands: ReadonlyMap<string, { readonly depth: number; readonly hasText: 
   ['tree', { depth: Number.POSITIVE_INFINITY, hasText: true }],
 ])
 
-/** What one command of the shell shows, as rows with whole paths. */
+/** Runs a shell command and returns its result as rows with absolute paths. */
 export function entryRows(
   shell: MetadataShell,
   [name = '', ...paths]: readonly string[],

@@ -9,7 +9,7 @@ import type {
   ScramCredentialImage,
 } from '@ottla/metadata'
 
-/** Entries of the metadata as Kafka's programs print them, so that scripts that read these go on working. */
+/** Formats metadata entries exactly as Kafka's tools do, so that scripts that parse them keep working. */
 
 type Members = readonly (readonly [name: string, value: unknown])[]
 
@@ -30,7 +30,7 @@ export function brokerText(broker: BrokerImage, features: MetadataImage['feature
   ])
 }
 
-/** The level of metadata.version from which on a broker tells of them. */
+/** The first `metadata.version` level at which broker registrations include cordoned directories. */
 const CORDONED_FROM = 30
 
 export function controllerText(controller: ControllerImage): string {
@@ -101,7 +101,7 @@ export function delegationTokenText(token: DelegationTokenImage): string {
   ])
 }
 
-/** Up to which record of the log an image goes. */
+/** Formats the offset, epoch and time of the last record included in a metadata image. */
 export function provenanceText({ offset, epoch, timestampMs }: MetadataImage): string {
   const time = new Date(timestampMs).toISOString().replace(/(:00)?\.000Z$|Z$/, '')
   return `offset ${offset}, epoch ${epoch}, time ${time}Z[UTC]`

@@ -1,17 +1,17 @@
 import type { Folder, Node } from './tree-node.ts'
 
-/** A node that a user has named, and by which name. */
+/** A tree node that matched a path typed by the user. */
 export interface Found {
-  /** From the root on. */
+  /** The absolute path. */
   readonly path: readonly string[]
-  /** As a user would write it from where the pattern began. */
+  /** The path to display: relative if the pattern was relative. */
   readonly shown: string
   readonly node: Node
 }
 
 /**
- * All that a path with `*`, `?` and `{this,that}` leads to, from the working folder or from the root. Where a name is a pattern in
- * no other way than by a backslash before it, it stands for itself.
+ * Finds the nodes that match a relative or absolute glob pattern with `*`, `?` and `{a,b}`. A backslash escapes the
+ * next character.
  */
 export function findNodes(root: Folder, from: readonly string[], text: string): Found[] {
   const isAbsolute = text.startsWith('/')
@@ -48,12 +48,12 @@ function step(root: Folder, found: Found, name: string): Found[] {
   })
 }
 
-/** A slash behind a backslash is part of a name, as users may have one in theirs. */
+/** Splits a path at unescaped slashes. An escaped slash is part of a name, because user names can contain slashes. */
 function splitPath(text: string): string[] {
   return (text.match(/(?:\\.|[^/\\]|\\$)+/gs) ?? []).filter((name) => name !== '')
 }
 
-/** The name itself where nothing in it is a pattern. */
+/** Compiles a glob to a regular expression, or returns the unescaped name if it has no wildcards. */
 function patternOf(name: string): string | RegExp {
   let source = ''
   let plain = ''

@@ -101,7 +101,7 @@ const image: MetadataImage = {
   unknownRecords: [],
 }
 
-// The texts were compared with those of Apache Kafka's shell on the same records.
+// The expected strings match the output of kafka-metadata-shell for the same records.
 it.each([
   ['provenance', 'offset 99, epoch 1, time 2026-01-02T03:04:05.060Z[UTC]'],
   ['features/metadataVersion', 'Optional[4.3-IV0]'],

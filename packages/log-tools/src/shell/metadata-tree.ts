@@ -20,7 +20,7 @@ import { type Folder, folder, leaf, type Node } from './tree-node.ts'
 
 const METADATA_VERSION = 'metadata.version'
 
-/** An image as folders and files, with the names and texts of kafka-metadata-shell. */
+/** Presents a metadata image as folders and files, with the same names and contents as kafka-metadata-shell. */
 export function metadataTree(image: MetadataImage): Folder {
   return folder([
     ['acls', () => folder([['byId', () => files(image.acls, aclText)]])],
@@ -36,7 +36,7 @@ export function metadataTree(image: MetadataImage): Folder {
     ],
     ['delegationToken', () => files(image.delegationTokens, delegationTokenText)],
     ['features', () => featuresFolder(image)],
-    // A cluster that never gave out an id has none.
+    // Shows -1 if the cluster has never allocated a producer ID.
     ['producerIds', () => folder([['nextProducerId', () => leaf(image.nextProducerId || -1)]])],
     ['provenance', () => leaf(provenanceText(image))],
     ['scram', () => scramFolder(image)],
@@ -97,7 +97,7 @@ function topicFolder({ id, name, partitions }: TopicImage): Folder {
 
 const configTypes = new Map<number, string>(Object.entries(ConfigResourceType).map(([name, type]) => [type, name]))
 
-/** `TOPIC:orders`; `BROKER` alone is the default of all brokers. */
+/** Names a config resource, such as `TOPIC:orders`. `BROKER` without a name holds the cluster-wide defaults. */
 function configName(key: string): string {
   const { resourceType, resourceName } = parseConfigKey(key)
   const type = configTypes.get(resourceType) ?? `UNKNOWN(${resourceType})`
@@ -110,7 +110,10 @@ const quotaEntities = [
   { type: 'ip', shown: 'ip' },
 ]
 
-/** `clientId(web)_user(anna)`. The default of a type has a name here that Kafka's shell leaves out, and then breaks off. */
+/**
+ * Names a quota entity, such as `clientId(web)_user(anna)`. A default entity is named `<default>`; Kafka's shell fails
+ * on those.
+ */
 function quotaName({ entity }: ClientQuotaImage): string {
   const parts = quotaEntities.flatMap(({ type, shown }) => {
     const found = entity.find((part) => part.type === type)

@@ -22,7 +22,7 @@ const root = folder([
   ['version', () => leaf('1.0')],
 ])
 
-/** What some lines print, errors with a mark before them. */
+/** Runs command lines and returns their output. Errors are prefixed with `!`. */
 function type(...lines: string[]): string[] {
   const shell = new MetadataShell(root)
   const printed: string[] = []
@@ -35,28 +35,28 @@ function type(...lines: string[]): string[] {
 }
 
 describe('the metadata shell', () => {
-  it('lists a folder by names, files first, and several folders each under its name', () => {
+  it('lists files first, then each folder under its name', () => {
     expect(type('ls')).toEqual(['topics\nversion'])
     expect(type('ls topics/orders version topics')).toEqual([
       'version\n\norders:\n0\nid\n\ntopics:\nevents\nodd name\norders',
     ])
   })
 
-  it('goes from folder to folder, and reads paths from there', () => {
+  it('changes the working directory and resolves relative paths against it', () => {
     expect(type('cd topics/orders', 'pwd', 'cat id ../events/id /version', 'cd ..', 'pwd', 'cd', 'pwd')).toEqual([
       ...['/topics/orders', 'O', 'E', '1.0'],
       ...['/topics', '/'],
     ])
   })
 
-  it('takes patterns, and quotes and backslashes around what is no pattern', () => {
+  it('expands glob patterns unless they are quoted or escaped', () => {
     expect(type('cat topics/{orders,events}/id')).toEqual(['E', 'O'])
     expect(type('cat topics/o*/i?')).toEqual(['N', 'O'])
     expect(type('cat "topics/odd name/id" topics/odd\\ name/id')).toEqual(['N', 'N'])
     expect(type('cat "topics/o*/id"')).toEqual(['! cat: topics/o\\*/id: No such file or directory.'])
   })
 
-  it('shows everything below a folder, with contents or as paths', () => {
+  it('lists a folder recursively with tree and find', () => {
     expect(type('tree topics/orders')).toEqual(['0:', '  partition 0 of O', 'id:', '  O'])
     expect(type('find topics/orders', 'cd topics/events', 'find')).toEqual([
       ...['topics/orders', 'topics/orders/0', 'topics/orders/id'],
@@ -64,7 +64,7 @@ describe('the metadata shell', () => {
     ])
   })
 
-  it('says what is wrong with a command and goes on', () => {
+  it('reports an invalid command and continues', () => {
     expect(type('cat topics', 'cat nothing', 'cd version', 'dance', 'cat', 'pwd here')).toEqual([
       '! cat: topics: Is a directory',
       '! cat: nothing: No such file or directory.',
@@ -75,25 +75,25 @@ describe('the metadata shell', () => {
     ])
   })
 
-  it('remembers what was typed', () => {
+  it('keeps a command history', () => {
     expect(type('pwd', 'history', 'history 1')).toEqual(['/', '    0  pwd\n    1  history', '    2  history 1'])
   })
 
-  it('goes on where a word ends', () => {
+  it('completes commands and paths', () => {
     const shell = new MetadataShell(root)
     expect(shell.completions('t')).toEqual(['tree'])
     expect(shell.completions('ls t')).toEqual(['ls topics/'])
     expect(shell.completions('cat topics/o')).toEqual(['cat topics/odd\\ name/', 'cat topics/orders/'])
   })
 
-  it('has no place for a folder when there is one command only', () => {
+  it('rejects cd in non-interactive mode', () => {
     const errors: string[] = []
     new MetadataShell(root).run(['cd', 'topics'], { out: () => {}, error: (text) => errors.push(text) }, false)
     expect(errors).toEqual(["invalid choice: 'cd' (choose from 'cat', 'find', 'ls', 'tree')"])
   })
 })
 
-it('gives programs what a command shows as rows', () => {
+it('returns the result of a command as structured rows', () => {
   const errors: string[] = []
   const rows = (line: string) =>
     entryRows(new MetadataShell(root), splitWords(line), { out() {}, error: (text) => errors.push(text) })

@@ -1,21 +1,21 @@
 import { type Found, findNodes } from './find-nodes.ts'
 import type { Folder, Node } from './tree-node.ts'
 
-/** What a command has to say. */
+/** Receives the output of a shell command. */
 export interface ShellOutput {
-  /** One or more lines, without the last line end. */
+  /** Prints one or more lines. `text` has no trailing newline. */
   out(text: string): void
-  /** What could not be done. */
+  /** Prints an error message. */
   error(text: string): void
 }
 
 interface ShellCommand {
-  /** As `help` shows it. */
+  /** The syntax that `help` shows. */
   readonly usage: string
   readonly purpose: string
-  /** How many words it takes after its name. */
+  /** The number of arguments that the command accepts. */
   readonly words: { readonly min: number; readonly max: number }
-  /** Makes sense in an open shell only. */
+  /** Whether the command is available only in interactive mode. */
   readonly isInteractive: boolean
   run(shell: MetadataShell, words: readonly string[], output: ShellOutput): void
 }
@@ -37,7 +37,7 @@ const commands: Readonly<Record<string, ShellCommand>> = {
   },
   cd: {
     usage: 'cd [FOLDER]',
-    purpose: 'Go to another folder, or to the topmost one.',
+    purpose: 'Change the working folder. The default is the root.',
     words: { min: 0, max: 1 },
     isInteractive: true,
     run(shell, [word = '/'], output) {
@@ -48,7 +48,7 @@ const commands: Readonly<Record<string, ShellCommand>> = {
   },
   exit: {
     usage: 'exit',
-    purpose: 'Leave the shell; so does the end of the input.',
+    purpose: 'Exit the shell. End of input also exits.',
     words: { min: 0, max: 0 },
     isInteractive: true,
     run(shell) {
@@ -57,7 +57,7 @@ const commands: Readonly<Record<string, ShellCommand>> = {
   },
   find: {
     usage: 'find [PATH...]',
-    purpose: 'List everything below a folder.',
+    purpose: 'List a folder recursively.',
     words: { min: 0, max: ANY },
     isInteractive: false,
     run(shell, words, output) {
@@ -66,22 +66,24 @@ const commands: Readonly<Record<string, ShellCommand>> = {
   },
   help: {
     usage: 'help',
-    purpose: 'Say which commands there are.',
+    purpose: 'List the available commands.',
     words: { min: 0, max: 0 },
     isInteractive: true,
     run(_shell, _words, output) {
       const rows = Object.values(commands).map(({ usage, purpose }) => `  ${usage.padEnd(18)}${purpose}`)
-      output.out(`${rows.join('\n')}\n\nIn a path * and ? stand for any letters and for one, {a,b} for either.`)
+      output.out(
+        `${rows.join('\n')}\n\nIn a path, * matches any characters, ? matches one character, and {a,b} matches a or b.`,
+      )
     },
   },
   history: {
     usage: 'history [COUNT]',
-    purpose: 'Show the last commands.',
+    purpose: 'Show the command history.',
     words: { min: 0, max: 1 },
     isInteractive: true,
     run({ history }, [count], output) {
       if (count !== undefined && !/^\d+$/.test(count)) {
-        output.error(`history: ${count} is not a whole number`)
+        output.error(`history: ${count} is not a non-negative integer`)
         return
       }
       const first = count === undefined ? 0 : Math.max(0, history.length - Number(count))
@@ -91,7 +93,7 @@ const commands: Readonly<Record<string, ShellCommand>> = {
   },
   ls: {
     usage: 'ls [PATH...]',
-    purpose: 'List what is in folders.',
+    purpose: 'List the contents of folders.',
     words: { min: 0, max: ANY },
     isInteractive: false,
     run(shell, words, output) {
@@ -101,7 +103,7 @@ const commands: Readonly<Record<string, ShellCommand>> = {
   },
   man: {
     usage: 'man COMMAND',
-    purpose: 'Say what a command does.',
+    purpose: 'Describe a command.',
     words: { min: 1, max: 1 },
     isInteractive: true,
     run(_shell, [name = ''], output) {
@@ -111,7 +113,7 @@ const commands: Readonly<Record<string, ShellCommand>> = {
   },
   pwd: {
     usage: 'pwd',
-    purpose: 'Say in which folder the shell is.',
+    purpose: 'Print the working folder.',
     words: { min: 0, max: 0 },
     isInteractive: true,
     run({ folder }, _words, output) {
@@ -120,7 +122,7 @@ const commands: Readonly<Record<string, ShellCommand>> = {
   },
   tree: {
     usage: 'tree PATH...',
-    purpose: 'Show everything below a folder, with the contents of the files.',
+    purpose: 'Show a folder recursively, with the contents of its files.',
     words: { min: 1, max: ANY },
     isInteractive: false,
     run(shell, words, output) {
@@ -129,9 +131,9 @@ const commands: Readonly<Record<string, ShellCommand>> = {
   },
 }
 
-/** Commands over folders that exist in memory only. */
+/** Runs shell commands such as `ls` and `cat` on an in-memory metadata tree. */
 export class MetadataShell {
-  /** What the commands see; may be another one for each of them. */
+  /** The root of the tree. The caller may replace it between commands. */
   root: Folder
   folder: readonly string[] = []
   isOver = false
@@ -141,7 +143,7 @@ export class MetadataShell {
     this.root = root
   }
 
-  /** One line, in words. */
+  /** Runs one command line that has been split into words. */
   run([name = '', ...words]: readonly string[], output: ShellOutput, isInteractive: boolean): void {
     const command = commandOf(name, output, isInteractive)
     if (command === undefined) return
@@ -151,7 +153,7 @@ export class MetadataShell {
     else command.run(this, words, output)
   }
 
-  /** What the paths lead to; of one that leads nowhere it says so. */
+  /** Resolves paths to nodes, and reports each path that matches nothing. */
   find(command: string, paths: readonly string[], output: ShellOutput): Found[] {
     return paths.flatMap((path) => {
       const found = findNodes(this.root, this.folder, path)
@@ -160,7 +162,7 @@ export class MetadataShell {
     })
   }
 
-  /** For the tab key: names that go on where the text ends. */
+  /** Returns the tab completions for a partial command line. */
   completions(line: string): readonly string[] {
     const word = /(?:\\.|[^\s\\])*$/.exec(line)?.[0] ?? ''
     if (word === line.trimStart()) return Object.keys(commands).filter((name) => name.startsWith(word))
@@ -186,7 +188,7 @@ function orHere(words: readonly string[]): readonly string[] {
   return words.length === 0 ? ['.'] : words
 }
 
-/** Files first, then each folder under its name where there are several things to show. */
+/** Prints files first, then the contents of each folder, under the folder's name if `hasNames` is set. */
 function printListing(found: readonly Found[], hasNames: boolean, output: ShellOutput): void {
   const files = found.filter(({ node }) => node.kind === 'file').map(nameOf)
   const blocks = files.length === 0 ? [] : [files.join('\n')]

@@ -1,4 +1,7 @@
-/** The words of a line. Quotes hold blanks together; a backslash is kept, for it says that what follows is no pattern. */
+/**
+ * Splits a command line into words. Quotes group words. Backslashes are kept, because they later escape glob
+ * characters.
+ */
 export function splitWords(line: string): string[] {
   const words: string[] = []
   for (const [text] of line.matchAll(/(?:\\.|"[^"]*"|'[^']*'|[^\s\\"']|["'\\])+/gs)) {
@@ -7,7 +10,7 @@ export function splitWords(line: string): string[] {
   return words
 }
 
-/** Between quotes everything stands for itself, but for slashes, which go on separating names. */
+/** Escapes glob characters inside quotes. Slashes still separate path components. */
 function escaped(part: string, quoted: string | undefined): string {
   return quoted === undefined ? part : quoted.replace(/[\\*?{},]/g, '\\$&')
 }

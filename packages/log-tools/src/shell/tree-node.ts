@@ -1,9 +1,9 @@
-/** What a path leads to. */
+/** A folder or file in the metadata tree. */
 export type Node = Folder | Leaf
 
 export interface Folder {
   readonly kind: 'folder'
-  /** By name, in order. What is in a folder is made when someone looks. */
+  /** The entries, sorted by name. Each child is created lazily. */
   readonly children: ReadonlyMap<string, () => Node>
 }
 
@@ -13,7 +13,7 @@ export interface Leaf {
 }
 
 export function folder(children: Iterable<readonly [string, () => Node]>): Folder {
-  // By code units, as Kafka's shell has them: partition 10 stands before partition 2.
+  // Sort by UTF-16 code unit, as Kafka's shell does: partition 10 comes before partition 2.
   const sorted = [...children].sort(([left], [right]) => (left < right ? -1 : left > right ? 1 : 0))
   return { kind: 'folder', children: new Map(sorted) }
 }

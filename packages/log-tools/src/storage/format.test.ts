@@ -14,7 +14,7 @@ const kafkas = (name: string) => new URL(`../../testdata/storage/${name}.checkpo
 const parseSettings = (entries: Map<string, string>) => storageSettings(entries, { hostname: 'this-machine' })
 const CLUSTER = 'AAAAAAAAQACAAAAAAAAAAg'
 
-/** What a checkpoint says, without the times at which it was written and what follows from them. */
+/** Dumps a checkpoint without its timestamps and the fields that depend on them. */
 async function contentOf(path: string): Promise<string[]> {
   let text = ''
   const output = new DumpOutput('text', {
@@ -73,7 +73,7 @@ describe('format', () => {
     return said.map((line) => line.replaceAll(folder, ''))
   }
 
-  it('of the newest release with all features writes what the tool of Kafka 4.3.1 writes', async () => {
+  it('writes the same files as Kafka 4.3.1 for the latest release with all features', async () => {
     expect(await format({ features: ['share.version=1', 'streams.version=1'] })).toEqual([
       'Formatting metadata directory /a with metadata.version 4.3-IV0.',
       'Formatting data directory /b with metadata.version 4.3-IV0.',
@@ -87,7 +87,7 @@ describe('format', () => {
     expect(properties).toMatch(/^cluster\.id=AAAAAAAAQACAAAAAAAAAAg\ndirectory\.id=[\w-]{22}\nnode\.id=1\nversion=1\n$/)
   })
 
-  it('of 3.9 with credentials writes what the tool of Kafka 3.9.1 writes', async () => {
+  it('writes the same files as Kafka 3.9.1 for release 3.9 with SCRAM credentials', async () => {
     const scram = [
       'SCRAM-SHA-512=[name=bob,iterations=8192,salt="N3E=",saltedpassword="YCE="]',
       'SCRAM-SHA-256=[name=alice,salt="N3E=",password=alice-secret]',
@@ -99,7 +99,7 @@ describe('format', () => {
     expect(readFileSync(join(folder, 'a', 'bootstrap.checkpoint'), 'latin1')).not.toContain('alice-secret')
   })
 
-  it('writes the members of a quorum as the tool of Kafka does', async () => {
+  it('writes the same initial voters as Kafka', async () => {
     const voters = '1@127.0.0.1:19393:JEXY6aqzQY-32P5TStzaFg'
     const said = await format({ initialControllers: voters }, dynamic)
     expect(said[0]).toBe('Formatting dynamic metadata voter directory /a with metadata.version 4.3-IV0.')
@@ -109,7 +109,7 @@ describe('format', () => {
     expect(existsSync(join(folder, 'b', '__cluster_metadata-0'))).toBe(false)
   })
 
-  it('takes this node alone as the quorum, or none', async () => {
+  it('supports --standalone and --no-initial-controllers', async () => {
     await format({ standalone: true }, dynamic)
     const path = join(folder, 'a', '__cluster_metadata-0', '00000000000000000000-0000000000.checkpoint')
     const id = /directory\.id=(.*)/.exec(readFileSync(join(folder, 'a', 'meta.properties'), 'utf8'))![1]
@@ -120,7 +120,7 @@ describe('format', () => {
     expect(existsSync(join(folder, 'a', '__cluster_metadata-0'))).toBe(false)
   })
 
-  it('passes over what is formatted, where that is asked for', async () => {
+  it('skips formatted directories only with --ignore-formatted', async () => {
     await format({}, { 'log.dirs': `${folder}/a` })
     await expect(format()).rejects.toThrow(`Log directory ${folder}/a is already formatted. Use --ignore-formatted`)
     const ignoreFormatted = true
@@ -141,18 +141,18 @@ describe('format', () => {
     ['you must specify one of the following', {}, dynamic],
     ['only one of', { standalone: true, noInitialControllers: true }, dynamic],
     ["'bad' is not id@host:port:directory", { initialControllers: 'bad' }, dynamic],
-    ['only a node with the role controller', { standalone: true }, { ...dynamic, 'process.roles': 'broker' }],
+    ['require the controller role', { standalone: true }, { ...dynamic, 'process.roles': 'broker' }],
     [
-      'do not say where the controller is reached',
+      'listeners has no endpoint for the first name in controller.listener.names',
       { standalone: true },
       { ...dynamic, listeners: 'PLAINTEXT://:9092' },
     ],
-  ])('is refused: %s', async (words, flags, entries) => {
+  ])('rejects an invalid request: %s', async (words, flags, entries) => {
     await expect(format(flags, entries)).rejects.toThrow(words)
     expect(existsSync(join(folder, 'a'))).toBe(false)
   })
 
-  it('is what info then tells', async () => {
+  it('is reflected in the output of info', async () => {
     const infoOf = async (entries = {}) => {
       const { text, hasProblems } = await storageInfo(settingsOf(entries), new NodeDisk())
       return { text: text.replaceAll(folder, ''), hasProblems }
@@ -172,16 +172,16 @@ describe('format', () => {
 })
 
 describe('settings', () => {
-  it('put the directory of the metadata log first', () => {
+  it('list the metadata log directory first', () => {
     const entries = { 'node.id': '3', 'log.dirs': '/a,/b', 'metadata.log.dir': '/b' }
     const settings = parseSettings(new Map(Object.entries(entries)))
     expect(directoriesOf(settings)).toEqual(['/b', '/a'])
     expect(settings).toMatchObject({ nodeId: 3, isController: false, hasStaticVoters: false })
   })
 
-  it('without a node or a directory are refused', () => {
+  it('require a node ID and a log directory', () => {
     expect(() => parseSettings(new Map())).toThrow('node.id is missing')
     expect(() => parseSettings(new Map([['node.id', 'x']]))).toThrow('node.id is "x"')
-    expect(() => parseSettings(new Map([['log.dirs', ',']]))).toThrow('log.dirs names no directory')
+    expect(() => parseSettings(new Map([['log.dirs', ',']]))).toThrow('log.dirs must contain at least one directory')
   })
 })

@@ -11,7 +11,7 @@ export interface FormatRequest {
   readonly clusterId: string
   readonly ignoreFormatted: boolean
   readonly releaseVersion: string | undefined
-  /** `name=level` each. */
+  /** Feature overrides, each in the form `name=level`. */
   readonly features: readonly string[]
   readonly scram: readonly string[]
   readonly standalone: boolean
@@ -26,7 +26,7 @@ export interface FormatContext {
   readonly say: (line: string) => void
 }
 
-/** `ottla storage format`: makes the directories of a node ready for its first start. */
+/** Implements `ottla storage format`: prepares a node's directories for its first start. */
 export async function formatStorage(
   settings: StorageSettings,
   request: FormatRequest,
@@ -71,11 +71,11 @@ function metadataDirectoryText({ voters, directoryId }: Quorum): string {
 }
 
 interface Quorum {
-  /** The members stand, or are to stand, in the log and not in the settings. */
+  /** Whether the voters are stored in the metadata log instead of `controller.quorum.voters`. */
   readonly isDynamic: boolean
-  /** Known from the beginning; otherwise this node finds a quorum that is there. */
+  /** The initial voters. Undefined if they are static or the node joins an existing quorum. */
   readonly voters: readonly InitialVoter[] | undefined
-  /** Of the metadata log's directory, where this node is one of them. */
+  /** The ID of the metadata log directory, if this node is an initial voter. */
   readonly directoryId: string | undefined
 }
 
@@ -83,7 +83,7 @@ const NOT_WITH_STATIC_VOTERS =
   'You cannot specify controller.quorum.voters and format the node with --initial-controllers or --standalone. If you ' +
   'want to use dynamic quorum, please remove controller.quorum.voters and specify controller.quorum.bootstrap.servers ' +
   'instead.'
-const QUORUM_IS_NOT_SAID =
+const QUORUM_NOT_SPECIFIED =
   'Because controller.quorum.voters is not set on this controller, you must specify one of the following: ' +
   '--standalone, --initial-controllers, or --no-initial-controllers.'
 
@@ -97,12 +97,13 @@ function quorumOf(settings: StorageSettings, request: FormatRequest, random: Ran
   const { hasStaticVoters, isController, nodeId, controllerEndpoint } = settings
   const namesVoters = request.standalone || request.initialControllers !== undefined
   if (hasStaticVoters && namesVoters) throw new StorageToolError(NOT_WITH_STATIC_VOTERS)
-  if (isController && !hasStaticVoters && !chosen.includes(true)) throw new StorageToolError(QUORUM_IS_NOT_SAID)
+  if (isController && !hasStaticVoters && !chosen.includes(true)) throw new StorageToolError(QUORUM_NOT_SPECIFIED)
   const isDynamic = !hasStaticVoters && chosen.includes(true)
   if (!namesVoters) return { isDynamic, voters: undefined, directoryId: undefined }
-  if (!isController) throw new StorageToolError('only a node with the role controller can be given a quorum')
+  if (!isController)
+    throw new StorageToolError('--standalone and --initial-controllers require the controller role in process.roles')
   if (controllerEndpoint === undefined) {
-    throw new StorageToolError('listeners and controller.listener.names do not say where the controller is reached')
+    throw new StorageToolError('listeners has no endpoint for the first name in controller.listener.names')
   }
   if (request.initialControllers !== undefined) {
     const voters = initialControllers(request.initialControllers, controllerEndpoint.listenerName)

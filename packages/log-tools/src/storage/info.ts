@@ -11,7 +11,7 @@ export interface StorageInfo {
   readonly problems: readonly string[]
 }
 
-/** `ottla storage info`: what the directories of a node are, and what is wrong with them. */
+/** Implements `ottla storage info`: describes a node's directories and their problems. */
 export async function storageInfo(settings: StorageSettings, disk: Disk): Promise<StorageInfo> {
   const found: string[] = []
   const problems: string[] = []
@@ -42,7 +42,7 @@ export async function storageInfo(settings: StorageSettings, disk: Disk): Promis
   return { text: sections.flat().join('\n'), hasProblems: problems.length > 0, ...data }
 }
 
-/** The id by which a quorum knows a metadata log directory; `undefined` if the directory is not formatted with one. */
+/** Reads the directory ID from `meta.properties`. Returns undefined if the directory is not formatted or has no ID. */
 export async function readDirectoryId(disk: Disk, directory: string): Promise<string | undefined> {
   return (await readMetaProperties(disk, directory))?.directoryId
 }

@@ -1,7 +1,9 @@
 import type { InitialVoter } from '@ottla/metadata/log'
 import { StorageToolError } from './storage-tool-error.ts'
 
-/** `--initial-controllers 1@host:port:directoryId,...`: the members of a quorum, the same for all of its nodes. */
+/**
+ * Parses `--initial-controllers 1@host:port:directoryId,...`. All initial voters must be formatted with the same list.
+ */
 export function initialControllers(text: string, listenerName: string): InitialVoter[] {
   const voters: InitialVoter[] = []
   for (const entry of text.split(',')) {
@@ -19,7 +21,7 @@ function voterOf(entry: string, listenerName: string): InitialVoter {
   const port = Number(match?.[4])
   if (match === null || port < 1 || port > 65_535) {
     throw new StorageToolError(
-      `'${entry}' is not id@host:port:directory, as 1@example.com:9093:JEXY6aqzQY-32P5TStzaFg is`,
+      `'${entry}' is not id@host:port:directory, for example 1@example.com:9093:JEXY6aqzQY-32P5TStzaFg`,
     )
   }
   return { nodeId: Number(match[1]), host: match[2] ?? match[3]!, port, directoryId: match[5]!, listenerName }

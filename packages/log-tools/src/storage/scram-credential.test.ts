@@ -5,7 +5,7 @@ import { scramRecord } from './scram-credential.ts'
 
 const random = new SeededRandom(1)
 
-it('keeps keys, and not the password', () => {
+it('stores derived keys instead of the password', () => {
   const record = scramRecord('SCRAM-SHA-256=[name=alice,password="a,b=c",iterations=4097]', random)
   expect(record).toMatchObject({
     kind: 'userScramCredential',
@@ -15,13 +15,13 @@ it('keeps keys, and not the password', () => {
   expect([salt.length, storedKey.length, serverKey.length]).toEqual([24, 32, 32])
 })
 
-it('takes the letters of a password as they are, as Kafka does at a login', () => {
+it("does not normalize the password, matching Kafka's login", () => {
   const salted = pbkdf2Sync('ﬁsh①', 'salt', 4096, 32, 'sha256').toString('base64')
   const recordWith = (secret: string) => scramRecord(`SCRAM-SHA-256=[name=a,salt=c2FsdA==,${secret}]`, random)
   expect(recordWith('password=ﬁsh①')).toEqual(recordWith(`saltedpassword=${salted}`))
 })
 
-it('makes another salt each time', () => {
+it('generates a new salt each time', () => {
   const saltOf = () => (scramRecord('SCRAM-SHA-512=[name=a,password=b]', random).value as { salt: Uint8Array }).salt
   expect(saltOf()).not.toEqual(saltOf())
 })
@@ -45,6 +45,6 @@ it.each([
     "The 'iterations' value must be <= 16384 for add-scram using SCRAM_SHA_512",
   ],
   ['SCRAM-SHA-256=[name=a,password=x,iterations=y]', "The 'iterations' value is not a number: y"],
-])('refuses %s', (text, words) => {
+])('rejects %s', (text, words) => {
   expect(() => scramRecord(text, random)).toThrow(words)
 })

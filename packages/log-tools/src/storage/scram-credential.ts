@@ -9,19 +9,20 @@ import {
 import type { Random } from '@ottla/platform'
 import { StorageToolError } from './storage-tool-error.ts'
 
-/** The first metadata.version that has credentials, and its name. */
+/** The first `metadata.version` that supports SCRAM credentials. */
 export const SCRAM_LEVEL = { level: 11, name: '3.5-IV2' } as const
 
 const HASH_BYTES = { sha256: 32, sha512: 64 } as const
 const SALT_BYTES = 24
 
 /**
- * The record that a credential becomes:
+ * Converts an `--add-scram` argument to a metadata record. The record contains only the keys derived from the password
+ * (RFC 5802), never the password.
  *
- *   SCRAM-SHA-256=[name=alice,password=secret]
- *   SCRAM-SHA-512=[name=alice,iterations=8192,salt="N3E=",saltedpassword="YCE="]
- *
- * Only keys that are derived from the password are kept (RFC 5802); the password itself is nowhere.
+ * ```text
+ * SCRAM-SHA-256=[name=alice,password=secret]
+ * SCRAM-SHA-512=[name=alice,iterations=8192,salt="N3E=",saltedpassword="YCE="]
+ * ```
  */
 export function scramRecord(text: string, random: Random): MetadataRecord {
   const separator = text.indexOf('=')
@@ -75,7 +76,7 @@ function iterationsOf(text: string | undefined, mechanismName: string): number {
   return iterations
 }
 
-/** `[name=value,name="value"]`; a value in quotes may have commas in it. */
+/** Parses `[name=value,name="value"]`. A quoted value may contain commas. */
 function valuesOf(text: string): Map<string, string> {
   if (!text.startsWith('[')) throw new StorageToolError('Expected configuration string to start with [')
   if (!text.endsWith(']')) throw new StorageToolError('Expected configuration string to end with ]')

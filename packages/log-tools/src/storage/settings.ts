@@ -1,16 +1,16 @@
 import { StorageToolError } from './storage-tool-error.ts'
 
-/** What formatting needs to know of a server.properties. All else is the broker's to judge when it starts. */
+/** The settings from server.properties that formatting needs. The broker validates the rest at startup. */
 export interface StorageSettings {
-  /** As they stand in `log.dirs`. */
+  /** The directories in `log.dirs`, in order. */
   readonly logDirs: readonly string[]
-  /** That of the metadata log; the first of `log.dirs` where it has none of its own. */
+  /** `metadata.log.dir`, or the first of `log.dirs` if it is not set. */
   readonly metadataLogDir: string
   readonly nodeId: number
   readonly isController: boolean
-  /** The members of the quorum stand in the settings. */
+  /** Whether `controller.quorum.voters` is set. */
   readonly hasStaticVoters: boolean
-  /** Where this node's controller is reached; undefined where the settings do not say. */
+  /** The endpoint of this node's controller listener, if one is configured. */
   readonly controllerEndpoint: ControllerEndpoint | undefined
 }
 
@@ -20,14 +20,14 @@ export interface ControllerEndpoint {
   readonly port: number
 }
 
-/** Kafka's own default. */
+/** The same default as Kafka's `log.dir`. */
 const DEFAULT_LOG_DIR = '/tmp/kafka-logs'
 
-/** The facts of the machine that settings can refer to. */
+/** Properties of the host that are needed to resolve settings. */
 export interface Machine {
-  /** Stands in for a listener that has no host, or binds all addresses. */
+  /** The host name used for a listener that has no host or binds to all addresses. */
   readonly hostname: string
-  /** Expands a directory as written, such as `~/data`. By default it is used as it is. */
+  /** Expands a configured path such as `~/data`. By default, paths are used unchanged. */
   readonly expandPath?: (path: string) => string
 }
 
@@ -39,7 +39,7 @@ export function storageSettings(
   const logDirs = listOf(entries.get('log.dirs') ?? entries.get('log.dir') ?? DEFAULT_LOG_DIR).map((path) =>
     expandPath(path),
   )
-  if (logDirs.length === 0) throw new StorageToolError('log.dirs names no directory')
+  if (logDirs.length === 0) throw new StorageToolError('log.dirs must contain at least one directory')
   const roles = listOf(entries.get('process.roles') ?? '')
   return {
     logDirs,
@@ -51,7 +51,7 @@ export function storageSettings(
   }
 }
 
-/** All directories, that of the metadata log first. */
+/** Returns all directories, with the metadata log directory first. */
 export function directoriesOf({ logDirs, metadataLogDir }: StorageSettings): string[] {
   return [metadataLogDir, ...logDirs.filter((directory) => directory !== metadataLogDir)]
 }

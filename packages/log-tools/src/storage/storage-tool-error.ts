@@ -1,4 +1,4 @@
-/** Stops `ottla storage` for a reason that the user can fix. The message says all there is to say. */
+/** An `ottla storage` failure that the user can fix. Printing the message is enough; no stack trace is needed. */
 export class StorageToolError extends Error {
   constructor(message: string) {
     super(message)

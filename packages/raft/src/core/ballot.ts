@@ -1,6 +1,6 @@
 import { majorityOf, type Voter } from './voters.ts'
 
-/** The votes of one election, real or on trial. A node votes for itself, if it is a voter. */
+/** Counts the votes of one election or pre-vote. A voter always votes for itself. */
 export class Ballot {
   readonly #voterIds: readonly number[]
   readonly #granted = new Set<number>()
@@ -19,7 +19,7 @@ export class Ballot {
     return this.#granted.size >= majorityOf(this.#voterIds.length)
   }
 
-  /** The voters that are still to answer cannot change it. */
+  /** Whether a majority is impossible even if all remaining voters grant their votes. */
   get isLost(): boolean {
     return this.#voterIds.length - this.#refused.size < majorityOf(this.#voterIds.length)
   }
@@ -28,7 +28,7 @@ export class Ballot {
     return !this.#granted.has(voterId) && !this.#refused.has(voterId)
   }
 
-  /** The first answer of a voter counts. */
+  /** Records a vote. Only the first response from each voter counts. */
   count(voterId: number, isGranted: boolean): void {
     if (!this.#voterIds.includes(voterId) || !this.isOpen(voterId)) return
     ;(isGranted ? this.#granted : this.#refused).add(voterId)

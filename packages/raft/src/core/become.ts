@@ -12,16 +12,16 @@ import { Unattached } from './roles/unattached.ts'
 import { BEFORE_LOG } from './voter-history.ts'
 import { type Endpoint, isSameVoter } from './voters.ts'
 
-/** Changes the role of a node. What was asked in the old one does not matter any more. */
+/** Changes the node's role. Responses to requests sent in the previous role are ignored. */
 export function become(node: RaftNode, move: Move): void {
   const last = node.role
   node.exchanges.clear()
   node.leadersHighWatermark = -1
-  // Another leader may have the same snapshot in other bytes.
+  // Abandon a partly fetched snapshot: another leader's copy of the same snapshot can have different bytes.
   if (!node.isInstalling) node.snapshotFetch = undefined
   node.role = roleAfter(node, move)
   if (move.to === 'lead') {
-    // Nothing can be committed before there is a record of the epoch.
+    // A new leader cannot commit anything until the log has a record of its own epoch.
     const voterIds = node.voters.map(({ id }) => id)
     const { grantingVoterIds } = move
     const change = { kind: 'leader-change', leaderId: node.self.id, voterIds, grantingVoterIds } as const
@@ -30,7 +30,10 @@ export function become(node: RaftNode, move: Move): void {
   last.leave?.(node)
 }
 
-/** The voters, if no record has them yet, or this one has moved since. */
+/**
+ * Returns the control records for the voter set, if the log does not contain it yet or this node's voter entry has
+ * changed.
+ */
 function votersToWrite(node: RaftNode): readonly ControlRecord[] {
   const { history, voters, self, asVoter } = node
   const { kraftVersion } = history
@@ -49,7 +52,7 @@ function roleAfter(node: RaftNode, move: Move): Role {
   switch (move.to) {
     case 'wait': {
       node.elect({ epoch: move.epoch, leaderId: NO_LEADER, vote: undefined })
-      // It goes on waiting for as long as it would have: the candidate that has begun the new epoch may not win it.
+      // Keep the current election deadline, because the candidate that started the new epoch may not win it.
       return waiting(node, node.role.electionDeadlineMs)
     }
     case 'follow':
@@ -57,21 +60,21 @@ function roleAfter(node: RaftNode, move: Move): Role {
     case 'give-up':
       return node.hasLeader ? following(node, election, node.leaderEndpoints) : waiting(node, move.deadlineMs)
     case 'probe':
-      assert(node.mayLead, `raft: node ${node.self.id} stands for election and is not a voter`)
+      assert(node.mayLead, `raft: node ${node.self.id} started a pre-vote but is not a voter`)
       return new Prospective(node)
     case 'campaign':
-      assert(node.mayLead, `raft: node ${node.self.id} stands for election and is not a voter`)
+      assert(node.mayLead, `raft: node ${node.self.id} started an election but is not a voter`)
       node.elect({ epoch: election.epoch + 1, leaderId: NO_LEADER, vote: node.self })
       return new Candidate(node)
     case 'lead':
       node.elect({ ...election, leaderId: node.self.id }, node.options.endpoints)
       return new Leader(node)
     case 'resign':
-      return new Resigned(node.drawElectionDeadlineMs(), move.successors)
+      return new Resigned(node.randomElectionDeadlineMs(), move.successors)
   }
 }
 
-function waiting(node: RaftNode, deadlineMs = node.drawElectionDeadlineMs()): Role {
+function waiting(node: RaftNode, deadlineMs = node.randomElectionDeadlineMs()): Role {
   return node.mayLead ? new Unattached(deadlineMs) : new Observer(node, undefined)
 }
 
@@ -83,7 +86,7 @@ function following(
   const vote = epoch === node.epoch ? node.election.vote : undefined
   node.elect({ epoch, leaderId, vote }, endpoints)
   const leader = node.peerAt(leaderId, endpoints)
-  // Another node may know where it is.
+  // The leader's endpoint is unknown. Another node may be able to provide it.
   if (leader === undefined) return waiting(node)
   return node.mayLead ? new Follower(node, leader) : new Observer(node, leader)
 }

@@ -4,13 +4,13 @@ import type { ControlRecord, LogEnd, Records } from './records.ts'
 import type { Endpoint } from './voters.ts'
 
 /**
- * What a node wants done. The driver does it in this order, and begins with none before the ones ahead are done; so nothing
- * leaves a node that rests on something which a crash could still take back.
+ * An action that the Raft core asks the driver to perform. The driver finishes each effect before it starts the next,
+ * so a node never sends a message that depends on state that a crash could still lose.
  */
 export type Effect =
-  /** Into `quorum-state`, and synced. */
+  /** Writes the election state to `quorum-state` and syncs it. */
   | { readonly kind: 'save-election'; readonly election: Election; readonly kraftVersion: number }
-  /** To the end of the log. The driver then syncs it, beside of what comes next, and says so. */
+  /** Appends records to the log. The driver syncs them in the background and then reports `synced`. */
   | { readonly kind: 'write'; readonly records: Records }
   | {
       readonly kind: 'write-control'
@@ -18,12 +18,12 @@ export type Effect =
       readonly epoch: number
       readonly records: readonly ControlRecord[]
     }
-  /** Removes what stands at `offset` and behind. It waits for the reads that have begun. */
+  /** Truncates the log at `offset`, after the reads in flight have finished. */
   | { readonly kind: 'cut'; readonly offset: number; readonly cutCount: number }
   | { readonly kind: 'send'; readonly number: number; readonly to: Peer; readonly request: Request }
-  /** Answers the request of this id, with what `read` names where there is one. */
+  /** Responds to the request with this ID. If `read` is set, the driver adds those log or snapshot bytes. */
   | { readonly kind: 'reply'; readonly id: number; readonly response: Response; readonly read?: LogRead | SnapshotRead }
-  /** A part of the leader's snapshot. The one at position 0 begins it anew. */
+  /** Writes a chunk of the leader's snapshot. A chunk at position 0 restarts the file. */
   | {
       readonly kind: 'write-snapshot'
       readonly snapshot: LogEnd
@@ -31,8 +31,8 @@ export type Effect =
       readonly bytes: Uint8Array
     }
   /**
-   * The snapshot is whole, and takes the place of the log, which goes on behind it. With `keepsLog` the log stays as it is, and lacked
-   * its beginning alone. `snapshot-installed` or `-failed` follows.
+   * Installs a fully fetched snapshot, which replaces the log. With `keepsLog`, the log is kept, because only the
+   * snapshot before its start was missing. The driver then reports `snapshot-installed` or `snapshot-failed`.
    */
   | {
       readonly kind: 'install-snapshot'
@@ -42,21 +42,21 @@ export type Effect =
     }
   /** Everything below `offset` is committed. */
   | { readonly kind: 'commit'; readonly offset: number }
-  /** Who leads, as far as this node knows; -1 while no node does. */
+  /** Reports the current leader as known to this node. `leaderId` is -1 if it is unknown. */
   | {
       readonly kind: 'leader'
       readonly epoch: number
       readonly leaderId: number
       readonly endpoints: readonly Endpoint[]
     }
-  /** This node leads, and all that earlier leaders have committed was told before. Appends may begin. */
+  /** This node is the leader and may accept appends. All commits of earlier leaders have already been reported. */
   | { readonly kind: 'lead'; readonly epoch: number }
-  /** It does not lead that epoch any more. */
+  /** This node is no longer the leader of `epoch`. */
   | { readonly kind: 'resign'; readonly epoch: number }
-  /** Something that a person should look at. The node goes on without it. */
+  /** Reports a problem that an operator should investigate. The node keeps running. */
   | { readonly kind: 'complain'; readonly about: Complaint }
 
-/** Batches from `offset` on. */
+/** A request to read batches, starting at `offset`. */
 export interface LogRead {
   readonly offset: number
   readonly maxBytes: number
@@ -69,16 +69,20 @@ export interface SnapshotRead {
 }
 
 export type Complaint =
-  /** The leader wants us to remove what is committed: it has lost records, or is not of this cluster. */
+  /**
+   * The leader asked this node to truncate committed records. The leader has lost data or belongs to another cluster.
+   */
   | { readonly problem: 'leader-lacks-committed'; readonly offset: number; readonly committedOffset: number }
-  /** This node lacks the beginning of its log, which begins at `startOffset`, and the leader has no snapshot that could make up for it yet. */
+  /**
+   * This node has no valid snapshot for the records before `startOffset`, and the leader has no snapshot to send yet.
+   */
   | { readonly problem: 'leader-has-no-snapshot'; readonly startOffset: number }
-  /** The records of a leader do not fit to the end of our log. */
+  /** The fetched records do not continue from this node's log end offset and epoch. */
   | { readonly problem: 'records-do-not-fit'; readonly baseOffset: number; readonly endOffset: number }
 
-/** Where a request goes. */
+/** The destination of a request. */
 export interface Peer {
-  /** -1 for an address that was configured, whichever node lives there. */
+  /** The node ID, or -1 for a bootstrap server whose ID is unknown. */
   readonly id: number
   readonly host: string
   readonly port: number

@@ -6,20 +6,20 @@ const voteFor = (id: number) => ({ id, directoryId: NO_DIRECTORY })
 const last: Election = { epoch: 4, leaderId: -1, vote: voteFor(2) }
 
 describe('checkElection', () => {
-  it('lets an epoch end, and a leader become known', () => {
+  it('allows a new epoch and a newly discovered leader', () => {
     checkElection(last, { epoch: 5, leaderId: -1, vote: undefined })
     checkElection(last, { ...last, leaderId: 3 })
   })
 
-  it('ends the process where a vote would be forgotten or given twice', () => {
+  it('throws if a vote would be forgotten or changed', () => {
     expect(() => checkElection(last, { ...last, vote: undefined })).toThrow('vote for 2 in epoch 4 would be forgotten')
     expect(() => checkElection(last, { ...last, vote: voteFor(3) })).toThrow('vote for 2 in epoch 4 would be forgotten')
   })
 
-  it('ends the process where an epoch would have two leaders, or come again', () => {
+  it('throws if an epoch would have two leaders or the epoch would decrease', () => {
     const led = { ...last, leaderId: 2 }
-    expect(() => checkElection(led, { ...led, leaderId: 3 })).toThrow('leader 3 of epoch 4, which 2 leads')
-    expect(() => checkElection(led, { ...led, leaderId: -1 })).toThrow('leader -1 of epoch 4, which 2 leads')
-    expect(() => checkElection(led, { ...led, epoch: 3 })).toThrow('epoch 3 after 4')
+    expect(() => checkElection(led, { ...led, leaderId: 3 })).toThrow('leader of epoch 4 changed from 2 to 3')
+    expect(() => checkElection(led, { ...led, leaderId: -1 })).toThrow('leader of epoch 4 changed from 2 to -1')
+    expect(() => checkElection(led, { ...led, epoch: 3 })).toThrow('epoch decreased from 4 to 3')
   })
 })

@@ -1,12 +1,12 @@
 import { assert } from '@ottla/platform'
-import { isReplica, type ReplicaKey, textOfReplica } from './replica-key.ts'
+import { formatReplicaKey, isReplica, type ReplicaKey } from './replica-key.ts'
 
-/** What a node must never forget: it is in `quorum-state` before any other node hears of it. */
+/** The durable election state. It is written to `quorum-state` before any other node can observe it. */
 export interface Election {
   readonly epoch: number
-  /** -1: not known. */
+  /** The leader's node ID, or -1 if it is unknown. */
   readonly leaderId: number
-  /** Whom this node has voted for in the epoch. A leader has voted for itself. */
+  /** The candidate that this node voted for in the epoch. A leader has voted for itself. */
   readonly vote: ReplicaKey | undefined
 }
 
@@ -14,18 +14,18 @@ export const NO_LEADER = -1
 
 export const FIRST_ELECTION: Election = Object.freeze({ epoch: 0, leaderId: NO_LEADER, vote: undefined })
 
-/** Ends the process where `next` would forget a vote, give a second one, or know a second leader of an epoch. */
+/** Asserts that `next` does not lower the epoch, or change a vote or a known leader within an epoch. */
 export function checkElection(last: Election, next: Election): void {
-  assert(next.epoch >= last.epoch, `raft: epoch ${next.epoch} after ${last.epoch}`)
+  assert(next.epoch >= last.epoch, `raft: the epoch decreased from ${last.epoch} to ${next.epoch}`)
   if (next.epoch > last.epoch) return
   assert(
     last.leaderId === NO_LEADER || next.leaderId === last.leaderId,
-    `raft: leader ${next.leaderId} of epoch ${next.epoch}, which ${last.leaderId} leads`,
+    `raft: the leader of epoch ${next.epoch} changed from ${last.leaderId} to ${next.leaderId}`,
   )
   if (last.vote === undefined) return
   assert(
     next.vote !== undefined && isReplica(last.vote, next.vote),
-    `raft: the vote for ${textOfReplica(last.vote)} in epoch ${next.epoch} would be forgotten`,
+    `raft: the vote for ${formatReplicaKey(last.vote)} in epoch ${next.epoch} would be forgotten`,
   )
 }
 

@@ -2,7 +2,7 @@ import { backoffAfter } from '@ottla/platform'
 import type { Peer } from './effects.ts'
 import type { Request } from './messages.ts'
 
-/** One request and its answer. A peer gets one at a time. */
+/** An in-flight request. Each peer has at most one. */
 export interface Exchange {
   readonly number: number
   readonly peer: Peer
@@ -10,11 +10,11 @@ export interface Exchange {
 }
 
 interface PeerState {
-  /** The request that is on its way. */
+  /** The in-flight request, if any. */
   exchange: Exchange | undefined
-  /** When it is given up, or when a peer that has failed is asked again. */
+  /** When the in-flight request times out, or when the backoff after a failure ends. */
   untilMs: number
-  /** In a row. */
+  /** The number of consecutive failures. */
   failureCount: number
 }
 
@@ -23,10 +23,10 @@ export interface ExchangeLimits {
   readonly retryBackoffMs: number
 }
 
-/** A peer that fails again and again, or has nothing to say, is asked this often. */
+/** The longest backoff for a peer that keeps failing or has no useful response. */
 const BACKOFF_MAX_MS = 500
 
-/** Who was asked what, and who has to be left alone for a while. */
+/** Tracks the in-flight request and the retry backoff of each peer. */
 export class Exchanges {
   readonly #limits: ExchangeLimits
   readonly #peers = new Map<string, PeerState>()
@@ -36,19 +36,19 @@ export class Exchanges {
     this.#limits = limits
   }
 
-  /** When this peer can be asked; not after `nowMs` where it can be asked now. */
+  /** Returns the earliest time at which a request may be sent to the peer. The time may be in the past. */
   readyMs(peer: Peer): number {
     return this.#peers.get(keyOf(peer))?.untilMs ?? Number.NEGATIVE_INFINITY
   }
 
-  /** Whether the last request to this peer has failed, or is unanswered for too long. */
+  /** Whether the last request to this peer failed or timed out. */
   hasFailed(peer: Peer, nowMs: number): boolean {
     const state = this.#peers.get(keyOf(peer))
     if (state === undefined) return false
     return state.exchange === undefined ? state.failureCount > 0 : state.untilMs <= nowMs
   }
 
-  /** When the last of the answers that are still awaited is given up; `undefined` where none is. */
+  /** Returns the latest deadline among the in-flight requests, or undefined if there are none. */
   awaitedUntilMs(nowMs: number): number | undefined {
     let lastMs: number | undefined
     for (const { exchange, untilMs } of this.#peers.values()) {
@@ -65,7 +65,7 @@ export class Exchanges {
     return exchange
   }
 
-  /** What this number was about; `undefined` where the answer is not awaited any more. */
+  /** Returns the in-flight request with this number, or undefined if its response is no longer expected. */
   find(number: number): Exchange | undefined {
     return this.#stateOf(number)?.exchange
   }
@@ -75,7 +75,7 @@ export class Exchanges {
     if (exchange !== undefined) this.#peers.delete(keyOf(exchange.peer))
   }
 
-  /** It has come to nothing, or to nothing new: the peer is left alone for a while, each time for longer. */
+  /** Marks a request as failed or unproductive, and applies exponential backoff to the peer. */
   fail(number: number, nowMs: number): void {
     const state = this.#stateOf(number)
     if (state === undefined) return
@@ -85,7 +85,7 @@ export class Exchanges {
     state.untilMs = nowMs + backoffAfter(state.failureCount, backoff)
   }
 
-  /** No answer is awaited any more, and every peer can be asked. */
+  /** Forgets all in-flight requests and backoffs. */
   clear(): void {
     this.#peers.clear()
   }

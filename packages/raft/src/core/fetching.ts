@@ -6,12 +6,13 @@ import type { RaftNode, SnapshotFetch } from './node.ts'
 import type { LogEnd, Records } from './records.ts'
 
 /**
- * Asks the leader for what comes next. Where it is not known or does not answer, another node is asked, which may know
- * the leader. There is one fetch at a time, for each begins where the last one has ended.
+ * Sends the next Fetch or FetchSnapshot request. If the leader is unknown or unresponsive, fetches from another node to
+ * discover the leader. Only one fetch is in flight, because each starts where the previous one ended.
  */
 export function fetchNext(node: RaftNode, leader: Peer | undefined): void {
-  // A fetch says that all before it is synced here, and the leader counts on it. `synced` wakes us.
-  if (!node.log.isSynced || node.isInstalling || !node.isDue(node.restUntilMs)) return
+  // The leader treats the fetch offset as durable on this node, so wait for the sync. The `synced` input resumes
+  // fetching.
+  if (!node.log.isSynced || node.isInstalling || !node.isDue(node.diskBackoffUntilMs)) return
   const awaitedUntilMs = node.exchanges.awaitedUntilMs(node.nowMs)
   if (awaitedUntilMs !== undefined) {
     node.isDue(awaitedUntilMs)
@@ -26,11 +27,11 @@ export function fetchNext(node: RaftNode, leader: Peer | undefined): void {
   if (peer !== undefined) node.ask(peer, () => fetchRequest(node))
 }
 
-/** Takes what the leader has answered. False where it was of no use. */
-export function takeFetched(node: RaftNode, { request }: Exchange, response: FetchResponse): boolean {
+/** Applies a fetch response from the leader. Returns false if the response was unusable. */
+export function applyFetchResponse(node: RaftNode, { request }: Exchange, response: FetchResponse): boolean {
   const { log } = node
   const { diverging, snapshot, records } = response
-  // The log has changed since: another leader has answered in between.
+  // Ignore a stale response: a response from another leader has changed the log since the request was sent.
   if (request.kind !== 'fetch' || request.end.offset !== endToFetchFrom(node).offset) return false
   if (diverging !== undefined) {
     const offset = log.commonOffset(diverging)
@@ -54,7 +55,7 @@ export function takeFetched(node: RaftNode, { request }: Exchange, response: Fet
     node.snapshotFetch = { snapshot, position: 0, isInstalling: false }
     return true
   }
-  if (node.lacksBeginning) {
+  if (node.needsSnapshot) {
     node.complain({ problem: 'leader-has-no-snapshot', startOffset: log.startOffset })
     return false
   }
@@ -71,8 +72,8 @@ export function takeFetched(node: RaftNode, { request }: Exchange, response: Fet
   return true
 }
 
-/** Takes a part of the leader's snapshot. False where it was of no use. */
-export function takeSnapshotPart(node: RaftNode, response: FetchSnapshotResponse): boolean {
+/** Applies a FetchSnapshot response from the leader. Returns false if the response was unusable. */
+export function applySnapshotChunk(node: RaftNode, response: FetchSnapshotResponse): boolean {
   const fetch = node.snapshotFetch
   if (fetch === undefined || fetch.isInstalling) return false
   const { snapshot, position, bytes, sizeBytes } = response
@@ -86,24 +87,30 @@ export function takeSnapshotPart(node: RaftNode, response: FetchSnapshotResponse
   fetch.position = nextPosition
   if (nextPosition < sizeBytes) return true
   fetch.isInstalling = true
-  const keepsLog = node.lacksBeginning && isWithin(node.log, snapshot)
+  const keepsLog = node.needsSnapshot && isWithin(node.log, snapshot)
   node.emit({ kind: 'install-snapshot', snapshot, cutCount: node.log.cutCount + (keepsLog ? 0 : 1), keepsLog })
   return true
 }
 
-/** Whether the log goes on behind this snapshot as it does on the leader: others count on what it has there. */
+/**
+ * Whether the local log continues from this snapshot. Such a log must be kept, because the quorum may have counted its
+ * records towards a commit.
+ */
 function isWithin(log: LogView, { offset, epoch }: LogEnd): boolean {
   return offset > log.startOffset && offset <= log.endOffset
     ? log.epochAt(offset - 1) === epoch
     : offset === log.startOffset
 }
 
-/** From the beginning, if that is missing. */
-function endToFetchFrom({ lacksBeginning, log }: RaftNode): LogEnd {
-  return lacksBeginning ? { offset: 0, epoch: 0 } : log.end
+/** Returns the fetch position: the log end, or offset 0 to request a snapshot if the local snapshot is damaged. */
+function endToFetchFrom({ needsSnapshot, log }: RaftNode): LogEnd {
+  return needsSnapshot ? { offset: 0, epoch: 0 } : log.end
 }
 
-/** No leader sends anything else. What does not fit must not reach the log. */
+/**
+ * Checks that fetched records start at the log end offset and have valid epochs. A correct leader never fails this
+ * check.
+ */
 function fits({ log, epoch }: RaftNode, { baseOffset, endOffset, epochs }: Records): boolean {
   let lastEpoch = log.lastEpoch
   for (const entry of epochs) {
@@ -134,7 +141,7 @@ function snapshotRequest(
   return { kind: 'fetch-snapshot', epoch, replica: self, snapshot, position, maxBytes }
 }
 
-/** A node that can be asked now: a voter, or an address from the settings. */
+/** Picks a random voter or bootstrap server that is ready for a request. */
 function anyPeer(node: RaftNode): Peer | undefined {
   const peers = new Map<string, Peer>()
   const add = (peer: Peer) => peers.set(`${peer.host}:${peer.port}`, peer)

@@ -1,38 +1,40 @@
 import type { Request, Response } from './messages.ts'
 import type { LogEnd, QuorumChange, Records } from './records.ts'
 
-/** What happens to a node. Times are those of a clock that never goes back. */
-export type Input = { readonly nowMs: number } & Happening
+/** An event for the Raft core. Times come from a monotonic clock. */
+export type Input = { readonly nowMs: number } & RaftEvent
 
-export type Happening =
-  /** Time has passed: `wakeMs` is reached. */
+export type RaftEvent =
+  /** The timer set for `wakeMs` has fired. */
   | { readonly kind: 'tick' }
-  /** Another node or a client asks. The answer is a `reply` with the same id. */
+  /** A request from another node or a client. The core responds with a `reply` effect that has the same ID. */
   | { readonly kind: 'request'; readonly id: number; readonly request: Request }
-  /** The answer to the `send` of this number. */
+  /** The response to the `send` effect with this number. */
   | { readonly kind: 'response'; readonly number: number; readonly response: Response }
-  /** There will be none. */
+  /** The request with this number failed without a response. */
   | { readonly kind: 'failure'; readonly number: number; readonly reason: 'failed' | 'unsupported-version' }
-  /** Records of the program above, made for the end of the log while this node leads `epoch`. */
+  /** Application records that were built for the current log end offset while this node leads `epoch`. */
   | { readonly kind: 'append'; readonly epoch: number; readonly records: Records }
-  /** The log is synced below `offset`; `cutCount` is that of the last cut that was done before the sync began. */
+  /** The log is synced below `offset`. `cutCount` is the number of truncations completed before the sync started. */
   | { readonly kind: 'synced'; readonly offset: number; readonly cutCount: number }
-  /** The log could not be written, and still ends at `offset`. */
+  /** A write failed, and the log still ends at `offset`. */
   | { readonly kind: 'write-failed'; readonly offset: number }
-  /** The leader's snapshot is on disk, and the log begins behind it or, with `keepsLog`, is as before. */
+  /**
+   * The leader's snapshot is on disk. The log now starts at the snapshot's end, or is unchanged if `keepsLog` is set.
+   */
   | {
       readonly kind: 'snapshot-installed'
       readonly snapshot: LogEnd
       readonly changes: readonly QuorumChange[]
       readonly keepsLog: boolean
     }
-  /** It could not be written, or was damaged on its way. The log is as before. */
+  /** The fetched snapshot was corrupt or could not be written. The log is unchanged. */
   | { readonly kind: 'snapshot-failed' }
-  /** The program above has written a snapshot of what is committed. */
+  /** The application has written a snapshot of committed records. */
   | { readonly kind: 'snapshot-written'; readonly snapshot: LogEnd }
-  /** The log before the end of this snapshot is gone. */
+  /** The log before this snapshot's end offset has been deleted. */
   | { readonly kind: 'log-trimmed'; readonly snapshot: LogEnd }
-  /** The program above does not want to lead any more. */
+  /** The application asks the leader to resign. */
   | { readonly kind: 'resign'; readonly epoch: number }
-  /** The process is about to end: a leader hands over, and the node does not stand for election any more. */
+  /** The process is shutting down: a leader resigns, and the node starts no more elections. */
   | { readonly kind: 'stop' }

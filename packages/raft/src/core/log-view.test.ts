@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { isUpToDate, LogView } from './log-view.ts'
 
-/** Epoch 1 from 0 on, 3 from 4 on, 4 from 6 on; ends at 9. */
+/** A log with epoch 1 from offset 0, epoch 3 from offset 4 and epoch 4 from offset 6. The log end offset is 9. */
 function someLog(): LogView {
   const epochs = [
     { epoch: 1, startOffset: 0 },
@@ -12,7 +12,7 @@ function someLog(): LogView {
 }
 
 describe('LogView', () => {
-  it('knows the epoch of each record, and where each epoch ends', () => {
+  it('returns the epoch of an offset and the end offset of an epoch', () => {
     const log = someLog()
     expect([0, 3, 4, 5, 6, 8].map((offset) => log.epochAt(offset))).toEqual([1, 1, 3, 3, 4, 4])
     expect([0, 1, 2, 3, 4, 5].map((epoch) => log.endOf(epoch))).toEqual([
@@ -25,7 +25,7 @@ describe('LogView', () => {
     ])
   })
 
-  it('tells a follower where the logs part', () => {
+  it("finds the diverging epoch of a follower's log", () => {
     const log = someLog()
     const matching = [
       { offset: 0, epoch: 0 },
@@ -39,7 +39,7 @@ describe('LogView', () => {
     expect(log.compare({ offset: 12, epoch: 4 })).toEqual({ kind: 'diverges', end: { epoch: 4, offset: 9 } })
   })
 
-  it('finds what it has in common with a leader, round by round', () => {
+  it("computes the truncation offset from the leader's diverging epoch", () => {
     const log = someLog()
     expect(log.commonOffset({ epoch: 4, offset: 7 })).toBe(7)
     // The leader never had epoch 3 or 4, and its epoch 2 is unknown here.
@@ -47,7 +47,7 @@ describe('LogView', () => {
     expect(log.commonOffset({ epoch: 0, offset: 0 })).toBe(0)
   })
 
-  it('forgets epochs that are cut off', () => {
+  it('drops the epochs of truncated records', () => {
     const log = someLog()
     log.cut(4)
     expect(log.end).toEqual({ offset: 4, epoch: 1 })
@@ -55,7 +55,7 @@ describe('LogView', () => {
     expect(log.end).toEqual({ offset: 0, epoch: 0 })
   })
 
-  it('does not take for synced what was written after a cut, when the sync had begun before', () => {
+  it('ignores a sync that started before a truncation', () => {
     const log = someLog()
     const { cutCount } = log
     log.cut(6)
@@ -66,17 +66,19 @@ describe('LogView', () => {
     expect(log.isSynced).toBe(true)
   })
 
-  it('refuses records that do not follow', () => {
+  it('rejects records with an offset gap or an older epoch', () => {
     const log = someLog()
     const epochs = [{ epoch: 4, startOffset: 10 }]
-    expect(() => log.append({ baseOffset: 10, endOffset: 11, epochs })).toThrow('records at 10, and the log ends at 9')
+    expect(() => log.append({ baseOffset: 10, endOffset: 11, epochs })).toThrow(
+      'append at offset 10, but the log ends at 9',
+    )
     const older = [{ epoch: 3, startOffset: 9 }]
-    expect(() => log.append({ baseOffset: 9, endOffset: 10, epochs: older })).toThrow('epoch 3 after one of 4')
+    expect(() => log.append({ baseOffset: 9, endOffset: 10, epochs: older })).toThrow('append in epoch 3 after epoch 4')
   })
 })
 
 describe('isUpToDate', () => {
-  it('asks for the epoch first, and then for the length', () => {
+  it('compares the last epoch first, then the end offset', () => {
     expect(isUpToDate({ offset: 3, epoch: 5 }, { offset: 9, epoch: 4 })).toBe(true)
     expect(isUpToDate({ offset: 9, epoch: 4 }, { offset: 9, epoch: 4 })).toBe(true)
     expect(isUpToDate({ offset: 8, epoch: 4 }, { offset: 9, epoch: 4 })).toBe(false)

@@ -1,25 +1,31 @@
 import { assert } from '@ottla/platform'
 import type { EpochStart, LogEnd, Records } from './records.ts'
 
-/** What a leader says to the end of a follower's log. */
+/** The result of comparing the end of a follower's log with the leader's log. */
 export type Verdict =
   | { readonly kind: 'matches' }
-  /** The logs part somewhere. The follower has nothing in common with us beyond this end of an epoch. */
+  /** The logs diverge. They have no records in common beyond this epoch end offset. */
   | { readonly kind: 'diverges'; readonly end: LogEnd }
-  /** What the follower lacks is not in the log any more, but in a snapshot that ends here. */
+  /** The follower's next records are only available in this snapshot. */
   | { readonly kind: 'needs-snapshot'; readonly snapshot: LogEnd }
 
 /**
- * What the core knows of the log: where it begins and ends, where each epoch does, and how far it is synced. The driver
- * changes the files after the core has decided, and in the same order.
+ * The Raft core's in-memory view of the log: start and end offsets, epoch boundaries and synced offset. The core
+ * changes the view first, and the driver then applies the same changes to the files in the same order.
  */
 export class LogView {
   #startOffset: number
   #endOffset: number
   #syncedOffset: number
-  /** The first entry stands for what lies before the log, so each end has an epoch. */
+  /**
+   * The start offset of each epoch. The first entry has the epoch of the record before the log start, so even an empty
+   * log has an epoch.
+   */
   #epochs: readonly EpochStart[]
-  /** Rises with each cut: a sync that began before says nothing about what was written after. */
+  /**
+   * The number of truncations. It identifies syncs that started before a truncation, which do not cover records written
+   * after it.
+   */
   #cutCount = 0
   #newestSnapshot: LogEnd | undefined
 
@@ -39,7 +45,7 @@ export class LogView {
     return this.#endOffset
   }
 
-  /** Everything below it survives a crash of the machine. */
+  /** Records below this offset survive a machine crash. */
   get syncedOffset(): number {
     return this.#syncedOffset
   }
@@ -52,7 +58,7 @@ export class LogView {
     return this.#cutCount
   }
 
-  /** Of the last record. */
+  /** The epoch of the last record. */
   get lastEpoch(): number {
     return this.#epochEntry(-1).epoch
   }
@@ -61,12 +67,12 @@ export class LogView {
     return { offset: this.#endOffset, epoch: this.lastEpoch }
   }
 
-  /** Of the record at `offset`. */
+  /** Returns the epoch of the record at `offset`. */
   epochAt(offset: number): number {
     return this.#epochs.findLast(({ startOffset }) => startOffset <= offset)?.epoch ?? this.#epochEntry(0).epoch
   }
 
-  /** The largest epoch at or below `epoch`, and where it ends. */
+  /** Returns the largest epoch at or below `epoch`, with its end offset. */
   endOf(epoch: number): LogEnd {
     const next = this.#epochs.findIndex((entry) => entry.epoch > epoch)
     if (next === -1) return this.end
@@ -83,7 +89,10 @@ export class LogView {
     return own.epoch === end.epoch && own.offset >= end.offset ? { kind: 'matches' } : { kind: 'diverges', end: own }
   }
 
-  /** An empty log gets a snapshot too, where there is one: it is shorter than the log that it stands for. */
+  /**
+   * Whether a follower with this log end needs a snapshot. An empty follower always gets one, because the snapshot is
+   * smaller than the log it replaces.
+   */
   #lacksStart({ offset, epoch }: LogEnd): boolean {
     if (offset === 0) return true
     const startEpoch = this.#epochEntry(0).epoch
@@ -91,32 +100,38 @@ export class LogView {
     return offset < this.#startOffset || epoch < startEpoch || (offset === this.#startOffset && epoch !== startEpoch)
   }
 
-  /** Up to where this log may agree with that of a leader who gave this end of an epoch. */
+  /** Returns the offset to truncate to, given the diverging epoch and end offset from the leader. */
   commonOffset(leaders: LogEnd): number {
     const own = this.endOf(leaders.epoch)
     return own.epoch === leaders.epoch ? Math.min(own.offset, leaders.offset) : own.offset
   }
 
   append({ baseOffset, endOffset, epochs }: Omit<Records, 'bytes' | 'changes'>): void {
-    assert(baseOffset === this.#endOffset, `raft log: records at ${baseOffset}, and the log ends at ${this.#endOffset}`)
-    assert(endOffset > baseOffset, `raft log: records from ${baseOffset} to ${endOffset}`)
+    assert(
+      baseOffset === this.#endOffset,
+      `raft log: append at offset ${baseOffset}, but the log ends at ${this.#endOffset}`,
+    )
+    assert(endOffset > baseOffset, `raft log: append of the empty range from ${baseOffset} to ${endOffset}`)
     for (const entry of epochs) {
-      assert(entry.epoch >= this.lastEpoch, `raft log: a record of epoch ${entry.epoch} after one of ${this.lastEpoch}`)
+      assert(entry.epoch >= this.lastEpoch, `raft log: append in epoch ${entry.epoch} after epoch ${this.lastEpoch}`)
       if (entry.epoch > this.lastEpoch) this.#epochs = [...this.#epochs, entry]
     }
     this.#endOffset = endOffset
   }
 
-  /** Removes what stands at `offset` and behind. */
+  /** Truncates the log so that it ends at `offset`. */
   cut(offset: number): void {
-    assert(offset >= this.#startOffset, `raft log: cut at ${offset}, below its start at ${this.#startOffset}`)
+    assert(
+      offset >= this.#startOffset,
+      `raft log: truncation to ${offset}, below the log start offset ${this.#startOffset}`,
+    )
     this.#cutCount += 1
     this.#endOffset = Math.min(this.#endOffset, offset)
     this.#syncedOffset = Math.min(this.#syncedOffset, offset)
     this.#epochs = this.#epochs.filter(({ startOffset }, index) => index === 0 || startOffset < offset)
   }
 
-  /** All of it is in a snapshot that has come from the leader, and the log begins anew behind that. */
+  /** Empties the log and restarts it at the end of a snapshot fetched from the leader. */
   restartAt(snapshot: LogEnd): void {
     this.#cutCount += 1
     this.#newestSnapshot = snapshot
@@ -126,23 +141,26 @@ export class LogView {
     this.#epochs = [{ epoch: snapshot.epoch, startOffset: snapshot.offset }]
   }
 
-  /** This node has written a snapshot of its own. */
+  /** Records a snapshot that is now available locally, if it is the newest. */
   noteSnapshot(snapshot: LogEnd): void {
     if (snapshot.offset > (this.#newestSnapshot?.offset ?? 0)) this.#newestSnapshot = snapshot
   }
 
-  /** What lies before the end of a snapshot is gone. */
+  /** Advances the log start offset to the end of a snapshot. */
   moveStart({ offset, epoch }: LogEnd): void {
-    assert(offset <= this.#endOffset, `raft log: start at ${offset}, and it ends at ${this.#endOffset}`)
+    assert(
+      offset <= this.#endOffset,
+      `raft log: new start offset ${offset} is beyond the log end offset ${this.#endOffset}`,
+    )
     if (offset <= this.#startOffset) return
     this.#startOffset = offset
     this.#epochs = [{ epoch, startOffset: offset }, ...this.#epochs.filter((entry) => entry.epoch > epoch)]
   }
 
-  /** `cutCount` is the one that the log had when the sync began. */
+  /** Records a finished sync. `cutCount` is the log's truncation count when the sync started. */
   synced(offset: number, cutCount: number): void {
     if (cutCount !== this.#cutCount) return
-    assert(offset <= this.#endOffset, `raft log: synced up to ${offset}, and it ends at ${this.#endOffset}`)
+    assert(offset <= this.#endOffset, `raft log: synced up to ${offset}, but the log ends at ${this.#endOffset}`)
     this.#syncedOffset = Math.max(this.#syncedOffset, offset)
   }
 
@@ -153,19 +171,23 @@ export class LogView {
   }
 }
 
-/** A log as a start finds it. All of it is synced. */
+/** The state of the log at startup. The whole log is synced. */
 export interface LogFound {
   readonly startOffset: number
-  /** Of the record before the start; 0 where there was none. */
+  /** The epoch of the record before the log start offset, or 0 if there is none. */
   readonly startEpoch: number
   readonly endOffset: number
   readonly epochs: readonly EpochStart[]
   readonly newestSnapshot: LogEnd | undefined
-  /** What was before the start is in no snapshot that can be read: the quorum has to give one. */
-  readonly lacksBeginning?: boolean
+  /**
+   * No readable snapshot covers the records before the log start offset, so the node must fetch one from the leader.
+   */
+  readonly needsSnapshot?: boolean
 }
 
-/** Whether a log that ends at `left` has all that could be committed in one that ends at `right`. */
+/**
+ * Raft's election restriction: whether a log that ends at `left` is at least as up to date as one that ends at `right`.
+ */
 export function isUpToDate(left: LogEnd, right: LogEnd): boolean {
   return left.epoch === right.epoch ? left.offset >= right.offset : left.epoch > right.epoch
 }

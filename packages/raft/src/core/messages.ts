@@ -3,7 +3,7 @@ import type { LogEnd, Records } from './records.ts'
 import type { ReplicaKey } from './replica-key.ts'
 import type { Endpoint, Voter } from './voters.ts'
 
-/** What nodes of a quorum ask each other. There is one log, so the topics and partitions of the wire are not here. */
+/** A request between Raft nodes. There is only one log, so the wire format's topic and partition fields are omitted. */
 export type Request =
   | VoteRequest
   | BeginQuorumEpochRequest
@@ -21,11 +21,11 @@ export interface VoteRequest {
   readonly kind: 'vote'
   readonly epoch: number
   readonly candidate: ReplicaKey
-  /** For whom it is meant. A node that has lost its disk since is another one. */
+  /** The intended recipient. A node that has lost its disk has a new directory ID and no longer matches. */
   readonly voter: ReplicaKey | undefined
-  /** Of the candidate's log. */
+  /** The end of the candidate's log. */
   readonly end: LogEnd
-  /** Asks whether the vote would be given (KIP-996). Nothing comes of the answer but another question. */
+  /** Asks whether the vote would be granted, without recording a vote (Pre-Vote, KIP-996). */
   readonly isPreVote: boolean
 }
 
@@ -42,7 +42,7 @@ export interface EndQuorumEpochRequest {
   readonly epoch: number
   readonly leaderId: number
   readonly leaderEndpoints: readonly Endpoint[]
-  /** Who should lead next, the best one first. */
+  /** The preferred next leaders, best first. */
   readonly successors: readonly ReplicaKey[]
 }
 
@@ -50,9 +50,9 @@ export interface FetchRequest {
   readonly kind: 'fetch'
   readonly epoch: number
   readonly replica: ReplicaKey
-  /** Of the log that asks. All that is below this end is synced there. */
+  /** The end of the fetching replica's log. The replica has synced all records below it. */
   readonly end: LogEnd
-  /** That the replica knows; -1 for none. */
+  /** The high watermark known to the replica, or -1. */
   readonly highWatermark: number
   readonly maxWaitMs: number
   readonly maxBytes: number
@@ -62,9 +62,9 @@ export interface FetchSnapshotRequest {
   readonly kind: 'fetch-snapshot'
   readonly epoch: number
   readonly replica: ReplicaKey
-  /** The end of the log that it holds. */
+  /** The snapshot ID: the end offset and epoch of the records that it covers. */
   readonly snapshot: LogEnd
-  /** In its bytes. */
+  /** The byte position in the snapshot. */
   readonly position: number
   readonly maxBytes: number
 }
@@ -73,7 +73,7 @@ export interface AddVoterRequest {
   readonly kind: 'add-voter'
   readonly voter: ReplicaKey
   readonly endpoints: readonly Endpoint[]
-  /** Else it is answered when the record is appended. */
+  /** If false, the leader responds as soon as the voters record is appended. */
   readonly isAnsweredWhenCommitted: boolean
   readonly timeoutMs: number
 }
@@ -83,18 +83,18 @@ export interface RemoveVoterRequest {
   readonly voter: ReplicaKey
 }
 
-/** A voter tells the leader where it lives, and which levels of `kraft.version` it knows. */
+/** Sends a voter's endpoints and supported `kraft.version` range to the leader. */
 export interface UpdateVoterRequest {
   readonly kind: 'update-voter'
   readonly epoch: number
   readonly voter: Voter
 }
 
-/** Raises `kraft.version`. The program above asks for it, not another node. */
+/** Upgrades `kraft.version`. This request comes from the local application, not from another node. */
 export interface UpgradeRequest {
   readonly kind: 'upgrade'
   readonly kraftVersion: number
-  /** Only whether it could be. */
+  /** Validates the upgrade without applying it. */
   readonly isDryRun: boolean
 }
 
@@ -102,15 +102,15 @@ export interface DescribeQuorumRequest {
   readonly kind: 'describe-quorum'
 }
 
-/** A leader asks a node that wants to be a voter. */
+/** Sent by the leader to a node that is being added as a voter. */
 export interface ApiVersionsRequest {
   readonly kind: 'api-versions'
 }
 
-/** What most answers tell of the quorum, as the node sees it that answers. */
-export interface Standing {
+/** The responder's current epoch and leader, included in most responses. */
+export interface LeaderInfo {
   readonly epoch: number
-  /** -1: not known. */
+  /** The leader's node ID, or -1 if it is unknown. */
   readonly leaderId: number
   readonly leaderEndpoints: readonly Endpoint[]
 }
@@ -126,7 +126,7 @@ export type Response =
   | DescribeQuorumResponse
   | ApiVersionsResponse
 
-interface Answer extends Standing {
+interface Answer extends LeaderInfo {
   readonly error: ErrorName
 }
 
@@ -145,21 +145,21 @@ export interface EndQuorumEpochResponse extends Answer {
 
 export interface FetchResponse extends Answer {
   readonly kind: 'fetch'
-  /** -1 while a leader does not know it. */
+  /** The leader's high watermark, or -1 until the leader has committed a record in its epoch. */
   readonly highWatermark: number
   readonly logStartOffset: number
-  /** The logs part: cut yours, and ask again. */
+  /** Set if the logs diverge. The follower truncates its log and fetches again. */
   readonly diverging: LogEnd | undefined
-  /** What comes next is in this snapshot: fetch that first. */
+  /** Set if the follower must fetch this snapshot before it can fetch records. */
   readonly snapshot: LogEnd | undefined
-  /** A leader's core leaves them out; the driver adds them. */
+  /** The fetched records. On the leader, the core leaves this undefined and the driver fills it in. */
   readonly records: Records | undefined
 }
 
 export interface FetchSnapshotResponse extends Answer {
   readonly kind: 'fetch-snapshot'
   readonly snapshot: LogEnd
-  /** Of the whole snapshot. A leader's core leaves it out, as well as the bytes; the driver adds them. */
+  /** The total size of the snapshot. On the leader, the driver fills in this field and `bytes`. */
   readonly sizeBytes: number
   readonly position: number
   readonly bytes: Uint8Array
@@ -169,7 +169,7 @@ export interface UpdateVoterResponse extends Answer {
   readonly kind: 'update-voter'
 }
 
-/** To those who change the quorum. It tells them nothing of epochs. */
+/** The response to a voter change or an upgrade. It carries no epoch or leader. */
 export interface ChangeResponse {
   readonly kind: 'add-voter' | 'remove-voter' | 'upgrade'
   readonly error: ErrorName
@@ -181,11 +181,11 @@ export interface DescribeQuorumResponse extends Answer {
   readonly highWatermark: number
   readonly voters: readonly ReplicaDescription[]
   readonly observers: readonly ReplicaDescription[]
-  /** Where voters live. */
+  /** The endpoints of the voters. */
   readonly nodes: readonly { readonly id: number; readonly endpoints: readonly Endpoint[] }[]
 }
 
-/** Times are those of the leader's steady clock. */
+/** The replication progress of one replica. Times come from the leader's monotonic clock. */
 export interface ReplicaDescription {
   readonly key: ReplicaKey
   readonly endOffset: number
@@ -196,6 +196,6 @@ export interface ReplicaDescription {
 export interface ApiVersionsResponse {
   readonly kind: 'api-versions'
   readonly error: ErrorName
-  /** Of `kraft.version`; `undefined` for a node that does not know it. */
+  /** The supported `kraft.version` range, or undefined if the node does not report that feature. */
   readonly kraftVersions: { readonly min: number; readonly max: number } | undefined
 }

@@ -4,7 +4,7 @@ import type { Complaint, Effect, LogRead, Peer, SnapshotRead } from './effects.t
 import { checkElection, type Election, isSameElection, NO_LEADER } from './election.ts'
 import { Exchanges } from './exchanges.ts'
 import type { LogView } from './log-view.ts'
-import type { Request, Response, Standing } from './messages.ts'
+import type { LeaderInfo, Request, Response } from './messages.ts'
 import type { ControlRecord, LogEnd, Records } from './records.ts'
 import type { ReplicaKey } from './replica-key.ts'
 import type { VoterHistory } from './voter-history.ts'
@@ -14,34 +14,40 @@ export interface NodeOptions {
   readonly self: ReplicaKey
   readonly config: RaftConfig
   readonly random: Random
-  /** The listener that nodes of the quorum reach each other by. */
+  /** The name of the listener on which quorum nodes connect to each other. */
   readonly listenerName: string
-  /** A controller. Others may count on its copy; a broker is only ever an observer. */
+  /** True for a controller, which can be a voter. A broker is always an observer. */
   readonly canVote: boolean
-  /** Of this node. */
+  /** This node's own endpoints. */
   readonly endpoints: readonly Endpoint[]
-  /** `controller.quorum.bootstrap.servers`: whom to ask for the leader while the voters are not known. */
+  /** `controller.quorum.bootstrap.servers`: the addresses used to discover the leader while the voters are unknown. */
   readonly bootstrapServers: readonly { readonly host: string; readonly port: number }[]
 }
 
 export type RoleName = 'unattached' | 'prospective' | 'candidate' | 'follower' | 'leader' | 'resigned' | 'observer'
 
-/** What a node is at the moment. A role says what comes next; `become` alone changes it. */
+/**
+ * The node's current Raft state, such as follower or leader. A role requests transitions, and only `become` performs
+ * them.
+ */
 export interface Role {
   readonly name: RoleName
-  /** Whether it would be wrong for others to look for a new leader: this one leads, or has just heard of its leader. */
-  readonly countsOnLeader: boolean
-  /** Until when it waits for the end of an election. */
+  /** Whether this node is the leader or has a working leader. If so, it rejects pre-votes. */
+  readonly hasLiveLeader: boolean
+  /** When the current election times out. */
   readonly electionDeadlineMs?: number
-  /** Does what is due. Called after each input, and again when the role has changed. */
+  /**
+   * Performs the work that is due, and returns a transition if one is needed. Called after each input and each role
+   * change.
+   */
   act(node: RaftNode): Move | undefined
-  /** Another role has taken its place. */
+  /** Called after another role has replaced this one. */
   leave?(node: RaftNode): void
 }
 
-/** Where a role goes from here. */
+/** A transition to another role. */
 export type Move =
-  /** Takes part in an epoch whose leader is not known. */
+  /** Enters an epoch whose leader is unknown. */
   | { readonly to: 'wait'; readonly epoch: number }
   | {
       readonly to: 'follow'
@@ -49,27 +55,27 @@ export type Move =
       readonly leaderId: number
       readonly endpoints: readonly Endpoint[]
     }
-  /** Asks whether it would be elected. */
+  /** Starts a pre-vote. */
   | { readonly to: 'probe' }
-  /** Does not ask on: it goes back to its leader, or waits for one. */
+  /** Returns to following the known leader, or waits for a leader until `deadlineMs`. */
   | { readonly to: 'give-up'; readonly deadlineMs: number }
-  /** Begins an epoch, and asks for votes. */
+  /** Increments the epoch and requests votes. */
   | { readonly to: 'campaign' }
   | { readonly to: 'lead'; readonly grantingVoterIds: readonly number[] }
   | { readonly to: 'resign'; readonly successors: readonly ReplicaKey[] }
 
 export interface SnapshotFetch {
   readonly snapshot: LogEnd
-  /** Where its next part begins. */
+  /** The byte position of the next chunk to fetch. */
   position: number
-  /** All of it has come. Until it has taken the place of the log, the node neither copies nor stands for election. */
+  /** The snapshot is fully fetched. The node neither fetches nor starts an election until it is installed. */
   isInstalling: boolean
 }
 
-/** After a write that has failed. */
-const REST_MS = 1000
+/** The backoff after a failed disk write. */
+const DISK_BACKOFF_MS = 1000
 
-/** One node of a quorum, as it knows itself. Changed by `step` alone. */
+/** The Raft state of one node. Only `step` changes it. */
 export class RaftNode {
   readonly options: NodeOptions
   readonly self: ReplicaKey
@@ -78,20 +84,20 @@ export class RaftNode {
   readonly exchanges: Exchanges
   readonly history: VoterHistory
   role: Role
-  /** Of the leader that `election` names. */
+  /** The endpoints of the current leader. */
   leaderEndpoints: readonly Endpoint[] = []
-  /** As the leader has told it; -1 while it has not. */
+  /** The high watermark from the leader's last fetch response, or -1. */
   leadersHighWatermark = -1
-  /** The snapshot that this node gets from its leader. */
+  /** The snapshot that this node is fetching from the leader, if any. */
   snapshotFetch: SnapshotFetch | undefined
   /**
-   * The snapshot that its log begins behind is damaged. What the log has still counts for votes, but the node does not lead, nor
-   * copy on, before it has a snapshot of the leader.
+   * The snapshot before the log start offset is corrupt. The node still votes based on its log, but it does not become
+   * leader or replicate records until it has fetched a snapshot from the leader.
    */
-  lacksBeginning = false
+  needsSnapshot = false
   isStopping = false
-  /** The disk is full, or worse: until then nothing is copied. */
-  restUntilMs = Number.NEGATIVE_INFINITY
+  /** After a disk failure, such as a full disk, the node does not fetch until this time. */
+  diskBackoffUntilMs = Number.NEGATIVE_INFINITY
   nowMs = 0
   #wakeMs = Number.POSITIVE_INFINITY
   #election: Election
@@ -104,7 +110,9 @@ export class RaftNode {
       readonly election: Election
       readonly log: LogView
       readonly history: VoterHistory
-      /** Known to be committed, because a snapshot holds it. */
+      /**
+       * The offset below which records are known to be committed at startup, usually because a snapshot covers them.
+       */
       readonly committedOffset: number
       readonly role: Role
     },
@@ -128,7 +136,7 @@ export class RaftNode {
     return this.#election.epoch
   }
 
-  /** Everything below it is committed. There may be more. */
+  /** All records below this offset are committed. The quorum may have committed more. */
   get committedOffset(): number {
     return this.#committedOffset
   }
@@ -137,7 +145,7 @@ export class RaftNode {
     return this.history.voters
   }
 
-  /** This node as a voter, if it is one. */
+  /** The voter entry that describes this node. */
   get asVoter(): Voter {
     return { ...this.self, endpoints: this.options.endpoints, kraftVersions: KRAFT_VERSIONS }
   }
@@ -147,8 +155,8 @@ export class RaftNode {
   }
 
   /**
-   * Whether it may stand for election. A voter that was removed still may until that is committed: it can be the only one that has
-   * the record, and then no other could win.
+   * Whether this node may start an election. A removed voter may do so until its removal is committed: it might be the
+   * only node with that record, and then no other node could win.
    */
   get mayLead(): boolean {
     return this.history.votersSince(this.#committedOffset).some((voters) => findVoter(voters, this.self) !== undefined)
@@ -166,16 +174,16 @@ export class RaftNode {
     return this.snapshotFetch?.isInstalling === true
   }
 
-  /** Whether this node may look for another leader, or be one. */
-  get canStand(): boolean {
-    return !this.isStopping && !this.isInstalling && !this.lacksBeginning
+  /** Whether the node is able to start an election: it is not stopping, installing a snapshot or missing one. */
+  get canStartElection(): boolean {
+    return !this.isStopping && !this.isInstalling && !this.needsSnapshot
   }
 
-  get standing(): Standing {
+  get leaderInfo(): LeaderInfo {
     return { epoch: this.epoch, leaderId: this.#election.leaderId, leaderEndpoints: this.leaderEndpoints }
   }
 
-  /** When `step` has to be called though nothing happens. */
+  /** The next deadline. The driver must call `step` at this time even if there is no other input. */
   get wakeMs(): number {
     return this.#wakeMs
   }
@@ -198,24 +206,27 @@ export class RaftNode {
     this.#wakeMs = Number.POSITIVE_INFINITY
   }
 
-  /** Whether this moment has come. If not, the node is woken for it. */
+  /** Returns whether the deadline has passed. If it has not, schedules a wake-up for it. */
   isDue(deadlineMs: number): boolean {
     if (deadlineMs <= this.nowMs) return true
     this.#wakeMs = Math.min(this.#wakeMs, deadlineMs)
     return false
   }
 
-  /** Somewhere between one and two election timeouts, so that voters do not stand at the same moment. */
-  drawElectionDeadlineMs(): number {
+  /**
+   * Picks a random deadline between one and two election timeouts from now, so that voters do not start elections
+   * simultaneously.
+   */
+  randomElectionDeadlineMs(): number {
     const { electionTimeoutMs } = this.config
     return this.nowMs + electionTimeoutMs * (1 + this.options.random.float())
   }
 
-  /** The only place where epoch, leader and vote change. */
+  /** Updates the epoch, leader and vote. No other code changes them. */
   elect(next: Election, endpoints: readonly Endpoint[] = []): void {
     const last = this.#election
     checkElection(last, next)
-    // A node that starts again may know who leads, and only now where.
+    // A restarted node can know the leader's ID before it learns the leader's endpoints.
     const isFound = this.leaderEndpoints.length === 0 && endpoints.length > 0
     this.leaderEndpoints = endpoints
     if (!isSameElection(last, next)) {
@@ -227,8 +238,8 @@ export class RaftNode {
   }
 
   /**
-   * Takes over what the leader has committed, as far as it is synced here. What is not could still fail to be written, and would
-   * have to be taken back.
+   * Commits up to the leader's high watermark, but not beyond the locally synced offset. Writing unsynced records can
+   * still fail, and they would then have to be truncated.
    */
   commitSynced(): void {
     this.commit(Math.min(this.leadersHighWatermark, this.log.syncedOffset))
@@ -239,10 +250,10 @@ export class RaftNode {
     this.emit({ kind: 'save-election', election: this.#election, kraftVersion })
   }
 
-  /** The only place where more becomes committed. */
+  /** Advances the committed offset. No other code changes it. */
   commit(offset: number): void {
     if (offset <= this.#committedOffset) return
-    assert(offset <= this.log.endOffset, `raft: committed up to ${offset}, and the log ends at ${this.log.endOffset}`)
+    assert(offset <= this.log.endOffset, `raft: commit up to ${offset}, but the log ends at ${this.log.endOffset}`)
     this.#committedOffset = offset
     this.emit({ kind: 'commit', offset })
   }
@@ -253,7 +264,7 @@ export class RaftNode {
     this.emit({ kind: 'write', records })
   }
 
-  /** Gives the end of the records. */
+  /** Appends control records and returns the new log end offset. */
   writeControl(records: readonly ControlRecord[]): number {
     const { epoch } = this
     const baseOffset = this.log.endOffset
@@ -269,27 +280,27 @@ export class RaftNode {
     return this.log.endOffset
   }
 
-  /** The only place where records go. */
+  /** Truncates the log at `offset`. All truncations go through this method. */
   cut(offset: number): void {
     assert(
       offset >= this.#committedOffset,
-      `raft: cut at ${offset}, though everything below ${this.#committedOffset} is committed`,
+      `raft: truncation to ${offset}, below the committed offset ${this.#committedOffset}`,
     )
     this.log.cut(offset)
     this.history.cut(offset)
     this.emit({ kind: 'cut', offset, cutCount: this.log.cutCount })
   }
 
-  /** Leaves the disk alone for a while. */
+  /** Pauses fetching after a disk failure. */
   rest(): void {
-    this.restUntilMs = this.nowMs + REST_MS
+    this.diskBackoffUntilMs = this.nowMs + DISK_BACKOFF_MS
   }
 
   reply(id: number, response: Response, read?: LogRead | SnapshotRead): void {
     this.emit({ kind: 'reply', id, response, ...(read === undefined ? {} : { read }) })
   }
 
-  /** Sends a request, unless this peer owes an answer or has to be left alone. True where it was sent. */
+  /** Sends a request unless the peer has one in flight or is in backoff. Returns whether the request was sent. */
   ask(peer: Peer, request: () => Request): boolean {
     if (!this.isDue(this.exchanges.readyMs(peer))) return false
     const exchange = this.exchanges.begin(peer, request(), this.nowMs)
@@ -298,13 +309,13 @@ export class RaftNode {
     return true
   }
 
-  /** Where a node can be reached that has these endpoints. */
+  /** Selects the quorum listener's address from a node's endpoints. */
   peerAt(id: number, endpoints: readonly Endpoint[]): Peer | undefined {
     const endpoint = endpoints.find(({ name }) => name === this.options.listenerName)
     return endpoint === undefined ? undefined : { id, host: endpoint.host, port: endpoint.port }
   }
 
-  /** Where the other voters can be reached. */
+  /** Returns the other voters that have an endpoint on the quorum listener. */
   otherVoters(): { readonly voter: Voter; readonly peer: Peer }[] {
     const others: { voter: Voter; peer: Peer }[] = []
     for (const voter of this.voters) {

@@ -1,6 +1,6 @@
 import type { Voter } from './voters.ts'
 
-/** Where the records of an epoch begin. */
+/** The first offset of a leader epoch. */
 export interface EpochStart {
   readonly epoch: number
   readonly startOffset: number
@@ -12,25 +12,25 @@ export interface LogEnd {
   readonly epoch: number
 }
 
-/** Whole batches in order, and what the core has to know of them. It passes the bytes on and never looks into them. */
+/** Consecutive complete batches, with the metadata that the Raft core needs. The core never parses the bytes. */
 export interface Records {
   readonly bytes: Uint8Array
   readonly baseOffset: number
-  /** After the last record. */
+  /** The offset after the last record. */
   readonly endOffset: number
-  /** In order, the first one for the first record. */
+  /** The epochs of the batches, in order, starting with the epoch of the first record. */
   readonly epochs: readonly EpochStart[]
   readonly changes: readonly QuorumChange[]
 }
 
-/** A record about the quorum itself. It has one of the two. */
+/** A control record that changes the quorum. Exactly one of `voters` and `kraftVersion` is set. */
 export interface QuorumChange {
   readonly offset: number
   readonly voters?: readonly Voter[]
   readonly kraftVersion?: number
 }
 
-/** Records that the leader itself has to write. */
+/** The control record that a new leader writes at the start of its epoch. */
 export interface LeaderChange {
   readonly kind: 'leader-change'
   readonly leaderId: number

@@ -1,26 +1,26 @@
 import { assert } from '@ottla/platform'
-import { isReplica, type ReplicaKey, textOfReplica } from './replica-key.ts'
+import { formatReplicaKey, isReplica, type ReplicaKey } from './replica-key.ts'
 import { majorityOf, type Voter } from './voters.ts'
 
-/** How far another replica has come, as its fetches tell. */
+/** The replication progress of another replica, derived from its fetch requests. */
 export interface Replica {
   readonly key: ReplicaKey
-  /** All below it is synced there, and equal to ours; -1 before its first fetch. */
+  /** The replica's log matches the leader's and is synced below this offset. It is -1 before the first fetch. */
   endOffset: number
   lastFetchMs: number
-  /** When it last had all that the leader had at that time. */
+  /** The last time at which the replica was caught up with the leader's log end offset. */
   lastCaughtUpMs: number
-  /** Where our log ended at its last fetch. */
+  /** The leader's log end offset at the time of the replica's last fetch. */
   leaderEndOffset: number
 }
 
-/** Enough for the largest clusters. A peer that makes replicas up cannot make a leader remember more. */
+/** Bounds the leader's memory if a peer invents replica IDs. The limit is enough for the largest clusters. */
 const OBSERVERS_MAX = 10_000
-/** An observer that has not fetched for so long is gone. */
+/** The leader forgets an observer that has not fetched for this long. */
 const OBSERVER_SESSION_MS = 300_000
 const NEVER_MS = Number.NEGATIVE_INFINITY
 
-/** The other replicas of a log, as its leader sees them. */
+/** The leader's view of the progress of the other voters and the observers. */
 export class ReplicaProgress {
   readonly #selfId: number
   #voters: readonly Voter[]
@@ -33,7 +33,7 @@ export class ReplicaProgress {
     this.#ofVoters = new Map(voters.filter(({ id }) => id !== selfId).map((voter) => [voter.id, newReplica(voter)]))
   }
 
-  /** The others go on from where they are, voters or not. */
+  /** Replaces the voter set. A replica that changes between voter and observer keeps its progress. */
   setVoters(voters: readonly Voter[]): void {
     const known = this.#ofVoters
     this.#voters = voters
@@ -42,25 +42,25 @@ export class ReplicaProgress {
       if (voter.id === this.#selfId) continue
       const last = known.get(voter.id)
       const isSame = last !== undefined && isReplica(last.key, voter)
-      const replica = isSame ? last : this.#ofObservers.get(textOfReplica(voter))
+      const replica = isSame ? last : this.#ofObservers.get(formatReplicaKey(voter))
       this.#ofVoters.set(voter.id, {
         ...(replica ?? newReplica(voter)),
         key: { id: voter.id, directoryId: voter.directoryId },
       })
       if (isSame) known.delete(voter.id)
-      this.#ofObservers.delete(textOfReplica(voter))
+      this.#ofObservers.delete(formatReplicaKey(voter))
     }
-    for (const replica of known.values()) this.#ofObservers.set(textOfReplica(replica.key), replica)
+    for (const replica of known.values()) this.#ofObservers.set(formatReplicaKey(replica.key), replica)
   }
 
-  /** Without the leader. */
+  /** The progress of the voters, excluding the leader. */
   get voters(): readonly Replica[] {
     return [...this.#ofVoters.values()]
   }
 
   find(key: ReplicaKey): Replica | undefined {
     const voter = this.#ofVoters.get(key.id)
-    return voter !== undefined && isReplica(voter.key, key) ? voter : this.#ofObservers.get(textOfReplica(key))
+    return voter !== undefined && isReplica(voter.key, key) ? voter : this.#ofObservers.get(formatReplicaKey(key))
   }
 
   observers(nowMs: number): readonly Replica[] {
@@ -70,7 +70,7 @@ export class ReplicaProgress {
     return [...this.#ofObservers.values()]
   }
 
-  /** Notes a fetch from `endOffset` on, and tells whether a voter has made it. */
+  /** Records a fetch at `endOffset`, and returns whether it came from a voter. */
   fetched(key: ReplicaKey, { endOffset, leaderEndOffset, nowMs }: Fetched): boolean {
     const voter = this.#ofVoters.get(key.id)
     const isOfVoter = voter !== undefined && isReplica(voter.key, key)
@@ -85,7 +85,7 @@ export class ReplicaProgress {
     return isOfVoter
   }
 
-  /** The highest offset that most voters have reached, if the leader itself has reached `ownOffset`. */
+  /** Returns the highest offset that a majority of voters has reached, counting the leader at `ownOffset`. */
   majorityOffset(ownOffset: number): number {
     const offsets = this.#voters.map(({ id }) => (id === this.#selfId ? ownOffset : this.#ofVoter(id).endOffset))
     offsets.sort((left, right) => right - left)
@@ -94,21 +94,21 @@ export class ReplicaProgress {
     return offset
   }
 
-  /** Those of these voters that have not fetched since then. The leader is never among them. */
+  /** Returns the given voters that have not fetched since `sinceMs`, excluding the leader. */
   silentSince(voters: readonly Voter[], sinceMs: number): readonly Voter[] {
     return voters.filter(({ id }) => id !== this.#selfId && this.#ofVoter(id).lastFetchMs < sinceMs)
   }
 
-  /** The other voters, the one that has most first. */
+  /** Returns the other voters, ordered by descending log end offset. */
   successors(): readonly ReplicaKey[] {
     const replicas = [...this.#ofVoters.values()].sort((left, right) => right.endOffset - left.endOffset)
     return replicas.map(({ key }) => key)
   }
 
   #observer(key: ReplicaKey): Replica {
-    const text = textOfReplica(key)
+    const text = formatReplicaKey(key)
     const replica = this.#ofObservers.get(text) ?? newReplica(key)
-    // The one that was silent for longest comes first.
+    // Reinsert the observer to keep the map in least-recently-fetched order.
     this.#ofObservers.delete(text)
     this.#ofObservers.set(text, replica)
     if (this.#ofObservers.size > OBSERVERS_MAX) this.#ofObservers.delete(this.#ofObservers.keys().next().value!)
@@ -124,7 +124,7 @@ export class ReplicaProgress {
 
 export interface Fetched {
   readonly endOffset: number
-  /** Where the leader's log ends. */
+  /** The leader's log end offset. */
   readonly leaderEndOffset: number
   readonly nowMs: number
 }

@@ -10,48 +10,48 @@ import { Unattached } from './roles/unattached.ts'
 import { VoterHistory } from './voter-history.ts'
 import type { Voter } from './voters.ts'
 
-/** What a start finds on the disk. */
+/** The state read from disk at startup. */
 export interface Found {
-  /** `undefined` where there is no `quorum-state`, or none that can be read. */
+  /** The election state, or undefined if `quorum-state` is missing or unreadable. */
   readonly election: Election | undefined
   readonly log: LogFound
-  /** `controller.quorum.voters`. They count as long as the log has none. */
+  /** The voters from `controller.quorum.voters`, which apply until the log contains a voter set. */
   readonly staticVoters: readonly Voter[]
-  /** In the newest snapshot and in the log behind it. */
+  /** The quorum changes in the newest snapshot and in the log after it. */
   readonly changes: readonly QuorumChange[]
-  /** The end of the newest snapshot: what it holds was committed. */
+  /** The end offset of the newest snapshot. All records below it are committed. */
   readonly committedOffset: number
 }
 
-/** A node as it comes back from a stop or a crash. Its first step should follow at once. */
+/** Restores a node from its state on disk. The caller should call `step` immediately afterwards. */
 export function startNode(options: NodeOptions, found: Found, nowMs: number): RaftNode {
   const log = new LogView(found.log)
   const election = electionAfter(found.election ?? FIRST_ELECTION, log.lastEpoch, options)
   const { staticVoters, changes } = found
   const history = new VoterHistory(staticVoters, changes)
   const isOnlyVoter = history.voters.length === 1 && isReplica(history.voters[0]!, options.self)
-  // What the only voter has on its disk is committed, whichever epoch it is of: no other could be elected without it.
+  // A sole voter's whole log is committed, whatever its epochs, because no other node could have been elected.
   const committedOffset = isOnlyVoter ? log.endOffset : found.committedOffset
   const node = new RaftNode(options, { election, log, history, committedOffset, role: new Unattached(nowMs) })
   node.nowMs = nowMs
-  node.lacksBeginning = found.log.lacksBeginning === true
+  node.needsSnapshot = found.log.needsSnapshot === true
   if (found.election === undefined) node.saveElection()
   chooseRole(node)
   return node
 }
 
 function electionAfter(last: Election, lastEpoch: number, { self }: NodeOptions): Election {
-  // The log has an epoch that `quorum-state` has forgotten, and with it perhaps a vote. Having voted for oneself is the
-  // vote that gives none to others, and the epoch need not end for it.
+  // The log has a newer epoch than `quorum-state`, so a vote may have been lost. Recording a vote for this node
+  // prevents a second vote without starting a new epoch.
   if (last.epoch < lastEpoch) return { epoch: lastEpoch, leaderId: NO_LEADER, vote: self }
   return last.leaderId === self.id ? { ...last, vote: self } : last
 }
 
 function chooseRole(node: RaftNode): void {
   const { election, voters, nowMs } = node
-  const deadlineMs = node.drawElectionDeadlineMs()
+  const deadlineMs = node.randomElectionDeadlineMs()
   if (node.isOnlyVoter) {
-    // There is no other node to tell, or to wait for.
+    // A sole voter can start its election immediately.
     node.role = new Unattached(nowMs)
   } else if (election.leaderId === node.self.id) {
     node.role = new Resigned(deadlineMs, [])

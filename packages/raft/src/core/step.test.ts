@@ -8,7 +8,7 @@ import { step } from './step.ts'
 
 const key = (id: number) => ({ id, directoryId: NO_DIRECTORY })
 
-/** A vote for node 3, whose log ends in the epoch before with more than any other log. */
+/** A vote request from node 3, whose log is more up to date than any other. */
 function vote({ epoch }: RaftNode, difference: number, isPreVote = false): Request {
   const end = { offset: 99, epoch: epoch + difference - (isPreVote ? 0 : 1) }
   return { kind: 'vote', epoch: epoch + difference, candidate: key(3), voter: undefined, end, isPreVote }
@@ -43,7 +43,7 @@ const requests = {
 
 type Asked = keyof typeof requests
 
-/** What is answered, and what the node is then. */
+/** The expected response and resulting role, for each role and request. */
 const table: Record<RoleName, Record<Asked, string>> = {
   unattached: {
     'vote of the epoch before': 'FENCED_LEADER_EPOCH, unattached',
@@ -126,26 +126,26 @@ const table: Record<RoleName, Record<Asked, string>> = {
 
 describe('step', () => {
   for (const [role, row] of Object.entries(table) as [RoleName, Record<Asked, string>][]) {
-    it(`answers as ${role}`, () => {
+    it(`responds to each request as ${role}`, () => {
       const answers = Object.keys(row).map((asked) => [asked, answerOf(role, asked as Asked)])
       expect(Object.fromEntries(answers)).toEqual(row)
     })
   }
 
-  it('ends the process where committed records would be cut off', () => {
+  it('throws if committed records would be truncated', () => {
     const node = nodeIn('follower')
     expect(node.committedOffset).toBe(1)
-    expect(() => node.cut(0)).toThrow('cut at 0, though everything below 1 is committed')
+    expect(() => node.cut(0)).toThrow('truncation to 0, below the committed offset 1')
   })
 
-  it('refuses a leader that wants committed records to go, and says so', () => {
+  it('ignores and reports a leader that asks to truncate committed records', () => {
     const node = nodeIn('follower')
     let number = 1
     while (node.exchanges.find(number) === undefined) number += 1
     const response: Response = {
       kind: 'fetch',
       error: 'NONE',
-      ...node.standing,
+      ...node.leaderInfo,
       highWatermark: 1,
       logStartOffset: 0,
       diverging: { offset: 0, epoch: 0 },
@@ -158,8 +158,8 @@ describe('step', () => {
     expect(node.log.endOffset).toBe(1)
   })
 
-  it('ends the process where it would commit what it does not have', () => {
-    expect(() => nodeIn('leader').commit(5)).toThrow('committed up to 5, and the log ends at 1')
+  it('throws if it would commit beyond the log end offset', () => {
+    expect(() => nodeIn('leader').commit(5)).toThrow('commit up to 5, but the log ends at 1')
   })
 })
 
@@ -172,7 +172,7 @@ function answerOf(role: RoleName, asked: Asked): string {
   return `${isVote ? (response.isGranted ? 'granted' : 'refused') : response.error}, ${node.role.name}`
 }
 
-/** A node of a quorum that had a leader in epoch 5, in a role of its own. No other node hears it any more. */
+/** Returns an isolated node in the given role, from a quorum that had a leader in epoch 5. */
 function nodeIn(role: RoleName): RaftNode {
   const scene = new RaftScene()
   scene.begin([1, 2, 3], [4], { epoch: 4, leaderId: -1, vote: undefined })
@@ -190,7 +190,7 @@ const ways: Record<RoleName, (subject: SceneNode, scene: RaftScene) => void> = {
   observer: () => {},
   resigned: (subject) => subject.take({ kind: 'resign', epoch: 5 }),
   unattached: (subject) => {
-    // Another node has begun an epoch, and has nothing in its log.
+    // A candidate with an empty log starts a new epoch.
     const request = { ...vote(subject.node, 1), end: { offset: 0, epoch: 0 } } as Request
     subject.take({ kind: 'request', id: 1, request })
   },

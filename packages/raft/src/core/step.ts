@@ -2,23 +2,23 @@ import { assert } from '@ottla/platform'
 import { become } from './become.ts'
 import type { Effect } from './effects.ts'
 import type { Exchange } from './exchanges.ts'
-import { takeFetched, takeSnapshotPart } from './fetching.ts'
-import type { Happening, Input } from './input.ts'
-import type { Response, Standing } from './messages.ts'
+import { applyFetchResponse, applySnapshotChunk } from './fetching.ts'
+import type { Input, RaftEvent } from './input.ts'
+import { learn } from './leader-info.ts'
+import type { LeaderInfo, Response } from './messages.ts'
 import type { Move, RaftNode } from './node.ts'
 import type { LogEnd } from './records.ts'
-import { takeRequest } from './requests.ts'
+import { handleRequest } from './requests.ts'
 import { Candidate } from './roles/candidate.ts'
 import { Follower } from './roles/follower.ts'
 import { Leader } from './roles/leader.ts'
 import { Observer } from './roles/observer.ts'
 import { Prospective } from './roles/prospective.ts'
 import { Resigned } from './roles/resigned.ts'
-import { learn } from './standing.ts'
 
 /**
- * The only door to a node: something has happened, and this has to be done about it. Neither waits, nor reads a clock, nor
- * fails for anything that a peer may send.
+ * Applies one input to a Raft node and returns the effects to perform. This is the core's only entry point. It never
+ * blocks, reads a clock, or throws because of a peer's message.
  */
 export function step(node: RaftNode, input: Input): readonly Effect[] {
   node.nowMs = input.nowMs
@@ -31,7 +31,10 @@ export function step(node: RaftNode, input: Input): readonly Effect[] {
   }
 }
 
-/** A record has made this node a voter, or it is committed that it is none any more. A leader sees to that itself. */
+/**
+ * Returns a transition if this node was added as a voter, or if its removal was committed. A leader handles its own
+ * removal.
+ */
 function moveByVoters({ role, mayLead, nowMs }: RaftNode): Move | undefined {
   const isOutOfPlace =
     role.name === 'observer' ? mayLead : !mayLead && role.name !== 'leader' && role.name !== 'resigned'
@@ -43,66 +46,69 @@ export function leadsIn(node: RaftNode, epoch: number): boolean {
   return node.role instanceof Leader && node.role.isEstablished && node.epoch === epoch
 }
 
-/** Ends the process where a snapshot would hold what is not committed, or end within an epoch that is not there. */
+/** Asserts that a snapshot covers only committed records and that its epoch matches the log. */
 export function checkSnapshot({ log, committedOffset }: RaftNode, { offset, epoch }: LogEnd): void {
-  assert(offset <= committedOffset, `raft: a snapshot up to ${offset}, and only ${committedOffset} is committed`)
+  assert(
+    offset <= committedOffset,
+    `raft: the snapshot ends at ${offset}, beyond the committed offset ${committedOffset}`,
+  )
   const isOfLog = offset <= log.startOffset || log.epochAt(offset - 1) === epoch
   assert(
     isOfLog,
-    `raft: a snapshot up to ${offset} of epoch ${epoch}, and there the log is in ${log.epochAt(offset - 1)}`,
+    `raft: the snapshot at ${offset} has epoch ${epoch}, but the log has epoch ${log.epochAt(offset - 1)} there`,
   )
 }
 
-function take(node: RaftNode, happening: Happening): void {
-  switch (happening.kind) {
+function take(node: RaftNode, raftEvent: RaftEvent): void {
+  switch (raftEvent.kind) {
     case 'tick':
       return
     case 'request':
-      takeRequest(node, happening.id, happening.request)
+      handleRequest(node, raftEvent.id, raftEvent.request)
       return
     case 'response':
-      takeResponse(node, happening.number, happening.response)
+      handleResponse(node, raftEvent.number, raftEvent.response)
       return
     case 'failure':
-      takeFailure(node, happening.number, happening.reason === 'unsupported-version')
+      handleFailure(node, raftEvent.number, raftEvent.reason === 'unsupported-version')
       return
     case 'append':
-      assert(leadsIn(node, happening.epoch), `raft: records of epoch ${happening.epoch}, which this node does not lead`)
-      node.write(happening.records)
+      assert(leadsIn(node, raftEvent.epoch), `raft: append in epoch ${raftEvent.epoch}, which this node does not lead`)
+      node.write(raftEvent.records)
       return
     case 'synced':
-      node.log.synced(happening.offset, happening.cutCount)
+      node.log.synced(raftEvent.offset, raftEvent.cutCount)
       node.commitSynced()
       return
     case 'write-failed':
-      node.cut(happening.offset)
+      node.cut(raftEvent.offset)
       node.rest()
       if (node.role instanceof Leader) node.role.writeFailed(node)
       return
     case 'snapshot-installed':
       node.snapshotFetch = undefined
-      node.lacksBeginning = false
-      if (happening.keepsLog) {
-        node.log.noteSnapshot(happening.snapshot)
-        node.history.precede(happening.changes, happening.snapshot.offset)
+      node.needsSnapshot = false
+      if (raftEvent.keepsLog) {
+        node.log.noteSnapshot(raftEvent.snapshot)
+        node.history.precede(raftEvent.changes, raftEvent.snapshot.offset)
       } else {
-        node.log.restartAt(happening.snapshot)
-        node.history.restart(happening.changes)
+        node.log.restartAt(raftEvent.snapshot)
+        node.history.restart(raftEvent.changes)
       }
-      node.commit(happening.snapshot.offset)
+      node.commit(raftEvent.snapshot.offset)
       return
     case 'snapshot-failed':
       node.snapshotFetch = undefined
       node.rest()
       return
     case 'snapshot-written':
-      node.log.noteSnapshot(happening.snapshot)
+      node.log.noteSnapshot(raftEvent.snapshot)
       return
     case 'log-trimmed':
-      node.log.moveStart(happening.snapshot)
+      node.log.moveStart(raftEvent.snapshot)
       return
     case 'resign':
-      if (node.role instanceof Leader && node.epoch === happening.epoch) node.role.requestResignation()
+      if (node.role instanceof Leader && node.epoch === raftEvent.epoch) node.role.requestResignation()
       return
     case 'stop':
       node.isStopping = true
@@ -110,35 +116,36 @@ function take(node: RaftNode, happening: Happening): void {
   }
 }
 
-function takeFailure(node: RaftNode, number: number, isUnsupported: boolean): void {
+function handleFailure(node: RaftNode, number: number, isUnsupported: boolean): void {
   const request = node.exchanges.find(number)?.request
   if (request?.kind === 'api-versions' && node.role instanceof Leader) node.role.changes.answered(node, undefined)
-  // A voter is too old to be asked on trial.
-  if (isUnsupported && request?.kind === 'vote' && node.role instanceof Prospective) node.role.isTrialImpossible = true
-  // A leader that is too old to be told where a voter lives can be followed all the same.
+  // The voter does not support Pre-Vote, so fall back to a normal election.
+  if (isUnsupported && request?.kind === 'vote' && node.role instanceof Prospective)
+    node.role.isPreVoteUnsupported = true
+  // A leader that does not support UpdateVoter can still be fetched from, so do not back off.
   if (isUnsupported && request?.kind === 'update-voter') {
-    if (node.role instanceof Follower) node.role.hasToldLeader = true
+    if (node.role instanceof Follower) node.role.hasUpdatedLeader = true
     node.exchanges.succeed(number)
     return
   }
   node.exchanges.fail(number, node.nowMs)
 }
 
-function takeResponse(node: RaftNode, number: number, response: Response): void {
+function handleResponse(node: RaftNode, number: number, response: Response): void {
   const exchange = node.exchanges.find(number)
   if (exchange === undefined || exchange.request.kind !== response.kind) return
   const hasLearned = 'epoch' in response && learn(node, response)
-  // A peer that knows no more than this node is not asked again at once.
-  if (takeAnswer(node, exchange, response) || hasLearned) node.exchanges.succeed(number)
+  // Back off from a peer whose response contained nothing new.
+  if (applyResponse(node, exchange, response) || hasLearned) node.exchanges.succeed(number)
   else node.exchanges.fail(number, node.nowMs)
 }
 
-/** False where the answer has brought nothing. */
-function takeAnswer(node: RaftNode, exchange: Exchange, response: Response): boolean {
+/** Applies a response. Returns false if the response was an error, stale or unusable. */
+function applyResponse(node: RaftNode, exchange: Exchange, response: Response): boolean {
   const { role } = node
-  // Also a leader that refuses this can be fetched from.
+  // A rejected UpdateVoter must not cause a backoff, which would delay fetches from the leader.
   if (response.kind === 'update-voter' && response.epoch === node.epoch) {
-    if (role instanceof Follower) role.hasToldLeader = response.error === 'NONE'
+    if (role instanceof Follower) role.hasUpdatedLeader = response.error === 'NONE'
     return true
   }
   if ('epoch' in response && (response.error !== 'NONE' || response.epoch !== node.epoch)) return false
@@ -146,7 +153,7 @@ function takeAnswer(node: RaftNode, exchange: Exchange, response: Response): boo
     case 'api-versions':
       if (role instanceof Leader) role.changes.answered(node, response)
       return true
-    // Those who ask for a change of the voters ask again after a while, whatever the answer.
+    // The response can be ignored, because the sender of a voter change repeats it periodically while it is needed.
     case 'add-voter':
     case 'remove-voter':
     case 'upgrade':
@@ -158,7 +165,7 @@ function takeAnswer(node: RaftNode, exchange: Exchange, response: Response): boo
     case 'begin-quorum-epoch':
       return true
     case 'end-quorum-epoch':
-      if (role instanceof Resigned) role.told(exchange.peer.id)
+      if (role instanceof Resigned) role.noteAcknowledged(exchange.peer.id)
       return true
     case 'update-voter':
     case 'describe-quorum':
@@ -167,13 +174,13 @@ function takeAnswer(node: RaftNode, exchange: Exchange, response: Response): boo
     case 'fetch-snapshot': {
       if (!isOfLeader(node, response)) return false
       const isOfUse =
-        response.kind === 'fetch' ? takeFetched(node, exchange, response) : takeSnapshotPart(node, response)
+        response.kind === 'fetch' ? applyFetchResponse(node, exchange, response) : applySnapshotChunk(node, response)
       if (isOfUse && (role instanceof Follower || role instanceof Observer)) role.heard(node)
       return isOfUse
     }
   }
 }
 
-function isOfLeader({ election, role }: RaftNode, { leaderId }: Standing): boolean {
+function isOfLeader({ election, role }: RaftNode, { leaderId }: LeaderInfo): boolean {
   return leaderId === election.leaderId && (role instanceof Follower || role instanceof Observer)
 }

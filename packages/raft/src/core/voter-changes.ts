@@ -7,31 +7,36 @@ import type {
   UpgradeRequest,
 } from './messages.ts'
 import type { RaftNode } from './node.ts'
-import { isReplica, NO_DIRECTORY, type ReplicaKey, textOfReplica } from './replica-key.ts'
+import { formatReplicaKey, isReplica, NO_DIRECTORY, type ReplicaKey } from './replica-key.ts'
 import type { ReplicaProgress } from './replica-progress.ts'
 import { isSameVoter, KRAFT_VERSIONS, majorityOf, type Voter } from './voters.ts'
 
-/** A change of the voters that is not committed yet. There is one at a time, so that old and new majorities always overlap. */
+/**
+ * An uncommitted change to the voter set. Only one is allowed at a time, so that the old and new majorities overlap.
+ */
 interface PendingChange {
   readonly kind: 'add-voter' | 'remove-voter'
-  /** The request to answer; `undefined` when it is. */
+  /** The ID of the request to respond to, or undefined after the response is sent. */
   requestId: number | undefined
-  /** Who is asked for its versions, before the record is written. */
+  /** For an addition, the new voter, whose supported versions are checked before the record is written. */
   readonly newcomer: AddVoterRequest | undefined
-  /** Of the record that makes the change. */
+  /** The end offset of the voters record, once it is written. */
   endOffset: number | undefined
   readonly deadlineMs: number
 }
 
-/** A newcomer has caught up if it has had everything within this time. Else it could hold up every commit. */
+/** A new voter must have been caught up within this time. A lagging voter could block every commit. */
 const CAUGHT_UP_MS = 3_600_000
 
-/** Voters that come, go and move while a node leads (KIP-853). */
+/** Adds, removes and updates voters on the leader (KIP-853). */
 export class VoterChanges {
   readonly #progress: ReplicaProgress
   #pending: PendingChange | undefined
-  /** With `kraft.version` 0: what voters have told of themselves. They are written when it is raised. */
-  readonly #told = new Map<number, Voter>()
+  /**
+   * With `kraft.version` 0, the details that voters sent in UpdateVoter. They are written to the log during the
+   * upgrade.
+   */
+  readonly #reportedVoters = new Map<number, Voter>()
 
   constructor(progress: ReplicaProgress) {
     this.#progress = progress
@@ -49,18 +54,18 @@ export class VoterChanges {
   expire(node: RaftNode): void {
     const pending = this.#pending
     if (pending !== undefined && node.isDue(pending.deadlineMs))
-      this.#end(node, 'REQUEST_TIMED_OUT', 'it took too long')
+      this.#end(node, 'REQUEST_TIMED_OUT', 'the voter change timed out')
   }
 
   leave(node: RaftNode): void {
-    this.#end(node, 'NOT_LEADER_OR_FOLLOWER', 'this node does not lead any more')
+    this.#end(node, 'NOT_LEADER_OR_FOLLOWER', 'this node is no longer the quorum leader')
   }
 
   add(node: RaftNode, id: number, request: AddVoterRequest, highWatermark: number): void {
     const { voter, endpoints } = request
     const peer = node.peerAt(voter.id, endpoints)
     if (voter.id < 0 || voter.directoryId === NO_DIRECTORY || peer === undefined) {
-      const detail = `a voter has an id, a directory id, and an endpoint of the listener ${node.options.listenerName}`
+      const detail = `a voter needs a node ID, a directory ID and an endpoint for the listener ${node.options.listenerName}`
       this.#reply(node, id, 'add-voter', { error: 'INVALID_REQUEST', detail })
       return
     }
@@ -70,7 +75,7 @@ export class VoterChanges {
       return
     }
     if (node.voters.some((known) => known.id === voter.id)) {
-      const detail = `node ${voter.id} is a voter already: ${textOf(node.voters)}`
+      const detail = `node ${voter.id} is a voter already: ${formatReplicaKeys(node.voters)}`
       this.#reply(node, id, 'add-voter', { error: 'DUPLICATE_VOTER', detail })
       return
     }
@@ -79,12 +84,12 @@ export class VoterChanges {
     node.ask(peer, () => ({ kind: 'api-versions' }))
   }
 
-  /** The newcomer has told which levels it knows, or cannot be reached. */
+  /** Continues adding a voter after its ApiVersions response. `response` is undefined if the request failed. */
   answered(node: RaftNode, response: ApiVersionsResponse | undefined): void {
     const pending = this.#pending
     if (pending?.newcomer === undefined || pending.endOffset !== undefined) return
     const { voter, endpoints, isAnsweredWhenCommitted } = pending.newcomer
-    const text = textOfReplica(voter)
+    const text = formatReplicaKey(voter)
     if (response?.error !== 'NONE') {
       this.#end(node, 'REQUEST_TIMED_OUT', `${text} cannot be reached at its endpoint`)
       return
@@ -92,7 +97,7 @@ export class VoterChanges {
     const { kraftVersion } = node.history
     const kraftVersions = response.kraftVersions ?? { min: 0, max: 0 }
     if (kraftVersion < kraftVersions.min || kraftVersion > kraftVersions.max) {
-      this.#end(node, 'INVALID_REQUEST', `${text} does not know kraft.version ${kraftVersion}`)
+      this.#end(node, 'INVALID_REQUEST', `${text} does not support kraft.version ${kraftVersion}`)
       return
     }
     const lastCaughtUpMs = this.#progress.find(voter)?.lastCaughtUpMs ?? Number.NEGATIVE_INFINITY
@@ -113,14 +118,15 @@ export class VoterChanges {
     const rest = node.voters.filter((known) => known.id !== voter.id || known.directoryId !== voter.directoryId)
     if (rest.length === node.voters.length || rest.length === 0) {
       const reason = rest.length === 0 ? 'the only voter' : 'not a voter'
-      const detail = `${textOfReplica(voter)} is ${reason}: ${textOf(node.voters)}`
+      const detail = `${formatReplicaKey(voter)} is ${reason}: ${formatReplicaKeys(node.voters)}`
       this.#reply(node, id, 'remove-voter', { error: 'VOTER_NOT_FOUND', detail })
       return
     }
-    // The record counts once it is written. If the rest cannot commit it, no leader can be elected to take it back.
+    // The new voter set takes effect when it is appended. If the remaining voters cannot commit it, they cannot elect a
+    // leader to undo it either.
     const silent = this.#progress.silentSince(rest, node.nowMs - node.config.fetchTimeoutMs)
     if (rest.length - silent.length < majorityOf(rest.length)) {
-      const detail = `the remaining voters would have no majority, because these do not fetch: ${textOf(silent)}`
+      const detail = `the remaining voters would have no majority, because these are not fetching: ${formatReplicaKeys(silent)}`
       this.#reply(node, id, 'remove-voter', { error: 'REQUEST_TIMED_OUT', detail })
       return
     }
@@ -129,7 +135,7 @@ export class VoterChanges {
     this.#pending = { kind: 'remove-voter', requestId: id, newcomer: undefined, endOffset, deadlineMs }
   }
 
-  /** A voter has moved, or was updated. With `kraft.version` 0 there is no record for it. */
+  /** Updates a voter's endpoints and supported versions. With `kraft.version` 0, the update is kept only in memory. */
   update(node: RaftNode, voter: Voter, highWatermark: number): ErrorName {
     const { kraftVersion } = node.history
     const known = node.voters.find(({ id }) => id === voter.id)
@@ -139,7 +145,7 @@ export class VoterChanges {
     }
     if (known === undefined || !isReplica(known, voter)) return 'VOTER_NOT_FOUND'
     if (kraftVersion === 0) {
-      this.#told.set(voter.id, voter)
+      this.#reportedVoters.set(voter.id, voter)
       return 'NONE'
     }
     if (isSameVoter(known, voter)) return 'NONE'
@@ -151,9 +157,14 @@ export class VoterChanges {
     return 'NONE'
   }
 
-  /** From static voters to those of the log. Each of them must have told its directory, or it could not be told from another. */
+  /**
+   * Upgrades from static voters to voters stored in the log. Every voter must first have sent its directory ID, which
+   * identifies the replica.
+   */
   upgrade(node: RaftNode, id: number, { kraftVersion, isDryRun }: UpgradeRequest, highWatermark: number): void {
-    const voters = node.voters.map((voter) => (voter.id === node.self.id ? node.asVoter : this.#told.get(voter.id)))
+    const voters = node.voters.map((voter) =>
+      voter.id === node.self.id ? node.asVoter : this.#reportedVoters.get(voter.id),
+    )
     const lacking = node.voters.filter((_, index) => (voters[index]?.kraftVersions.max ?? 0) < kraftVersion)
     const detail = this.#upgradeRefusal(node, kraftVersion, lacking, highWatermark)
     if (detail === undefined && !isDryRun && kraftVersion > node.history.kraftVersion) {
@@ -175,14 +186,14 @@ export class VoterChanges {
     const from = history.kraftVersion
     if (kraftVersion === from) return undefined
     if (kraftVersion < from) return `kraft.version is ${from} and cannot be lowered`
-    if (kraftVersion > KRAFT_VERSIONS.max) return `kraft.version ${kraftVersion} is not known here`
-    if (highWatermark === -1) return 'the leader has only begun'
+    if (kraftVersion > KRAFT_VERSIONS.max) return `kraft.version ${kraftVersion} is not supported by this node`
+    if (highWatermark === -1) return 'the leader has not yet committed a record in its epoch'
     return lacking.length > 0
-      ? `not known to support kraft.version ${kraftVersion}: voters ${textOf(lacking)}`
+      ? `these voters have not reported support for kraft.version ${kraftVersion}: ${formatReplicaKeys(lacking)}`
       : undefined
   }
 
-  /** Why the voters cannot change now. */
+  /** Returns the reason why the voter set cannot change now, if there is one. */
   #refusal({ history }: RaftNode, highWatermark: number): Refusal | undefined {
     if (history.kraftVersion === 0) {
       return {
@@ -190,7 +201,8 @@ export class VoterChanges {
         detail: 'the voters are fixed by the settings as long as kraft.version is 0',
       }
     }
-    if (highWatermark === -1) return { error: 'REQUEST_TIMED_OUT', detail: 'the leader has only begun' }
+    if (highWatermark === -1)
+      return { error: 'REQUEST_TIMED_OUT', detail: 'the leader has not yet committed a record in its epoch' }
     if (this.#pending !== undefined || (history.votersOffset ?? 0) >= highWatermark) {
       return { error: 'REQUEST_TIMED_OUT', detail: 'another change of the voters is not committed yet' }
     }
@@ -225,6 +237,6 @@ interface Refusal {
   readonly detail: string | undefined
 }
 
-function textOf(replicas: readonly ReplicaKey[]): string {
-  return replicas.map(textOfReplica).join(', ')
+function formatReplicaKeys(replicas: readonly ReplicaKey[]): string {
+  return replicas.map(formatReplicaKey).join(', ')
 }

@@ -10,7 +10,7 @@ const voter = (id: number) => ({
 const [one, two, three] = [voter(1), voter(2), voter(3)]
 
 describe('VoterHistory', () => {
-  it('counts a record from its append on, and forgets it when it is cut off', () => {
+  it('applies a voters record when it is appended, and reverts it on truncation', () => {
     const history = new VoterHistory([one], [])
     expect([history.voters, history.votersOffset, history.kraftVersion]).toEqual([[one], undefined, 0])
     history.add([
@@ -25,7 +25,7 @@ describe('VoterHistory', () => {
     expect([history.voters, history.votersOffset, history.kraftVersion]).toEqual([[one], undefined, 0])
   })
 
-  it('knows who may still be a voter: those committed last, and all who were named since', () => {
+  it('returns the last committed voter set and all later ones', () => {
     const history = new VoterHistory(
       [one],
       [

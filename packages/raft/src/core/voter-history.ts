@@ -1,16 +1,16 @@
 import type { QuorumChange } from './records.ts'
 import type { Voter } from './voters.ts'
 
-/** Where the voters stand that a formatted folder begins with: in no record yet. */
+/** The offset assigned to the initial voters from formatting, which are not in the log yet. */
 export const BEFORE_LOG = -1
 
 /**
- * Who votes, and by which `kraft.version`, as the records of the log say (KIP-853). A record counts from its append on, committed or
- * not, and is forgotten when it is cut off. Static voters are those of the settings, as long as the log has none.
+ * The voter sets and `kraft.version` levels in the log (KIP-853). A record takes effect when it is appended, even
+ * before it is committed, and truncation reverts it. The static voters apply until the log has a voter set.
  */
 export class VoterHistory {
   readonly #staticVoters: readonly Voter[]
-  /** In the order of the log. */
+  /** The quorum changes in offset order. */
   #changes: readonly QuorumChange[]
 
   constructor(staticVoters: readonly Voter[], changes: readonly QuorumChange[]) {
@@ -22,17 +22,17 @@ export class VoterHistory {
     return this.#lastVoters?.voters ?? this.#staticVoters
   }
 
-  /** Of the record that has them; `undefined` with static voters. */
+  /** The offset of the latest voters record, or undefined with static voters. */
   get votersOffset(): number | undefined {
     return this.#lastVoters?.offset
   }
 
-  /** With 1 and above, voters can change while the cluster runs. */
+  /** The current `kraft.version`. Level 1 and above allow the voter set to change at runtime. */
   get kraftVersion(): number {
     return this.#changes.findLast(({ kraftVersion }) => kraftVersion !== undefined)?.kraftVersion ?? 0
   }
 
-  /** The voters that still matter: those committed below `committedOffset`, and all that a record has named since. */
+  /** Returns the last voter set committed below `committedOffset` and all later voter sets. */
   votersSince(committedOffset: number): readonly (readonly Voter[])[] {
     const sets = this.#changes.filter((change) => change.voters !== undefined)
     const first = sets.findLastIndex(({ offset }) => offset < committedOffset)
@@ -48,12 +48,12 @@ export class VoterHistory {
     this.#changes = this.#changes.filter((change) => change.offset < offset)
   }
 
-  /** A snapshot has taken the place of the log. */
+  /** Resets the history after a snapshot has replaced the log. */
   restart(changes: readonly QuorumChange[]): void {
     this.#changes = changes
   }
 
-  /** A snapshot that ends at `endOffset` says what was before the log that is there. */
+  /** Replaces the history below `endOffset` with the changes from a snapshot, and keeps the later changes. */
   precede(changes: readonly QuorumChange[], endOffset: number): void {
     this.#changes = [...changes, ...this.#changes.filter(({ offset }) => offset >= endOffset)]
   }

@@ -1,7 +1,7 @@
 import { isReplica, type ReplicaKey } from './replica-key.ts'
 
 export interface Endpoint {
-  /** Of the listener. */
+  /** The listener name. */
   readonly name: string
   readonly host: string
   readonly port: number
@@ -9,11 +9,11 @@ export interface Endpoint {
 
 export interface Voter extends ReplicaKey {
   readonly endpoints: readonly Endpoint[]
-  /** The levels of `kraft.version` that it can live with. */
+  /** The `kraft.version` range that the voter supports. */
   readonly kraftVersions: { readonly min: number; readonly max: number }
 }
 
-/** The levels of `kraft.version` that this code can live with. */
+/** The `kraft.version` range that this implementation supports. */
 export const KRAFT_VERSIONS = Object.freeze({ min: 0, max: 1 })
 
 export function isSameVoter(left: Voter, right: Voter): boolean {
@@ -34,7 +34,6 @@ export function findVoter(voters: readonly Voter[], key: ReplicaKey): Voter | un
   return voters.find((voter) => isReplica(voter, key))
 }
 
-/** Of `count` voters. */
 export function majorityOf(count: number): number {
   return Math.floor(count / 2) + 1
 }

@@ -4,7 +4,7 @@ import type { VoteRequest } from './messages.ts'
 import type { RaftNode } from './node.ts'
 import { isReplica } from './replica-key.ts'
 
-/** Asks all voters that have not answered, as long as their answers matter. */
+/** Sends a vote request to each voter that has not responded, unless the election is already lost. */
 export function askForVotes(node: RaftNode, ballot: Ballot, isPreVote: boolean): void {
   if (ballot.isLost) return
   for (const { voter, peer } of node.otherVoters()) {
@@ -20,11 +20,11 @@ export function askForVotes(node: RaftNode, ballot: Ballot, isPreVote: boolean):
   }
 }
 
-/** Whether this node would vote for the candidate in the epoch that both are in. */
+/** Whether this node would vote for the candidate. Both must already be in the same epoch. */
 export function mayVoteFor({ election, log, role, hasLeader }: RaftNode, request: VoteRequest): boolean {
   const hasAll = isUpToDate(request.end, log.end)
-  if (request.isPreVote) return hasAll && !role.countsOnLeader
-  // One vote in an epoch. A candidate that asks twice has not had the first answer.
+  if (request.isPreVote) return hasAll && !role.hasLiveLeader
+  // A node votes once per epoch. The same candidate may ask again if it missed the first response.
   if (election.vote !== undefined) return !hasLeader && isReplica(election.vote, request.candidate)
   return hasAll && !hasLeader
 }

@@ -1,6 +1,6 @@
 import { type BatchView, batches } from '@ottla/protocol/record'
 
-/** What tells one batch from all others. */
+/** The fields that identify a batch. */
 export interface BatchMark {
   readonly baseOffset: number
   readonly endOffset: number

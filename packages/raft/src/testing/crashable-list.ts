@@ -1,15 +1,15 @@
-/** A log on a disk, of which a crash of the machine takes what was not synced. */
+/** A model of a log on disk, in which a machine crash can lose unsynced changes. */
 export class CrashableList<Item> {
   #items: readonly Item[] = []
-  /** What the list was since its last sync, oldest first: a crash brings back any of them. */
+  /** Every state of the list since the last sync, oldest first. A crash can restore any of them. */
   #states: (readonly Item[])[] = [[]]
 
-  /** As a program reads them, synced or not. */
+  /** The current items, including unsynced ones. */
   get items(): readonly Item[] {
     return this.#items
   }
 
-  /** Whether such an item is there after any crash. The last ones are looked at first. */
+  /** Whether a matching item would survive every possible crash. Searches from the end. */
   hasSynced(isIt: (item: Item) => boolean): boolean {
     return this.#states.every((state) => state.findLast(isIt) !== undefined)
   }
@@ -18,7 +18,7 @@ export class CrashableList<Item> {
     this.#change([...this.#items, ...items])
   }
 
-  /** Removes all but the first ones. */
+  /** Truncates the list to its first `count` items. */
   cut(count: number): void {
     this.#change(this.#items.slice(0, count))
   }
@@ -27,7 +27,7 @@ export class CrashableList<Item> {
     this.#change(items)
   }
 
-  /** Gives what ends the sync: all that was written before this call is safe then. */
+  /** Starts a sync and returns a function that completes it. The sync covers the changes made before this call. */
   beginSync(): () => void {
     const state = this.#items
     return () => {
@@ -36,7 +36,7 @@ export class CrashableList<Item> {
     }
   }
 
-  /** The machine loses power. `choose` gives an integer below its argument. */
+  /** Simulates a power loss. `choose` picks the surviving state by returning an integer below its argument. */
   crash(choose: (count: number) => number): void {
     this.#items = this.#states[choose(this.#states.length)]!
     this.#states = [this.#items]

@@ -10,17 +10,17 @@ import { CrashableList } from './crashable-list.ts'
 
 export interface StoredBatch extends BatchMark {
   readonly bytes: Uint8Array
-  /** What it says about the quorum. */
+  /** The quorum changes in the batch. */
   readonly changes: readonly QuorumChange[]
 }
 
-/** The disk of a node, which outlives its processes, and forgets what was not synced when the machine loses power. */
+/** A simulated disk. It survives process restarts, and loses unsynced data on a power loss. */
 export class MemoryDisk {
-  /** The first one may be empty: it marks where the log begins. */
+  /** The batches of the log. The first may be an empty placeholder that marks the log start offset. */
   readonly log = new CrashableList<StoredBatch>()
   readonly snapshots = new Map<string, StoredSnapshot>()
   quorumState: string | undefined
-  /** How likely a write fails, as on a full disk. */
+  /** The probability that a write fails as if the disk were full. */
   failureProbability = 0
 }
 
@@ -36,11 +36,11 @@ export interface MemoryFilesOptions {
   readonly onSave?: (text: string) => void
 }
 
-/** What one process has of its disk. What is under way when the process ends is not done. */
+/** One process's access to a `MemoryDisk`. Operations in flight when the process ends never complete. */
 export class MemoryFiles implements LogStore, QuorumStore {
   readonly #disk: MemoryDisk
   readonly #options: MemoryFilesOptions
-  /** Of the snapshot that is coming in. */
+  /** The received chunks of the snapshot that is being fetched. */
   #parts: Uint8Array[] = []
 
   constructor(disk: MemoryDisk, options: MemoryFilesOptions) {
@@ -88,7 +88,7 @@ export class MemoryFiles implements LogStore, QuorumStore {
     }))
     const { baseOffset } = appended[0]!
     if (baseOffset !== this.endOffset) {
-      throw new Error(`appended at ${baseOffset}, and the log ends at ${this.endOffset}`)
+      throw new Error(`append at offset ${baseOffset}, but the log ends at ${this.endOffset}`)
     }
     this.#disk.log.append(appended)
   }
@@ -133,20 +133,20 @@ export class MemoryFiles implements LogStore, QuorumStore {
     this.#parts = []
   }
 
-  /** For the program above: a snapshot of its own. */
+  /** Stores a snapshot that the local application created. */
   async writeSnapshot(snapshot: LogEnd, bytes: Uint8Array): Promise<void> {
     await this.#wait()
     this.#failSometimes()
     this.#disk.snapshots.set(keyOf(snapshot), { ...snapshot, bytes })
   }
 
-  /** For the program above: older snapshots go, and the log before this one. */
+  /** Deletes older snapshots and the log before this snapshot's end offset. */
   async deleteBefore({ offset }: LogEnd): Promise<void> {
     await this.#wait()
     const { log, snapshots } = this.#disk
     if (offset > this.startOffset) {
       log.replace([beginningAt(offset), ...log.items.filter(({ baseOffset }) => baseOffset >= offset)])
-      // Without a sync the log could come back whole, and its snapshots would be gone.
+      // Sync first. Otherwise a crash could restore the old log after its snapshots were deleted.
       await this.flush()
     }
     for (const [key, snapshot] of snapshots) if (snapshot.offset < offset) snapshots.delete(key)
@@ -181,7 +181,7 @@ export class MemoryFiles implements LogStore, QuorumStore {
   }
 }
 
-/** An empty batch, so that an empty log has an offset. */
+/** An empty placeholder batch that gives an empty log its offset. */
 function beginningAt(offset: number): StoredBatch {
   return { baseOffset: offset, endOffset: offset, epoch: -1, crc: 0, bytes: new Uint8Array(0), changes: [] }
 }

@@ -1,14 +1,14 @@
 import type { LogFound } from '../core/log-view.ts'
 import type { ControlRecord, EpochStart, LogEnd, Records } from '../core/records.ts'
 
-/** A record as scenarios have it: each is a batch of its own. */
+/** A record in a test scenario. Each record is its own batch. */
 export interface Entry {
   readonly epoch: number
   readonly value: string
   readonly control?: ControlRecord
 }
 
-/** The core does not look into bytes, so scenarios need none. */
+/** Records for scenarios. They need no bytes, because the core never parses them. */
 export interface ModelRecords extends Records {
   readonly entries: readonly Entry[]
 }
@@ -26,7 +26,7 @@ export function modelRecords(entries: readonly Entry[], baseOffset: number): Mod
   return { bytes: NO_BYTES, baseOffset, endOffset: baseOffset + entries.length, epochs, changes, entries }
 }
 
-/** A log that holds these behind `start`. */
+/** Describes a log that contains these entries after `start`. */
 export function logOf(entries: readonly Entry[], start: LogEnd, newestSnapshot: LogEnd | undefined): LogFound {
   const { epochs, endOffset } = modelRecords(entries, start.offset)
   return { startOffset: start.offset, startEpoch: start.epoch, endOffset, epochs, newestSnapshot }

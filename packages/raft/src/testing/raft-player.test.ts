@@ -1,4 +1,4 @@
-// The compiler knows no files in this package, so that the core cannot use any.
+// This package is compiled without Node's types, so that the core cannot do I/O.
 // @ts-expect-error
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
 // @ts-expect-error

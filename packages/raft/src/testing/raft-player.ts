@@ -1,19 +1,19 @@
-import { textOfReplica } from '../core/replica-key.ts'
+import { formatReplicaKey } from '../core/replica-key.ts'
 import { RaftScene } from './raft-scene.ts'
 import type { ScenarioBlock } from './scenario-script.ts'
 import { endpointOf } from './scene-node.ts'
 
-/** Plays scenarios: nodes by number, whose messages take no time. */
+/** Runs the commands of a scenario file on numbered Raft nodes with an instantaneous network. */
 export class RaftPlayer {
   readonly #scene = new RaftScene()
 
   readonly #actions: Record<string, (...words: string[]) => void> = {
     voters: (...ids) => this.#scene.begin(ids.map(Number), []),
-    /** `nodes 1 2 3 watched by 4` */
+    /** Starts static voters and observers: `nodes 1 2 3 watched by 4`. */
     nodes: (...words) => this.#scene.begin(...groupsIn(words)),
-    /** The same with voters that can change. */
+    /** Like `nodes`, but with a dynamic voter set. */
     'dynamic-nodes': (...words) => this.#scene.beginDynamic(...groupsIn(words)),
-    /** `add 4 at 1` */
+    /** Asks a leader to add a voter: `add 4 at 1`. */
     add: (id, _at, leaderId) => {
       const node = this.#node(id)
       const voter = { id: node.id, directoryId: node.directoryId }
@@ -21,13 +21,13 @@ export class RaftPlayer {
       const more = { isAnsweredWhenCommitted: true, timeoutMs: 2000 }
       this.#scene.ask(Number(leaderId), `add ${id}`, { kind: 'add-voter', voter, endpoints, ...more })
     },
-    /** `remove 3-disk1 at 1` */
+    /** Asks a leader to remove a voter: `remove 3-disk1 at 1`. */
     remove: (key, _at, leaderId) => {
       const [id, directoryId = ''] = key!.split('-')
       const voter = { id: Number(id), directoryId }
       this.#scene.ask(Number(leaderId), `remove ${key}`, { kind: 'remove-voter', voter })
     },
-    /** `upgrade 1 to 1` */
+    /** Asks a leader to upgrade `kraft.version`: `upgrade 1 to 1`. */
     upgrade: (leaderId, _to, version) => {
       const request = { kind: 'upgrade', kraftVersion: Number(version), isDryRun: false } as const
       this.#scene.ask(Number(leaderId), `upgrade to ${version}`, request)
@@ -37,7 +37,7 @@ export class RaftPlayer {
     },
     who: () => {
       for (const [id, node] of this.#scene.nodes) {
-        if (node.isRunning) this.#scene.print(`${id}: voters ${node.node.voters.map(textOfReplica).join(' ')}`)
+        if (node.isRunning) this.#scene.print(`${id}: voters ${node.node.voters.map(formatReplicaKey).join(' ')}`)
       }
     },
     wait: (ms) => this.#scene.wait(Number(ms)),
@@ -61,17 +61,17 @@ export class RaftPlayer {
       this.#node(id).sync()
     },
     logs: () => {
-      for (const [id, node] of this.#scene.nodes) this.#scene.print(`${id}: ${node.textOfLog()}`)
+      for (const [id, node] of this.#scene.nodes) this.#scene.print(`${id}: ${node.formatLog()}`)
     },
   }
 
-  /** The lines that come of each block. */
+  /** Runs the blocks and returns the output lines of each. */
   play(blocks: readonly ScenarioBlock[]): string[][] {
     return blocks.map(({ commands }) => {
       this.#scene.lines = []
       for (const [name = '', ...words] of commands) {
         const action = this.#actions[name]
-        if (action === undefined) throw new Error(`no command ${name}`)
+        if (action === undefined) throw new Error(`unknown scenario command ${name}`)
         action(...words)
         this.#scene.settle()
       }

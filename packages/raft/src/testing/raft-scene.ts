@@ -1,7 +1,7 @@
 import type { Election } from '../core/election.ts'
 import type { Request, Response } from '../core/messages.ts'
 import type { QuorumChange } from '../core/records.ts'
-import { NO_DIRECTORY, textOfReplica } from '../core/replica-key.ts'
+import { formatReplicaKey, NO_DIRECTORY } from '../core/replica-key.ts'
 import { BEFORE_LOG } from '../core/voter-history.ts'
 import type { Voter } from '../core/voters.ts'
 import { endpointOf, type SceneAround, SceneNode } from './scene-node.ts'
@@ -10,31 +10,31 @@ interface Message {
   readonly from: number
   readonly to: number
   deliver(): void
-  /** The line is cut. */
+  /** Called instead of `deliver` if a network partition drops the message. */
   lose(): void
 }
 
-/** Nodes whose messages take no time and arrive in order, and a clock that moves when it is told to. */
+/** A test cluster with a manual clock and a network that delivers messages instantly and in order. */
 export class RaftScene implements SceneAround {
   nowMs = 0
   staticVoters: readonly Voter[] = []
   readonly snapshots = new Map<number, readonly QuorumChange[]>()
   readonly nodes = new Map<number, SceneNode>()
   lines: string[] = []
-  /** In the folders of the first voters. */
+  /** The bootstrap records with which the initial voters were formatted. */
   #firstChanges: readonly QuorumChange[] = []
   #messages: Message[] = []
   readonly #cut = new Set<string>()
   readonly #replies = new Map<number, (response: Response) => void>()
   #requestCount = 0
 
-  /** The first nodes of a cluster: voters of the settings, and the ones that only watch. */
+  /** Starts a cluster with static voters and observers. */
   begin(voterIds: readonly number[], observerIds: readonly number[], election?: Election): void {
     this.staticVoters = voterIds.map((id) => voterOf(id, NO_DIRECTORY))
     this.#start([...voterIds, ...observerIds], election)
   }
 
-  /** The same with voters that stand in the log. */
+  /** Starts a cluster whose voter set is stored in the log. */
   beginDynamic(voterIds: readonly number[], observerIds: readonly number[]): void {
     this.#firstChanges = [
       { offset: BEFORE_LOG, kraftVersion: 1 },
@@ -48,7 +48,7 @@ export class RaftScene implements SceneAround {
     return isVoter && this.node(id).directoryId === 'disk1' ? this.#firstChanges : []
   }
 
-  /** Asks as an operator, and prints the answer. */
+  /** Sends an admin request to a node and prints the response. */
   ask(id: number, text: string, request: Request): void {
     this.#requestCount += 1
     this.#replies.set(this.#requestCount, (response) => {
@@ -73,7 +73,7 @@ export class RaftScene implements SceneAround {
     return node
   }
 
-  /** Nothing gets from one group to the other. */
+  /** Partitions the network between the group and all other nodes. */
   cut(group: readonly number[]): void {
     for (const inside of group) {
       for (const outside of this.nodes.keys()) {
@@ -86,7 +86,7 @@ export class RaftScene implements SceneAround {
     this.#cut.clear()
   }
 
-  /** Lets messages arrive until none is left. */
+  /** Delivers messages until none is left. */
   settle(): void {
     for (let count = 0; count < 10_000; count += 1) {
       const message = this.#messages.shift()
@@ -94,7 +94,7 @@ export class RaftScene implements SceneAround {
       if (this.#cut.has(`${message.from} ${message.to}`)) message.lose()
       else message.deliver()
     }
-    throw new Error('the nodes never stop talking')
+    throw new Error('the nodes did not settle after 10,000 messages')
   }
 
   wait(durationMs: number): void {
@@ -116,17 +116,17 @@ export class RaftScene implements SceneAround {
 
   send(from: number, to: number, number: number, request: Request): void {
     const sender = this.node(from)
-    const lose = () => this.#tell(from, to, request, 'lost')
+    const lose = () => this.#printExchange(from, to, request, 'lost')
     const deliver = () => {
       if (this.nodes.get(to)?.isRunning !== true) {
-        this.#tell(from, to, request, 'not there')
+        this.#printExchange(from, to, request, 'not there')
         sender.take({ kind: 'failure', number, reason: 'failed' })
         return
       }
       this.#requestCount += 1
       this.#replies.set(this.#requestCount, (response) => {
         const arrive = () => {
-          this.#tell(from, to, request, outcomeOf(response))
+          this.#printExchange(from, to, request, outcomeOf(response))
           sender.take({ kind: 'response', number, response })
         }
         this.#messages.push({ from: to, to: from, deliver: arrive, lose })
@@ -141,18 +141,18 @@ export class RaftScene implements SceneAround {
     this.#replies.delete(id)
   }
 
-  #tell(from: number, to: number, request: Request, outcome: string): void {
-    // Fetches come all the time; only what is special about them is told.
+  #printExchange(from: number, to: number, request: Request, outcome: string): void {
+    // Fetches are constant, so print only those with an unusual outcome.
     const isUsual = ['', 'lost', 'not there', 'NOT_LEADER_OR_FOLLOWER'].includes(outcome)
     if (request.kind === 'fetch' && isUsual) return
-    const line = `${from} ${textOf(request)} ${to}: ${outcome}`
-    // A node that gets no answer asks again and again.
+    const line = `${from} ${describeRequest(request)} ${to}: ${outcome}`
+    // Print a repeatedly failing request only once.
     if (isUsual && this.lines.includes(line)) return
     this.print(line)
   }
 }
 
-function textOf(request: Request): string {
+function describeRequest(request: Request): string {
   switch (request.kind) {
     case 'vote':
       return `${request.isPreVote ? 'would like' : 'wants'} the vote in epoch ${request.epoch} of`
@@ -167,7 +167,7 @@ function textOf(request: Request): string {
     case 'add-voter':
       return 'wants to be a voter of'
     case 'remove-voter':
-      return `wants ${textOfReplica(request.voter)} removed by`
+      return `wants ${formatReplicaKey(request.voter)} removed by`
     case 'update-voter':
       return 'tells where it lives to'
     case 'api-versions':

@@ -1,9 +1,9 @@
 /**
- * A scenario as text: what is done, and what then happens. Blocks are apart by an empty line; within a block everything
- * before `----` is commands, one a line, and everything after it is what comes of them. Lines with `#` are for readers.
+ * One block of a scenario file. Blocks are separated by blank lines. The lines before `----` are commands, and the
+ * lines after it are the expected output. Lines that start with `#` are comments.
  */
 export interface ScenarioBlock {
-  /** As written, with comments. */
+  /** The original lines before `----`, including comments. */
   readonly head: readonly string[]
   readonly commands: readonly (readonly string[])[]
   readonly expected: readonly string[]
@@ -24,7 +24,7 @@ export function parseScenario(text: string): ScenarioBlock[] {
     })
 }
 
-/** The text of a scenario with what has come of it. */
+/** Formats a scenario with its actual output, for comparison with the file. */
 export function printScenario(blocks: readonly { head: readonly string[]; lines: readonly string[] }[]): string {
   const parts = blocks.map(({ head, lines }) => {
     const isComment = head.every((line) => line.startsWith('#'))

@@ -1,7 +1,7 @@
 import { DEFAULT_RAFT_CONFIG } from '../config.ts'
 import type { Effect } from '../core/effects.ts'
 import type { Election } from '../core/election.ts'
-import type { Happening } from '../core/input.ts'
+import type { RaftEvent } from '../core/input.ts'
 import type { Request, Response } from '../core/messages.ts'
 import type { RaftNode } from '../core/node.ts'
 import type { LogEnd, QuorumChange } from '../core/records.ts'
@@ -11,36 +11,36 @@ import type { Voter } from '../core/voters.ts'
 import { CrashableList } from './crashable-list.ts'
 import { type Entry, logOf, type ModelRecords, modelRecords } from './model-records.ts'
 
-/** A snapshot takes several parts. */
+/** A tiny chunk size, so that fetching a snapshot takes several requests. */
 const SCENE_CONFIG = { ...DEFAULT_RAFT_CONFIG, fetchSnapshotMaxBytes: 2 }
 
-/** The world of a node in a scenario. */
+/** The environment of a node in a scenario. */
 export interface SceneAround {
   readonly nowMs: number
   /** `controller.quorum.voters`. */
   readonly staticVoters: readonly Voter[]
-  /** What the folder of a node was formatted with. */
+  /** Returns the bootstrap records with which a node was formatted. */
   formattedWith(id: number): readonly QuorumChange[]
-  /** By the offset at which it ends: what a snapshot says about the quorum. */
+  /** The quorum changes in each snapshot, by snapshot end offset. */
   readonly snapshots: Map<number, readonly QuorumChange[]>
   send(from: number, to: number, number: number, request: Request): void
   reply(id: number, response: Response): void
   print(line: string): void
 }
 
-/** One node of a scenario. Its disk takes no time, but it may be told to sync later. */
+/** One node of a scenario. Its disk is instantaneous, but a scenario can delay its syncs. */
 export class SceneNode {
   readonly id: number
   readonly log = new CrashableList<Entry>()
   election: Election | undefined
-  /** Where the log begins. */
+  /** The log start offset, with the epoch of the record before it. */
   #start: LogEnd = { offset: 0, epoch: 0 }
   #snapshot: LogEnd | undefined
-  /** Nothing is synced until `sync`. */
+  /** While set, the log is synced only by an explicit `sync` command. */
   isSyncHeld = false
   /** `controller.quorum.auto.join.enable` */
   joinsByItself = false
-  /** Rises with each new disk. */
+  /** Incremented when the disk is replaced, which changes the directory ID. */
   #diskCount = 1
   readonly #around: SceneAround
   #node: RaftNode | undefined
@@ -60,7 +60,7 @@ export class SceneNode {
   }
 
   get node(): RaftNode {
-    if (this.#node === undefined) throw new Error(`node ${this.id} does not run`)
+    if (this.#node === undefined) throw new Error(`node ${this.id} is not running`)
     return this.#node
   }
 
@@ -79,7 +79,7 @@ export class SceneNode {
     const options = {
       self: { id: this.id, directoryId: this.directoryId },
       config: { ...SCENE_CONFIG, autoJoin: this.joinsByItself },
-      // The lower its id, the sooner a node loses patience.
+      // Nodes with lower IDs time out sooner, which makes elections deterministic.
       random: { float: () => part, integer: () => 0, bytes: (count: number) => new Uint8Array(count) },
       listenerName: 'CONTROLLER',
       canVote: true,
@@ -97,7 +97,7 @@ export class SceneNode {
     this.take({ kind: 'tick' })
   }
 
-  /** The machine loses power, and all that was not synced. */
+  /** Simulates a power loss that discards all unsynced data. */
   crash(): void {
     this.#node = undefined
     this.#effects = []
@@ -106,7 +106,7 @@ export class SceneNode {
     this.log.crash(() => 0)
   }
 
-  /** The disk is replaced by an empty one. */
+  /** Replaces the disk with an empty one. */
   wipe(): void {
     this.crash()
     this.log.replace([])
@@ -117,10 +117,10 @@ export class SceneNode {
     this.#diskCount += 1
   }
 
-  take(happening: Happening): void {
+  take(raftEvent: RaftEvent): void {
     const node = this.#node
     if (node === undefined) return
-    const effects = step(node, { nowMs: this.#around.nowMs, ...happening })
+    const effects = step(node, { nowMs: this.#around.nowMs, ...raftEvent })
     const { role, epoch, hasLeader, election } = node
     const leader = hasLeader && election.leaderId !== this.id ? ` of ${election.leaderId}` : ''
     const roleText = `${role.name}${leader}, epoch ${epoch}`
@@ -143,7 +143,7 @@ export class SceneNode {
     this.take({ kind: 'synced', offset: this.#start.offset + this.log.items.length, cutCount: this.#cutCount })
   }
 
-  /** Writes a snapshot of what is committed. */
+  /** Writes a snapshot at the committed offset. */
   writeSnapshot(): void {
     const { log, committedOffset } = this.node
     const snapshot = { offset: committedOffset, epoch: log.epochAt(committedOffset - 1) }
@@ -173,10 +173,10 @@ export class SceneNode {
   }
 
   /**
-   * Each record with its epoch, `^` for those that begin one, and a bar after what is committed. What is in a snapshot alone is a
-   * number in brackets.
+   * Formats the log as each record's value and epoch, with `^` for control records and `|` after the committed records.
+   * A non-zero log start offset is shown in brackets.
    */
-  textOfLog(): string {
+  formatLog(): string {
     const { offset } = this.#start
     const committed = Math.max(0, (this.#node?.committedOffset ?? 0) - offset)
     const words = this.log.items.map(({ epoch, value }) => `${value}${epoch}`)
@@ -184,7 +184,7 @@ export class SceneNode {
     return [...start, ...words.slice(0, committed), '|', ...words.slice(committed)].join(' ')
   }
 
-  /** In order, and syncs after all else, as on a real disk. */
+  /** Performs the effects in order and syncs last, because a real sync finishes later than the other effects. */
   #perform(): void {
     this.#isPerforming = true
     for (;;) {
@@ -257,7 +257,7 @@ export class SceneNode {
     this.#mustSync = true
   }
 
-  /** A snapshot has as many bytes as there are records in it. */
+  /** Adds the requested data to a response. A model snapshot has one byte per record. */
   #withRecords({ response, read }: Effect & { kind: 'reply' }): Response {
     if (read === undefined) return response
     if (response.kind === 'fetch-snapshot' && 'snapshot' in read) {
@@ -270,7 +270,7 @@ export class SceneNode {
   }
 }
 
-/** Node `id` lives at port `id`. */
+/** Node `id` listens on port `id`. */
 export function endpointOf(id: number): { name: string; host: string; port: number } {
   return { name: 'CONTROLLER', host: 'scene', port: id }
 }

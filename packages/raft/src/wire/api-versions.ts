@@ -9,7 +9,10 @@ import type { Wire } from './wire.ts'
 
 const KRAFT_VERSION = 'kraft.version'
 
-/** What a leader has to know of a node that wants to be a voter. Servers answer ApiVersions themselves. */
+/**
+ * ApiVersions, which the leader sends to learn a new voter's `kraft.version` range. Incoming ApiVersions requests are
+ * handled by the server, not by Raft.
+ */
 export const apiVersionsWire: Wire<ApiVersionsRequest, ApiVersionsResponse, RequestMessage, ResponseMessage> = {
   api: apiVersionsApi,
 

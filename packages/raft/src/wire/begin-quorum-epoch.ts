@@ -7,9 +7,9 @@ import {
 import type { BeginQuorumEpochRequest, BeginQuorumEpochResponse } from '../core/messages.ts'
 import { NO_DIRECTORY } from '../core/replica-key.ts'
 import {
-  decodeStanding,
+  decodeLeaderInfo,
+  encodeLeaderInfo,
   encodeNodeEndpoints,
-  encodeStanding,
   METADATA_PARTITION,
   METADATA_TOPIC,
   metadataPartition,
@@ -44,26 +44,26 @@ export const beginQuorumEpochWire: Wire<
   }),
 
   decodeRequest({ voterId, topics, leaderEndpoints }) {
-    const told = metadataPartition(topics)
-    if (told === undefined) return undefined
+    const partition = metadataPartition(topics)
+    if (partition === undefined) return undefined
     return {
       kind: 'begin-quorum-epoch',
-      epoch: told.leaderEpoch,
-      leaderId: told.leaderId,
+      epoch: partition.leaderEpoch,
+      leaderId: partition.leaderId,
       leaderEndpoints,
-      voter: voterId < 0 ? undefined : { id: voterId, directoryId: told.voterDirectoryId },
+      voter: voterId < 0 ? undefined : { id: voterId, directoryId: partition.voterDirectoryId },
     }
   },
 
-  encodeResponse: (response, place) => ({
-    topics: [{ topicName: METADATA_TOPIC, partitions: [encodeStanding(response)] }],
-    nodeEndpoints: encodeNodeEndpoints(response, place),
+  encodeResponse: (response, context) => ({
+    topics: [{ topicName: METADATA_TOPIC, partitions: [encodeLeaderInfo(response)] }],
+    nodeEndpoints: encodeNodeEndpoints(response, context),
   }),
 
-  decodeResponse({ errorCode, topics, nodeEndpoints }, place) {
-    const told = metadataPartition(topics)
-    if (errorCode !== 0 || told === undefined) return undefined
-    return { kind: 'begin-quorum-epoch', ...decodeStanding(told, nodeEndpoints, place) }
+  decodeResponse({ errorCode, topics, nodeEndpoints }, context) {
+    const partition = metadataPartition(topics)
+    if (errorCode !== 0 || partition === undefined) return undefined
+    return { kind: 'begin-quorum-epoch', ...decodeLeaderInfo(partition, nodeEndpoints, context) }
   },
 
   refuse: (error) => ({ errorCode: errorCodes[error] }),

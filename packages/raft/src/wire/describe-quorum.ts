@@ -5,9 +5,16 @@ import {
   type DescribeQuorumResponse as ResponseMessage,
 } from '@ottla/protocol/messages'
 import type { DescribeQuorumRequest, DescribeQuorumResponse, ReplicaDescription } from '../core/messages.ts'
-import { encodeStanding, METADATA_PARTITION, METADATA_TOPIC, metadataPartition, type Place, type Wire } from './wire.ts'
+import {
+  encodeLeaderInfo,
+  METADATA_PARTITION,
+  METADATA_TOPIC,
+  metadataPartition,
+  type Wire,
+  type WireContext,
+} from './wire.ts'
 
-/** Nodes of a quorum only answer this; clients ask. */
+/** DescribeQuorum. Only clients send this request, so responses are never decoded here. */
 export const describeQuorumWire: Wire<DescribeQuorumRequest, DescribeQuorumResponse, RequestMessage, ResponseMessage> =
   {
     api: describeQuorumApi,
@@ -18,7 +25,7 @@ export const describeQuorumWire: Wire<DescribeQuorumRequest, DescribeQuorumRespo
 
     decodeRequest: ({ topics }) => (metadataPartition(topics) === undefined ? undefined : { kind: 'describe-quorum' }),
 
-    encodeResponse(response, place) {
+    encodeResponse(response, context) {
       const { error, highWatermark, voters, observers, nodes } = response
       return {
         topics: [
@@ -26,11 +33,11 @@ export const describeQuorumWire: Wire<DescribeQuorumRequest, DescribeQuorumRespo
             topicName: METADATA_TOPIC,
             partitions: [
               {
-                ...encodeStanding(response),
+                ...encodeLeaderInfo(response),
                 errorMessage: error === 'NONE' ? '' : errorText(error),
                 highWatermark,
-                currentVoters: voters.map((replica) => encodeReplica(replica, place)),
-                observers: observers.map((replica) => encodeReplica(replica, place)),
+                currentVoters: voters.map((replica) => encodeReplica(replica, context)),
+                observers: observers.map((replica) => encodeReplica(replica, context)),
               },
             ],
           },
@@ -44,8 +51,11 @@ export const describeQuorumWire: Wire<DescribeQuorumRequest, DescribeQuorumRespo
     refuse: (error) => ({ errorCode: errorCodes[error], errorMessage: errorText(error) }),
   }
 
-function encodeReplica({ key, endOffset, lastFetchMs, lastCaughtUpMs }: ReplicaDescription, { wallOffsetMs }: Place) {
-  // -1 for what never was.
+function encodeReplica(
+  { key, endOffset, lastFetchMs, lastCaughtUpMs }: ReplicaDescription,
+  { wallOffsetMs }: WireContext,
+) {
+  // An event that never happened has the timestamp -1.
   const timestampOf = (ms: number) => (Number.isFinite(ms) ? Math.round(ms + wallOffsetMs) : -1)
   return {
     replicaId: key.id,

@@ -7,9 +7,9 @@ import {
 import type { EndQuorumEpochRequest, EndQuorumEpochResponse } from '../core/messages.ts'
 import { NO_DIRECTORY } from '../core/replica-key.ts'
 import {
-  decodeStanding,
+  decodeLeaderInfo,
+  encodeLeaderInfo,
   encodeNodeEndpoints,
-  encodeStanding,
   METADATA_PARTITION,
   METADATA_TOPIC,
   metadataPartition,
@@ -30,7 +30,7 @@ export const endQuorumEpochWire: Wire<EndQuorumEpochRequest, EndQuorumEpochRespo
               partitionIndex: METADATA_PARTITION,
               leaderId,
               leaderEpoch: epoch,
-              // The two names of one thing: version 0 has the first, later ones the second.
+              // Version 0 uses `preferredSuccessors`, and later versions use `preferredCandidates`.
               preferredSuccessors: successors.map(({ id }) => id),
               preferredCandidates: successors.map(({ id, directoryId }) => ({
                 candidateId: id,
@@ -44,24 +44,30 @@ export const endQuorumEpochWire: Wire<EndQuorumEpochRequest, EndQuorumEpochRespo
     }),
 
     decodeRequest({ topics, leaderEndpoints }) {
-      const told = metadataPartition(topics)
-      if (told === undefined) return undefined
+      const partition = metadataPartition(topics)
+      if (partition === undefined) return undefined
       const successors =
-        told.preferredCandidates.length > 0
-          ? told.preferredCandidates.map((key) => ({ id: key.candidateId, directoryId: key.candidateDirectoryId }))
-          : told.preferredSuccessors.map((id) => ({ id, directoryId: NO_DIRECTORY }))
-      return { kind: 'end-quorum-epoch', epoch: told.leaderEpoch, leaderId: told.leaderId, leaderEndpoints, successors }
+        partition.preferredCandidates.length > 0
+          ? partition.preferredCandidates.map((key) => ({ id: key.candidateId, directoryId: key.candidateDirectoryId }))
+          : partition.preferredSuccessors.map((id) => ({ id, directoryId: NO_DIRECTORY }))
+      return {
+        kind: 'end-quorum-epoch',
+        epoch: partition.leaderEpoch,
+        leaderId: partition.leaderId,
+        leaderEndpoints,
+        successors,
+      }
     },
 
-    encodeResponse: (response, place) => ({
-      topics: [{ topicName: METADATA_TOPIC, partitions: [encodeStanding(response)] }],
-      nodeEndpoints: encodeNodeEndpoints(response, place),
+    encodeResponse: (response, context) => ({
+      topics: [{ topicName: METADATA_TOPIC, partitions: [encodeLeaderInfo(response)] }],
+      nodeEndpoints: encodeNodeEndpoints(response, context),
     }),
 
-    decodeResponse({ errorCode, topics, nodeEndpoints }, place) {
-      const told = metadataPartition(topics)
-      if (errorCode !== 0 || told === undefined) return undefined
-      return { kind: 'end-quorum-epoch', ...decodeStanding(told, nodeEndpoints, place) }
+    decodeResponse({ errorCode, topics, nodeEndpoints }, context) {
+      const partition = metadataPartition(topics)
+      if (errorCode !== 0 || partition === undefined) return undefined
+      return { kind: 'end-quorum-epoch', ...decodeLeaderInfo(partition, nodeEndpoints, context) }
     },
 
     refuse: (error) => ({ errorCode: errorCodes[error] }),

@@ -6,7 +6,7 @@ import {
 } from '@ottla/protocol/messages'
 import type { FetchSnapshotRequest, FetchSnapshotResponse } from '../core/messages.ts'
 import {
-  decodeStanding,
+  decodeLeaderInfo,
   encodeNodeEndpoints,
   METADATA_PARTITION,
   METADATA_TOPIC,
@@ -38,9 +38,9 @@ export const fetchSnapshotWire: Wire<FetchSnapshotRequest, FetchSnapshotResponse
   }),
 
   decodeRequest({ replicaId, maxBytes, topics }) {
-    const asked = metadataPartition(topics)
-    if (asked === undefined) return undefined
-    const { snapshotId, position, currentLeaderEpoch, replicaDirectoryId } = asked
+    const partition = metadataPartition(topics)
+    if (partition === undefined) return undefined
+    const { snapshotId, position, currentLeaderEpoch, replicaDirectoryId } = partition
     return {
       kind: 'fetch-snapshot',
       epoch: currentLeaderEpoch,
@@ -51,7 +51,7 @@ export const fetchSnapshotWire: Wire<FetchSnapshotRequest, FetchSnapshotResponse
     }
   },
 
-  encodeResponse: (response, place) => ({
+  encodeResponse: (response, context) => ({
     topics: [
       {
         name: METADATA_TOPIC,
@@ -68,16 +68,16 @@ export const fetchSnapshotWire: Wire<FetchSnapshotRequest, FetchSnapshotResponse
         ],
       },
     ],
-    nodeEndpoints: encodeNodeEndpoints(response, place),
+    nodeEndpoints: encodeNodeEndpoints(response, context),
   }),
 
-  decodeResponse({ errorCode, topics, nodeEndpoints }, place) {
-    const told = metadataPartition(topics)
-    if (errorCode !== 0 || told === undefined) return undefined
-    const { currentLeader, snapshotId, size, position, unalignedRecords } = told
+  decodeResponse({ errorCode, topics, nodeEndpoints }, context) {
+    const partition = metadataPartition(topics)
+    if (errorCode !== 0 || partition === undefined) return undefined
+    const { currentLeader, snapshotId, size, position, unalignedRecords } = partition
     return {
       kind: 'fetch-snapshot',
-      ...decodeStanding({ errorCode: told.errorCode, ...currentLeader }, nodeEndpoints, place),
+      ...decodeLeaderInfo({ errorCode: partition.errorCode, ...currentLeader }, nodeEndpoints, context),
       snapshot: { offset: snapshotId.endOffset, epoch: snapshotId.epoch },
       sizeBytes: size,
       position,

@@ -7,7 +7,7 @@ import {
 import type { FetchRequest, FetchResponse } from '../core/messages.ts'
 import { recordsIn } from '../record-bytes.ts'
 import {
-  decodeStanding,
+  decodeLeaderInfo,
   encodeNodeEndpoints,
   METADATA_PARTITION,
   METADATA_TOPIC,
@@ -15,7 +15,7 @@ import {
   type Wire,
 } from './wire.ts'
 
-/** Fetch as replicas of the metadata log send it: never in a session, and the first bytes count. */
+/** Fetch for the metadata log. It uses no fetch session, and the leader responds as soon as any bytes are available. */
 export const fetchWire: Wire<FetchRequest, FetchResponse, RequestMessage, ResponseMessage> = {
   api: fetchApi,
 
@@ -42,21 +42,21 @@ export const fetchWire: Wire<FetchRequest, FetchResponse, RequestMessage, Respon
   }),
 
   decodeRequest({ replicaId, replicaState, maxWaitMs, maxBytes, topics }) {
-    const asked = metadataPartition(topics)
-    if (asked === undefined) return undefined
+    const partition = metadataPartition(topics)
+    if (partition === undefined) return undefined
     return {
       kind: 'fetch',
-      epoch: asked.currentLeaderEpoch,
-      // Before version 15 the id stood elsewhere.
-      replica: { id: Math.max(replicaId, replicaState.replicaId), directoryId: asked.replicaDirectoryId },
-      end: { offset: asked.fetchOffset, epoch: asked.lastFetchedEpoch },
-      highWatermark: asked.highWatermark,
+      epoch: partition.currentLeaderEpoch,
+      // Version 15 moved the replica ID into `replicaState`.
+      replica: { id: Math.max(replicaId, replicaState.replicaId), directoryId: partition.replicaDirectoryId },
+      end: { offset: partition.fetchOffset, epoch: partition.lastFetchedEpoch },
+      highWatermark: partition.highWatermark,
       maxWaitMs,
       maxBytes,
     }
   },
 
-  encodeResponse(response, place, records) {
+  encodeResponse(response, context, records) {
     const { error, highWatermark, logStartOffset, diverging, snapshot, epoch, leaderId } = response
     return {
       responses: [
@@ -80,18 +80,18 @@ export const fetchWire: Wire<FetchRequest, FetchResponse, RequestMessage, Respon
           ],
         },
       ],
-      nodeEndpoints: encodeNodeEndpoints(response, place),
+      nodeEndpoints: encodeNodeEndpoints(response, context),
     }
   },
 
-  decodeResponse({ errorCode, responses, nodeEndpoints }, place) {
-    const told = metadataPartition(responses)
-    if (errorCode !== 0 || told === undefined) return undefined
-    const { currentLeader, divergingEpoch, snapshotId, highWatermark, logStartOffset, records } = told
-    const standing = { errorCode: told.errorCode, ...currentLeader }
+  decodeResponse({ errorCode, responses, nodeEndpoints }, context) {
+    const partition = metadataPartition(responses)
+    if (errorCode !== 0 || partition === undefined) return undefined
+    const { currentLeader, divergingEpoch, snapshotId, highWatermark, logStartOffset, records } = partition
+    const leaderInfo = { errorCode: partition.errorCode, ...currentLeader }
     return {
       kind: 'fetch',
-      ...decodeStanding(standing, nodeEndpoints, place),
+      ...decodeLeaderInfo(leaderInfo, nodeEndpoints, context),
       highWatermark,
       logStartOffset,
       diverging:

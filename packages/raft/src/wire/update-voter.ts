@@ -26,9 +26,9 @@ export const updateVoterWire: Wire<UpdateVoterRequest, UpdateVoterResponse, Requ
     return { kind: 'update-voter', epoch: currentLeaderEpoch, voter }
   },
 
-  encodeResponse(response, place) {
+  encodeResponse(response, context) {
     const { error, leaderId, epoch } = response
-    const [leader] = encodeNodeEndpoints(response, place)
+    const [leader] = encodeNodeEndpoints(response, context)
     const { host = '', port = 0 } = leader ?? {}
     return { errorCode: errorCodes[error], currentLeader: { leaderId, leaderEpoch: epoch, host, port } }
   },

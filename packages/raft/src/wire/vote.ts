@@ -7,9 +7,9 @@ import {
 import type { VoteRequest, VoteResponse } from '../core/messages.ts'
 import { NO_DIRECTORY } from '../core/replica-key.ts'
 import {
-  decodeStanding,
+  decodeLeaderInfo,
+  encodeLeaderInfo,
   encodeNodeEndpoints,
-  encodeStanding,
   METADATA_PARTITION,
   METADATA_TOPIC,
   metadataPartition,
@@ -42,32 +42,32 @@ export const voteWire: Wire<VoteRequest, VoteResponse, RequestMessage, ResponseM
   }),
 
   decodeRequest({ voterId, topics }) {
-    const asked = metadataPartition(topics)
-    if (asked === undefined) return undefined
+    const partition = metadataPartition(topics)
+    if (partition === undefined) return undefined
     return {
       kind: 'vote',
-      epoch: asked.replicaEpoch,
-      candidate: { id: asked.replicaId, directoryId: asked.replicaDirectoryId },
-      voter: voterId < 0 ? undefined : { id: voterId, directoryId: asked.voterDirectoryId },
-      end: { offset: asked.lastOffset, epoch: asked.lastOffsetEpoch },
-      isPreVote: asked.preVote,
+      epoch: partition.replicaEpoch,
+      candidate: { id: partition.replicaId, directoryId: partition.replicaDirectoryId },
+      voter: voterId < 0 ? undefined : { id: voterId, directoryId: partition.voterDirectoryId },
+      end: { offset: partition.lastOffset, epoch: partition.lastOffsetEpoch },
+      isPreVote: partition.preVote,
     }
   },
 
-  encodeResponse: (response, place) => ({
+  encodeResponse: (response, context) => ({
     topics: [
       {
         topicName: METADATA_TOPIC,
-        partitions: [{ ...encodeStanding(response), voteGranted: response.isGranted }],
+        partitions: [{ ...encodeLeaderInfo(response), voteGranted: response.isGranted }],
       },
     ],
-    nodeEndpoints: encodeNodeEndpoints(response, place),
+    nodeEndpoints: encodeNodeEndpoints(response, context),
   }),
 
-  decodeResponse({ errorCode, topics, nodeEndpoints }, place) {
-    const told = metadataPartition(topics)
-    if (errorCode !== 0 || told === undefined) return undefined
-    return { kind: 'vote', ...decodeStanding(told, nodeEndpoints, place), isGranted: told.voteGranted }
+  decodeResponse({ errorCode, topics, nodeEndpoints }, context) {
+    const partition = metadataPartition(topics)
+    if (errorCode !== 0 || partition === undefined) return undefined
+    return { kind: 'vote', ...decodeLeaderInfo(partition, nodeEndpoints, context), isGranted: partition.voteGranted }
   },
 
   refuse: (error) => ({ errorCode: errorCodes[error] }),

@@ -8,35 +8,42 @@ import {
   type Uuid,
 } from '@ottla/protocol'
 import { NO_LEADER } from '../core/election.ts'
-import type { Standing } from '../core/messages.ts'
+import type { LeaderInfo } from '../core/messages.ts'
 import type { Endpoint } from '../core/voters.ts'
 
-/** How one request of the core and its answer look on the wire, where each names cluster, topic and partition. */
+/**
+ * Converts one Raft request and its response to and from Kafka's wire messages, which also name the cluster, topic and
+ * partition.
+ */
 export interface Wire<Request, Response, RequestMessage, ResponseMessage> {
   readonly api: ApiSpec<RequestMessage, ResponseMessage>
-  encodeRequest(request: Request, place: Place): MessageInput<RequestMessage>
-  /** `undefined` where it is about another log. */
-  decodeRequest(message: RequestMessage, place: Place): Request | undefined
-  /** `records` are those that a fetch is answered with. */
-  encodeResponse(response: Response, place: Place, records: readonly Uint8Array[]): MessageInput<ResponseMessage>
-  /** `undefined` where the request as a whole has failed. */
-  decodeResponse(message: ResponseMessage, place: Place): Response | undefined
-  /** The request as a whole fails. */
+  encodeRequest(request: Request, context: WireContext): MessageInput<RequestMessage>
+  /** Returns undefined if the request is not for the metadata partition. */
+  decodeRequest(message: RequestMessage, context: WireContext): Request | undefined
+  /** `records` are the batches for a fetch response. */
+  encodeResponse(
+    response: Response,
+    context: WireContext,
+    records: readonly Uint8Array[],
+  ): MessageInput<ResponseMessage>
+  /** Returns undefined if the response has a top-level error. */
+  decodeResponse(message: ResponseMessage, context: WireContext): Response | undefined
+  /** Builds a response with a top-level error. */
   refuse(error: ErrorName): MessageInput<ResponseMessage>
 }
 
-export interface Place {
+export interface WireContext {
   readonly clusterId: string
-  /** The listener whose addresses stand in messages that name no listener. */
+  /** The listener name assumed for endpoints in messages that do not name a listener. */
   readonly listenerName: string
-  /** From the steady clock of this node to the time of day. */
+  /** The offset that converts this node's monotonic time to wall-clock time. */
   readonly wallOffsetMs: number
 }
 
 export const METADATA_TOPIC = '__cluster_metadata'
 export const METADATA_PARTITION = 0
 
-/** Messages name a topic in four ways, and a partition in three. */
+/** The Raft messages use four different fields for the topic, and three for the partition. */
 interface NamedTopic<Partition> {
   readonly topicName?: string
   readonly topic?: string
@@ -51,7 +58,7 @@ interface NamedPartition {
   readonly index?: number
 }
 
-/** The only partition that a message is about; `undefined` where that is not the metadata log. */
+/** Returns the metadata partition's entry, or undefined unless it is the only partition in the message. */
 export function metadataPartition<Partition extends NamedPartition>(
   topics: readonly NamedTopic<Partition>[],
 ): Partition | undefined {
@@ -65,19 +72,19 @@ export function metadataPartition<Partition extends NamedPartition>(
   return isTopic && index === METADATA_PARTITION ? partition : undefined
 }
 
-/** The fields of a partition in most answers. */
-export function encodeStanding({ error, leaderId, epoch }: Standing & { readonly error: ErrorName }) {
+/** Encodes the error, leader and epoch fields that most partition responses share. */
+export function encodeLeaderInfo({ error, leaderId, epoch }: LeaderInfo & { readonly error: ErrorName }) {
   return { partitionIndex: METADATA_PARTITION, errorCode: errorCodes[error], leaderId, leaderEpoch: epoch }
 }
 
-/** Where the leader lives, for those who ask by this listener. */
-export function encodeNodeEndpoints({ leaderId, leaderEndpoints }: Standing, { listenerName }: Place) {
+/** Encodes the leader's endpoint on the quorum listener. */
+export function encodeNodeEndpoints({ leaderId, leaderEndpoints }: LeaderInfo, { listenerName }: WireContext) {
   const endpoint = leaderEndpoints.find(({ name }) => name === listenerName)
   if (leaderId === NO_LEADER || endpoint === undefined) return []
   return [{ nodeId: leaderId, host: endpoint.host, port: endpoint.port }]
 }
 
-interface Told {
+interface PartitionLeader {
   readonly errorCode: number
   readonly leaderId: number
   readonly leaderEpoch: number
@@ -89,10 +96,14 @@ interface NodeEndpoint {
   readonly port: number
 }
 
-export function decodeStanding(told: Told, nodes: readonly NodeEndpoint[], { listenerName }: Place) {
-  const leader = nodes.find(({ nodeId }) => nodeId === told.leaderId)
+export function decodeLeaderInfo(
+  partition: PartitionLeader,
+  nodes: readonly NodeEndpoint[],
+  { listenerName }: WireContext,
+) {
+  const leader = nodes.find(({ nodeId }) => nodeId === partition.leaderId)
   const leaderEndpoints: readonly Endpoint[] =
     leader === undefined ? [] : [{ name: listenerName, host: leader.host, port: leader.port }]
-  const leaderId = told.leaderId < 0 ? NO_LEADER : told.leaderId
-  return { error: errorNameOf(told.errorCode), epoch: told.leaderEpoch, leaderId, leaderEndpoints }
+  const leaderId = partition.leaderId < 0 ? NO_LEADER : partition.leaderId
+  return { error: errorNameOf(partition.errorCode), epoch: partition.leaderEpoch, leaderId, leaderEndpoints }
 }

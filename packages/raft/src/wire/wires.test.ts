@@ -5,10 +5,10 @@ import { encodeControlRecords } from '../quorum-records.ts'
 import { recordsIn } from '../record-bytes.ts'
 import { wireOf } from './wires.ts'
 
-const place = { clusterId: 'b3R0bGEtZ29sZGVuLTAwMQ', listenerName: 'CONTROLLER', wallOffsetMs: 1_000_000 }
+const context = { clusterId: 'b3R0bGEtZ29sZGVuLTAwMQ', listenerName: 'CONTROLLER', wallOffsetMs: 1_000_000 }
 const key = { id: 1, directoryId: 'b3R0bGEAAAFAAAAAAAAAAQ' }
 const endpoints = [{ name: 'CONTROLLER', host: '127.0.0.1', port: 31115 }]
-const standing = { error: 'NONE', epoch: 5, leaderId: 3, leaderEndpoints: endpoints } as const
+const leaderInfo = { error: 'NONE', epoch: 5, leaderId: 3, leaderEndpoints: endpoints } as const
 const change = { kind: 'leader-change', leaderId: 3, voterIds: [1, 2, 3], grantingVoterIds: [3, 1] } as const
 const batch = encodeControlRecords([change], { baseOffset: 7, epoch: 5, timestampMs: 1 })
 
@@ -55,12 +55,12 @@ const requests: { [Kind in SentKind]: Request & { kind: Kind } } = {
 }
 
 const responses: { [Kind in SentKind]: Response & { kind: Kind } } = {
-  vote: { kind: 'vote', ...standing, isGranted: true },
-  'begin-quorum-epoch': { kind: 'begin-quorum-epoch', ...standing },
-  'end-quorum-epoch': { kind: 'end-quorum-epoch', ...standing, error: 'FENCED_LEADER_EPOCH' },
+  vote: { kind: 'vote', ...leaderInfo, isGranted: true },
+  'begin-quorum-epoch': { kind: 'begin-quorum-epoch', ...leaderInfo },
+  'end-quorum-epoch': { kind: 'end-quorum-epoch', ...leaderInfo, error: 'FENCED_LEADER_EPOCH' },
   fetch: {
     kind: 'fetch',
-    ...standing,
+    ...leaderInfo,
     highWatermark: 223,
     logStartOffset: 0,
     diverging: { epoch: 5, offset: 206 },
@@ -69,7 +69,7 @@ const responses: { [Kind in SentKind]: Response & { kind: Kind } } = {
   },
   'fetch-snapshot': {
     kind: 'fetch-snapshot',
-    ...standing,
+    ...leaderInfo,
     snapshot: { offset: 150, epoch: 4 },
     sizeBytes: 2645,
     position: 20,
@@ -77,29 +77,29 @@ const responses: { [Kind in SentKind]: Response & { kind: Kind } } = {
   },
   'add-voter': { kind: 'add-voter', error: 'DUPLICATE_VOTER', detail: 'node 1 is a voter already' },
   'remove-voter': { kind: 'remove-voter', error: 'NONE', detail: undefined },
-  'update-voter': { kind: 'update-voter', ...standing },
+  'update-voter': { kind: 'update-voter', ...leaderInfo },
   'api-versions': { kind: 'api-versions', error: 'NONE', kraftVersions: { min: 0, max: 1 } },
 }
 
 describe('wires', () => {
   for (const kind of Object.keys(requests) as SentKind[]) {
-    it(`brings ${kind} and its answer over the network`, () => {
+    it(`round-trips the ${kind} request and its response`, () => {
       const wire = wireOf(kind)
-      const message = sent(wire.api.request, wire.encodeRequest(requests[kind], place), wire.api.latestStable)
-      expect(wire.decodeRequest(message, place)).toEqual(requests[kind])
+      const message = sent(wire.api.request, wire.encodeRequest(requests[kind], context), wire.api.latestStable)
+      expect(wire.decodeRequest(message, context)).toEqual(requests[kind])
       const records = kind === 'fetch' ? [batch] : []
-      const answer = wire.encodeResponse(responses[kind], place, records)
-      expect(wire.decodeResponse(sent(wire.api.response, answer, wire.api.latestStable), place)).toEqual(
+      const answer = wire.encodeResponse(responses[kind], context, records)
+      expect(wire.decodeResponse(sent(wire.api.response, answer, wire.api.latestStable), context)).toEqual(
         responses[kind],
       )
       const refusal = wire.refuse('INCONSISTENT_CLUSTER_ID')
-      const refused = wire.decodeResponse(sent(wire.api.response, refusal, wire.api.latestStable), place)
+      const refused = wire.decodeResponse(sent(wire.api.response, refusal, wire.api.latestStable), context)
       expect(refused?.error ?? 'INCONSISTENT_CLUSTER_ID').toBe('INCONSISTENT_CLUSTER_ID')
     })
   }
 
-  it('asks for a vote as Kafka does', () => {
-    expect(wireOf('vote').encodeRequest(requests.vote, place)).toEqual({
+  it('encodes a Vote request as Kafka does', () => {
+    expect(wireOf('vote').encodeRequest(requests.vote, context)).toEqual({
       clusterId: 'b3R0bGEtZ29sZGVuLTAwMQ',
       voterId: 2,
       topics: [
@@ -122,18 +122,18 @@ describe('wires', () => {
     })
   })
 
-  it('cannot ask for a vote on trial in a version that knows none', () => {
+  it('rejects a pre-vote in a version without Pre-Vote', () => {
     const { api, encodeRequest } = wireOf('vote')
-    expect(() => sent(api.request, encodeRequest(requests.vote, place), 1)).toThrow(
+    expect(() => sent(api.request, encodeRequest(requests.vote, context), 1)).toThrow(
       'version 1 cannot carry this value of',
     )
   })
 
-  it('takes no request about another log', () => {
+  it('does not decode a request for another topic', () => {
     const wire = wireOf('vote')
-    const message = wire.encodeRequest(requests.vote, place) as { topics: object[] }
+    const message = wire.encodeRequest(requests.vote, context) as { topics: object[] }
     const other = { ...message, topics: [{ ...message.topics[0], topicName: 'orders' }] }
-    expect(wire.decodeRequest(sent(wire.api.request, other, wire.api.latestStable), place)).toBeUndefined()
+    expect(wire.decodeRequest(sent(wire.api.request, other, wire.api.latestStable), context)).toBeUndefined()
   })
 })
 

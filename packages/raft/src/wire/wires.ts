@@ -12,7 +12,7 @@ import { updateVoterWire } from './update-voter.ts'
 import { voteWire } from './vote.ts'
 import type { Wire } from './wire.ts'
 
-/** By the kind of the request. */
+/** The wire codecs, by request kind. */
 const wires = {
   vote: voteWire,
   'begin-quorum-epoch': beginQuorumEpochWire,
@@ -26,15 +26,15 @@ const wires = {
   'api-versions': apiVersionsWire,
 } as const
 
-/** The wire of a request whose kind is not known before the program runs. */
+/** Returns the wire codec for a request kind that is only known at runtime. */
 export function wireOf(kind: Request['kind']): Wire<Request, Response, unknown, unknown> {
-  assert(kind !== 'upgrade', 'raft: an upgrade is no request of another node')
+  assert(kind !== 'upgrade', 'raft: an upgrade request is never sent over the network')
   return wires[kind] as unknown as Wire<Request, Response, unknown, unknown>
 }
 
-/** The wire of an API that this node is asked by. */
+/** Returns the wire codec for an incoming request's API. */
 export function wireFor(api: ApiInfo): Wire<Request, Response, unknown, unknown> {
   const wire = Object.values(wires).find((candidate) => candidate.api.key === api.key)
-  assert(wire !== undefined, `raft: ${api.name} is not a request to a quorum`)
+  assert(wire !== undefined, `raft: ${api.name} is not a quorum API`)
   return wire as unknown as Wire<Request, Response, unknown, unknown>
 }

@@ -3,28 +3,33 @@ import type { ErrorName } from '@ottla/protocol'
 import { type StorageError, storageErrorNames } from '../errors.ts'
 
 /**
- * Who appends:
- *  - `client`      one batch from a producer; nothing in it is trusted
- *  - `coordinator` of groups or transactions, on this broker: control batches and several batches at once are allowed
- *  - `controller`  the metadata log: as `coordinator`, and its timestamps are not checked
+ * The source of an append, which determines how much is validated:
+ *
+ * - `client`: one untrusted batch from a producer.
+ * - `coordinator`: this broker's group or transaction coordinator, which may append control batches and several batches
+ *   at once.
+ * - `controller`: the metadata log. Like `coordinator`, but timestamps are not checked.
  */
 export type AppendOrigin = 'client' | 'coordinator' | 'controller'
 
 export interface AppendOptions {
   readonly leaderEpoch: number
   readonly origin: AppendOrigin
-  /** The markers in it bear an epoch that the producer goes on with (KIP-890, transaction version 2). */
+  /** Whether the transaction markers carry a bumped producer epoch (KIP-890, transaction version 2). */
   readonly raisesEpoch?: boolean | undefined
-  /** From `beginVerification`, for a client's batch of a transaction; absent where transactions are not verified. */
+  /**
+   * The verification guard from `beginVerification`, for a client's transactional batch. Absent if transactions are not
+   * verified.
+   */
   readonly guard?: number | undefined
   /**
-   * What the records lie in, with the log as one of its holders: it lets go when the records are in the file and no
-   * reader may get a view of them any more.
+   * The shared buffer that contains the records. The log holds a reference, and releases it when the records are
+   * written and no longer cached for readers.
    */
   readonly memory?: SharedMemory | undefined
 }
 
-/** One answer per append. An outcome that Kafka has a code for is a value here, never an exception. */
+/** The result of an append. Errors that have a Kafka error code are returned here, never thrown. */
 export interface AppendResult {
   readonly errorName: ErrorName
   readonly errorMessage: string | null
@@ -33,13 +38,15 @@ export interface AppendResult {
   readonly baseOffset: number
   /** Offset of the last record; -1 on an error. */
   readonly lastOffset: number
-  /** -1 unless the topic stamps LogAppendTime, or the batch is a duplicate (then its maximum timestamp). */
+  /**
+   * The log append time if the topic uses LogAppendTime, the maximum timestamp for a duplicate batch, and otherwise -1.
+   */
   readonly logAppendTimeMs: number
-  /** -1 for errors that Kafka answers before it looks at the log. */
+  /** The log start offset, or -1 for errors that Kafka returns without it. */
   readonly logStartOffset: number
-  /** The batch stood in the log already: nothing was written. */
+  /** The batch was already in the log, so nothing was written. */
   readonly isDuplicate: boolean
-  /** What the disk did, where it was the disk. */
+  /** The underlying error, if the append failed because of the disk. */
   readonly failure?: StorageError
 }
 
@@ -50,7 +57,7 @@ export interface RecordError {
 
 export const NO_RECORD_ERRORS: readonly RecordError[] = Object.freeze([])
 
-/** What the disk did to an append. */
+/** Builds the result of an append that failed with a storage error. */
 export function failedByDisk(error: StorageError): AppendResult {
   return { ...failedAppend(storageErrorNames[error.kind], error.told), failure: error }
 }

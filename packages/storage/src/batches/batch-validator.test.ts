@@ -49,7 +49,7 @@ function accepted(bytes: Uint8Array, config: Partial<LogConfig> = {}): Accepted 
   return { ...result, view }
 }
 
-/** A batch whose header was changed by a producer that knows what it does: the checksum fits. */
+/** Modifies a batch and recomputes its CRC. */
 function altered(bytes: Uint8Array, change: (view: BatchView) => void): Uint8Array {
   const view = new BatchView(bytes)
   change(view)
@@ -60,7 +60,7 @@ function altered(bytes: Uint8Array, change: (view: BatchView) => void): Uint8Arr
 const recordsOf = (view: BatchView) =>
   [...view.decodedRecordsSync(1e9)].map(({ offset, timestamp, value }) => [offset, timestamp, value?.length])
 
-describe('refused', () => {
+describe('rejects', () => {
   test.each([
     [
       'a damaged record',
@@ -118,7 +118,7 @@ describe('refused', () => {
       true,
     ],
     [
-      'fewer records than it says',
+      'fewer records than the header declares',
       () =>
         altered(testBatch(2), (view) => {
           writeInt32(view.bytes, 57, 3)
@@ -128,7 +128,7 @@ describe('refused', () => {
       true,
     ],
     [
-      'more records than it says',
+      'more records than the header declares',
       () =>
         altered(testBatch(2), (view) => {
           writeInt32(view.bytes, 57, 1)
@@ -138,7 +138,7 @@ describe('refused', () => {
       true,
     ],
     [
-      'a codec that there is not',
+      'an unknown codec',
       () =>
         altered(testBatch(1), (view) => {
           view.bytes[22] = 6
@@ -147,7 +147,7 @@ describe('refused', () => {
       true,
     ],
     [
-      'what no codec has written',
+      'invalid compressed data',
       () =>
         altered(testBatch(1), (view) => {
           view.bytes[22] = 1
@@ -155,11 +155,11 @@ describe('refused', () => {
       'UNKNOWN_SERVER_ERROR',
       true,
     ],
-  ] as const)('%s', (_, bytes, errorName, tellsLogStart) => {
-    expect(refused(bytes())).toMatchObject({ errorName, tellsLogStart, recordErrors: [] })
+  ] as const)('%s', (_, bytes, errorName, includesLogStart) => {
+    expect(refused(bytes())).toMatchObject({ errorName, includesLogStart, recordErrors: [] })
   })
 
-  test('offsets inside a compressed batch that do not rise by one', () => {
+  test('non-consecutive offsets inside a compressed batch', () => {
     for (const deltas of [
       [3, 4],
       [1, 0],
@@ -168,38 +168,41 @@ describe('refused', () => {
     ] as const) {
       const builder = new RecordBatchBuilder({ compression: 'gzip', lastOffsetDelta: 1 })
       for (const delta of deltas) builder.append(testTimestampMs, null, null, [], delta)
-      expect(refused(builder.buildSync())).toMatchObject({ errorName: 'UNKNOWN_SERVER_ERROR', tellsLogStart: true })
+      expect(refused(builder.buildSync())).toMatchObject({ errorName: 'UNKNOWN_SERVER_ERROR', includesLogStart: true })
     }
   })
 
-  test('larger than the topic allows, or than a segment', () => {
+  test('a batch larger than max.message.bytes or segment.bytes', () => {
     const bytes = testBatch(1, { valueBytes: 1000 })
     expect(refused(bytes, { maxMessageBytes: bytes.length - 1 }).errorName).toBe('MESSAGE_TOO_LARGE')
     expect(refused(bytes, { segmentSizeBytes: bytes.length - 1 }).errorName).toBe('RECORD_LIST_TOO_LARGE')
     accepted(bytes, { maxMessageBytes: bytes.length, segmentSizeBytes: bytes.length })
   })
 
-  test('larger than the topic allows once it is stored', () => {
+  test('a batch that exceeds max.message.bytes after recompression', () => {
     const bytes = testBatch(100, { valueBytes: 100, compression: 'gzip' })
     const { errorName } = refused(bytes, { maxMessageBytes: bytes.length + 10, compressionType: 'none' })
     expect(errorName).toBe('MESSAGE_TOO_LARGE')
   })
 
-  test.each(['none', 'lz4'] as const)('records without a key in a compacted topic, each named (%s)', (compression) => {
-    const builder = new RecordBatchBuilder({ compression })
-    const key = new Uint8Array(1)
-    for (const each of [key, null, key, null]) builder.append(testTimestampMs, each, key)
-    const { errorName, recordErrors } = refused(builder.buildSync(), { isCompacted: true })
-    expect(errorName).toBe('INVALID_RECORD')
-    expect(recordErrors.map(({ batchIndex }) => batchIndex)).toEqual([1, 3])
-  })
+  test.each(['none', 'lz4'] as const)(
+    'keyless records in a compacted topic, and lists each one (%s)',
+    (compression) => {
+      const builder = new RecordBatchBuilder({ compression })
+      const key = new Uint8Array(1)
+      for (const each of [key, null, key, null]) builder.append(testTimestampMs, each, key)
+      const { errorName, recordErrors } = refused(builder.buildSync(), { isCompacted: true })
+      expect(errorName).toBe('INVALID_RECORD')
+      expect(recordErrors.map(({ batchIndex }) => batchIndex)).toEqual([1, 3])
+    },
+  )
 
   test('a varint that is too long', () => {
     const bytes = altered(testBatch(1), (view) => view.bytes.fill(0xff, 61))
-    expect(refused(bytes)).toMatchObject({ errorName: 'UNKNOWN_SERVER_ERROR', tellsLogStart: true })
+    expect(refused(bytes)).toMatchObject({ errorName: 'UNKNOWN_SERVER_ERROR', includesLogStart: true })
   })
 
-  test('a producer that says its timestamps are the append time, where they are, or where it gives none', () => {
+  test('a LogAppendTime batch from a producer, if the topic uses LogAppendTime or the timestamp is missing', () => {
     const stamped = (timestampMs: number) =>
       altered(testBatch(2), (view) => view.setMaxTimestamp('append', timestampMs))
     const { errorName, recordErrors } = refused(stamped(nowMs), { timestampType: 'append' })
@@ -207,7 +210,7 @@ describe('refused', () => {
     expect(refused(stamped(-1)).errorName).toBe('INVALID_TIMESTAMP')
   })
 
-  test('what cannot be rebuilt, where another codec makes that necessary', () => {
+  test('a batch that needs recompression but cannot be rebuilt', () => {
     for (const bytes of [
       () => testBatch(1, { timestampMs: -5 }),
       () => testBatch(1, { producerId: 5, baseSequence: 0 }),
@@ -218,10 +221,10 @@ describe('refused', () => {
     }
   })
 
-  test('timestamps too far from now', () => {
+  test("timestamps too far from the broker's time", () => {
     const limits = { timestampBeforeMaxMs: 5_000, timestampAfterMaxMs: 2_000 }
     const at = (timestampMs: number) => testBatch(1, { timestampMs })
-    expect(refused(at(nowMs - 5_001), limits)).toMatchObject({ errorName: 'INVALID_TIMESTAMP', tellsLogStart: true })
+    expect(refused(at(nowMs - 5_001), limits)).toMatchObject({ errorName: 'INVALID_TIMESTAMP', includesLogStart: true })
     expect(refused(at(nowMs + 2_001), limits).recordErrors.length).toBe(1)
     expect(refused(at(2 ** 63), limits).errorName).toBe('INVALID_TIMESTAMP')
     expect(refused(at(-(2 ** 63)), { timestampAfterMaxMs: 2_000 }).errorName).toBe('INVALID_TIMESTAMP')
@@ -232,15 +235,15 @@ describe('refused', () => {
   })
 })
 
-describe('stored as it came', () => {
-  test.each(['none', 'gzip', 'snappy', 'lz4', 'zstd'] as const)('a batch as clients write it (%s)', (compression) => {
+describe('stores unchanged', () => {
+  test.each(['none', 'gzip', 'snappy', 'lz4', 'zstd'] as const)('a typical client batch (%s)', (compression) => {
     const bytes = testBatch(20, { compression, valueBytes: 50 })
     const copy = bytes.slice()
     expect(accepted(bytes).bytes).toBe(bytes)
     expect(bytes).toEqual(copy)
   })
 
-  test('shifted offsets, unused attribute bits and timestamps of all 64 bits', () => {
+  test('shifted offsets, unused attribute bits and full 64-bit timestamps', () => {
     const builder = new RecordBatchBuilder({ lastOffsetDelta: 1 })
     builder.append(2 ** 63, null, null, [], 3)
     builder.append(-(2 ** 63), null, null, [], 4)
@@ -251,7 +254,7 @@ describe('stored as it came', () => {
     expect(accepted(bytes).bytes).toEqual(copy)
   })
 
-  test('nothing at all, and what is cut off at the end', () => {
+  test('only the complete batches of empty or truncated input', () => {
     expect(validateRecords(new Uint8Array(0), contextOf())).toMatchObject({ isValid: true, bytes: new Uint8Array(0) })
     expect(validateRecords(testBatch(1).subarray(0, 50), contextOf())).toMatchObject({
       isValid: true,
@@ -262,27 +265,30 @@ describe('stored as it came', () => {
   })
 })
 
-describe('repaired', () => {
-  test('a wrong largest timestamp', () => {
+describe('corrects', () => {
+  test('a wrong maximum timestamp', () => {
     const bytes = altered(testBatch(3), (view) => view.setMaxTimestamp('create', 5))
     expect(accepted(bytes).view.maxTimestamp).toBe(testTimestampMs + 2)
   })
 
-  test('the bit for append time', () => {
+  test('a LogAppendTime flag set by the producer', () => {
     const bytes = altered(testBatch(3), (view) => view.setMaxTimestamp('append', 5))
     const { view } = accepted(bytes)
     expect([view.timestampType, view.maxTimestamp]).toEqual(['create', 5])
   })
 })
 
-describe('as the topic wants it', () => {
-  test.each(['none', 'gzip', 'zstd'] as const)('append time, with the records untouched (%s)', (compression) => {
-    const { view, logAppendTimeMs } = accepted(testBatch(3, { compression }), { timestampType: 'append' })
-    expect([view.timestampType, view.maxTimestamp, logAppendTimeMs]).toEqual(['append', nowMs, nowMs])
-    expect(recordsOf(view).map(([, timestamp]) => timestamp)).toEqual([nowMs, nowMs, nowMs])
-  })
+describe('topic settings', () => {
+  test.each(['none', 'gzip', 'zstd'] as const)(
+    'LogAppendTime is set without rewriting the records (%s)',
+    (compression) => {
+      const { view, logAppendTimeMs } = accepted(testBatch(3, { compression }), { timestampType: 'append' })
+      expect([view.timestampType, view.maxTimestamp, logAppendTimeMs]).toEqual(['append', nowMs, nowMs])
+      expect(recordsOf(view).map(([, timestamp]) => timestamp)).toEqual([nowMs, nowMs, nowMs])
+    },
+  )
 
-  test('another codec', () => {
+  test("batches are recompressed with the topic's codec", () => {
     const compressions = ['none', 'gzip', 'snappy', 'lz4', 'zstd'] as const
     for (const from of compressions) {
       for (const to of compressions) {
@@ -295,7 +301,7 @@ describe('as the topic wants it', () => {
     }
   })
 
-  test('another codec, by the level of the topic', async () => {
+  test("recompression uses the topic's compression level", async () => {
     const sizeBy = async (compressionType: 'gzip' | 'zstd', level: number) => {
       const builder = new RecordBatchBuilder()
       for (let index = 0; index < 3_000; index += 1) {
@@ -312,7 +318,7 @@ describe('as the topic wants it', () => {
     expect(await sizeBy('zstd', 1)).toBeLessThan(await sizeBy('zstd', -50))
   })
 
-  test('another codec, and then dense offsets and no unused attribute bits too', () => {
+  test('recompression makes offsets consecutive and clears unused attribute bits', () => {
     for (const compression of ['none', 'gzip'] as const) {
       const sent = { compression, lastOffsetDelta: 1, producerId: 7, producerEpoch: 1, baseSequence: 3 }
       const builder = new RecordBatchBuilder(sent)
@@ -336,7 +342,7 @@ describe('as the topic wants it', () => {
     }
   })
 
-  test('another codec, and then the timestamps that the header gives, and no record attributes', () => {
+  test('recompression takes LogAppendTime timestamps from the header and clears record attributes', () => {
     const bytes = altered(testBatch(2), (view) => {
       view.bytes[62] = 0xff
       view.setMaxTimestamp('append', testTimestampMs + 7)
@@ -351,7 +357,7 @@ describe('as the topic wants it', () => {
     expect([cursor.moveNext(), cursor.attributes]).toEqual([true, 0])
   })
 
-  test('with rewritten attributes, only those that mean something', () => {
+  test('rewriting the attributes keeps only the defined bits', () => {
     const bits = (count: number) =>
       altered(testBatch(count), (view) => {
         view.bytes[21] = 0x80
@@ -362,7 +368,7 @@ describe('as the topic wants it', () => {
     expect(accepted(wrongTime).view.attributes).toBe(0x40)
   })
 
-  test('with codecs on other threads too', async () => {
+  test('recompression works with threaded codecs', async () => {
     const context = { ...contextOf({ compressionType: 'zstd' }), codecs: threadedCodecs }
     const result = (await validateRecords(
       testBatch(2000, { compression: 'zstd', valueBytes: 100 }),
@@ -376,7 +382,7 @@ describe('as the topic wants it', () => {
   })
 })
 
-describe('compressed in unusual ways', () => {
+describe('unusually compressed data', () => {
   interface Form {
     readonly form: string
     readonly records: number
@@ -389,7 +395,7 @@ describe('compressed in unusual ways', () => {
   const forms: Form[] = lines.split('\n').map((line) => JSON.parse(line))
   const bytesOf = ({ hex }: Form) => new Uint8Array(Buffer.from(hex, 'hex'))
 
-  test('is taken or refused as by Kafka', () => {
+  test('is accepted or rejected as in Kafka', () => {
     const outcomes = forms.map((form) => {
       const result = validateRecords(bytesOf(form), contextOf()) as Refusal
       return [form.form, result.isValid ? 'NONE' : result.errorName]
@@ -397,21 +403,21 @@ describe('compressed in unusual ways', () => {
     expect(outcomes).toEqual(forms.map(({ form, kafka }) => [form, kafka]))
   })
 
-  test('is stored in a form that every client reads', () => {
+  test('is stored in a form that every client can read', () => {
     for (const form of forms.filter(({ kafka }) => kafka === 'NONE')) {
       const bytes = bytesOf(form)
       const { view } = accepted(bytes.slice())
       const content = view.decodedRecordsSync(1e9).bytes
       const isAsItCame = Buffer.compare(view.bytes, bytes) === 0
       expect({ ...form, records: recordsOf(view).length }).toEqual(form)
-      // The checksum of an lz4 frame's content is not looked at: only librdkafka does, and finds it wrong.
+      // The broker does not verify an lz4 frame's content checksum. Only librdkafka does, and rejects this form.
       const isReadable = (form.java && form.librdkafka) || form.form === 'lz4: wrong content checksum'
       expect({ ...form, isReadable: isReadable || !isAsItCame }).toMatchObject({ form: form.form, isReadable: true })
       expect(hasCommonForm(view.compression!, view.recordsBytes, content.length)).toBe(true)
     }
   })
 
-  test('linked blocks are refused around old messages too', () => {
+  test('is rejected if a legacy message uses linked lz4 blocks', () => {
     const builder = new MessageSetBuilder({ magic: 1, compression: 'lz4' })
     builder.append(0, testTimestampMs, null, new Uint8Array(10))
     const bytes = builder.buildSync()
@@ -422,10 +428,10 @@ describe('compressed in unusual ways', () => {
   })
 })
 
-describe('small batches of large records', () => {
+describe('highly compressed batches', () => {
   const nearlyNothing = new Uint8Array(1_000_000)
 
-  /** So many megabytes of zeros, and a record that is larger than what is looked at together. */
+  /** Builds a batch with that many megabytes of zeros, including a record larger than the validator's chunk size. */
   function largeBatch(megabytes: number, compression: 'gzip' | 'snappy' | 'lz4' | 'zstd'): Uint8Array {
     const builder = new RecordBatchBuilder({ compression, initialBytes: megabytes * 1_000_000 })
     for (let index = 3; index < megabytes; index += 1)
@@ -434,7 +440,7 @@ describe('small batches of large records', () => {
     return builder.buildSync().slice()
   }
 
-  test.each(['gzip', 'snappy', 'lz4', 'zstd'] as const)('are taken (%s)', async (compression) => {
+  test.each(['gzip', 'snappy', 'lz4', 'zstd'] as const)('are accepted (%s)', async (compression) => {
     for (const codecs of [threadedCodecs, synchronousCodecs]) {
       const config = { maxMessageBytes: 2_000_000 }
       const bytes = largeBatch(20, compression)
@@ -446,7 +452,7 @@ describe('small batches of large records', () => {
     }
   })
 
-  test('are compressed by another codec, and refused where they are to be stored without one', async () => {
+  test('can be recompressed, but are rejected if they would be stored uncompressed', async () => {
     const convert = async (compressionType: 'lz4' | 'none') => {
       const context = contextOf({ compressionType, maxMessageBytes: 1_000_000 })
       return validateRecords(largeBatch(20, 'gzip'), { ...context, codecs: threadedCodecs })
@@ -461,8 +467,8 @@ describe('small batches of large records', () => {
     expect(await convert('none')).toMatchObject({ errorName: 'MESSAGE_TOO_LARGE' })
   })
 
-  test('are refused where they stand for more than the limit, without being decompressed', async () => {
-    // Blocks of zstd: four bytes that stand for 128 KiB each.
+  test('are rejected without decompression if they exceed the decompressed size limit', async () => {
+    // Each four-byte zstd block expands to 128 KiB.
     const blocks = Buffer.concat([
       Buffer.from('28b52ffd0058', 'hex'),
       Buffer.alloc(12_000, '02001000', 'hex'),
@@ -479,10 +485,10 @@ describe('small batches of large records', () => {
   })
 })
 
-describe('memory for what is only looked at', () => {
+describe('the decompression buffer', () => {
   const large = () => testBatch(1000, { compression: 'lz4', valueBytes: 100 })
 
-  test('is taken once and used again', async () => {
+  test('is allocated once and reused', async () => {
     const context = contextOf()
     for (let round = 0; round < 3; round += 1) {
       expect(await validateRecords(large(), context)).toMatchObject({ isValid: true })
@@ -491,7 +497,7 @@ describe('memory for what is only looked at', () => {
     }
   })
 
-  test('stays until other records are made of it', async () => {
+  test('is kept until recompression finishes', async () => {
     const context = { ...contextOf({ compressionType: 'zstd' }), codecs: threadedCodecs }
     const stored = (await validateRecords(large(), context)) as Accepted
     expect(context.pool.freeBytes).toBeGreaterThan(100_000)
@@ -500,7 +506,7 @@ describe('memory for what is only looked at', () => {
   })
 })
 
-describe('messages of old producers', () => {
+describe('legacy messages', () => {
   const messages = (magic: 0 | 1, compression: 'none' | 'gzip') => {
     const builder = new MessageSetBuilder({ magic, compression })
     for (let index = 0; index < 3; index += 1)
@@ -508,7 +514,7 @@ describe('messages of old producers', () => {
     return builder.buildSync()
   }
 
-  test.each([0, 1] as const)('of magic %i become one batch with the same codec', (magic) => {
+  test.each([0, 1] as const)('of magic %i are converted to one batch with the same codec', (magic) => {
     for (const compression of ['none', 'gzip'] as const) {
       const { view } = accepted(messages(magic, compression))
       expect([view.magic, view.compression, view.recordCount]).toEqual([2, compression, 3])
@@ -517,18 +523,18 @@ describe('messages of old producers', () => {
     }
   })
 
-  test('with a wrong checksum are refused', () => {
+  test('with a wrong checksum are rejected', () => {
     const bytes = messages(1, 'none')
     bytes[30]! ^= 1
-    expect(refused(bytes)).toMatchObject({ errorName: 'CORRUPT_MESSAGE', tellsLogStart: false })
+    expect(refused(bytes)).toMatchObject({ errorName: 'CORRUPT_MESSAGE', includesLogStart: false })
   })
 
-  test('of both magics together are refused', () => {
+  test('with mixed magic values are rejected', () => {
     expect(refused(joined([messages(0, 'none'), messages(1, 'none')])).errorName).toBe('INVALID_RECORD')
     expect(refused(joined([messages(1, 'none'), testBatch(1)])).errorName).toBe('INVALID_RECORD')
   })
 
-  test('are held to the settings of the topic', () => {
+  test("are subject to the topic's settings", () => {
     expect(accepted(messages(1, 'gzip'), { compressionType: 'lz4', timestampType: 'append' }).view).toMatchObject({
       compression: 'lz4',
       maxTimestamp: nowMs,
@@ -537,15 +543,15 @@ describe('messages of old producers', () => {
   })
 })
 
-describe('from the broker itself', () => {
-  test('several batches and control records are taken as they are', () => {
+describe('appends from the broker itself', () => {
+  test('may contain several batches and control records', () => {
     const bytes = joined([testBatch(1, { isControl: true }), testBatch(2)])
     for (const origin of ['coordinator', 'controller'] as const) {
       expect(validateRecords(bytes, contextOf({}, origin))).toEqual({ isValid: true, bytes, logAppendTimeMs: -1 })
     }
   })
 
-  test("the topic's codec is for a coordinator's records, and for no marker", () => {
+  test("use the topic's codec for coordinator records, but not for markers", () => {
     const config = { compressionType: 'gzip', timestampType: 'append' } as const
     const transactional = { producerId: 7, producerEpoch: 1, baseSequence: -1, isTransactional: true }
     const records = validateRecords(testBatch(20, transactional), contextOf(config, 'coordinator')) as Accepted
@@ -558,7 +564,7 @@ describe('from the broker itself', () => {
     expect(new BatchView(controller.bytes).compression).toBe('none')
   })
 
-  test('append time is for topics, not for the metadata log', () => {
+  test('use LogAppendTime in internal topics, but not in the metadata log', () => {
     const internal = validateRecords(testBatch(1), contextOf({ timestampType: 'append' }, 'coordinator')) as Accepted
     expect(new BatchView(internal.bytes).maxTimestamp).toBe(nowMs)
     const controller = validateRecords(testBatch(1), contextOf({ timestampType: 'append' }, 'controller')) as Accepted
@@ -566,7 +572,7 @@ describe('from the broker itself', () => {
   })
 })
 
-describe('a record that is wrong, among many that are not', () => {
+describe('one unusual record among many', () => {
   const recordCount = 50
 
   function batchWith(change: (index: number) => { timestampMs?: number; key?: Uint8Array; offsetDelta?: number }) {
@@ -578,7 +584,7 @@ describe('a record that is wrong, among many that are not', () => {
     return builder.buildSync()
   }
 
-  test('is found by its timestamp, on either side', () => {
+  test('is detected if its timestamp is too early or too late', () => {
     const limits = { timestampBeforeMaxMs: 2_000, timestampAfterMaxMs: 3_000 }
     const at = (index: number, timestampMs: number) => batchWith((other) => (other === index ? { timestampMs } : {}))
     for (const index of [0, 1, 30, recordCount - 1]) {
@@ -593,7 +599,7 @@ describe('a record that is wrong, among many that are not', () => {
     }
   })
 
-  test('is found by its missing key', () => {
+  test('is detected if its key is missing', () => {
     const keyless = (index: number) => {
       const builder = new RecordBatchBuilder({})
       for (let other = 0; other < recordCount; other += 1) {
@@ -606,7 +612,7 @@ describe('a record that is wrong, among many that are not', () => {
     }
   })
 
-  test('has the largest timestamp, and the header is made to say so', () => {
+  test('corrects the header if it has the largest timestamp', () => {
     for (const index of [0, 30, recordCount - 1]) {
       const bytes = altered(
         batchWith((other) => (other === index ? { timestampMs: testTimestampMs + 7 } : {})),

@@ -40,11 +40,10 @@ import type { AppendOptions, RecordError } from './append.ts'
 import { AT_ONCE_BYTES_MAX, inTurn, isTooLarge, withinLimit } from './large-batches.ts'
 
 /**
- * Checks what a caller wants to append, and brings it into the form in which it is stored: all but offsets and
- * leader epoch, which it gets when its place in the log is fixed. A function of its input; nothing here knows
- * the log.
+ * The inputs of append validation, which checks batches and converts them to their stored form. Offsets and the leader
+ * epoch are assigned later, so validation does not depend on the log's state.
  *
- * A well-formed batch is changed in place and not copied. A promise is given only where a codec takes one.
+ * A well-formed batch is modified in place, without a copy. Validation returns a promise only if a codec does.
  */
 export interface ValidationContext {
   readonly options: AppendOptions
@@ -52,17 +51,19 @@ export interface ValidationContext {
   readonly nowMs: number
   readonly clock: Pick<Clock, 'afterTurn'>
   readonly codecs: Codecs
-  /** Where what is only looked at is decompressed to. */
+  /** Provides temporary buffers for decompressing records during validation. */
   readonly pool: MemoryPool
 }
 
-/** The codecs, with or without other threads: the simulated world has to come to the same result each time. */
+/**
+ * The compression codecs. A broker uses threaded codecs, and the simulator uses synchronous ones to stay deterministic.
+ */
 export interface Codecs {
   decode(batch: BatchView, limitBytes: number, room?: Room): MaybePromise<RecordIterator>
-  /** The decompressed records in parts, for `PartedRecords`: see there. */
+  /** Decompresses the records in chunks, as input for `PartedRecords`. */
   decodeParts(batch: BatchView, limitBytes: number): AsyncIterable<Uint8Array>
   compress(type: CompressionType, bytes: Uint8Array, options: CompressOptions): MaybePromise<Uint8Array>
-  /** One uncompressed batch out of messages of magic 0 and 1. */
+  /** Converts legacy messages (magic 0 and 1) to one uncompressed batch. */
   convert(messages: Uint8Array, limitBytes: number): MaybePromise<Uint8Array>
 }
 
@@ -73,7 +74,7 @@ export const threadedCodecs: Codecs = {
   convert: (messages, limitBytes) => convertToV2(messages, { limitBytes }),
 }
 
-/** For zstd `loadSyncCodecs` of `@ottla/protocol/compression` must have run. */
+/** Codecs that run on the calling thread. For zstd, call `loadSyncCodecs` from `@ottla/protocol/compression` first. */
 export const synchronousCodecs: Codecs = {
   decode: (batch, limitBytes, room) => batch.decodedRecordsSync(limitBytes, room),
   async *decodeParts(batch, limitBytes) {
@@ -88,9 +89,9 @@ export type Validated = Accepted | Refusal
 
 export interface Accepted {
   readonly isValid: true
-  /** Whole batches; empty where there was nothing to append. */
+  /** The complete batches to append. Empty if the input had none. */
   readonly bytes: Uint8Array
-  /** -1 unless the topic stamps LogAppendTime. */
+  /** The log append time, or -1 unless the topic uses LogAppendTime. */
   readonly logAppendTimeMs: number
 }
 
@@ -99,26 +100,26 @@ export interface Refusal {
   readonly errorName: ErrorName
   readonly message: string
   readonly recordErrors: readonly RecordError[]
-  /** Kafka tells the log start offset with this error. */
-  readonly tellsLogStart: boolean
+  /** Whether Kafka includes the log start offset in its response for this error. */
+  readonly includesLogStart: boolean
 }
 
 const INT64_MAX = 2 ** 63
-/** All that has a meaning: codec, timestamp type, transactional, control, delete horizon. */
+/** The defined attribute bits: codec, timestamp type, transactional, control and delete horizon. */
 const USED_ATTRIBUTES = 0x7f
-/** Timestamp type, transactional, control: of a producer's attributes, what a rebuilt batch keeps. */
+/** The attribute bits that a rebuilt batch keeps: timestamp type, transactional and control. */
 const KEPT_ATTRIBUTES = 0x38
 
-/** Fewer ordinary records in a row are not worth a look for more. */
+/** The validator abandons its fast path for a batch after a run of fewer ordinary records than this. */
 const ORDINARY_RUN_MIN = 8
 
-/** Decompressed records may take this much, or a multiple of `max.message.bytes` where that is large. */
+/** The decompressed size limit of a batch is this value or a multiple of `max.message.bytes`, whichever is larger. */
 const DECOMPRESSED_BYTES_MIN = 256 * 1024 * 1024
 const DECOMPRESSED_FACTOR = 8
-/** Smaller contents may share their memory with other buffers. */
+/** Smaller gzip outputs are not freed explicitly, because they may share an ArrayBuffer with other buffers. */
 const FREED_BYTES_MIN = 64 * 1024
 const SYNC_PART_BYTES = 1024 * 1024
-/** Of large contents so much is looked at before others have their turn. */
+/** Validation of a large batch yields to the event loop after this many decompressed bytes. */
 const PAUSE_BYTES = 1024 * 1024
 
 export function validateRecords(bytes: Uint8Array, context: ValidationContext): MaybePromise<Validated> {
@@ -133,7 +134,7 @@ export function validateRecords(bytes: Uint8Array, context: ValidationContext): 
   }
 }
 
-/** Batches of this broker itself: taken as they are, but for what the topic's settings say. */
+/** Validates batches from the broker itself. They are trusted, and only the topic's settings are applied. */
 function validateInternal(bytes: Uint8Array, context: ValidationContext): MaybePromise<Validated> {
   const { options, config, nowMs } = context
   const isCoordinator = options.origin === 'coordinator'
@@ -152,7 +153,9 @@ function validateInternal(bytes: Uint8Array, context: ValidationContext): MaybeP
   return withinSegment(bytes, stampsTime ? nowMs : -1, config)
 }
 
-/** Markers are read by those who know no codec: Kafka never compresses them. */
+/**
+ * Whether a batch must be recompressed with the topic's codec. As in Kafka, transaction markers are never compressed.
+ */
 function isToBeRecoded(view: BatchView, { compressionType }: LogConfig): boolean {
   return compressionType !== 'producer' && !view.isControl && view.compression !== compressionType
 }
@@ -164,7 +167,7 @@ function validateBatch(view: BatchView, context: ValidationContext): MaybePromis
   if (size > config.maxMessageBytes) return tooLarge(size, config)
   if (!view.isCrcValid()) return refused('CORRUPT_MESSAGE', 'the checksum is wrong', false)
   if (size !== view.bytes.length) return refused('INVALID_RECORD', 'more than one batch', false)
-  const fault = faultOfHeader(view)
+  const fault = checkHeader(view)
   if (fault !== undefined) return invalidRecord(fault)
   const { compression } = view
   if (compression === undefined)
@@ -185,7 +188,8 @@ function validateCompressed(view: BatchView, context: ValidationContext): MaybeP
     inflated = undefined
   }
   const check = (cursor: RecordIterator): MaybePromise<Validated> => {
-    // zlib takes no room. Its own memory is freed here, or tens of megabytes would wait for the garbage collector.
+    // zlib cannot decompress into a pooled buffer. Free its output explicitly, or tens of megabytes would wait for
+    // garbage collection.
     if (view.compression === 'gzip' && cursor.bytes.length >= FREED_BYTES_MIN) inflated = cursor.bytes
     const validated = checkRecords(view, cursor, context)
     if (validated instanceof Promise) return validated.finally(giveBack)
@@ -210,7 +214,10 @@ function validateCompressed(view: BatchView, context: ValidationContext): MaybeP
   }
 }
 
-/** Looks at records that take much room part by part. They are there as a whole only where they are stored otherwise. */
+/**
+ * Validates a batch with a large decompressed size in chunks. The batch is fully decompressed only if it must be
+ * rewritten.
+ */
 async function validateLarge(view: BatchView, context: ValidationContext): Promise<Validated> {
   const { codecs, config, clock } = context
   const records = new PartedRecords(view.recordContext())
@@ -219,7 +226,7 @@ async function validateLarge(view: BatchView, context: ValidationContext): Promi
   for await (const part of codecs.decodeParts(view, limitOf(config))) {
     for (const cursor of records.add(part)) summary.add(cursor)
     if (records.sizeBytes - pausedAt < PAUSE_BYTES) continue
-    // Some codecs work on this thread, which other clients wait for.
+    // Some codecs run on the event loop, so yield to other clients.
     pausedAt = records.sizeBytes
     await nextTurn(clock)
   }
@@ -229,7 +236,7 @@ async function validateLarge(view: BatchView, context: ValidationContext): Promi
   return inTurn(() => store(view, summary, content, context, codecOf(view)))
 }
 
-/** What producers from before record batches send: one batch is made of all their messages. */
+/** Validates legacy messages (magic 0 and 1) and converts them to a single record batch. */
 function validateMessages(bytes: Uint8Array, context: ValidationContext): MaybePromise<Validated> {
   const { config } = context
   const cursor = new BatchCursor(bytes)
@@ -255,24 +262,25 @@ function limitOf(config: LogConfig): number {
   return Math.max(DECOMPRESSED_BYTES_MIN, config.maxMessageBytes * DECOMPRESSED_FACTOR)
 }
 
-function faultOfHeader(view: BatchView): string | undefined {
+function checkHeader(view: BatchView): string | undefined {
   if (view.isControl) return 'clients may not write control records'
   const { recordCount, lastOffsetDelta } = view
   if (recordCount <= 0) return `the record count is ${recordCount}`
   if (recordCount !== lastOffsetDelta + 1)
-    return `${recordCount} records, but a last offset delta of ${lastOffsetDelta}`
-  if (view.producerId >= 0 && view.baseSequence < 0) return `a producer id with base sequence ${view.baseSequence}`
+    return `the batch has ${recordCount} records, but a last offset delta of ${lastOffsetDelta}`
+  if (view.producerId >= 0 && view.baseSequence < 0)
+    return `the batch has a producer id, but base sequence ${view.baseSequence}`
   return undefined
 }
 
-/** What has to be known of the records of a batch, which may come in several cursors. */
+/** Accumulates the validation results for a batch's records, which may arrive in several chunks. */
 class RecordSummary {
   errors: RecordErrors | undefined
-  /** Offset deltas are 0, 1, 2, ... */
+  /** Whether the offset deltas are 0, 1, 2 and so on. */
   isDense = true
-  /** Some record has attributes, which mean nothing. */
+  /** Whether any record has attribute bits set. The format defines none. */
   hasAttributes = false
-  /** Some record has a timestamp before 1970 that is not the one that stands for none. */
+  /** Whether any record has a negative timestamp other than -1, which means no timestamp. */
   hasNegativeTimestamp = false
   maxHigh = -1
   maxLow = -1
@@ -304,7 +312,7 @@ class RecordSummary {
           this.maxHigh = highOf(largest)
           this.maxLow = lowOf(largest)
         }
-        // Where few are ordinary, looking for them costs more than it saves.
+        // The fast path costs more than it saves if few records qualify.
         if (count < ORDINARY_RUN_MIN) ordinary = undefined
       }
       if (!cursor.moveNext()) break
@@ -313,13 +321,18 @@ class RecordSummary {
       if (cursor.attributes !== 0) this.hasAttributes = true
       if (timestamp < NO_TIMESTAMP) this.hasNegativeTimestamp = true
       if (config.isCompacted && cursor.keySize < 0) {
-        this.#refuse('INVALID_RECORD', index, 'a compacted topic takes no record without a key')
+        this.#refuse('INVALID_RECORD', index, 'a compacted topic does not accept records without a key')
       } else if (checksTime && isTimestampOut(timestamp, nowMs, config)) {
-        this.#refuse('INVALID_TIMESTAMP', index, `timestamp ${timestamp} is out of range at ${nowMs}`)
+        this.#refuse(
+          'INVALID_TIMESTAMP',
+          index,
+          `timestamp ${timestamp} is out of range; the broker's time is ${nowMs}`,
+        )
       } else if (isStamped && (!checksTime || timestamp === NO_TIMESTAMP)) {
-        this.#refuse('INVALID_TIMESTAMP', index, 'a producer may not say that its timestamps are the append time')
+        this.#refuse('INVALID_TIMESTAMP', index, 'a producer must not set the timestamp type to LogAppendTime')
       }
-      // A rounded timestamp rises with the exact one, so only one that does not fall needs all its bits looked at.
+      // Rounding to a double preserves order, so compare all 64 bits only if the rounded timestamp could be a new
+      // maximum.
       if (timestamp >= maxTimestamp && (timestamp > maxTimestamp || timestamp > Number.MAX_SAFE_INTEGER)) {
         maxTimestamp = timestamp
         const { timestampHigh, timestampLow } = cursor
@@ -340,7 +353,10 @@ class RecordSummary {
   }
 }
 
-/** Records that need no closer look, being well-formed; `undefined` where each of the batch needs one. */
+/**
+ * Returns the bounds within which a well-formed record takes the fast path, or undefined if every record needs a full
+ * check.
+ */
 function ordinaryRecords(view: BatchView, config: LogConfig, nowMs: number) {
   const { baseOffset, baseTimestamp, timestampType } = view
   if (baseOffset !== 0 || timestampType === 'append' || !isFarFromRounding(baseTimestamp)) return undefined
@@ -350,18 +366,18 @@ function ordinaryRecords(view: BatchView, config: LogConfig, nowMs: number) {
   return { deltaMin: oldest - baseTimestamp, deltaMax: latest - baseTimestamp, hasKey: config.isCompacted }
 }
 
-/** The sum with the delta of an ordinary record, which has at most 21 bits, is exact. */
+/** Whether adding a fast-path timestamp delta, which has at most 21 bits, is exact in a double. */
 function isFarFromRounding(timestamp: number): boolean {
   return Math.abs(timestamp) < 2 ** 52
 }
 
-/** The records of a batch without its codec. */
+/** The decompressed records of a batch. */
 interface Content {
   readonly sizeBytes: number
   readonly bytes: () => MaybePromise<Uint8Array>
 }
 
-/** `producerCodec` is what `compression.type=producer` means here. */
+/** Validates and stores the records. `producerCodec` is the codec to use if `compression.type` is `producer`. */
 function checkRecords(
   view: BatchView,
   cursor: RecordIterator,
@@ -374,7 +390,7 @@ function checkRecords(
   return store(view, summary, { sizeBytes: bytes.length, bytes: () => bytes }, context, producerCodec)
 }
 
-/** Brings a batch whose records are known into the form in which the topic wants it. */
+/** Converts a validated batch to the form that the topic's settings require. */
 function store(
   view: BatchView,
   summary: RecordSummary,
@@ -394,19 +410,19 @@ function store(
   }
   if (target === source) {
     if (!stampsTime) repairMaxTimestamp(view, summary)
-    // What is not compressed is stored with whatever offsets it has inside; Kafka stumbles over a compressed one.
+    // As in Kafka, non-consecutive offset deltas are accepted in an uncompressed batch but not in a compressed one.
     if (source === 'none') return finish(view)
     if (!summary.isDense)
-      return refused('UNKNOWN_SERVER_ERROR', 'the offsets inside a compressed batch do not rise by one')
+      return refused('UNKNOWN_SERVER_ERROR', 'the offsets inside a compressed batch are not consecutive')
     if (hasCommonForm(source, view.recordsBytes, content.sizeBytes)) return finish(view)
     return recoded(view, content, context, source, (stored) => {
-      // Where the other form takes more than the topic allows, the producer's own is as good as with Kafka.
+      // If the recompressed batch exceeds `max.message.bytes`, store the producer's original, as Kafka would.
       return finish(stored.sizeBytes > config.maxMessageBytes ? view : stored)
     })
   }
-  const fault = faultOfRebuilt(view, summary)
+  const fault = checkRebuildable(view, summary)
   if (fault !== undefined) return refused('UNKNOWN_SERVER_ERROR', fault)
-  // With the bit of the append time in the header, the timestamps inside are not those of the records.
+  // With LogAppendTime in the header, the records' own timestamp fields are not valid and must be rewritten.
   if (!summary.isDense || summary.hasAttributes || view.timestampType === 'append') {
     const built = rebuilt(view, context, target)
     return built instanceof Promise ? built.then(finish).catch(refusalOf) : finish(built)
@@ -415,7 +431,7 @@ function store(
   return recoded(view, content, context, target, finish)
 }
 
-/** The batch with its records compressed by `target`. */
+/** Recompresses the batch's records with `target`. */
 function recoded(
   view: BatchView,
   content: Content,
@@ -433,11 +449,12 @@ function recoded(
   return finish(withRecords(view, bytes, target))
 }
 
-/** What Kafka refuses in a batch that it rebuilds, and accepts in one that it stores as it came. */
-function faultOfRebuilt(view: BatchView, { hasNegativeTimestamp }: RecordSummary): string | undefined {
-  if (hasNegativeTimestamp) return 'a negative timestamp'
-  if (view.producerId >= 0 && view.producerEpoch < 0) return `a producer id with epoch ${view.producerEpoch}`
-  if (view.isTransactional && view.producerId < 0) return 'a transaction without a producer id'
+/** Returns an error that Kafka raises only when it has to rebuild a batch. */
+function checkRebuildable(view: BatchView, { hasNegativeTimestamp }: RecordSummary): string | undefined {
+  if (hasNegativeTimestamp) return 'a record has a negative timestamp'
+  if (view.producerId >= 0 && view.producerEpoch < 0)
+    return `the batch has a producer id, but producer epoch ${view.producerEpoch}`
+  if (view.isTransactional && view.producerId < 0) return 'the batch is transactional, but has no producer id'
   return undefined
 }
 
@@ -445,7 +462,7 @@ function faultOfRebuilt(view: BatchView, { hasNegativeTimestamp }: RecordSummary
 function isTimestampOut(timestampMs: number, nowMs: number, config: LogConfig): boolean {
   if (timestampMs === NO_TIMESTAMP) return false
   const ageMs = nowMs - timestampMs
-  // Kafka reckons in int64, where a timestamp this far in the past wraps around into the future.
+  // Kafka computes the age as an int64, which overflows for such an old timestamp and makes it look like a future one.
   if (ageMs > INT64_MAX) return config.timestampAfterMaxMs !== Number.POSITIVE_INFINITY
   return ageMs > config.timestampBeforeMaxMs || -ageMs > config.timestampAfterMaxMs
 }
@@ -456,7 +473,7 @@ function stampAppendTime(view: BatchView, nowMs: number): void {
   view.recomputeCrc()
 }
 
-/** Clears attribute bits without a meaning, as Kafka does when it rewrites them. */
+/** Clears undefined attribute bits, as Kafka does when it rewrites the attributes. */
 function clearUnusedAttributes(view: BatchView): void {
   const at = view.position + ATTRIBUTES_AT
   view.bytes[at] = 0
@@ -464,13 +481,13 @@ function clearUnusedAttributes(view: BatchView): void {
 }
 
 /**
- * Producers differ in what they write as the largest timestamp, and readers by time rely on it. The new checksum
- * is safe: the old one was found right, and what it stands for has not been touched since.
+ * Corrects the header's maximum timestamp, which producers set inconsistently and timestamp lookups rely on.
+ * Recomputing the CRC cannot hide corruption, because the old CRC was just verified.
  */
 function repairMaxTimestamp(view: BatchView, summary: RecordSummary): void {
   const at = view.position + MAX_TIMESTAMP_AT
   const isAppend = view.timestampType === 'append'
-  // The records of a batch with the append bit take their timestamp from the header: that one is right.
+  // In a LogAppendTime batch, the records take their timestamp from the header, so keep the header's value.
   const high = isAppend ? readInt32(view.bytes, at) : summary.maxHigh
   const low = isAppend ? readInt32(view.bytes, at + 4) : summary.maxLow
   if (!isAppend && readInt32(view.bytes, at) === high && readInt32(view.bytes, at + 4) === low) return
@@ -481,7 +498,10 @@ function repairMaxTimestamp(view: BatchView, summary: RecordSummary): void {
   view.recomputeCrc()
 }
 
-/** A new batch with the header of `view` around other record bytes, without attribute bits that mean nothing yet. */
+/**
+ * Builds a batch from the header of `view` and new record bytes, clearing the attribute bits that a producer may not
+ * set.
+ */
 function withRecords(view: BatchView, records: Uint8Array, compression: CompressionType): BatchView {
   const bytes = new Uint8Array(BATCH_HEADER_BYTES + records.length)
   bytes.set(view.bytes.subarray(view.position, view.position + BATCH_HEADER_BYTES))
@@ -494,7 +514,7 @@ function withRecords(view: BatchView, records: Uint8Array, compression: Compress
   return stored
 }
 
-/** A batch that gets another codec gets offsets that rise by one too, whatever the producer wrote inside. */
+/** Rebuilds a batch record by record with another codec, assigning consecutive offset deltas. */
 function rebuilt(view: BatchView, context: ValidationContext, target: CompressionType): MaybePromise<BatchView> {
   const decoded = context.codecs.decode(view, Number.MAX_SAFE_INTEGER)
   if (decoded instanceof Promise) return decoded.then((cursor) => rebuiltFrom(view, cursor, context, target))
@@ -530,12 +550,12 @@ function rebuiltFrom(
 
 function levelOf(type: CompressionType, { compressionLevels }: LogConfig): CompressOptions {
   if (type === 'none' || type === 'snappy') return {}
-  // -1 is how Kafka writes gzip's own default.
+  // In Kafka, level -1 selects gzip's default.
   const level = compressionLevels[type]
   return type === 'gzip' && level === -1 ? {} : { level }
 }
 
-/** Bytes up to the end of the last whole batch: a batch that the client itself truncated does not count. */
+/** Drops a trailing partial batch from the client's bytes. */
 function wholeBatches(bytes: Uint8Array): Uint8Array {
   const cursor = new BatchCursor(bytes)
   while (cursor.moveNext());
@@ -558,7 +578,7 @@ class RecordErrors {
       errorName: this.#hasTimestampError ? 'INVALID_TIMESTAMP' : 'INVALID_RECORD',
       message: `${count} ${count === 1 ? 'record was' : 'records were'} refused: ${this.#list[0]!.message}`,
       recordErrors: this.#list,
-      tellsLogStart: true,
+      includesLogStart: true,
     }
   }
 }
@@ -584,12 +604,12 @@ function invalidRecord(message: string): Refusal {
 function linkedBlocks(): Refusal {
   return refused(
     'UNKNOWN_SERVER_ERROR',
-    'lz4 blocks that refer to the ones before them, which no Java consumer can read',
+    'lz4 blocks that refer to earlier blocks are not accepted, because Java consumers cannot read them',
   )
 }
 
-function refused(errorName: ErrorName, message: string, tellsLogStart = true): Refusal {
-  return { isValid: false, errorName, message, recordErrors: [], tellsLogStart }
+function refused(errorName: ErrorName, message: string, includesLogStart = true): Refusal {
+  return { isValid: false, errorName, message, recordErrors: [], includesLogStart }
 }
 
 function refusalOf(error: unknown): Refusal {

@@ -4,7 +4,7 @@ import { AT_ONCE_BYTES_MAX, withinLimit } from './large-batches.ts'
 
 const LIMIT = 10 * AT_ONCE_BYTES_MAX
 
-/** Work that needs so much, and notes when it begins and ends. */
+/** Returns a task that needs `neededBytes` and records its start and end in `notes`. */
 function workOf(name: string, neededBytes: number, notes: string[]) {
   return async (limitBytes: number) => {
     if (neededBytes > limitBytes) throw new DecompressionError('too-large', 'gzip', 'for a test')
@@ -15,7 +15,7 @@ function workOf(name: string, neededBytes: number, notes: string[]) {
   }
 }
 
-test('large work is done one at a time, and small work beside it', async () => {
+test('runs large tasks one at a time, and small tasks concurrently', async () => {
   const notes: string[] = []
   const results = await Promise.all([
     withinLimit(LIMIT, workOf('first large', AT_ONCE_BYTES_MAX + 1, notes)),
@@ -32,7 +32,7 @@ test('large work is done one at a time, and small work beside it', async () => {
   expect(notes.indexOf('small ends')).toBeLessThan(notes.indexOf('second large begins'))
 })
 
-test('what is over the limit fails, and so does what fails for another reason', async () => {
+test('fails a task that exceeds the limit, and does not retry other errors', async () => {
   await expect(withinLimit(LIMIT, workOf('too large', LIMIT + 1, []))).rejects.toThrow('for a test')
   await expect(withinLimit(100, workOf('too large', 101, []))).rejects.toThrow('for a test')
   const damaged = () => {

@@ -1,20 +1,23 @@
 import { DecompressionError, type MaybePromise } from '@ottla/protocol/compression'
 import { Slots } from '../concurrency/slots.ts'
 
-/** A batch whose records take no more than this is decompressed whenever a caller needs them. */
+/** Batches that decompress to at most this size are decompressed without queueing. */
 export const AT_ONCE_BYTES_MAX = 16 * 1024 * 1024
 
-/** Of larger ones only one is there as a whole at any time: a few kilobytes from each of many clients can stand for them. */
+/**
+ * Only one larger batch is fully decompressed at a time. Otherwise many clients could exhaust memory with a few
+ * kilobytes each.
+ */
 const turn = new Slots(1)
 
-/** Does what needs the records of a large batch as a whole, after all who came before. */
+/** Queues work that needs a large batch fully decompressed, so that only one such task runs at a time. */
 export function inTurn<T>(work: () => MaybePromise<T>): Promise<T> {
   return turn.run(async () => work())
 }
 
 /**
- * Does `work`, which decompresses batches up to the limit that it is given and else throws a `DecompressionError`: at once
- * where they are small, and in turn up to `limitBytes` where they are not.
+ * Runs `work`, which decompresses up to the limit that it receives and throws a `DecompressionError` beyond it. It runs
+ * immediately with a small limit first. If the data is larger, it is queued and retried with `limitBytes`.
  */
 export function withinLimit<T>(limitBytes: number, work: (limitBytes: number) => MaybePromise<T>): MaybePromise<T> {
   const again = (error: unknown): Promise<T> => {

@@ -12,8 +12,8 @@ import type { Codecs } from './batch-validator.ts'
 import { withinLimit } from './large-batches.ts'
 
 /**
- * Batches of a log as they may be given to a consumer. Java's client stops for ever at lz4 blocks that refer to the ones
- * before them. Nothing like that is appended, but logs from before that rule hold some: these are recompressed.
+ * Recompresses batches that use linked lz4 blocks, on which the Java consumer gets stuck. Appends reject such batches,
+ * but older logs may contain them.
  */
 export async function withoutLinkedBlocks(bytes: Uint8Array, codecs: Codecs): Promise<Uint8Array> {
   const parts: Uint8Array[] = []
@@ -34,7 +34,7 @@ export async function withoutLinkedBlocks(bytes: Uint8Array, codecs: Codecs): Pr
   return all
 }
 
-/** A damaged batch stays as it is: the consumer will find out, and say so. */
+/** Recompresses one batch. A corrupt batch is returned unchanged, so that the consumer detects and reports it. */
 async function unlinked(batch: BatchView, codecs: Codecs): Promise<Uint8Array> {
   if (batch.magic !== 2 || !batch.isCrcValid()) return batch.bytes
   try {

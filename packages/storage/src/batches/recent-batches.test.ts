@@ -39,20 +39,20 @@ describe('reading', () => {
     expect(found.sizeBytes).toBe(expected.length * batchBytes)
   })
 
-  test('what is older is not here', () => {
+  test('returns undefined for offsets that are not cached', () => {
     expect(recent.read(9, 28, 1e6, true)).toBeUndefined()
     expect(new RecentBatches(new RecentBytes(1e6, 1e6)).read(0, 1, 1, true)).toBeUndefined()
   })
 
-  test('whole chunks are given by reference', () => {
+  test('returns whole chunks without copying', () => {
     const [records, first, last] = chunk(28)
     recent.add(records, first, last)
     expect(recent.read(28, 30, 1e6, true)!.chunks[0]).toBe(records.bytes)
   })
 })
 
-describe('the budget', () => {
-  test('of one log: its oldest chunk goes', () => {
+describe('the memory budget', () => {
+  test("evicts a log's oldest chunk at the per-log limit", () => {
     const budget = new RecentBytes(1e6, costOf(1) * 3)
     const recent = new RecentBatches(budget)
     for (let offset = 0; offset < 20; offset += 2) recent.add(...chunk(offset))
@@ -60,7 +60,7 @@ describe('the budget', () => {
     expect(budget.heldBytes).toBe(costOf(1) * 3)
   })
 
-  test('of all logs: the oldest chunk of any of them goes', () => {
+  test('evicts the oldest chunk of any log at the global limit', () => {
     const budget = new RecentBytes(costOf(1) * 4, 1e6)
     const [left, right] = [new RecentBatches(budget), new RecentBatches(budget)]
     left.add(...chunk(0))
@@ -76,7 +76,7 @@ describe('the budget', () => {
     expect(budget.heldBytes).toBe(0)
   })
 
-  test('a chunk too large to keep leaves no gap behind', () => {
+  test('clears the cache if a chunk is too large, so that there is no gap', () => {
     const recent = new RecentBatches(new RecentBytes(1e6, costOf(2)))
     recent.add(...chunk(0))
     recent.add(...chunk(2, 3))
@@ -84,13 +84,13 @@ describe('the budget', () => {
     expect(recent.startOffset).toBe(8)
   })
 
-  test('with a budget of nothing, nothing is kept', () => {
+  test('caches nothing if it is zero', () => {
     const recent = new RecentBatches(new RecentBytes(0, 0))
     recent.add(...chunk(0))
     expect(recent.startOffset).toBe(Number.POSITIVE_INFINITY)
   })
 
-  test('many chunks come and go', () => {
+  test('keeps the cache consistent through many evictions', () => {
     const recent = new RecentBatches(new RecentBytes(costOf(1) * 100, 1e6))
     for (let offset = 0; offset < 2_000; offset += 2) {
       recent.add(...chunk(offset))
@@ -101,7 +101,7 @@ describe('the budget', () => {
   })
 })
 
-test('batches truncated at the end do not count', () => {
+test('ignores a trailing partial batch', () => {
   const [{ bytes }] = chunk(0, 3)
   const within = { offset: 2, endOffset: 100, maxBytes: 1e6, minOneBatch: true }
   const found = batchesWithin(bytes.subarray(0, bytes.length - 1), within)
@@ -109,7 +109,7 @@ test('batches truncated at the end do not count', () => {
   expect(batchesWithin(bytes, { ...within, offset: 50 }).sizeBytes).toBe(0)
 })
 
-describe('memory', () => {
+describe('pooled memory', () => {
   const memoryOf = (pool: MemoryPool) => {
     const memory = pool.take(70_000)
     const [{ bytes }, first, last] = chunk(0)
@@ -118,7 +118,7 @@ describe('memory', () => {
     return { records: new HeldBytes(memory.subarray(0, bytes.length), shared), first, last, shared }
   }
 
-  test('is let go when a chunk is dropped', () => {
+  test('is released when a chunk is evicted', () => {
     const pool = new MemoryPool(1e6)
     const recent = new RecentBatches(new RecentBytes(1e6, 1e6))
     const { records, first, last } = memoryOf(pool)
@@ -128,14 +128,14 @@ describe('memory', () => {
     expect(pool.freeBytes).toBeGreaterThan(0)
   })
 
-  test('is let go at once where a chunk is too large to be kept', () => {
+  test('is released immediately if a chunk is too large to cache', () => {
     const pool = new MemoryPool(1e6)
     const { records, first, last } = memoryOf(pool)
     new RecentBatches(new RecentBytes(1e6, 1000)).add(records, first, last)
     expect(pool.freeBytes).toBeGreaterThan(0)
   })
 
-  test('stays as it is until the last reader lets go too', () => {
+  test('is not reused until the last reader releases it', () => {
     const pool = new MemoryPool(1e6)
     const recent = new RecentBatches(new RecentBytes(1e6, 1e6))
     const { records, first, last, shared } = memoryOf(pool)

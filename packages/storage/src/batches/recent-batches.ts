@@ -1,12 +1,10 @@
 import type { HeldBytes, SharedMemory } from '@ottla/platform'
 import { BatchCursor } from '@ottla/protocol/record'
 
-/** What an entry costs beside its bytes: objects, list places, the buffer's own header. */
+/** The estimated overhead of a cache entry: its objects, array slot and buffer header. */
 const OVERHEAD_BYTES = 300
 
-/**
- * The budget that the recent batches of all logs share. The oldest bytes of any log go first.
- */
+/** The memory budget shared by the tail caches of all logs. The oldest chunk across all logs is evicted first. */
 export class RecentBytes {
   readonly bytesMax: number
   readonly bytesPerLogMax: number
@@ -25,7 +23,7 @@ export class RecentBytes {
     else this.#newest.newer = chunk
     this.#newest = chunk
     this.heldBytes += chunk.costBytes
-    // The oldest chunk of all is the oldest of its log too, because a log adds in order.
+    // The globally oldest chunk is also the oldest in its log, because each log adds chunks in order.
     while (this.heldBytes > this.bytesMax && this.#oldest !== undefined) this.#oldest.owner.dropOldest()
   }
 
@@ -42,7 +40,7 @@ export class RecentBytes {
 
 interface RecentChunk {
   readonly owner: RecentBatches
-  /** Whole batches. */
+  /** One or more complete batches. */
   readonly records: HeldBytes
   readonly costBytes: number
   readonly baseOffset: number
@@ -54,15 +52,15 @@ interface RecentChunk {
 export interface RecentRead {
   readonly chunks: readonly Uint8Array[]
   readonly sizeBytes: number
-  /** One past the last offset in the chunks; where reading began if there are none. */
+  /** The offset after the returned chunks, or the requested offset if there are none. */
   readonly nextOffset: number
-  /** What the chunks lie in, with the reader as one of its holders. */
+  /** The shared buffers behind the chunks. The reader holds a reference to each and must release it. */
   readonly memory: readonly SharedMemory[]
 }
 
 /**
- * The last batches that were written to one log, in memory, for readers at its tail: they need no disk, and the
- * bytes that a producer sent go to its consumers without another copy.
+ * The tail cache: a log's most recently written batches. Consumers at the end of the log receive the producer's bytes
+ * from here, without a disk read or a copy.
  */
 export class RecentBatches {
   readonly #budget: RecentBytes
@@ -74,19 +72,19 @@ export class RecentBatches {
     this.#budget = budget
   }
 
-  /** Offset of the first batch that is here; infinite where none is. */
+  /** The base offset of the first cached batch, or infinity if the cache is empty. */
   get startOffset(): number {
     return this.#chunks[this.#first]?.baseOffset ?? Number.POSITIVE_INFINITY
   }
 
   /**
-   * Takes what was written last, and lets go of it when it is dropped from here, which may be at once. Chunks come without a
-   * gap between their offsets.
+   * Caches newly written batches and releases them on eviction, which may be immediate. Chunks must be added without
+   * offset gaps.
    */
   add(records: HeldBytes, baseOffset: number, lastOffset: number): void {
     const costBytes = records.memoryBytes + OVERHEAD_BYTES
     if (costBytes > this.#budget.bytesPerLogMax) {
-      // A later reader may not find a gap here, so what is older goes too.
+      // The cache must have no gaps, so evict the older chunks too.
       this.clear()
       records.letGo()
       return
@@ -122,7 +120,7 @@ export class RecentBatches {
     }
   }
 
-  /** Forgets what begins below: it is no longer what stands in the files. */
+  /** Evicts the chunks that start below `offset`, because they no longer match the segment files. */
   dropBelow(offset: number): void {
     while (this.startOffset < offset) this.dropOldest()
   }
@@ -132,8 +130,9 @@ export class RecentBatches {
   }
 
   /**
-   * Whole batches from the one that holds `offset` on, all below `endOffset` and `maxBytes` in sum; with
-   * `minOneBatch` the first one whatever its size. `undefined` where the offset is older than what is here.
+   * Returns complete batches, starting with the one that contains `offset`, below `endOffset` and within `maxBytes`.
+   * With `minOneBatch`, the first batch is returned whatever its size. Returns undefined if `offset` is before the
+   * cached range.
    */
   read(offset: number, endOffset: number, maxBytes: number, minOneBatch: boolean): RecentRead | undefined {
     if (offset < this.startOffset) return undefined
@@ -166,7 +165,7 @@ export class RecentBatches {
     return { chunks, sizeBytes, nextOffset, memory }
   }
 
-  /** The first chunk that ends at or after `offset`. */
+  /** Returns the index of the first chunk that ends at or after `offset`. */
   #find(offset: number): number {
     let low = this.#first
     let high = this.#chunks.length
@@ -196,15 +195,15 @@ export interface Within {
 export interface FoundBatches {
   readonly position: number
   readonly sizeBytes: number
-  /** One past the last offset of what was found. */
+  /** The offset after the last matching batch. */
   readonly nextOffset: number
-  /** Some of it cannot be read by Java's client: see `withoutLinkedBlocks`. */
+  /** Whether any batch uses linked lz4 blocks, which the Java client cannot read. See `withoutLinkedBlocks`. */
   readonly hasLinkedBlocks: boolean
 }
 
 /**
- * Where in `bytes` (whole batches, the last one perhaps truncated) those from the one with `offset` on stand, all below
- * `endOffset` and `maxBytes` in sum.
+ * Locates the complete batches in `bytes` that start with the one containing `offset`, end below `endOffset` and fit in
+ * `maxBytes`. `bytes` may end with a partial batch.
  */
 export function batchesWithin(bytes: Uint8Array, within: Within): FoundBatches {
   const cursor = new BatchCursor(bytes)

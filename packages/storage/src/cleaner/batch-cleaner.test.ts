@@ -54,7 +54,7 @@ const markerOf = (result: 'ABORT' | 'COMMIT', producerId: number, baseOffset: nu
     timestampMs: 5_000,
   }).slice()
 
-/** Cleans batches that come one after the other, with the keys of all of them known. */
+/** Cleans consecutive batches, using an offset map built from all of them. */
 function clean(
   sources: readonly Uint8Array[],
   options: Partial<CleaningRules> & { aborted?: AbortedTransaction[]; keysOf?: readonly Uint8Array[] } = {},
@@ -66,7 +66,7 @@ function clean(
   walk.add(aborted)
   for (const bytes of keysOf) {
     const view = new BatchView(bytes)
-    if (view.isControl) walk.isMarkerOfNothing(view)
+    if (view.isControl) walk.isEmptyTransactionMarker(view)
     else if (!walk.isAborted(view)) indexKeys(view, map, 0, new KeyList())
     map.latestOffset = view.lastOffset
   }
@@ -91,7 +91,7 @@ const newer = batchOf([['a', 'new']], { baseOffset: 100 })
 
 describe('a batch', () => {
   test.each(['none', 'gzip', 'snappy', 'lz4', 'zstd'] as const)(
-    'with %s that loses records keeps everything else of its header',
+    'with %s keeps its other header fields when records are removed',
     (compression) => {
       const options = { baseOffset: 7, producerId: 4, producerEpoch: 3, baseSequence: 40, partitionLeaderEpoch: 9 }
       const rows: Row[] = [
@@ -118,25 +118,26 @@ describe('a batch', () => {
       expect(view!.partitionLeaderEpoch).toBe(9)
       expect(view!.isTransactional).toBe(true)
       expect(view!.compression).toBe(compression)
-      // As in Kafka it is the largest of what is left: a search by time must find a record that bears it.
+      // As in Kafka, this is the maximum of the retained records, because a timestamp lookup must find a record with
+      // it.
       expect(view!.maxTimestamp).toBe(4_999)
     },
   )
 
-  test('that loses nothing is copied byte by byte', () => {
+  test('is copied unchanged if all its records are retained', () => {
     const source = batchOf([['a', 'only']], { compression: 'gzip', level: 1 })
     const [view] = clean([source])
     expect(view!.batchBytes).toEqual(source)
   })
 
-  test('that loses nothing is compressed again where Java cannot read it', () => {
+  test('is recompressed if it uses linked lz4 blocks, even if all its records are retained', () => {
     const [view] = clean([linkedBatch()])
     expect([view!.hasLinkedBlocks, view!.compression, view!.recordCount]).toEqual([false, 'lz4', 3])
     const read = (batch: BatchView) => [...batch.decodedRecordsSync(1_000)]
     expect(read(view!)).toEqual(read(new BatchView(linkedBatch())))
   })
 
-  test('with the append time keeps it', () => {
+  test('keeps its LogAppendTime', () => {
     const times = { timestampType: 'append', appendTimeMs: 7_777 } as const
     const [view] = clean([
       batchOf(
@@ -153,7 +154,7 @@ describe('a batch', () => {
     expect(rowsOf(view!)).toEqual([[1, 7_777, 'b', null]])
   })
 
-  test('with a wrong checksum is not written again', () => {
+  test('with a wrong checksum is not rewritten', () => {
     const source = batchOf([
       ['a', 'old'],
       ['b', 'kept'],
@@ -164,7 +165,7 @@ describe('a batch', () => {
     expect(isDamage(new Error('io'))).toBe(false)
   })
 
-  test('above what is known of keys stays as it is, without keys even', () => {
+  test('beyond the offset map is kept unchanged, including keyless records', () => {
     const source = batchOf(
       [
         ['a', 'x'],
@@ -197,11 +198,11 @@ describe('an empty batch', () => {
     { ...idempotent, compression: 'gzip' },
   )
 
-  test('goes', () => {
+  test('is removed', () => {
     expect(clean([source, newer])).toHaveLength(1)
   })
 
-  test.each([21, UNKNOWN])('stays where its producer has written nothing since (%i)', (lastOffset) => {
+  test.each([21, UNKNOWN])("is retained if it is its producer's last batch (%i)", (lastOffset) => {
     const lastRecords = packLastRecords([
       { producerId: 3, producerEpoch: 0, lastOffset: 5 },
       { producerId: 4, producerEpoch: 3, lastOffset },
@@ -220,11 +221,11 @@ describe('an empty batch', () => {
       lastSequence: 11,
       maxTimestamp: 5_000,
     })
-    // Nor does it grow or go the next time.
+    // A second cleaning leaves the empty batch unchanged.
     expect(clean([view!.batchBytes.slice(), newer], { lastRecords })[0]!.batchBytes).toEqual(view!.batchBytes)
   })
 
-  test('stays at the end of what may be cleaned', () => {
+  test('is retained if it is the last batch of the cleanable range', () => {
     expect(clean([source, newer], { endOffset: 22 })[0]!.recordCount).toBe(0)
   })
 })
@@ -240,7 +241,7 @@ describe('a tombstone', () => {
     [2, 4_998, 'c', 'y'],
   ]
 
-  test.each(['none', 'lz4'] as const)('gets a horizon, and goes once that has passed (%s)', (compression) => {
+  test.each(['none', 'lz4'] as const)('gets a delete horizon, and is removed after it (%s)', (compression) => {
     const given = batchOf(
       [
         ['a', 'x'],
@@ -256,20 +257,20 @@ describe('a tombstone', () => {
     expect(rowsOf(marked!)).toEqual(wanted)
 
     const bytes = marked!.batchBytes.slice()
-    // The horizon does not move with the next cleaning.
+    // A second cleaning does not move the delete horizon.
     expect(clean([bytes, newer], { nowMs: nowMs + 499 })[0]!.batchBytes).toEqual(bytes)
     const [after] = clean([bytes, newer], { nowMs: nowMs + 500 })
     expect(rowsOf(after!)).toEqual([wanted[1]])
     expect(after!.deleteHorizonMs).toBe(nowMs + 500)
   })
 
-  test('that was replaced goes at once', () => {
+  test('is removed immediately if its key has a newer record', () => {
     const [view] = clean([source, batchOf([['b', 'back']], { baseOffset: 50 })])
     expect(rowsOf(view!).map(([, , key]) => key)).toEqual(['a', 'c'])
     expect(view!.deleteHorizonMs).toBeUndefined()
   })
 
-  test('keeps its timestamp whatever it is', () => {
+  test('keeps any 64-bit timestamp', () => {
     const builder = new RecordBatchBuilder()
     builder.appendExact(-0x80000000, 1, encoder.encode('k'), null)
     builder.appendExact(0x7fffffff, -1, encoder.encode('l'), null)
@@ -289,7 +290,7 @@ describe('a transaction', () => {
   const transactional = { producerId: 5, producerEpoch: 2, isTransactional: true, baseSequence: 0 }
   const aborted = [{ producerId: 5, firstOffset: 0, lastOffset: 10, lastStableOffset: 11 }]
 
-  test('that was aborted loses its records, and its marker only when that has been seen for long enough', () => {
+  test('loses its records if aborted, and its marker only after delete.retention.ms', () => {
     const data = batchOf([['a', 'x']], { ...transactional, baseOffset: 0 })
     const marker = markerOf('ABORT', 5, 10)
     const first = clean([data, marker], { aborted })
@@ -304,7 +305,7 @@ describe('a transaction', () => {
     expect(clean([marked], { nowMs: nowMs + 500 })).toHaveLength(0)
   })
 
-  test('does not make a value of a key that it did not come to', () => {
+  test('does not supersede an earlier value if aborted', () => {
     const before = batchOf([['a', 'right']], { baseOffset: 0 })
     const data = batchOf([['a', 'wrong']], { ...transactional, baseOffset: 5 })
     const late = [{ producerId: 5, firstOffset: 5, lastOffset: 10, lastStableOffset: 11 }]
@@ -312,8 +313,8 @@ describe('a transaction', () => {
     expect(rowsOf(views[0]!)).toEqual([[0, 5_000, 'a', 'right']])
   })
 
-  // KAFKA-14055: the keys of markers were put among those of records.
-  test('keeps its marker and every record, though the key of one is that of the other', () => {
+  // Regression test for KAFKA-14055, where the keys of markers were added to the offset map.
+  test('keeps its marker and a record that has the same key as the marker', () => {
     const builder = new RecordBatchBuilder({ ...transactional, baseOffset: 0 })
     builder.append(5_000, new Uint8Array([0, 0, 0, 1]), encoder.encode('v'), [{ key: 'h', value: encoder.encode('v') }])
     const sources = [builder.buildSync().slice(), markerOf('COMMIT', 5, 1), markerOf('COMMIT', 6, 2)]
@@ -322,7 +323,7 @@ describe('a transaction', () => {
     expect(views[1]!.deleteHorizonMs).toBeUndefined()
   })
 
-  test('that was committed keeps its marker for as long as a record of it is there', () => {
+  test('keeps its commit marker while any of its records remains', () => {
     const data = batchOf([['z', 'x']], { ...transactional, baseOffset: 0 })
     const marker = markerOf('COMMIT', 5, 10)
     expect(clean([data, marker])[1]!.batchBytes).toEqual(marker)
@@ -330,7 +331,7 @@ describe('a transaction', () => {
     expect(marked!.deleteHorizonMs).toBe(nowMs + 500)
   })
 
-  test('leaves an empty marker where only that tells of the epoch of its producer', () => {
+  test("leaves an empty marker if that is the only record of the producer's epoch", () => {
     const marked = clean([markerOf('COMMIT', 5, 10)])[0]!.batchBytes.slice()
     const lastRecords = packLastRecords([{ producerId: 5, producerEpoch: 2, lastOffset: -1 }])
     const [view] = clean([marked], { nowMs: nowMs + 600, lastRecords })
@@ -341,7 +342,7 @@ describe('a transaction', () => {
   })
 })
 
-describe('a message set of an old magic', () => {
+describe('a legacy message set', () => {
   function messages(magic: 0 | 1, compression: 'none' | 'gzip' | 'lz4'): Uint8Array {
     const builder = new MessageSetBuilder({ magic, compression })
     builder.append(3, 1_000, encoder.encode('a'), encoder.encode('old'))
@@ -356,7 +357,7 @@ describe('a message set of an old magic', () => {
     [1, 'none'],
     [1, 'gzip'],
     [1, 'lz4'],
-  ] as const)('of magic %i with %s is cleaned, and its offsets stay', (magic, compression) => {
+  ] as const)('of magic %i with %s is cleaned and keeps its offsets', (magic, compression) => {
     const source = messages(magic, compression)
     const sources = [...batches(source)].map((view) => view.batchBytes.slice())
     const timestampOf = (ms: number) => (magic === 0 ? -1 : ms)

@@ -9,39 +9,39 @@ import type { OutputBytes } from './output-bytes.ts'
 import { type Fate, type KeyedRecord, RecordNotes } from './record-notes.ts'
 import type { TransactionWalk } from './transaction-walk.ts'
 
-/** What holds for all batches of a segment that is being cleaned. */
+/** The parameters that apply to all batches of the segment being cleaned. */
 export interface CleaningRules {
   readonly nowMs: number
   /** `delete.retention.ms` */
   readonly deleteRetentionMs: number
-  /** Tombstones of magic 0 and 1, which have no horizon of their own, stay. */
+  /** Whether to retain tombstones of magic 0 and 1, which have no delete horizon. */
   readonly keepsLegacyDeletes: boolean
-  /** The log is not cleaned from here on; the batch before it stays, so that the log's offsets go on from there. */
+  /** The end of the cleanable range. The last batch before it is always retained, to preserve the log's offsets. */
   readonly endOffset: number
-  /** See `packLastRecords`. */
+  /** Each producer's last batch, as packed by `packLastRecords`. */
   readonly lastRecords: Float64Array
 }
 
 export interface CleaningStats {
   recordsRead: number
   recordsKept: number
-  /** Records without a key, which have no place in a compacted log. */
+  /** The number of keyless records, which compaction drops. */
   recordsWithoutKey: number
 }
 
-/** What is decided about a batch before its records are looked at. */
+/** The cleaner's decision about a batch, based only on its header. */
 interface Verdict {
-  /** None of its records stays. */
+  /** Whether all of the batch's records are dropped. */
   readonly isDiscarded: boolean
-  /** It marks the end of a transaction that has no record left. */
+  /** Whether the batch is the marker of a transaction with no remaining records. */
   readonly isSpentMarker: boolean
-  /** Its header stays also without records. */
+  /** Whether the header is retained even if no records are. */
   readonly staysEmpty: boolean
 }
 
 /**
- * Copies one batch after the other and leaves out what compaction may take: records whose key comes again further on,
- * tombstones and transaction markers that all consumers had time to see, and records of aborted transactions.
+ * Copies batches and omits what compaction removes: records with a newer record for the same key, tombstones and
+ * transaction markers past their delete horizon, and records of aborted transactions.
  */
 export class BatchCleaner {
   readonly stats: CleaningStats = { recordsRead: 0, recordsKept: 0, recordsWithoutKey: 0 }
@@ -59,12 +59,12 @@ export class BatchCleaner {
     this.#out = out
   }
 
-  /** Appends to the output what stays of the batch, which may be nothing. */
+  /** Appends the retained part of the batch, if any, to the output. */
   clean(batch: BatchView): void {
     const verdict = this.#judge(batch)
     if (verdict.isDiscarded) {
       if (batch.recordCount > 0) this.stats.recordsRead += batch.recordCount
-      // A message of magic 0 or 1 cannot be without a record, and it has no producer that would need it.
+      // The legacy formats have no empty batches, and no producer state that would need one.
       if (verdict.staysEmpty && batch.magic === 2) writeEmpty(batch, this.#out)
     } else if (batch.magic === 2) {
       this.#filter(batch, verdict)
@@ -79,7 +79,7 @@ export class BatchCleaner {
     if (!batch.isControl) {
       return { isDiscarded: this.#transactions.isAborted(batch), isSpentMarker: false, staysEmpty }
     }
-    const isSpentMarker = this.#transactions.isMarkerOfNothing(batch)
+    const isSpentMarker = this.#transactions.isEmptyTransactionMarker(batch)
     const horizonMs = batch.deleteHorizonMs
     return { isDiscarded: isSpentMarker && horizonMs !== undefined && horizonMs <= nowMs, isSpentMarker, staysEmpty }
   }
@@ -135,7 +135,7 @@ export class BatchCleaner {
       this.#out.append(batch.batchBytes)
       return
     }
-    // A new checksum would bless whatever has happened to the batch since it was written.
+    // Verify the CRC before rewriting, because a new CRC would hide any corruption.
     if (!batch.isCrcValid()) throw new CorruptBatchError('bad-crc', batch.position, 'Wrong checksum')
     const kept = { bytes: records.bytes, runs, runCount, recordCount, maxHigh, maxLow }
     if (needsHorizon) {
@@ -171,7 +171,7 @@ export class BatchCleaner {
   }
 
   #fateOf(record: KeyedRecord): Fate {
-    // The map holds no keys from there on.
+    // The offset map does not cover this record.
     if (record.offset > this.#map.latestOffset) return 'stays'
     if (record.keySize >= 0) return 'by key'
     this.stats.recordsWithoutKey += 1
@@ -179,7 +179,7 @@ export class BatchCleaner {
   }
 }
 
-/** Puts the keys of a batch into the map; false where it is full. `keys` is used on the way. */
+/** Adds a batch's keys to the offset map, and returns false if the map is full. `keys` is scratch space. */
 export function indexKeys(batch: BatchView, map: OffsetMap, startOffset: number, keys: KeyList): boolean {
   const records = batch.decodedRecordsSync(DECOMPRESSED_BYTES_MAX) as KeyedRecord
   keys.clear()
@@ -192,13 +192,14 @@ export function indexKeys(batch: BatchView, map: OffsetMap, startOffset: number,
 
 function recordsOf(batch: BatchView): RecordCursor {
   const records = batch.decodedRecordsSync(DECOMPRESSED_BYTES_MAX)
-  if (!(records instanceof RecordCursor)) throw new CorruptBatchError('bad-magic', batch.position, 'Not of magic 2')
+  if (!(records instanceof RecordCursor))
+    throw new CorruptBatchError('bad-magic', batch.position, 'Expected a batch with magic 2')
   return records
 }
 
-/** Whether an error says that the bytes in the log are not what they must be. */
+/** Whether an error means that the log's data is corrupt. */
 export function isDamage(error: unknown): boolean {
   if (error instanceof CorruptBatchError || error instanceof DecompressionError) return true
-  // Errors of another thread come as plain ones that kept their name.
+  // Errors from a worker thread lose their class but keep their name.
   return error instanceof Error && (error.name === 'CorruptBatchError' || error.name === 'DecompressionError')
 }

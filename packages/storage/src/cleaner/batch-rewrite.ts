@@ -27,26 +27,26 @@ import {
 import type { OutputBytes } from './output-bytes.ts'
 
 /**
- * How a batch is written again with less in it. Offsets, sequence numbers, producer and epochs are promises made to
- * others, so a batch keeps its header (docs/formats/record-batch.md) but for what tells of the records: their number,
- * their largest timestamp and the checksum. Above all the last offset delta stays, from which the last sequence number
- * follows.
+ * Rewrites batches with some records removed. Clients and replicas depend on the offsets, sequence numbers, producer ID
+ * and epochs, so only the header fields that describe the records change: the count, maximum timestamp and CRC
+ * (docs/formats/record-batch.md). In particular the last offset delta is kept, because it determines the last sequence
+ * number.
  */
 
-/** What of the records of a batch stays. */
+/** The retained records of a batch. */
 export interface KeptRecords {
-  /** What the positions are in: the bytes of the batch, or those that came out of its codec. */
+  /** The buffer that `runs` refers to: the batch's own bytes, or its decompressed records. */
   readonly bytes: Uint8Array
-  /** Start and end of each run of records that stay, `runCount` pairs. */
+  /** The start and end positions of each run of retained records, as `runCount` pairs. */
   readonly runs: Int32Array
   readonly runCount: number
   readonly recordCount: number
-  /** The largest timestamp among them, as halves. */
+  /** The maximum timestamp of the retained records, as high and low 32-bit halves. */
   readonly maxHigh: number
   readonly maxLow: number
 }
 
-/** The batch without the records that go. Those that stay are copied byte by byte. */
+/** Writes a batch that contains only the retained records, which are copied unchanged. */
 export function writeKept(batch: BatchView, kept: KeptRecords, out: OutputBytes): void {
   const { bytes, runs } = kept
   let sizeBytes = 0
@@ -63,8 +63,8 @@ export function writeKept(batch: BatchView, kept: KeptRecords, out: OutputBytes)
 }
 
 /**
- * The same, and from now on the batch says when its tombstones, or its marker, may go (KIP-534). The horizon takes the place
- * of the base timestamp, so the timestamp of each record is rewritten as its distance from there.
+ * Like `writeKept`, but also sets the delete horizon, after which the batch's tombstones or marker may be removed
+ * (KIP-534). The horizon replaces the base timestamp, so each record's timestamp delta is recomputed.
  */
 export function writeKeptWithHorizon(
   batch: BatchView,
@@ -85,7 +85,7 @@ export function writeKeptWithHorizon(
     position = records.position
     if (recordStart < kept.runs[run * 2]!) continue
     if (position === kept.runs[run * 2 + 1]) run += 1
-    // All records of such a batch have the one timestamp in its header; what stands in them counts for nothing.
+    // With LogAppendTime, records take their timestamp from the header and their own deltas are ignored.
     const fromHigh = isAppendTime ? high : records.timestampHigh
     const fromLow = isAppendTime ? low : records.timestampLow
     const deltaLow = (fromLow - low) | 0
@@ -108,7 +108,7 @@ export function writeKeptWithHorizon(
   finish(batch, kept, { out, start, end, deleteHorizonMs })
 }
 
-/** The header alone: what its producer has come to, without a record. */
+/** Writes only the batch's header, which preserves the producer's epoch and sequence number. */
 export function writeEmpty(batch: BatchView, out: OutputBytes): void {
   const start = out.reserve(BATCH_HEADER_BYTES)
   const { bytes } = out
@@ -123,7 +123,7 @@ export function writeEmpty(batch: BatchView, out: OutputBytes): void {
 
 export type LegacyRecord = Pick<RecordIterator, 'offset' | 'timestampHigh' | 'timestampLow' | 'key' | 'value'>
 
-/** A message set of magic 0 or 1 with these of its messages. They carry their own offsets, so the others leave no trace. */
+/** Writes a legacy message set (magic 0 or 1) with the given messages. Each message keeps its own offset. */
 export function writeLegacy(batch: BatchView, records: readonly LegacyRecord[], out: OutputBytes): void {
   const { magic, compression, timestampType } = batch
   const builder = new MessageSetBuilder({
@@ -137,7 +137,10 @@ export function writeLegacy(batch: BatchView, records: readonly LegacyRecord[], 
   out.append(builder.buildSync())
 }
 
-/** Writes the header for the plain records that stand in `out` between the header's place and `end`. */
+/**
+ * Compresses the uncompressed records in `out`, which follow the reserved header and stop at `end`, and writes the
+ * batch header.
+ */
 function finish(
   batch: BatchView,
   kept: KeptRecords,

@@ -1,13 +1,13 @@
 import { BatchCursor, batchSizeAt, CorruptBatchError } from '@ottla/protocol/record'
 import type { CleanableSegment } from './cleanable-log.ts'
 
-/** Whole batches at the beginning of a block of memory. */
+/** Complete batches stored at the start of a buffer. */
 export interface Chunk {
   readonly memory: ArrayBuffer
   readonly sizeBytes: number
 }
 
-/** Blocks of memory that go round between reading, work and writing. */
+/** A pool of buffers that are reused for reading, cleaning and writing chunks. */
 export class ChunkMemory {
   readonly chunkBytes: number
   readonly #free: ArrayBuffer[] = []
@@ -20,15 +20,15 @@ export class ChunkMemory {
     return this.#free.pop() ?? new ArrayBuffer(this.chunkBytes)
   }
 
-  /** A block that has grown for one large batch is not kept. */
+  /** Returns a buffer to the pool, unless it was enlarged for an oversized batch. */
   give(memory: ArrayBuffer): void {
     if (memory.byteLength === this.chunkBytes) this.#free.push(memory)
   }
 }
 
 /**
- * Reads a segment from its beginning to its end in chunks of whole batches, one ahead of who asks: while one chunk is
- * worked on, the next one is read.
+ * Reads a segment sequentially in chunks of complete batches. The next chunk is prefetched while the caller processes
+ * the current one.
  */
 export class ChunkReader {
   readonly #segment: CleanableSegment
@@ -41,7 +41,7 @@ export class ChunkReader {
     this.#memory = memory
   }
 
-  /** `undefined` at the end. */
+  /** Returns the next chunk, or undefined at the end of the segment. */
   async next(): Promise<Chunk | undefined> {
     const chunk = await (this.#ahead ?? this.#read())
     this.#ahead = chunk === undefined ? undefined : this.#read()
@@ -50,7 +50,7 @@ export class ChunkReader {
     return chunk
   }
 
-  /** Waits for the running read, and drops its result. */
+  /** Waits for the prefetch in flight and discards its result. */
   async close(): Promise<void> {
     if (this.#ahead !== undefined) await Promise.allSettled([this.#ahead])
   }

@@ -9,16 +9,16 @@ import { OutputBytes } from './output-bytes.ts'
 import { TransactionWalk, type TransactionWalkState } from './transaction-walk.ts'
 
 /**
- * The two pieces of work that compaction consists of, each for one chunk of a segment: whole batches, one after the
- * other. They decompress, hash and copy, which takes too long for the thread that serves connections, and they are pure
- * functions, so they may run anywhere. Memory is handed over and comes back: the chunk, the output, and the table of keys.
+ * The inputs and outputs of compaction's two tasks: adding a chunk's keys to the offset map, and cleaning a chunk. Both
+ * are too CPU-heavy for the event loop, and both are pure functions that can run on a worker thread. The chunk and
+ * output buffers are transferred to the worker and back, and the offset map is shared.
  */
 export interface IndexChunkInput {
   readonly memory: ArrayBuffer
   readonly sizeBytes: number
   readonly map: OffsetMapState
   readonly transactions: TransactionWalkState
-  /** Records below it are in the clean part of the log. */
+  /** The first dirty offset. Records below it are not added to the offset map. */
   readonly startOffset: number
 }
 
@@ -26,7 +26,7 @@ export interface IndexChunkOutput {
   readonly memory: ArrayBuffer
   readonly map: OffsetMapState
   readonly transactions: TransactionWalkState
-  /** The table is full; the batch that did not fit, and all after it, are not in it. */
+  /** Whether the offset map is full. If so, it does not cover the batch that did not fit or any later one. */
   readonly isFull: boolean
   readonly recordsRead: number
 }
@@ -34,7 +34,7 @@ export interface IndexChunkOutput {
 export interface CleanChunkInput {
   readonly memory: ArrayBuffer
   readonly sizeBytes: number
-  /** To write to; grows where it is too small. */
+  /** The output buffer. It is replaced by a larger one if necessary. */
   readonly output: ArrayBuffer
   readonly map: OffsetMapState
   readonly transactions: TransactionWalkState
@@ -61,7 +61,7 @@ declare module '@ottla/platform' {
   }
 }
 
-/** Notes the latest offset of each key in a chunk of the dirty part of a log. */
+/** Adds the latest offset of each key in a chunk of the dirty section to the offset map. */
 export function indexChunk(input: IndexChunkInput): IndexChunkOutput {
   const { memory, transactions, startOffset } = input
   const map = new OffsetMap(input.map)
@@ -74,11 +74,11 @@ export function indexChunk(input: IndexChunkInput): IndexChunkOutput {
     const { view } = cursor
     const { lastOffset } = view
     recordsRead += Math.max(view.recordCount, 0)
-    // A key that is not what it was would make another record go.
+    // A corrupt key could cause an unrelated record to be removed.
     if (!view.isCrcValid()) throw new CorruptBatchError('bad-crc', view.position, 'Wrong checksum')
-    // The keys of markers do not count: one of them could equal the key of a record.
+    // Skip the keys of markers, which could collide with the key of a record.
     if (view.isControl) {
-      walk.isMarkerOfNothing(view)
+      walk.isEmptyTransactionMarker(view)
     } else if (!walk.isAborted(view) && lastOffset >= startOffset && !indexKeys(view, map, startOffset, keys)) {
       isFull = true
       break
@@ -88,7 +88,7 @@ export function indexChunk(input: IndexChunkInput): IndexChunkOutput {
   return { memory, map: map.state, transactions, isFull, recordsRead }
 }
 
-/** Copies of a chunk what is to stay. */
+/** Copies the retained records of a chunk to the output buffer. */
 export function cleanChunk(input: CleanChunkInput): CleanChunkOutput {
   const { memory, transactions, progress, indexIntervalBytes } = input
   const out = new OutputBytes(input.output)
@@ -110,7 +110,7 @@ export function cleanChunk(input: CleanChunkInput): CleanChunkOutput {
   }
 }
 
-/** For the module that worker threads load. */
+/** The compaction tasks, to be exported by the module that worker threads load. */
 export const compactionTasks = defineTasks({
   'compaction-index-chunk': async (input, transfer) => {
     await loadSyncCodecs()

@@ -9,13 +9,13 @@ import {
   indexChunk,
 } from './chunk-tasks.ts'
 
-/** Where the work on chunks is done. The memory in an input belongs to the work until it answers. */
+/** Runs compaction tasks. A task owns the buffers in its input until it completes. */
 export interface ChunkWork {
   index(input: IndexChunkInput): Promise<IndexChunkOutput>
   clean(input: CleanChunkInput): Promise<CleanChunkOutput>
 }
 
-/** On other threads; the memory goes there and comes back, but for that of the table, which stays where it is. */
+/** Runs the tasks on worker threads. Buffers are transferred there and back, except for the shared offset map. */
 export function workOnThreads(workers: Workers): ChunkWork {
   return {
     index: (input) => workers.run('compaction-index-chunk', input, [input.memory]),
@@ -23,7 +23,7 @@ export function workOnThreads(workers: Workers): ChunkWork {
   }
 }
 
-/** On this thread, with everything else that waits getting its turn before each chunk. */
+/** Runs the tasks on this thread, yielding to the event loop before each chunk. */
 export function workInTurns(clock: Clock): ChunkWork {
   const turn = () => nextTurn(clock)
   return {

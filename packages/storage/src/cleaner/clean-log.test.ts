@@ -61,7 +61,7 @@ function roundOptions(platform: Platform, options: Partial<RoundOptions> = {}): 
 }
 
 describe('a cleaned log', () => {
-  test('read from any offset ends in the same table, and keeps what producers have come to', async () => {
+  test('yields the same final key values from any start offset, and preserves producer state', async () => {
     const round = fc.record({
       mapKeys: fc.constantFrom(17, 100),
       afterMs: fc.constantFrom(0, 500, 1_500),
@@ -100,7 +100,7 @@ describe('a cleaned log', () => {
 
               const after = log.batches()
               const records = recordsIn(after)
-              // Nothing is made up, moved or changed.
+              // Every remaining record is an unchanged original at its original offset.
               for (const record of records) expect(record).toEqual(byOffset.get(record.offset))
               const left = new Set(records.map(({ offset }) => offset))
               const aborted = await log.abortedIn(0, Number.POSITIVE_INFINITY)
@@ -109,7 +109,7 @@ describe('a cleaned log', () => {
                 const wanted = tableOf(recordsIn(original, offset, allAborted))
                 const found = tableOf(recordsIn(after, offset, aborted))
                 expect(found).toEqual(wanted)
-                // Aborted records may be gone for those who would have seen them, too.
+                // Aborted records may also be gone for `read_uncommitted` consumers.
                 const visible = before.filter((each) => each.offset >= offset)
                 const uncommitted = visible.filter((each) => committed.has(each.offset) || left.has(each.offset))
                 expect(tableOf(recordsIn(after, offset))).toEqual(tableOf(uncommitted))
@@ -125,8 +125,8 @@ describe('a cleaned log', () => {
   })
 })
 
-describe('a round', () => {
-  /** Runs `body` with an empty log, whose last segment, added at its end, is the active one. */
+describe('a cleaning round', () => {
+  /** Runs `body` with an empty log. The last segment that `body` adds is the active one. */
   function withLog(body: (log: MemoryLog, platform: Platform) => Promise<void>): Promise<void> {
     const world = new World(2)
     const { platform } = world.node('a')
@@ -139,7 +139,7 @@ describe('a round', () => {
     cleanLog(log, await cleanableRange(log, from, platform.clock.now()), roundOptions(platform, options))
   const bytesOf = (log: MemoryLog) => log.segments().map(({ bytes }) => bytes)
 
-  test('over what is clean already changes nothing any more', async () => {
+  test('changes nothing in a log that is already clean', async () => {
     await fc.assert(
       fc.asyncProperty(fc.array(logEvent, { minLength: 5, maxLength: 60 }), (events) =>
         withLog(async (log, platform) => {
@@ -149,7 +149,7 @@ describe('a round', () => {
           log.producers = lastRecordsOf(log.batches())
           const range = await cleanableRange(log, 0, platform.clock.now())
           if (range.endOffset === 0) return
-          // The second one still gives markers their horizon whose records the first one took.
+          // The second round still sets the delete horizon on markers whose records the first round removed.
           const clock: Clock = Object.assign(Object.create(platform.clock), { now: () => startMs })
           const options = roundOptions(platform, { clock })
           await cleanLog(log, range, options)
@@ -163,8 +163,8 @@ describe('a round', () => {
     )
   })
 
-  // KAFKA-13727: transactions that began above the last key that had found room were overlooked.
-  test('keeps aborted records from being seen though the table of keys is full before they come', () =>
+  // Regression test for KAFKA-13727, where transactions that started beyond the end of the offset map were missed.
+  test('keeps aborted records hidden even if the offset map fills up before them', () =>
     withLog(async (log, platform) => {
       const filling = Array.from({ length: 20 }, (_, index) => testBatch(1, { baseOffset: index, key: `${index} ` }))
       const transaction = { producerId: 7, producerEpoch: 0, baseSequence: 0, isTransactional: true }
@@ -193,7 +193,7 @@ describe('a round', () => {
       expect(seen).toHaveLength(21)
     }))
 
-  test('merges small neighbours into one segment', () =>
+  test('merges small adjacent segments', () =>
     withLog(async (log, platform) => {
       for (let index = 0; index < 6; index += 1) log.add([testBatch(3, { baseOffset: index * 3 })])
       log.config = { ...log.config, segmentSizeBytes: log.segments()[0]!.sizeBytes * 3 }
@@ -202,7 +202,7 @@ describe('a round', () => {
       expect(log.segments().map(({ baseOffset }) => baseOffset)).toEqual([0, 9, 15])
     }))
 
-  test('makes several segments of neighbours of which more stays than one has room for', () =>
+  test('splits a group whose retained records do not fit in one segment', () =>
     withLog(async (log, platform) => {
       const keyed = (index: number) => testBatch(3, { baseOffset: index * 3, key: `${index} ` })
       for (let index = 0; index < 9; index += 1) log.add([keyed(index)])
@@ -214,7 +214,7 @@ describe('a round', () => {
       expect(log.batches().map((view) => view.batchBytes)).toEqual(before)
     }))
 
-  test('knows nothing of a transaction yet when it begins again with fewer neighbours', () =>
+  test('resets the transaction state when it retries with a smaller group', () =>
     withLog(async (log, platform) => {
       const transaction = { producerId: 7, producerEpoch: 0, baseSequence: 0, isTransactional: true, key: 'a' }
       const aborted = [{ producerId: 7, firstOffset: 0, lastOffset: 1, lastStableOffset: 2 }]
@@ -237,7 +237,7 @@ describe('a round', () => {
       expect(await log.abortedIn(0, 100)).toEqual(aborted)
     }))
 
-  test('names the segment of which more stays than one has room for', () =>
+  test('reports a single segment whose retained records exceed the size limit', () =>
     withLog(async (log, platform) => {
       log.add([testBatch(3)])
       log.add([testBatch(3, { baseOffset: 3, key: 'other ' })])
@@ -248,7 +248,7 @@ describe('a round', () => {
       await expect(failure).rejects.toThrow(`/logs/t-0: segment 3 of ${sizeBytes} bytes does not fit into one`)
     }))
 
-  test('fails where not one batch finds room in the table of keys', () =>
+  test('fails if not even one batch fits in the offset map', () =>
     withLog(async (log, platform) => {
       log.add([testBatch(40)])
       log.add([testBatch(1, { baseOffset: 40 })])
@@ -256,7 +256,7 @@ describe('a round', () => {
       expect((await platform.disk.list(log.path)).map(({ name }) => name)).toEqual([])
     }))
 
-  test('leaves everything as it was where segments went meanwhile', () =>
+  test('changes nothing if segments were deleted during the round', () =>
     withLog(async (log, platform) => {
       log.add([testBatch(5)])
       log.add([testBatch(5, { baseOffset: 5 })])
@@ -266,7 +266,7 @@ describe('a round', () => {
     }))
 })
 
-/** Wherever a transaction has a batch left, its end is still marked. */
+/** Asserts that each transaction with a remaining batch still has its marker. */
 function expectMarkers(original: readonly BatchView[], after: readonly BatchView[]): void {
   const markers = original.filter((view) => view.isControl)
   const left = new Map(after.filter((view) => view.isControl).map((view) => [view.lastOffset, markerOf(view)]))
@@ -277,7 +277,7 @@ function expectMarkers(original: readonly BatchView[], after: readonly BatchView
   }
 }
 
-/** What has to survive of a producer. */
+/** The producer state that compaction must preserve. */
 function essence({ producerId, producerEpoch, batches }: ReturnType<typeof producersOf>[number]) {
   return { producerId, producerEpoch, lastSequence: batches.at(-1)?.lastSequence }
 }

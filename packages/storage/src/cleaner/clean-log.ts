@@ -16,37 +16,37 @@ export interface RoundOptions {
   readonly clock: Clock
   readonly work: ChunkWork
   readonly throttle: Throttle
-  /** `log.cleaner.dedupe.buffer.size`, the share of one thread */
+  /** One thread's share of `log.cleaner.dedupe.buffer.size`. */
   readonly mapBytesMax: number
   readonly mapMemory: TableMemory
   /** `log.cleaner.io.buffer.load.factor` */
   readonly mapLoadFactor: number
-  /** What the `.log` file of a segment may hold; positions in indexes are int32. */
+  /** The size limit of a cleaned `.log` file. Index positions are int32. */
   readonly segmentBytesMax?: number
-  /** Of one read; a larger batch is still read whole. */
+  /** The size of one read. A larger batch is still read in full. */
   readonly chunkBytes: number
-  /** Ends the round between two chunks; what is half done is removed. */
+  /** Aborts the round at the next chunk boundary and removes its partial output. */
   readonly signal: AbortSignal
 }
 
 export interface RoundResult extends CleaningStats {
-  /** Up to here the log is clean now. */
+  /** The log is now clean below this offset. */
   readonly endOffset: number
   readonly bytesRead: number
   readonly bytesWritten: number
   readonly mapBytesRead: number
-  /** Share of the room for keys that was used. */
+  /** The fraction of the offset map's capacity that was used. */
   readonly mapUse: number
-  /** The table was full before the end of what could be cleaned. */
+  /** Whether the offset map filled up before the end of the cleanable range. */
   readonly isMapFull: boolean
   readonly segmentsBefore: number
   readonly segmentsAfter: number
 }
 
-/** Positions in indexes are int32. */
+/** A segment cannot be larger, because index positions are int32. */
 const SEGMENT_BYTES_MAX = 0x7fffffff
 
-/** What stays of one segment is more than a segment can hold, as its batches are larger when they are written again. */
+/** A cleaned segment would exceed the maximum segment size, which can happen because rewritten batches may grow. */
 export class SegmentTooLargeError extends Error {
   constructor(path: string, { baseOffset, sizeBytes }: CleanableSegment, cause: CleanedTooLargeError) {
     super(`${path}: segment ${baseOffset} of ${sizeBytes} bytes does not fit into one when it is cleaned`, { cause })
@@ -54,24 +54,26 @@ export class SegmentTooLargeError extends Error {
   }
 }
 
-/** Not one batch fits into the table. */
+/** The offset map is too small for the keys of a single batch. */
 export class MapTooSmallError extends Error {
   constructor(path: string, countMax: number) {
-    super(`${path} has a batch with more than the ${countMax} keys that there is room for`)
+    super(
+      `${path} has a batch with more keys than the offset map's ${countMax}; increase log.cleaner.dedupe.buffer.size`,
+    )
     this.name = 'MapTooSmallError'
   }
 }
 
 /**
- * One round of cleaning of one log: notes the latest offset of each key in the dirty part, then copies everything
- * below the end of that, the clean part too, without what is out of date. Memory stays within the bounds given however
- * large the log is; where the table of keys is full the round ends early and the next one goes on from there.
+ * Runs one cleaning round on a log. The round builds an offset map from the dirty section, and then recopies the log up
+ * to the map's end, including the clean section, without obsolete records. Memory use is bounded: if the map fills up,
+ * the round ends early and the next round continues from there.
  */
 export function cleanLog(log: CleanableLog, range: CleanableRange, options: RoundOptions): Promise<RoundResult> {
   return new Round(log, range, options).run()
 }
 
-/** Something else has taken segments out of the log that were being cleaned. */
+/** Segments were removed from the log while they were being cleaned. */
 export class SegmentsGoneError extends Error {
   constructor(path: string) {
     super(`${path}: segments were removed while they were cleaned`)
@@ -85,9 +87,12 @@ class Round {
   readonly #options: RoundOptions
   readonly #memory: ChunkMemory
   readonly #nowMs: number
-  /** All that may be cleaned. */
+  /** The segments below the end of the cleanable range. */
   readonly #segments: readonly CleanableSegment[]
-  /** Tombstones of magic 0 and 1 go that were last written before: they bear no horizon. */
+  /**
+   * Tombstones of magic 0 and 1 have no delete horizon. They are removed from segments last modified at or before this
+   * time.
+   */
   readonly #legacyHorizonMs: number
   readonly #stats: CleaningStats = { recordsRead: 0, recordsKept: 0, recordsWithoutKey: 0 }
   #map: OffsetMapState
@@ -118,14 +123,14 @@ class Round {
     const { endOffset } = this.#range
     const isMapFull = await this.#indexDirtyPart()
     const cleanEnd = this.#map.latestOffset + 1
-    // A dirty part without a batch is one of which everything is gone already.
+    // An empty offset map is an error only if the map is full. Otherwise the dirty section simply has no batches.
     if (cleanEnd === 0 && isMapFull) throw new MapTooSmallError(this.#log.path, this.#map.countMax)
     const upTo = cleanEnd === 0 ? endOffset : cleanEnd
     if (cleanEnd === 0) this.#map.latestOffset = endOffset - 1
     const segments = this.#segmentsBelow(upTo)
     const groups = groupSegments(segments, endOffset, this.#log.config)
     let state = emptyTransactionWalk()
-    // Those that did not fit into one segment come back here as two, so the list may grow.
+    // A group that does not fit in one segment is split in two, so the list can grow.
     for (let index = 0; index < groups.length; ) {
       const group = groups[index]!
       const after = await this.#cleanGroupIfItFits(group, state)
@@ -137,11 +142,11 @@ class Round {
         index += 1
       }
     }
-    // Not after a failure: a thread may be at work on it yet.
+    // Reuse the offset map's memory only after success. After a failure, a worker may still be using it.
     this.#options.mapMemory.give(this.#map.memory)
     return {
       ...this.#stats,
-      // Nothing is between the last batch and the end of the last segment.
+      // If the map covered everything, the gap after the last batch is clean too.
       endOffset: isMapFull ? upTo : endOffset,
       bytesRead: this.#bytesRead,
       bytesWritten: this.#bytesWritten,
@@ -153,7 +158,7 @@ class Round {
     }
   }
 
-  /** True where the table was full before the end. */
+  /** Builds the offset map. Returns true if it filled up before the end of the dirty section. */
   async #indexDirtyPart(): Promise<boolean> {
     const { firstDirtyOffset, endOffset } = this.#range
     const { work, throttle, signal } = this.#options
@@ -186,8 +191,8 @@ class Round {
   }
 
   /**
-   * `undefined` where what stays of several segments is more than one may hold, which is so where batches grow as they are
-   * written again. Nothing has changed then.
+   * Cleans a group of segments into one. Returns undefined, with nothing changed, if the output is too large because
+   * rewritten batches grew.
    */
   async #cleanGroupIfItFits(
     group: readonly CleanableSegment[],
@@ -195,7 +200,7 @@ class Round {
   ): Promise<TransactionWalkState | undefined> {
     const stats = { ...this.#stats }
     try {
-      // The walk changes what it is given, and may have to begin again from there.
+      // Cleaning mutates the transaction state, so copy it in case the group must be split and retried.
       return await this.#cleanGroup(group, group.length === 1 ? before : structuredClone(before))
     } catch (error) {
       if (!(error instanceof CleanedTooLargeError)) throw error
@@ -214,7 +219,7 @@ class Round {
     const writer = await CleanedWriter.create(disk, log.path, {
       baseOffset: first.baseOffset,
       indexBytesMax: indexSizeBytesMax,
-      // One segment alone may have been made when segments could be larger.
+      // A single segment may have been written when `segment.bytes` was larger.
       logBytesMax: group.length === 1 ? bytesMax : Math.min(bytesMax, segmentSizeBytes),
     })
     let transactions = before
@@ -240,8 +245,8 @@ class Round {
     const { work, throttle, signal } = this.#options
     const { writer } = target
     const { deleteRetentionMs, indexIntervalBytes } = this.#log.config
-    // Of the whole segment, also above the offset up to which keys are known. The marker of a transaction that begins
-    // there would else seem to be one of nothing.
+    // Load the aborted transactions of the whole segment, even beyond the offset map. Otherwise the marker of a
+    // transaction that starts there would appear to have no records.
     const walk = new TransactionWalk(target.transactions)
     walk.add(await this.#log.abortedIn(segment.baseOffset, this.#endOf(segment)))
     let transactions = walk.state
@@ -269,7 +274,7 @@ class Round {
         await throttle.spend(chunk.sizeBytes + done.outputBytes, signal)
         await writing
         writing = writer.append(new Uint8Array(done.output, 0, done.outputBytes), done.entries)
-        // It goes on while the next chunk is worked on, and is waited for after that.
+        // The write overlaps with cleaning the next chunk, and is awaited afterwards.
         writing.catch(() => undefined)
         void writing.then(
           () => this.#memory.give(done.output),
@@ -294,12 +299,12 @@ class Round {
     return this.#segments.filter((segment) => segment.baseOffset < offset)
   }
 
-  /** The base offset of the segment that follows. */
+  /** Returns the base offset of the next segment. */
   #endOf(segment: CleanableSegment): number {
     return this.#segments[this.#segments.indexOf(segment) + 1]?.baseOffset ?? this.#range.endOffset
   }
 
-  /** Only those that a batch of these segments could be the last of. */
+  /** Yields the producers whose last batch could be in these segments. */
   *#lastRecordsIn(group: readonly CleanableSegment[]): IterableIterator<LastRecord> {
     const { first, last } = boundsOf(group)
     const from = first.baseOffset

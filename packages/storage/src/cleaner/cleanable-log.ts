@@ -1,7 +1,7 @@
 import type { AbortedTransaction } from '../indexes/transaction-index.ts'
 import type { LastRecord } from './last-records.ts'
 
-/** What of a topic's settings concerns compaction. */
+/** The topic settings that affect compaction. */
 export interface CompactionConfig {
   /** `segment.bytes` */
   readonly segmentSizeBytes: number
@@ -17,57 +17,59 @@ export interface CompactionConfig {
   readonly maxCompactionLagMs: number
   /** `delete.retention.ms` */
   readonly deleteRetentionMs: number
-  /** `cleanup.policy` */
+  /** Whether `cleanup.policy` includes `compact`. */
   readonly isCompacted: boolean
 }
 
-/** A segment as far as compaction looks at it. */
+/** The cleaner's view of a segment. */
 export interface CleanableSegment {
   readonly baseOffset: number
   readonly sizeBytes: number
-  /** When it was last written to. */
+  /** The time of the last write to the segment. */
   readonly modifiedMs: number
   read(target: Uint8Array, position: number): Promise<number>
-  /** The largest timestamp in it; -1 where it has none. */
+  /** Returns the segment's maximum timestamp, or -1 if it has none. */
   maxTimestampMs(): Promise<number>
-  /** That of its first batch; -1 where it has none. */
+  /** Returns the timestamp of the segment's first batch, or -1 if it has none. */
   firstTimestampMs(): Promise<number>
 }
 
-/** What is to take the place of a group of segments: files that are on the disk under names that end in `.cleaned`. */
+/** The replacement for a group of segments. Its files are on disk with a `.cleaned` suffix. */
 export interface CleanedSegment {
   readonly baseOffset: number
   readonly sizeBytes: number
   readonly modifiedMs: number
-  /** One past its last offset; its base offset where nothing has stayed. */
+  /** The offset after the last retained batch, or the base offset if the segment is empty. */
   readonly nextOffset: number
   readonly hasTransactionIndex: boolean
 }
 
-/** A log as the cleaner sees it. The log itself stays in charge of its segments and of who reads them. */
+/** The cleaner's view of a log. The log itself still manages its segments and their readers. */
 export interface CleanableLog {
   readonly topic: string
   readonly partition: number
-  /** The folder of the log, and the log directory that it stands in. */
+  /** The partition directory. `directory` is the log directory that contains it. */
   readonly path: string
   readonly directory: string
   readonly config: CompactionConfig
   readonly logStartOffset: number
   readonly logEndOffset: number
   readonly lastStableOffset: number
-  /** Below it everything survives a crash of the machine. */
+  /** Records below this offset survive a machine crash. */
   readonly recoveryPoint: number
   readonly isOffline: boolean
-  /** By offset; the last one is the active one. */
+  /** Returns the segments in offset order. The last is the active segment. */
   segments(): readonly CleanableSegment[]
   lastRecords(): Iterable<LastRecord>
-  /** Aborted transactions that have a record or their marker at or above `fromOffset`, and begin before `toOffset`. */
+  /**
+   * Returns the aborted transactions that overlap the range from `fromOffset` (inclusive) to `toOffset` (exclusive).
+   */
   abortedIn(fromOffset: number, toOffset: number): Promise<readonly AbortedTransaction[]>
-  /** The entries of a transaction index as they stand in the file. */
+  /** Encodes aborted transactions in the transaction index file format. */
   encodeAborted(transactions: readonly AbortedTransaction[]): Uint8Array
   /**
-   * Puts a cleaned segment in the place of others. False where one of them is no longer part of the log, and then
-   * nothing has changed.
+   * Replaces segments with a cleaned segment. Returns false, with nothing changed, if any of them is no longer in the
+   * log.
    */
   replace(segments: readonly CleanableSegment[], cleaned: CleanedSegment): Promise<boolean>
 }

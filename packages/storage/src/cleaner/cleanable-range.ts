@@ -1,26 +1,29 @@
 import { assert } from '@ottla/platform'
 import type { CleanableLog, CleanableSegment } from './cleanable-log.ts'
 
-/** What of a log is clean, what can be cleaned, and how badly it needs to be. */
+/** The clean and dirty sections of a log, and how urgently it needs cleaning. */
 export interface CleanableRange {
-  /** Where the dirty part begins. */
+  /** The start of the dirty section. */
   readonly firstDirtyOffset: number
-  /** Base offset of the first segment that must not be touched. */
+  /** The base offset of the first uncleanable segment. */
   readonly endOffset: number
   readonly cleanBytes: number
   readonly dirtyBytes: number
-  /** Share of dirty bytes in all that would be read; 0 for an empty log. */
+  /** Dirty bytes divided by clean plus dirty bytes, or 0 for an empty log. */
   readonly dirtyRatio: number
-  /** By how much `max.compaction.lag.ms` has passed for the oldest record of the dirty part. */
+  /** How far the oldest dirty record is past `max.compaction.lag.ms`. */
   readonly overdueMs: number
-  /** The checkpoint was not one of this log as it is. */
+  /** Whether the cleaner checkpoint was outside the log's offset range. */
   readonly isCheckpointWrong: boolean
 }
 
 /**
- * Never cleaned are the active segment, what is above the last stable offset (an open transaction may still be aborted,
- * and above the high watermark records may still vanish), what is not on the disk (the newest value of a key could
- * be lost with the power while its older one is gone already), and what is younger than `min.compaction.lag.ms`.
+ * Computes the cleanable range of a log. The range excludes:
+ *
+ * - the active segment;
+ * - records at or above the last stable offset, which may still be aborted or truncated;
+ * - unsynced records, because a power loss could take a key's new value after its old value was removed;
+ * - records younger than `min.compaction.lag.ms`.
  */
 export async function cleanableRange(
   log: CleanableLog,
@@ -65,7 +68,7 @@ export async function cleanableRange(
   }
 }
 
-/** Whether it is worth the while, or due anyway. */
+/** Whether the log exceeds the minimum dirty ratio or is past `max.compaction.lag.ms`. */
 export function needsCleaning(range: CleanableRange, minCleanableDirtyRatio: number): boolean {
   if (range.firstDirtyOffset >= range.endOffset) return false
   return (range.overdueMs > 0 && range.dirtyBytes > 0) || range.dirtyRatio > minCleanableDirtyRatio
@@ -81,7 +84,7 @@ async function overdueMs(dirty: readonly CleanableSegment[], cleanUntilMs: numbe
   return Math.max(cleanUntilMs - earliest, 0)
 }
 
-/** Segments that are not written to any more, from the one that holds `offset` on. */
+/** Returns the inactive segments, starting with the one that contains `offset`. */
 function finishedFrom(segments: readonly CleanableSegment[], offset: number): readonly CleanableSegment[] {
   const base = segmentBase(segments, offset)
   return segments.slice(0, -1).filter((segment) => segment.baseOffset >= base)

@@ -5,10 +5,10 @@ import type { CleanedSegment } from './cleanable-log.ts'
 import { addTimeEntry, type IndexEntries, type IndexProgress, newIndexProgress } from './index-entries.ts'
 import { cleanedPath, removeCleaned } from './swap-files.ts'
 
-/** What stays of the segments of a group is more than one segment may hold. */
+/** The retained records of a segment group do not fit in one segment. */
 export class CleanedTooLargeError extends Error {
   constructor(path: string, logBytesMax: number) {
-    super(`${path} would be larger than the ${logBytesMax} bytes that there is room for in a segment`)
+    super(`${path} would exceed the segment size limit of ${logBytesMax} bytes`)
     this.name = 'CleanedTooLargeError'
   }
 }
@@ -16,14 +16,14 @@ export class CleanedTooLargeError extends Error {
 export interface CleanedWriterOptions {
   readonly baseOffset: number
   readonly indexBytesMax: number
-  /** Of the `.log` file. */
+  /** The size limit of the `.log` file. */
   readonly logBytesMax: number
 }
 
-/** Writes the files of a new segment, all under names that end in `.cleaned`. */
+/** Writes the files of a cleaned segment, each with a `.cleaned` suffix. */
 export class CleanedWriter {
   readonly baseOffset: number
-  /** Goes along with the work on chunks. */
+  /** The indexing state, which is passed to each cleaning task and updated from its result. */
   progress: IndexProgress
   readonly #disk: Disk
   readonly #folder: string
@@ -50,7 +50,7 @@ export class CleanedWriter {
     this.#file = file
   }
 
-  /** Rejects with `CleanedTooLargeError` where there is no room for these bytes. */
+  /** Appends cleaned batches. Rejects with `CleanedTooLargeError` if they exceed the size limit. */
   async append(bytes: Uint8Array, entries: IndexEntries): Promise<void> {
     const position = this.#position
     if (position + bytes.length > this.#logBytesMax) {
@@ -61,13 +61,14 @@ export class CleanedWriter {
     if (bytes.length > 0) await this.#file.write([bytes], position)
   }
 
-  /** Brings everything to the disk, the names excepted. */
+  /** Writes the indexes and syncs all files. The directory is not synced. */
   async finish(modifiedMs: number, transactionIndex: Uint8Array): Promise<CleanedSegment> {
     const { baseOffset, progress } = this
     const entries: IndexEntries = { offsets: [], times: [] }
     addTimeEntry(progress, entries)
     this.#note(entries)
-    // Together, so that the file system brings them to the disk in one go: each time appends to other files may have to wait.
+    // Sync concurrently so that the file system can use one journal commit. Each commit can stall appends to other
+    // files.
     const outcomes = await Promise.allSettled([
       this.#file.sync(),
       this.#write('index', this.#offsetIndex.encode()),
@@ -91,7 +92,7 @@ export class CleanedWriter {
     await removeCleaned(this.#disk, this.#folder, this.baseOffset)
   }
 
-  /** An index that is full ends there: reading further on takes longer, and that is all. */
+  /** Adds index entries. A full offset index takes no more entries, which only makes lookups slower. */
   #note({ offsets, times }: IndexEntries): void {
     const { baseOffset } = this
     const countMax = Math.floor(this.#indexBytesMax / TIME_ENTRY_BYTES)

@@ -5,7 +5,7 @@ import { CleanerCheckpoint } from './cleaner-checkpoint.ts'
 
 const path = '/logs/cleaner-offset-checkpoint'
 
-test('remembers in the file of Kafka up to where each log is clean', async () => {
+test("stores each log's cleaned offset in Kafka's file format", async () => {
   const world = new World(1)
   const { disk, logger } = world.node('a').platform
   await world.run(async () => {
@@ -27,7 +27,7 @@ test('remembers in the file of Kafka up to where each log is clean', async () =>
   })
 })
 
-test('says nothing where the file is damaged', async () => {
+test('ignores a corrupt file', async () => {
   const world = new World(1)
   const { disk, logger } = world.node('a').platform
   await world.run(async () => {

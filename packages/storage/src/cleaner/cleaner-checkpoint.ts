@@ -7,7 +7,7 @@ import { partitionKey } from '../partition-key.ts'
 
 export const CLEANER_OFFSET_CHECKPOINT = 'cleaner-offset-checkpoint'
 
-/** Up to where each log of one directory is clean, in the file that Kafka keeps it in. */
+/** The offset up to which each log in a log directory is clean, stored in Kafka's `cleaner-offset-checkpoint` file. */
 export class CleanerCheckpoint {
   readonly #file: CheckpointFile
   readonly #offsets: Map<string, OffsetCheckpointEntry>
@@ -16,7 +16,7 @@ export class CleanerCheckpoint {
     const path = joinPath(directory, CLEANER_OFFSET_CHECKPOINT)
     const text = await readTextFile(disk, path)
     const entries = text === undefined ? [] : parseOffsetCheckpoint(text)
-    // Without it everything counts as dirty, which costs a round and nothing else.
+    // Without a checkpoint every log counts as dirty, which only costs an extra cleaning round.
     if (entries === undefined) logger.warn({ path }, 'checkpoint is damaged')
     return new CleanerCheckpoint(disk, directory, entries ?? [])
   }
@@ -32,7 +32,7 @@ export class CleanerCheckpoint {
     })
   }
 
-  /** `undefined` for a log that was never cleaned. */
+  /** Returns the first dirty offset, or undefined if the log was never cleaned. */
   get(topic: string, partition: number): number | undefined {
     return this.#offsets.get(partitionKey(topic, partition))?.offset
   }
@@ -42,12 +42,12 @@ export class CleanerCheckpoint {
     await this.#file.write()
   }
 
-  /** The log is gone or moved away; the next one of its name starts from scratch. */
+  /** Removes the entry of a deleted or moved log, so that a new log with the same name starts as dirty. */
   async forget(topic: string, partition: number): Promise<void> {
     if (this.#offsets.delete(partitionKey(topic, partition))) await this.#file.write()
   }
 
-  /** The log ends at `offset` now, and what comes from there on will be other records. */
+  /** Lowers the checkpoint after a truncation to `offset`, because new records will reuse the later offsets. */
   async truncate(topic: string, partition: number, offset: number): Promise<void> {
     const known = this.get(topic, partition)
     if (known !== undefined && known > offset) await this.set(topic, partition, offset)

@@ -2,21 +2,21 @@ import { type BatchView, LEGACY_TIMESTAMP_AT, MAX_TIMESTAMP_AT, readInt32 } from
 import { compareInt64 } from '../indexes/time-index.ts'
 
 /**
- * Where the index entries of a segment are that is written chunk by chunk on another thread. Plain data that goes along
- * with each chunk; the rule for entries is that of `Segment.plan`.
+ * The indexing state of a cleaned segment. It is plain data, so that it can go to a worker thread with each chunk.
+ * Index entries follow the same rule as in `Segment.plan`.
  */
 export interface IndexProgress {
-  /** Bytes of the new segment so far. */
+  /** The size of the new segment so far. */
   position: number
   lastIndexedPosition: number
-  /** The largest timestamp so far, and the last offset of the batch that bears it. */
+  /** The maximum timestamp so far, and the last offset of the batch that has it. */
   maxHigh: number
   maxLow: number
   maxOffset: number
-  /** That of the last entry of the time index. */
+  /** The timestamp of the last time index entry. */
   lastTimeHigh: number
   lastTimeLow: number
-  /** One past the last offset; -1 before the first batch. */
+  /** The offset after the last batch, or -1 before the first batch. */
   nextOffset: number
 }
 
@@ -33,13 +33,13 @@ export function newIndexProgress(baseOffset: number): IndexProgress {
   }
 }
 
-/** Entries as flat numbers: last offset and position, and for the time index timestamp halves and offset. */
+/** Flattened index entries: (last offset, position) pairs, and (timestamp high, timestamp low, offset) triples. */
 export interface IndexEntries {
   readonly offsets: number[]
   readonly times: number[]
 }
 
-/** Counts a batch that comes next in the new segment, and adds the entries that are due. */
+/** Advances the indexing state past the next batch of the new segment, and adds index entries if they are due. */
 export function noteBatch(
   batch: BatchView,
   progress: IndexProgress,
@@ -67,7 +67,7 @@ export function noteBatch(
   progress.nextOffset = batch.lastOffset + 1
 }
 
-/** The entry that says how young the segment is up to here, if it is younger than the last one says. */
+/** Adds a time index entry if the maximum timestamp has grown since the last entry. */
 export function addTimeEntry(progress: IndexProgress, entries: IndexEntries): void {
   const { maxHigh, maxLow, maxOffset } = progress
   if (compareInt64(maxHigh, maxLow, progress.lastTimeHigh, progress.lastTimeLow) <= 0) return

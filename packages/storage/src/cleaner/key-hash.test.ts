@@ -5,7 +5,7 @@ const encoder = new TextEncoder()
 
 function hexOf(text: string): string {
   const out = new Int32Array(6)
-  // Not at the beginning of the memory: keys are anywhere in a batch.
+  // Use a non-zero start position, because keys can be anywhere in a batch.
   const bytes = encoder.encode(`__${text}__`)
   hashKey(bytes, 2, bytes.length - 2, out, 2)
   expect([...out.subarray(0, 2)]).toEqual([0, 0])
@@ -13,15 +13,15 @@ function hexOf(text: string): string {
 }
 
 describe('the hash of a key', () => {
-  // The reference implementation, MurmurHash3_x86_128 with seed 0, gives these.
+  // The expected values come from the reference MurmurHash3_x86_128 with seed 0.
   test.each([
     ['', '00000000000000000000000000000000'],
     ['The quick brown fox jumps over the lazy dog', '2f1583c3ecee2c675d7bf66ce5e91d2c'],
-  ])('of %j is that of MurmurHash3', (text, hash) => {
+  ])('of %j matches MurmurHash3', (text, hash) => {
     expect(hexOf(text)).toBe(hash)
   })
 
-  test('uses every byte, whatever the length', () => {
+  test('depends on every byte, for every key length', () => {
     const seen = new Set<string>()
     for (let length = 1; length < 40; length += 1) {
       for (let index = 0; index < length; index += 1) {

@@ -1,18 +1,17 @@
 /**
- * MurmurHash3 in its 128-bit form for 32-bit machines: the hash that stands for a key in the offset map.
+ * MurmurHash3_x86_128, which represents a key in the offset map.
  *
- * Kafka takes MD5. In Node that is a call into a native library with an object for each key, and takes some 30 times
- * as long as this, which is the larger part of a cleaning. Two keys of one hash would be one key to the cleaner, so
- * the hash has to be wide; it need not be cryptographic, because who can choose keys in a topic can overwrite and
- * delete every other key in it anyway. Keys of up to 16 bytes and equal length never share a hash: each word of
- * the input goes through a bijection of its own.
+ * Kafka uses MD5. In Node that needs a native call and an object per key, takes about 30 times as long, and would
+ * dominate cleaning. The cleaner treats keys with the same hash as equal, so the hash must be wide. It need not be
+ * cryptographic, because anyone who can choose keys in a topic can already overwrite or delete its other keys. Keys of
+ * equal length up to 16 bytes never collide, because each input word goes through its own bijection.
  */
 const C1 = 0x239b961b
 const C2 = 0xab0e9789 | 0
 const C3 = 0x38b34ae5
 const C4 = 0xa1e38b93 | 0
 
-/** Puts the four words of the hash of `bytes[start..end)` into `out`, from `to` on. */
+/** Writes the four hash words of `bytes[start..end)` to `out`, starting at index `to`. */
 export function hashKey(bytes: Uint8Array, start: number, end: number, out: Int32Array, to: number): void {
   const length = end - start
   let h1 = 0
@@ -63,7 +62,7 @@ function wordAt(bytes: Uint8Array, at: number): number {
   return bytes[at]! | (bytes[at + 1]! << 8) | (bytes[at + 2]! << 16) | (bytes[at + 3]! << 24)
 }
 
-/** The last one to four bytes, little-endian as a word. */
+/** Reads the last one to four bytes as a little-endian word. */
 function partAt(bytes: Uint8Array, at: number, end: number): number {
   if (end - at >= 4) return wordAt(bytes, at)
   let word = bytes[at]!

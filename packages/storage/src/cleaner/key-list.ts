@@ -4,18 +4,18 @@ const HASH_WORDS = 4
 const CAPACITY = 256
 
 /**
- * The keys of a batch, as hashes, with the offsets of their records. They go to the table together: what the table has at
- * each of their places can then be fetched from memory at the same time, and not one after the other.
+ * The key hashes and offsets of one batch's records. Looking them up together lets the CPU overlap the cache misses in
+ * the offset map.
  */
 export class KeyList {
   count = 0
   /** Four words for each key. */
   hashes = new Int32Array(CAPACITY * HASH_WORDS)
   offsets = new Float64Array(CAPACITY)
-  /** Filled by `OffsetMap`: where the search for each key begins, and the latest offset of each. */
+  /** Set by `OffsetMap`: the first slot to probe for each key. `latest` receives each key's latest offset. */
   places = new Int32Array(CAPACITY)
   latest = new Float64Array(CAPACITY)
-  /** What was read on the way to them means nothing; it is kept so that no compiler leaves the reads out. */
+  /** A meaningless value from the prefetch reads. Storing it stops the compiler from removing those reads. */
   seen = 0
 
   clear(): void {

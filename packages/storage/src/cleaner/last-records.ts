@@ -1,13 +1,13 @@
 /**
- * The last batch of each producer that a log knows. A batch that goes from a log takes its sequence number along, and
- * a log that has lost the last one of a producer would take its next batch for out of order, or a retry for news.
+ * The last batch of a producer. Compaction must keep its header, which holds the sequence number. Otherwise the log
+ * could reject the producer's next batch as out of order, or accept a retry as new.
  */
 export interface LastRecord {
   readonly producerId: number
   readonly producerEpoch: number
   /**
-   * Offset of its last batch of records; `NO_DATA` where there are only markers in this epoch, `UNKNOWN` where what
-   * it is may still change because the newest ones are not written.
+   * The last offset of the producer's last data batch. It is `NO_DATA` if this epoch has only markers, and `UNKNOWN`
+   * while the producer has appends in flight.
    */
   readonly lastOffset: number
 }
@@ -17,7 +17,10 @@ export const UNKNOWN = -2
 
 const FIELDS = 3
 
-/** Sorted by producer, in one typed array: there may be very many, and each chunk's work needs them. */
+/**
+ * Packs the entries into one typed array sorted by producer ID. There can be many, and every cleaning task receives
+ * them.
+ */
 export function packLastRecords(records: Iterable<LastRecord>): Float64Array<ArrayBuffer> {
   const sorted = [...records].sort((left, right) => left.producerId - right.producerId)
   const packed = new Float64Array(sorted.length * FIELDS)
@@ -27,7 +30,7 @@ export function packLastRecords(records: Iterable<LastRecord>): Float64Array<Arr
   return packed
 }
 
-/** Whether this batch is the one that has to stay for the sake of its producer, be it empty. */
+/** Whether this is its producer's last batch, which must be retained even if it is empty. */
 export function isLastRecord(
   packed: Float64Array,
   batch: {
@@ -50,7 +53,7 @@ export function isLastRecord(
   if (packed[at] !== producerId) return false
   const lastOffset = packed[at + 2]!
   if (lastOffset === UNKNOWN) return true
-  // The epoch lives on in the marker alone.
+  // Only the marker records the producer's current epoch.
   if (lastOffset === NO_DATA) return batch.isControl && batch.producerEpoch === packed[at + 1]
   return batch.lastOffset === lastOffset
 }

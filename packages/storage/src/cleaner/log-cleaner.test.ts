@@ -63,7 +63,7 @@ const sampleOf = (metrics: MetricRegistry, name: string) =>
   metrics.snapshot().find((sample) => sample.name === `kafka_log_cleaner_${name}`)?.value
 
 describe('the cleaner', () => {
-  test('takes the dirtiest log first, writes down how far it has come, and leaves the rest alone', () =>
+  test('cleans the dirtiest log first, checkpoints its progress, and skips clean logs', () =>
     withCleaner({}, async ({ cleaner, checkpoint, newLog, node, metrics }) => {
       const half = await newLog('half', 5)
       await checkpoint.set('half', 0, 3)
@@ -82,7 +82,7 @@ describe('the cleaner', () => {
       expect(await readTextFile(node.platform.disk, checkpointPath)).toBe('0\n3\nhalf 0 12\nclean 0 9\ndirty 0 9\n')
     }))
 
-  test('compacts in the background until nothing is left, and looks again after a while', () =>
+  test('compacts dirty logs in the background after the backoff', () =>
     withCleaner({ backoffMs: 1_000, threads: 2 }, async ({ cleaner, newLog, world }) => {
       cleaner.start()
       const first = await newLog('first', 4)
@@ -92,7 +92,7 @@ describe('the cleaner', () => {
       expect(offsetsOf(second)).toHaveLength(6)
     }))
 
-  test('leaves a damaged log alone from then on, and counts it', () =>
+  test('marks a corrupt log as uncleanable and reports it in metrics', () =>
     withCleaner({}, async ({ cleaner, newLog, metrics, failures }) => {
       const log = await newLog('damaged', 3)
       log.batches()[0]!.batchBytes[70]! ^= 1
@@ -110,7 +110,7 @@ describe('the cleaner', () => {
       expect(cleaner.isUncleanable({ path })).toBe(false)
     }))
 
-  test('tries a log again whose disk was full, and gives up a directory whose disk failed', () =>
+  test('retries after a full disk, and reports a failed disk', () =>
     withCleaner({}, async ({ cleaner, newLog, node, failures, checkpoint }) => {
       const log = await newLog('unlucky', 3)
       node.disk.faults.add({ operations: ['write'], path: /cleaned/, kind: 'full', times: 1 })
@@ -126,7 +126,7 @@ describe('the cleaner', () => {
       expect(failures).toHaveLength(1)
     }))
 
-  test('ends a round when the log is wanted for something else', () =>
+  test('aborts a round when the log is paused', () =>
     withCleaner({ ioMaxBytesPerSecond: 100 }, async ({ cleaner, newLog, world, node }) => {
       const log = await newLog('wanted', 10)
       const round = cleaner.cleanOnce()
@@ -142,7 +142,7 @@ describe('the cleaner', () => {
       expect(offsetsOf(log)).toHaveLength(6)
     }))
 
-  test('reads and writes no faster than it may', () =>
+  test('throttles its reads and writes', () =>
     withCleaner({ ioMaxBytesPerSecond: 1_000 }, async ({ cleaner, newLog, world }) => {
       const log = await newLog('slow', 11)
       const bytes = log.segments().reduce((sum, segment) => sum + segment.sizeBytes, 0)
@@ -153,7 +153,7 @@ describe('the cleaner', () => {
       expect(world.nowMs - startedMs).toBeLessThan(bytes * 2.5)
     }))
 
-  test('cleans a log that is due by age, however little of it is dirty', () =>
+  test('cleans a log past max.compaction.lag.ms at any dirty ratio', () =>
     withCleaner({}, async ({ cleaner, newLog, checkpoint, metrics, node }) => {
       const log = await newLog('late', 10)
       await checkpoint.set('late', 0, 24)
@@ -167,7 +167,7 @@ describe('the cleaner', () => {
     }))
 })
 
-test('files that are gone because their log went while it was examined do not count as a disk failure', () =>
+test('does not report a disk failure if a log is deleted while it is examined', () =>
   withCleaner({}, async ({ cleaner, failures, newLog }) => {
     const log = await newLog('t', 5)
     Object.defineProperty(log, 'recoveryPoint', {

@@ -11,7 +11,7 @@ import type { CleanerCheckpoint } from './cleaner-checkpoint.ts'
 import { cleanerMetrics } from './metrics.ts'
 import { TableMemory } from './offset-map.ts'
 
-/** A chunk is half of what there is: while one is worked on, the next is read. */
+/** A chunk is half of a thread's I/O buffer, so that the next chunk can be read while one is processed. */
 const CHUNKS_IN_MEMORY = 2
 const CHUNK_BYTES_MIN = 16 * 1024
 
@@ -20,20 +20,20 @@ export interface LogCleanerOptions {
   readonly clock: Clock
   readonly logger: Logger
   readonly config: LogCleanerConfig
-  /** Where the heavy part runs; without them on this thread, in turns. */
+  /** The worker threads for CPU-heavy tasks. Without them, tasks run on this thread and yield between chunks. */
   readonly workers?: Parameters<typeof workOnThreads>[0]
   readonly metrics?: Metrics
-  /** All logs that there are now; those that are not compacted are passed over. */
+  /** Returns all current logs. The cleaner skips those that are not compacted. */
   readonly logs: () => Iterable<CleanableLog>
-  /** That of a log directory. */
+  /** Returns the cleaner checkpoint of a log directory. */
   readonly checkpointOf: (directory: string) => CleanerCheckpoint
   readonly directories: readonly string[]
   /**
-   * Writes down what is safe on the disk of a directory. Cleaning leaves gaps between segments, and recovery takes a gap
-   * above the recovery point for a lost end where the topic is no longer compacted by then.
+   * Checkpoints a log directory's recovery points before a round. Cleaning leaves offset gaps between segments, and if
+   * the topic is no longer compacted, recovery treats a gap above the recovery point as lost data.
    */
   readonly beforeRound: (directory: string) => Promise<void>
-  /** What failed in a way that takes the log's directory offline. */
+  /** Reports an I/O error that takes the log directory offline. */
   readonly onFailure: (directory: string, error: StorageError) => void
 }
 
@@ -48,11 +48,11 @@ interface Running {
 }
 
 /**
- * Compacts the logs of a node in the background: looks them over, takes the one that needs it most, cleans it, and
- * goes on until none is left; then it waits for a while. Each of its threads does so on a log of its own.
+ * Compacts a node's logs in the background. Each thread repeatedly cleans the dirtiest available log, and backs off
+ * when no log needs cleaning.
  *
- * A log on which a round fails for a reason of its own (damaged batches, no room for its keys) is left alone until the
- * next start and counted. A full disk does not count.
+ * A log that fails because of its content, such as corrupt batches or too many keys for the offset map, is marked
+ * uncleanable until the next restart. A full disk does not mark a log.
  */
 export class LogCleaner {
   readonly #options: LogCleanerOptions
@@ -60,17 +60,17 @@ export class LogCleaner {
   readonly #work: ChunkWork
   readonly #mapMemory = new TableMemory()
   #config: LogCleanerConfig
-  /** By folder. */
+  /** The rounds in progress, by partition directory. */
   readonly #running = new Map<string, Running>()
   readonly #paused = new Map<string, number>()
-  /** Folders that were paused while the cleaner examined the logs: what it found there no longer holds. */
+  /** The logs that were paused while the cleaner was choosing a log. Their computed ranges are stale. */
   readonly #disturbed = new Set<string>()
   readonly #uncleanable = new Map<string, CleanableLog>()
-  /** One for each thread. */
+  /** The loop of each cleaner thread. */
   #threads: Promise<void>[] = []
   #isStopped = true
   #wakeUps = new Set<() => void>()
-  /** One looks the logs over at a time, or two would take the same one. */
+  /** Serializes the choice of a log, so that two threads cannot pick the same one. */
   #choosing: Promise<unknown> = Promise.resolve()
   #lastRunMs: number
   #maxDirtyRatio = 0
@@ -93,7 +93,7 @@ export class LogCleaner {
     this.#startThreads()
   }
 
-  /** Ends what is under way; what is half done is removed. */
+  /** Aborts the rounds in progress and removes their partial output. */
   async stop(): Promise<void> {
     this.#isStopped = true
     for (const { abort } of this.#running.values()) abort.abort()
@@ -112,8 +112,8 @@ export class LogCleaner {
   }
 
   /**
-   * Ends the cleaning of a log and lets none begin until `resume`: for callers that delete, truncate or move it. May be
-   * called more than once.
+   * Aborts any cleaning of a log and prevents more until `resume`. Call it before deleting, truncating or moving the
+   * log. Calls can be nested.
    */
   async pause(log: Pick<CleanableLog, 'path'>): Promise<void> {
     this.#paused.set(log.path, (this.#paused.get(log.path) ?? 0) + 1)
@@ -129,13 +129,13 @@ export class LogCleaner {
     else this.#paused.set(log.path, count)
   }
 
-  /** The log is gone, and what is known of it counts for nothing any more. */
+  /** Discards the cleaner's state for a deleted log. */
   forget(log: Pick<CleanableLog, 'path'>): void {
     this.#uncleanable.delete(log.path)
     this.#paused.delete(log.path)
   }
 
-  /** The log stands in another folder now, with the same records. */
+  /** Carries over the uncleanable mark of a log that has moved to another log directory. */
   moved(from: string, log: CleanableLog): void {
     if (this.#uncleanable.delete(from)) this.#uncleanable.set(log.path, log)
   }
@@ -144,7 +144,7 @@ export class LogCleaner {
     return this.#uncleanable.has(log.path)
   }
 
-  /** Cleans the log that needs it most; false where none does. */
+  /** Cleans the dirtiest log. Returns false if no log needs cleaning. */
   async cleanOnce(): Promise<boolean> {
     const { clock } = this.#options
     this.#lastRunMs = clock.monotonicMs()
@@ -173,7 +173,7 @@ export class LogCleaner {
     }
   }
 
-  /** Until then, or until something has changed. */
+  /** Sleeps for `delayMs`, or until the cleaner is reconfigured or stopped. */
   #sleep(delayMs: number): Promise<void> {
     return new Promise((resolve) => {
       let timer: Timer | undefined
@@ -193,7 +193,7 @@ export class LogCleaner {
 
   // ---- choosing ----
 
-  /** Marks the log as being cleaned before it gives it, so that no other thread takes it. */
+  /** Picks the next log and marks it as being cleaned, so that no other thread picks it. */
   #choose(): Promise<{ run: () => Promise<void> } | undefined> {
     const choice = this.#choosing.then(() => this.#chooseNow())
     this.#choosing = choice.catch(() => undefined)
@@ -214,12 +214,12 @@ export class LogCleaner {
       candidates.push({ log, range })
     }
     this.#maxDirtyRatio = candidates.reduce((max, { range }) => Math.max(max, range.dirtyRatio), 0)
-    const filthiest = candidates
+    const dirtiest = candidates
       .filter(({ log }) => this.#isFree(log) && !this.#disturbed.has(log.path))
       .filter(({ log, range }) => needsCleaning(range, log.config.minCleanableDirtyRatio))
       .sort((left, right) => right.range.dirtyRatio - left.range.dirtyRatio)[0]
-    if (filthiest === undefined) return undefined
-    const { log } = filthiest
+    if (dirtiest === undefined) return undefined
+    const { log } = dirtiest
     const abort = new AbortController()
     let finish = () => {}
     const done = new Promise<void>((resolve) => {
@@ -228,7 +228,7 @@ export class LogCleaner {
     this.#running.set(log.path, { abort, done })
     const run = async () => {
       try {
-        await this.#clean(filthiest, abort.signal)
+        await this.#clean(dirtiest, abort.signal)
       } finally {
         this.#running.delete(log.path)
         finish()
@@ -241,7 +241,7 @@ export class LogCleaner {
     return !isOffline && !this.#running.has(path) && !this.#paused.has(path) && !this.#uncleanable.has(path)
   }
 
-  /** `undefined` where the log could not be looked at; it has been seen to. */
+  /** Returns the log's cleanable range, or undefined after handling an error. */
   async #rangeOf(log: CleanableLog, nowMs: number): Promise<CleanableRange | undefined> {
     const { checkpointOf } = this.#options
     const checkpoint = checkpointOf(log.directory)
@@ -282,18 +282,20 @@ export class LogCleaner {
       const durationMs = Math.round(this.#lastDurationMs)
       logger.info({ topic, partition, from: range.firstDirtyOffset, ...result, durationMs }, 'log compacted')
     } catch (error) {
-      if (signal.aborted) logger.debug({ topic, partition }, 'compaction was ended')
+      if (signal.aborted) logger.debug({ topic, partition }, 'compaction was aborted')
       else this.#fail(log, error)
     }
   }
 
-  /** Does not retry a log that would fail again, and leaves a failed disk to `onFailure`. */
+  /**
+   * Handles a failed round: marks the log uncleanable if a retry would fail too, and reports I/O errors to `onFailure`.
+   */
   #fail(log: CleanableLog, error: unknown): void {
     const { logger, onFailure } = this.#options
     const { topic, partition, path } = log
     if (log.isOffline) {
-      // Deleted, moved or failed meanwhile: that its files are gone says nothing of the disk.
-      logger.debug({ topic, partition, error }, 'log went while it was compacted')
+      // The log was deleted, moved or taken offline, so missing files do not indicate a disk failure.
+      logger.debug({ topic, partition, error }, 'log was closed during compaction')
       return
     }
     if (error instanceof WorkerLost || error instanceof SegmentsGoneError) {
@@ -310,7 +312,7 @@ export class LogCleaner {
     if (failure.kind === 'io') onFailure(log.directory, failure)
   }
 
-  // ---- what is told ----
+  // ---- metrics ----
 
   #observe(): void {
     const { metrics, clock, directories } = this.#options

@@ -7,7 +7,7 @@ export const cleanerMetrics = defineMetrics({
     kind: 'gauge',
     unit: 'ratio',
     labels: [],
-    text: 'How far the last round of each thread filled its memory for keys, in percent; the largest of them.',
+    text: 'How full the offset map was in the last cleaning round, in percent.',
     kafkaName: 'kafka.log:type=LogCleaner,name=max-buffer-utilization-percent',
   },
   cleanerRecopyPercent: {
@@ -15,7 +15,7 @@ export const cleanerMetrics = defineMetrics({
     kind: 'gauge',
     unit: 'ratio',
     labels: [],
-    text: 'What the last rounds wrote, in percent of what they read.',
+    text: 'Bytes written by the last cleaning round, as a percentage of the bytes that it read.',
     kafkaName: 'kafka.log:type=LogCleaner,name=cleaner-recopy-percent',
   },
   maxCleanTimeSecs: {
@@ -23,7 +23,7 @@ export const cleanerMetrics = defineMetrics({
     kind: 'gauge',
     unit: 'count',
     labels: [],
-    text: 'How long the last round of each thread took, in seconds; the longest of them.',
+    text: 'Duration of the last cleaning round, in seconds.',
     kafkaName: 'kafka.log:type=LogCleaner,name=max-clean-time-secs',
   },
   maxCompactionDelaySecs: {
@@ -31,7 +31,7 @@ export const cleanerMetrics = defineMetrics({
     kind: 'gauge',
     unit: 'count',
     labels: [],
-    text: 'By how much the most belated log has passed its max.compaction.lag.ms, in seconds.',
+    text: 'The longest time by which any log has exceeded its max.compaction.lag.ms, in seconds.',
     kafkaName: 'kafka.log:type=LogCleaner,name=max-compaction-delay-secs',
   },
   deadThreadCount: {
@@ -39,7 +39,7 @@ export const cleanerMetrics = defineMetrics({
     kind: 'gauge',
     unit: 'count',
     labels: [],
-    text: 'Threads that stopped by accident. There are none that could: a failed round marks its log and the next one follows.',
+    text: 'Cleaner threads that have died. Always 0: a failed round marks its log as uncleanable, and the thread continues.',
     kafkaName: 'kafka.log:type=LogCleaner,name=DeadThreadCount',
   },
   ioBytes: {
@@ -47,7 +47,7 @@ export const cleanerMetrics = defineMetrics({
     kind: 'counter',
     unit: 'bytes',
     labels: [],
-    text: 'Bytes that finished rounds of compaction have read and written.',
+    text: 'Bytes read and written by completed cleaning rounds.',
     kafkaName: 'kafka.utils:type=Throttler,name=cleaner-io',
   },
   maxDirtyPercent: {
@@ -55,7 +55,7 @@ export const cleanerMetrics = defineMetrics({
     kind: 'gauge',
     unit: 'ratio',
     labels: [],
-    text: 'Dirty share of the dirtiest log that could be compacted, in percent.',
+    text: 'Dirty ratio of the dirtiest cleanable log, in percent.',
     kafkaName: 'kafka.log:type=LogCleanerManager,name=max-dirty-percent',
   },
   timeSinceLastRunMs: {
@@ -63,7 +63,7 @@ export const cleanerMetrics = defineMetrics({
     kind: 'gauge',
     unit: 'ms',
     labels: [],
-    text: 'Time since the logs were last looked over for one to compact.',
+    text: 'Time since the cleaner last looked for a log to compact.',
     kafkaName: 'kafka.log:type=LogCleanerManager,name=time-since-last-run-ms',
   },
   uncleanablePartitionsCount: {
@@ -71,7 +71,7 @@ export const cleanerMetrics = defineMetrics({
     kind: 'gauge',
     unit: 'count',
     labels: ['directory'],
-    text: 'Partitions of a log directory that cannot be compacted, because a round on them failed.',
+    text: 'Partitions in a log directory that are marked uncleanable because a cleaning round failed.',
     kafkaName: 'kafka.log:type=LogCleanerManager,name=uncleanable-partitions-count',
   },
   uncleanableBytes: {
@@ -79,7 +79,7 @@ export const cleanerMetrics = defineMetrics({
     kind: 'gauge',
     unit: 'bytes',
     labels: ['directory'],
-    text: 'Bytes of the partitions of a log directory that cannot be compacted.',
+    text: 'Total size of the uncleanable partitions in a log directory.',
     kafkaName: 'kafka.log:type=LogCleanerManager,name=uncleanable-bytes',
   },
 })

@@ -58,7 +58,7 @@ async function fill(log: PartitionLog): Promise<void> {
 const countIn = async (log: PartitionLog) =>
   recordsIn((await readAll(log, { offset: log.logStartOffset })).batches).length
 
-test('the logs of a node are compacted in the background, on other threads, and it is remembered how far', () =>
+test("compacts a node's logs on worker threads and checkpoints the progress", () =>
   inWorld(async (node, world) => {
     const manager = await open(node)
     const log = await create(manager)
@@ -79,7 +79,7 @@ test('the logs of a node are compacted in the background, on other threads, and 
     await again.shutdown({ brokerEpoch: 1 })
   }))
 
-test('a log may be deleted while it is cleaned, and its namesake starts from scratch', () =>
+test('a log can be deleted during cleaning, and a new log with its name starts as dirty', () =>
   inWorld(async (node, world) => {
     const manager = await open(node, { backoffMs: 100 })
     const log = await create(manager)
@@ -100,7 +100,7 @@ test('a log may be deleted while it is cleaned, and its namesake starts from scr
     await manager.shutdown({ brokerEpoch: 1 })
   }))
 
-test('a truncation ends the running compaction of the log, and what comes after it is compacted', () =>
+test("truncation aborts the log's cleaning, and later records are compacted", () =>
   inWorld(async (node, world) => {
     const manager = await open(node, { backoffMs: 100 })
     const log = await create(manager)
@@ -130,30 +130,28 @@ test('a truncation ends the running compaction of the log, and what comes after 
     await manager.shutdown({ brokerEpoch: 1 })
   }))
 
-test.each([0, 100, 300, 1_000, 2_000, 3_000])(
-  'a log may move while it is cleaned (%i ms after that has begun)',
-  (delayMs) =>
-    inWorld(async (node, world) => {
-      const manager = await open(node, { backoffMs: 100, ioMaxBytesPerSecond: 5_000 }, ['/logs', '/other'])
-      const log = await create(manager)
-      const from = log.directory
-      await fill(log)
-      const isCleaning = async () =>
-        (await node.platform.disk.list(log.path)).some(({ name }) => name.endsWith('.cleaned'))
-      while (!(await isCleaning())) await world.sleep(10)
-      await world.sleep(delayMs)
-      await manager.moveLog({ topic: 't', topicId: testTopicId, partition: 0 }, from === '/logs' ? '/other' : '/logs')
-      while (log.directory === from) await world.sleep(1)
-      manager.setCleanerConfig({ ...DEFAULT_LOG_CLEANER_CONFIG, backoffMs: 100 })
-      await fill(log)
-      await world.sleep(1_000)
-      expect(await countIn(log)).toBeLessThan(30)
-      expect(manager.directories.map(({ failure }) => failure)).toEqual([undefined, undefined])
-      await manager.shutdown({ brokerEpoch: 1 })
-    }),
+test.each([0, 100, 300, 1_000, 2_000, 3_000])('a log can be moved %i ms after its cleaning started', (delayMs) =>
+  inWorld(async (node, world) => {
+    const manager = await open(node, { backoffMs: 100, ioMaxBytesPerSecond: 5_000 }, ['/logs', '/other'])
+    const log = await create(manager)
+    const from = log.directory
+    await fill(log)
+    const isCleaning = async () =>
+      (await node.platform.disk.list(log.path)).some(({ name }) => name.endsWith('.cleaned'))
+    while (!(await isCleaning())) await world.sleep(10)
+    await world.sleep(delayMs)
+    await manager.moveLog({ topic: 't', topicId: testTopicId, partition: 0 }, from === '/logs' ? '/other' : '/logs')
+    while (log.directory === from) await world.sleep(1)
+    manager.setCleanerConfig({ ...DEFAULT_LOG_CLEANER_CONFIG, backoffMs: 100 })
+    await fill(log)
+    await world.sleep(1_000)
+    expect(await countIn(log)).toBeLessThan(30)
+    expect(manager.directories.map(({ failure }) => failure)).toEqual([undefined, undefined])
+    await manager.shutdown({ brokerEpoch: 1 })
+  }),
 )
 
-test('a stop ends what is under way', () =>
+test('shutdown aborts the cleaning in progress', () =>
   inWorld(async (node, world) => {
     const manager = await open(node, { backoffMs: 100, ioMaxBytesPerSecond: 100 })
     const log = await create(manager)

@@ -9,18 +9,18 @@ export interface NodeCleanerOptions {
   readonly disk: Disk
   readonly clock: Clock
   readonly logger: Logger
-  /** `log.cleaner.enable` is false where there is none. */
+  /** The cleaner settings, or undefined if `log.cleaner.enable` is false. */
   readonly config: LogCleanerConfig | undefined
   readonly workers?: Workers
   readonly metrics?: Metrics
   readonly directories: readonly string[]
   readonly logs: () => Iterable<CleanableLog>
-  /** See `LogCleanerOptions`. */
+  /** Checkpoints a log directory's recovery points before a round. See `LogCleanerOptions`. */
   readonly beforeRound: (directory: string) => Promise<void>
   readonly onFailure: (directory: string, error: StorageError) => void
 }
 
-/** The compaction of all logs of a node, with what it remembers of each in the log directories. */
+/** Owns a node's log cleaner and the cleaner checkpoint of each log directory. */
 export class NodeCleaner {
   readonly #checkpoints: ReadonlyMap<string, CleanerCheckpoint>
   readonly #cleaner: LogCleaner | undefined
@@ -58,14 +58,14 @@ export class NodeCleaner {
     await this.#cleaner?.stop()
   }
 
-  /** Without effect where nothing was to be compacted from the start on. */
+  /** Updates the cleaner settings. Has no effect if the cleaner was disabled at startup. */
   setConfig(config: LogCleanerConfig): void {
     this.#cleaner?.setConfig(config)
   }
 
-  /** Does something to a log that must not be cleaned meanwhile. */
+  /** Runs `work` while cleaning of the log is paused. */
   async without<T>(log: Pick<CleanableLog, 'path'>, work: () => Promise<T>): Promise<T> {
-    // It may stand elsewhere when the work is done.
+    // Save the path, because `work` may move the log.
     const { path } = log
     await this.#cleaner?.pause({ path })
     try {
@@ -75,13 +75,16 @@ export class NodeCleaner {
     }
   }
 
-  /** The log is gone. It may have stood in other directories before, where its namesake may stand next. */
+  /**
+   * Removes a deleted log from the checkpoints of all log directories. It may have been in any of them, and a new log
+   * could reuse its name.
+   */
   async forget(log: Pick<CleanableLog, 'path' | 'topic' | 'partition'>): Promise<void> {
     this.#cleaner?.forget(log)
     for (const checkpoint of this.#checkpoints.values()) await checkpoint.forget(log.topic, log.partition)
   }
 
-  /** Before a log goes on in another directory with the same records: there too they are clean as far as here. */
+  /** Copies a log's cleaner checkpoint to the log directory that the log is moving to. */
   async carry(log: Pick<CleanableLog, 'directory' | 'topic' | 'partition'>, directory: string): Promise<void> {
     const { topic, partition } = log
     const offset = this.#checkpoints.get(log.directory)?.get(topic, partition)
@@ -90,12 +93,12 @@ export class NodeCleaner {
     else await target?.set(topic, partition, offset)
   }
 
-  /** It stands there now. */
+  /** Notifies the cleaner that a log has moved to another log directory. */
   moved(from: string, log: CleanableLog): void {
     this.#cleaner?.moved(from, log)
   }
 
-  /** The log ends at this offset now. To be called before anything is appended to it again. */
+  /** Lowers a log's cleaner checkpoint after a truncation. Must be called before the next append. */
   async truncated(log: Pick<CleanableLog, 'directory' | 'topic' | 'partition'>, endOffset: number): Promise<void> {
     await this.#checkpoints.get(log.directory)?.truncate(log.topic, log.partition, endOffset)
   }

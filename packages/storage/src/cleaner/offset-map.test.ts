@@ -23,7 +23,7 @@ const get = (map: OffsetMap, key: string) => {
 }
 
 describe('an offset map', () => {
-  test('gives the latest offset of each key, whatever the order in which they come', () => {
+  test('returns the latest offset of each key, in any insertion order', () => {
     const operation = fc.record({ key: fc.string({ maxLength: 20 }), offset: fc.integer({ min: 50, max: 2 ** 45 }) })
     fc.assert(
       fc.property(fc.array(operation, { maxLength: 300 }), (operations) => {
@@ -40,13 +40,13 @@ describe('an offset map', () => {
     )
   })
 
-  test('takes all keys of a batch at once, and tells of all of them, as if they came one after the other', () => {
+  test('has the same results for batched and single operations', () => {
     const records = fc.array(fc.record({ key: fc.integer({ max: 60, min: 0 }).map(String), offset: fc.nat(1_000) }), {
       maxLength: 700,
     })
     fc.assert(
       fc.property(records, (operations) => {
-        // Few slots, so that keys stand in each other's way.
+        // Use few slots to force collisions.
         const [together, alone] = [create({ recordsMax: 60 }), create({ recordsMax: 60 })]
         expect(together.putAll(listOf(operations))).toBe(true)
         for (const { key, offset } of operations) put(alone, key, offset)
@@ -58,14 +58,14 @@ describe('an offset map', () => {
     )
   })
 
-  test('that is full takes those of a batch that come first', () => {
+  test('keeps the first keys of a batch when it fills up', () => {
     const map = create({ bytesMax: 20 * SLOT_BYTES, loadFactor: 0.1 })
     const keys = ['a', 'a', 'b', 'c', 'd'].map((key, offset) => ({ key, offset }))
     expect(map.putAll(listOf(keys))).toBe(false)
     expect(['a', 'b', 'c', 'd'].map((key) => get(map, key))).toEqual([1, 2, -1, -1])
   })
 
-  test('takes no more keys than its share of slots, and goes on taking offsets of those it has', () => {
+  test('rejects new keys at the load factor, but still updates existing keys', () => {
     const map = create({ bytesMax: 20 * SLOT_BYTES, loadFactor: 0.5 })
     for (let index = 0; index < 10; index += 1) expect(put(map, `key ${index}`, index)).toBe(true)
     expect(put(map, 'one more', 10)).toBe(false)
@@ -82,11 +82,11 @@ describe('an offset map', () => {
     expect(get(map, 'absent')).toBe(-1)
   })
 
-  test('takes no more memory than the records could need', () => {
+  test('allocates only as much memory as the records need', () => {
     expect(create({ recordsMax: 90 }).state.memory.byteLength).toBeLessThan(110 * SLOT_BYTES)
   })
 
-  test('knows the empty key', () => {
+  test('supports the empty key', () => {
     const map = create()
     expect(get(map, '')).toBe(-1)
     put(map, '', 0)
@@ -94,7 +94,7 @@ describe('an offset map', () => {
     expect(get(map, '')).toBe(0)
   })
 
-  test('goes to another thread and back without a copy', () => {
+  test('is shared with another thread without a copy', () => {
     const map = create()
     put(map, 'a', 7)
     map.latestOffset = 9
@@ -105,7 +105,7 @@ describe('an offset map', () => {
     expect(get(map, 'b')).toBe(8)
   })
 
-  test('is empty in memory that was another one before', () => {
+  test('starts empty in reused memory', () => {
     const memory = new TableMemory()
     const first = create({ memory })
     put(first, 'a', 7)
@@ -118,6 +118,6 @@ describe('an offset map', () => {
     expect(get(new OffsetMap(second.state), 'b')).toBe(1)
     memory.give(second.state.memory)
     memory.trim()
-    expect(newOffsetMap({ ...unlimited, memory }).isUnclear).toBe(false)
+    expect(newOffsetMap({ ...unlimited, memory }).needsZeroing).toBe(false)
   })
 })

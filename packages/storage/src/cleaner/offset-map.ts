@@ -2,17 +2,19 @@ import { assert } from '@ottla/platform'
 import type { KeyList } from './key-list.ts'
 
 /**
- * The latest offset of each key in the part of a log that is being cleaned, in a fixed block of memory.
+ * The offset map: the latest offset of each key in a log's dirty section, in a fixed block of memory.
  *
- *   slot := hash: 4 x int32           of the key
- *           offset: high, low int32   minus `baseOffset`, plus one; zero in a free slot
+ * ```text
+ * slot := hash: 4 x int32           hash of the key
+ *         offset: high, low int32   offset - baseOffset + 1, or zero in a free slot
+ * ```
  *
- * An open-addressing table in one typed array: nothing is allocated for a key. It never gives a wrong "not here"; that
- * two keys share all 128 bits of their hash is not provided for.
+ * It is an open-addressing table in one typed array, with no allocation per key. Keys whose 128-bit hashes collide are
+ * treated as equal.
  *
- * The table goes to another thread and back with each chunk (`state`), and only who has it may touch it. Its memory is
- * shared for all that: an ArrayBuffer that is moved counts as new memory wherever it arrives, and a hundred megabytes of
- * it, a thousand times a second, keep the garbage collector of both threads busy with nothing else.
+ * This state is passed to a worker with each chunk, and only its current holder may access it. The memory is still a
+ * SharedArrayBuffer: a transferred ArrayBuffer counts as a new allocation on arrival, and transferring a hundred
+ * megabytes a thousand times per second would keep both threads busy with garbage collection.
  */
 export interface OffsetMapState {
   readonly memory: SharedArrayBuffer
@@ -20,10 +22,13 @@ export interface OffsetMapState {
   readonly countMax: number
   readonly baseOffset: number
   count: number
-  /** All records up to and with this offset are in; -1 before the first. */
+  /** The map covers all records up to and including this offset. It is -1 while the map is empty. */
   latestOffset: number
-  /** The memory was used before. The first worker clears it, which takes too long for the event loop. */
-  isUnclear: boolean
+  /**
+   * Whether the memory is reused and still needs zeroing. The first worker does that, because it is too slow for the
+   * event loop.
+   */
+  needsZeroing: boolean
 }
 
 export const SLOT_BYTES = 24
@@ -32,45 +37,45 @@ const HASH_WORDS = 4
 const HIGH_AT = 4
 const LOW_AT = 5
 const WORD = 2 ** 32
-/** Below this a table is filled up in no time, and who counts bytes does not want one anyway. */
+/** The minimum table size. A smaller table would fill up immediately and save almost no memory. */
 const SLOTS_MIN = 16
 
-/** An empty table with room for the keys of `recordsMax` records, in at most `bytesMax` of memory. */
+/** Creates an empty offset map sized for `recordsMax` keys, using at most `bytesMax` of memory. */
 export function newOffsetMap(options: {
   readonly bytesMax: number
   readonly recordsMax: number
-  /** `log.cleaner.io.buffer.load.factor`: share of the slots that may be used. */
+  /** `log.cleaner.io.buffer.load.factor`: the fraction of slots that may be used. */
   readonly loadFactor: number
-  /** No offset below it will be put in. */
+  /** The lowest offset that will be stored. */
   readonly baseOffset: number
   readonly memory: TableMemory
 }): OffsetMapState {
   const { loadFactor, baseOffset } = options
   const wanted = Math.ceil(Math.max(options.recordsMax, 1) / loadFactor) + 1
   const slots = Math.max(Math.min(wanted, Math.floor(options.bytesMax / SLOT_BYTES)), SLOTS_MIN)
-  // At least one slot stays free, or the search for a key that is not there would have no end.
+  // Keep at least one slot free, so that a lookup of a missing key terminates.
   const countMax = Math.max(Math.min(Math.floor(slots * loadFactor), slots - 1), 1)
   const taken = options.memory.take(slots * SLOT_BYTES)
   return { ...taken, slots, countMax, baseOffset, count: 0, latestOffset: -1 }
 }
 
-/** Keeps the memory of released tables for the next ones. */
+/** Caches the memory of a released offset map for the next round. */
 export class TableMemory {
   #kept: SharedArrayBuffer | undefined
 
-  take(sizeBytes: number): { memory: SharedArrayBuffer; isUnclear: boolean } {
+  take(sizeBytes: number): { memory: SharedArrayBuffer; needsZeroing: boolean } {
     const memory = this.#kept
     this.#kept = undefined
-    if (memory !== undefined && memory.byteLength >= sizeBytes) return { memory, isUnclear: true }
-    return { memory: new SharedArrayBuffer(sizeBytes), isUnclear: false }
+    if (memory !== undefined && memory.byteLength >= sizeBytes) return { memory, needsZeroing: true }
+    return { memory: new SharedArrayBuffer(sizeBytes), needsZeroing: false }
   }
 
-  /** For memory that no thread works on any more. */
+  /** Returns memory for reuse. No thread may still be using it. */
   give(memory: SharedArrayBuffer): void {
     if (memory.byteLength > (this.#kept?.byteLength ?? 0)) this.#kept = memory
   }
 
-  /** Lets go of it: nothing is to be cleaned for a while. */
+  /** Releases the cached memory while the cleaner is idle. */
   trim(): void {
     this.#kept = undefined
   }
@@ -85,9 +90,9 @@ export class OffsetMap {
     this.state = state
     this.#words = new Int32Array(state.memory)
     this.#slots = state.slots
-    if (!state.isUnclear) return
+    if (!state.needsZeroing) return
     this.#words.fill(0, 0, state.slots * SLOT_WORDS)
-    state.isUnclear = false
+    state.needsZeroing = false
   }
 
   get count(): number {
@@ -102,7 +107,7 @@ export class OffsetMap {
     this.state.latestOffset = offset
   }
 
-  /** Notes where the keys of a batch are. False where the table is full: then a key, and those after it, are not in it. */
+  /** Stores the offsets of a batch's keys. Returns false, skipping the remaining keys, if the map is full. */
   putAll(keys: KeyList): boolean {
     const words = this.#words
     const { state } = this
@@ -129,7 +134,7 @@ export class OffsetMap {
     return true
   }
 
-  /** Puts the latest offset of each key into `keys.latest`; -1 where it is not in the table. */
+  /** Stores each key's latest offset in `keys.latest`, or -1 if the key is not in the map. */
   getAll(keys: KeyList): void {
     const words = this.#words
     const { baseOffset } = this.state
@@ -143,8 +148,8 @@ export class OffsetMap {
   }
 
   /**
-   * Finds the places where the search for each key begins, and reads from each. These reads do not depend on each other, so
-   * the processor waits for many of them at once; most of the table is in none of its caches.
+   * Computes each key's first slot and prefetches it. Most of the table is not in the CPU caches, and independent reads
+   * let the cache misses overlap.
    */
   #visit(keys: KeyList): void {
     const { hashes, places, count } = keys
@@ -159,7 +164,7 @@ export class OffsetMap {
     keys.seen = seen
   }
 
-  /** Where the slot of the key begins, or the free one where it belongs; `start` is the first to look at. */
+  /** Probes from `start`, and returns the index of the key's slot or of the free slot where it belongs. */
   #find(hashes: Int32Array, hashAt: number, start: number): number {
     const words = this.#words
     const h1 = hashes[hashAt]!
@@ -170,7 +175,7 @@ export class OffsetMap {
     let at = start
     for (;;) {
       if (words[at] === h1 && words[at + 1] === h2 && words[at + 2] === h3 && words[at + 3] === h4) {
-        // The hash of a key may be all zeros, as a free slot is; either way this is the place.
+        // An all-zero hash also matches a free slot, which is the correct result in that case too.
         return at
       }
       if (words[at + LOW_AT] === 0 && words[at + HIGH_AT] === 0) return at

@@ -1,4 +1,4 @@
-/** Bytes that are appended to a buffer that grows; the buffer may be one that was used before. */
+/** A growable output buffer, which may start with reused memory. */
 export class OutputBytes {
   bytes: Uint8Array<ArrayBuffer>
   length = 0
@@ -7,7 +7,10 @@ export class OutputBytes {
     this.bytes = new Uint8Array(memory)
   }
 
-  /** Makes room for so many more bytes; gives the position where they belong. They do not count until `length` says so. */
+  /**
+   * Ensures capacity for `sizeBytes` more bytes and returns their position. The caller advances `length` after writing
+   * them.
+   */
   reserve(sizeBytes: number): number {
     const needed = this.length + sizeBytes
     if (needed > this.bytes.length) {

@@ -1,10 +1,10 @@
 import type { RecordIterator } from '@ottla/protocol/record'
 import { KeyList } from './key-list.ts'
 
-/** The cursors of all magics say where in their bytes the key is. */
+/** A record cursor of any magic, with the position of the current record's key. */
 export type KeyedRecord = RecordIterator & { readonly keyPosition: number }
 
-/** What is known of a record before its key is looked up. */
+/** Whether a record is retained, dropped, or depends on the offset map lookup of its key. */
 export type Fate = 'stays' | 'goes' | 'by key'
 
 const STAYS = 1
@@ -12,12 +12,12 @@ const BY_KEY = 2
 const TOMBSTONE = 4
 const CAPACITY = 256
 
-/** What the cleaner notes of each record of a batch, so that all of its keys can be looked up together (`KeyList`). */
+/** Per-record data for one batch, collected so that the cleaner can look up all keys together (see `KeyList`). */
 export class RecordNotes {
   count = 0
-  /** Those that are looked up, in the order of their records. */
+  /** The keys to look up, in record order. */
   readonly keys = new KeyList()
-  /** Where each record ends, and its timestamp in halves. */
+  /** Each record's end position. `highs` and `lows` hold the 32-bit halves of its timestamp. */
   ends = new Int32Array(CAPACITY)
   highs = new Int32Array(CAPACITY)
   lows = new Int32Array(CAPACITY)
@@ -46,7 +46,7 @@ export class RecordNotes {
     this.count = index + 1
   }
 
-  /** To be asked of one record after the other, once, when the keys have been looked up. */
+  /** Whether a record is retained. Call it exactly once per record, in order, after the keys have been looked up. */
   stays(index: number, keepsDeletes: boolean): boolean {
     const flags = this.#flags[index]!
     if ((flags & BY_KEY) === 0) return (flags & STAYS) !== 0

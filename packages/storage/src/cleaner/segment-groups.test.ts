@@ -9,8 +9,8 @@ const grouped = (sizes: readonly [number, number][], endOffset: number, changed:
     { ...config, ...changed },
   ).map((group) => group.map(({ baseOffset }) => baseOffset))
 
-describe('neighbours', () => {
-  test('go together as long as they fit', () => {
+describe('adjacent segments', () => {
+  test('are grouped as long as they fit in one segment', () => {
     const sizes: [number, number][] = [
       [0, 40],
       [10, 40],
@@ -22,7 +22,7 @@ describe('neighbours', () => {
     expect(grouped(sizes, 60)).toEqual([[0, 10], [20], [30], [40, 50]])
   })
 
-  test('go alone where one is too large already', () => {
+  test('are not grouped if each is already too large', () => {
     expect(
       grouped(
         [
@@ -34,7 +34,7 @@ describe('neighbours', () => {
     ).toEqual([[0], [10]])
   })
 
-  test('stay apart where their offsets are too far apart', () => {
+  test('are not grouped if their offset range is too wide', () => {
     const far = 2 ** 31
     expect(
       grouped(
@@ -54,7 +54,7 @@ describe('neighbours', () => {
         far + 1,
       ),
     ).toEqual([[0], [10]])
-    // An empty one goes along whatever its range.
+    // An empty segment joins a group regardless of its offset range.
     expect(
       grouped(
         [
@@ -66,7 +66,7 @@ describe('neighbours', () => {
     ).toEqual([[0, 10]])
   })
 
-  test('stay apart where the index could not hold the entries of both', () => {
+  test('are not grouped if the index could not hold all entries', () => {
     expect(
       grouped(
         [
@@ -79,7 +79,7 @@ describe('neighbours', () => {
     ).toEqual([[0], [10]])
   })
 
-  test('are not so many that the files of all could not be open', () => {
+  test('are grouped at most 100 at a time, to limit open files', () => {
     const many = Array.from({ length: 250 }, (_, index): [number, number] => [index, 0])
     expect(grouped(many, 250).map((group) => group.length)).toEqual([100, 100, 50])
   })

@@ -1,17 +1,17 @@
 import { TIME_ENTRY_BYTES } from '../indexes/time-index.ts'
 import type { CompactionConfig } from './cleanable-log.ts'
 
-/** The largest distance of offsets in a segment: its indexes keep 32 bits of it. */
+/** The largest offset range of a segment. Indexes store relative offsets as int32. */
 const OFFSET_SPAN_MAX = 0x7fffffff
-/** All files of a group are open for a moment. */
+/** Limits the size of a group, because all of its files are briefly open at once. */
 const SEGMENTS_MAX = 100
-/** No batch is smaller, so there are no more index entries than that. */
+/** The minimum size of a batch, which bounds the number of index entries. */
 const BATCH_BYTES_MIN = 61
 
 /**
- * Which segments become one. Cleaning leaves small ones behind, and each costs files and memory; so neighbours go together
- * as long as their bytes now, their index entries and their offsets would fit into one. What comes out is
- * hardly ever larger than what went in, so it fits as well.
+ * Groups the segments that will be merged into one. Cleaning leaves small segments, and each costs files and memory.
+ * Adjacent segments are grouped as long as their current size, index entries and offset range fit in one segment. The
+ * cleaned output is rarely larger than its input.
  */
 export function groupSegments<S extends { readonly baseOffset: number; readonly sizeBytes: number }>(
   segments: readonly S[],
@@ -33,7 +33,7 @@ export function groupSegments<S extends { readonly baseOffset: number; readonly 
       first !== undefined &&
       group.length < SEGMENTS_MAX &&
       sizeBytes + segment.sizeBytes <= sizeMax &&
-      // An empty one brings no offsets along, however wide its range is; left alone it would stay for good.
+      // An empty segment adds no offsets, however wide its range. If it were not merged, it would never be removed.
       (segment.sizeBytes === 0 || lastOffset - first.baseOffset <= OFFSET_SPAN_MAX)
     if (!fits) {
       group = []

@@ -10,7 +10,7 @@ const folder = '/logs/t-0'
 const old = [0, 10, 20]
 const newOffsets = [4, 14, 24]
 
-/** Counts the calls that change something, and ends the process before one of them. */
+/** A disk that counts mutating calls and kills the process before a chosen one. */
 class StoppingDisk {
   readonly disk: Disk
   steps = 0
@@ -45,7 +45,7 @@ const path = (baseOffset: number, kind: Parameters<typeof segmentFileName>[1]) =
   `${folder}/${segmentFileName(baseOffset, kind)}`
 const tag = (text: string) => new TextEncoder().encode(text)
 
-/** Three segments of ten offsets, the one that is to replace them, and a fourth that stays as it is. */
+/** Creates three segments of ten offsets, their cleaned replacement, and a fourth segment that is not replaced. */
 async function prepare(disk: Disk): Promise<void> {
   await disk.makeDirectory(folder)
   for (const baseOffset of [...old, 30]) {
@@ -70,7 +70,7 @@ async function swap(disk: Disk): Promise<void> {
   await removeRetired(disk, folder, old.slice(1))
 }
 
-/** What the folder holds once it is in order; fails where that is neither the old nor the new. */
+/** Returns whether the recovered directory has the old or the new segments, and fails if it has a mixture. */
 async function outcome(disk: Disk): Promise<'old' | 'new'> {
   const names = (await disk.list(folder)).map(({ name }) => name)
   for (const name of names) expect(name).not.toMatch(/cleaned|swap/)
@@ -83,11 +83,11 @@ async function outcome(disk: Disk): Promise<'old' | 'new'> {
   expect(logs).toEqual(result === 'old' ? [0, 10, 20, 30] : [0, 30])
   expect(offsets).toEqual(result === 'old' ? [0, 10, 20, 30] : [...newOffsets, 30])
   for (const kind of ['index', 'timeindex'] as const) {
-    // One that is missing is made from the log; one that is there must be that of the log.
+    // A missing index is rebuilt from the log, but an existing index must match the log.
     const text = await textOf(disk, path(0, kind))
     if (text !== undefined) expect(text).toBe(`${result} ${kind}`)
   }
-  // Either does: of the aborted transactions that only one of them tells of, the cleaned segment has no record.
+  // Either transaction index is valid: they differ only in transactions that have no records in the cleaned segment.
   expect(await textOf(disk, path(0, 'txnindex'))).toMatch(/(old|new) txnindex/)
   expect(await textOf(disk, path(30, 'index'))).toBe('old index')
   return result
@@ -102,7 +102,7 @@ async function textOf(disk: Disk, name: string): Promise<string | undefined> {
   }
 }
 
-/** How many steps a swap and what follows a crash have. */
+/** Counts the mutating disk calls that `work` makes. */
 async function stepsOf(work: (disk: Disk) => Promise<void>, before: (disk: Disk) => Promise<void>): Promise<number> {
   const world = new World(1)
   const node = world.node('a')
@@ -114,7 +114,7 @@ async function stepsOf(work: (disk: Disk) => Promise<void>, before: (disk: Disk)
   })
 }
 
-/** Ends the process at a step, as `ending` does it; gives false where it had come to its end before. */
+/** Runs `work`, and kills the process or crashes the machine before the given step. */
 async function endAt(
   world: World,
   step: number,
@@ -135,30 +135,33 @@ async function endAt(
   node.restart()
 }
 
-describe('a swap', () => {
-  test.each(['kill', 'crash'] as const)('leaves the old or the new, whatever step a %s ends it at', async (ending) => {
-    const steps = await stepsOf(swap, prepare)
-    const outcomes = new Set<string>()
-    for (let step = 0; step <= steps; step += 1) {
-      for (let seed = 0; seed < (ending === 'kill' ? 1 : 60); seed += 1) {
-        const world = new World(`${step} ${seed}`)
-        const node = world.node('a')
-        await world.run(() => prepare(node.platform.disk))
-        await endAt(world, step, ending, swap)
-        const found = await world.run(async () => {
-          const { disk, logger } = node.platform
-          await finishSwaps(disk, logger, folder)
-          return outcome(disk)
-        })
-        outcomes.add(found)
-        if (step === 0) expect(found).toBe('old')
-        if (step === steps) expect(found).toBe('new')
+describe('a segment swap', () => {
+  test.each(['kill', 'crash'] as const)(
+    'leaves either the old or the new segments after a %s at any step',
+    async (ending) => {
+      const steps = await stepsOf(swap, prepare)
+      const outcomes = new Set<string>()
+      for (let step = 0; step <= steps; step += 1) {
+        for (let seed = 0; seed < (ending === 'kill' ? 1 : 60); seed += 1) {
+          const world = new World(`${step} ${seed}`)
+          const node = world.node('a')
+          await world.run(() => prepare(node.platform.disk))
+          await endAt(world, step, ending, swap)
+          const found = await world.run(async () => {
+            const { disk, logger } = node.platform
+            await finishSwaps(disk, logger, folder)
+            return outcome(disk)
+          })
+          outcomes.add(found)
+          if (step === 0) expect(found).toBe('old')
+          if (step === steps) expect(found).toBe('new')
+        }
       }
-    }
-    expect([...outcomes].sort()).toEqual(['new', 'old'])
-  })
+      expect([...outcomes].sort()).toEqual(['new', 'old'])
+    },
+  )
 
-  test('may be ended again while it is finished', async () => {
+  test('survives a second crash during its recovery', async () => {
     const steps = await stepsOf(swap, prepare)
     for (let step = 0; step <= steps; step += 1) {
       for (let again = 0; again < 30; again += 1) {
@@ -177,7 +180,7 @@ describe('a swap', () => {
   })
 })
 
-describe('what Kafka leaves', () => {
+describe('a swap that Kafka left unfinished', () => {
   async function finished(before: (disk: Disk) => Promise<void>): Promise<'old' | 'new'> {
     const world = new World(3)
     const { disk, logger } = world.node('a').platform
@@ -191,11 +194,11 @@ describe('what Kafka leaves', () => {
   const rename = (disk: Disk, kind: Parameters<typeof path>[1], from: string, to: string, base = 0) =>
     disk.rename(path(base, kind) + from, path(base, kind) + to)
 
-  test('after it has renamed the log to .swap and not the indexes is finished', async () => {
+  test('is completed if only the log was renamed to .swap', async () => {
     expect(await finished((disk) => rename(disk, 'log', '.cleaned', '.swap'))).toBe('new')
   })
 
-  test('after it has taken the old files away is finished', async () => {
+  test('is completed if the old files were already deleted', async () => {
     const before = async (disk: Disk) => {
       for (const kind of ['log', 'index', 'timeindex', 'txnindex'] as const) {
         await rename(disk, kind, '.cleaned', '.swap')
@@ -205,7 +208,7 @@ describe('what Kafka leaves', () => {
     expect(await finished(before)).toBe('new')
   })
 
-  test('after it has put the log in place and not the indexes is finished', async () => {
+  test('is completed if the log is in place but the indexes are not', async () => {
     const before = async (disk: Disk) => {
       for (const kind of ['log', 'index', 'timeindex', 'txnindex'] as const) {
         await rename(disk, kind, '.cleaned', '.swap')
@@ -216,7 +219,7 @@ describe('what Kafka leaves', () => {
     expect(await finished(before)).toBe('new')
   })
 
-  test('of a segment that was to be split is removed where only the later half is there', async () => {
+  test('is discarded if it is only the second half of a segment split', async () => {
     const world = new World(3)
     const { disk, logger } = world.node('a').platform
     await world.run(async () => {

@@ -9,27 +9,31 @@ import {
 } from '../files/disk-layout.ts'
 
 /**
- * How one segment takes the place of others so that a crash leaves the old ones or the new one.
+ * Replaces a group of segments with a cleaned one, so that a crash leaves either the old segments or the new one. X is
+ * the base offset of the first old segment.
  *
- *   write    X.log.cleaned and its indexes, all synced              the old ones hold
- *   promote  the indexes: .cleaned -> .swap, and then the log       from `X.log.swap` on the new one holds
- *   settle   .index and .timeindex: .swap -> in place, then the log over the old one
- *   retire   the other old segments: -> .deleted
- *   end      X.txnindex.swap -> in place
+ * ```text
+ * write    X.log.cleaned and its indexes, all synced            the old segments are valid
+ * promote  .cleaned -> .swap: the indexes, then the log         the new one is valid once X.log.swap exists
+ * settle   .swap -> final name: .index and .timeindex, then the log, replacing the old X
+ * retire   the other old segments -> .deleted
+ * end      X.txnindex.swap -> final name
+ * ```
  *
- * X is the first of the old segments. The folder is synced after each line, and before the log is renamed in it, so
- * whatever subset of the names of a step a crash keeps, the steps before it are whole. Nothing is taken away before
- * what replaces it is safe under its last name: a rename that was not synced may lose both names of a file. Until the
- * end `X.txnindex.swap`, which every new segment has, if need be an empty one, says that something is under way; what is
- * to be done can be told from the log then: where it reaches into the segments behind it, these are old.
+ * The directory is synced after each step and before each rename of the log, so earlier steps are complete whichever
+ * renames a crash loses. Nothing is removed until its replacement is durable under its final name, because an unsynced
+ * rename can lose both names.
  *
- * These names and what they mean are Kafka's, which finishes what we have begun and the other way round. It renames in
- * another order; what that may leave is taken care of too.
+ * Every new segment has an `X.txnindex.swap`, possibly empty, which marks the swap as unfinished until the last step.
+ * Recovery then retires the later segments that overlap the offsets of `X.log`.
+ *
+ * The suffixes mean the same as in Kafka, so each can finish the other's swap. Kafka renames in a different order, and
+ * recovery handles those states too.
  */
 export const CLEANED_SUFFIX = '.cleaned'
 export const SWAP_SUFFIX = '.swap'
 
-/** Built from the log, and rebuilt where they are in doubt. */
+/** The indexes that can be rebuilt from the log if they are in doubt. */
 const OFFSET_KINDS = ['index', 'timeindex'] as const
 const INDEX_KINDS = ['txnindex', ...OFFSET_KINDS] as const
 const ALL_KINDS = ['log', ...INDEX_KINDS, 'snapshot'] as const
@@ -42,12 +46,12 @@ export function deletedPath(folder: string, baseOffset: number, kind: SegmentFil
   return joinPath(folder, segmentFileName(baseOffset, kind) + REMOVED_SUFFIX)
 }
 
-/** Removes what an attempt that came to nothing has left. */
+/** Removes the `.cleaned` files of an abandoned attempt. */
 export async function removeCleaned(disk: Disk, folder: string, baseOffset: number): Promise<void> {
   for (const kind of ALL_KINDS) await disk.remove(cleanedPath(folder, baseOffset, kind))
 }
 
-/** After it the new segment is the one that counts. Its files have to be synced, under their `.cleaned` names. */
+/** Commits the swap by renaming the `.cleaned` files to `.swap`. The files must already be synced. */
 export async function promote(disk: Disk, folder: string, baseOffset: number): Promise<void> {
   await disk.syncDirectory(folder)
   for (const kind of INDEX_KINDS) {
@@ -65,7 +69,10 @@ export async function settle(disk: Disk, folder: string, baseOffset: number): Pr
   await disk.syncDirectory(folder)
 }
 
-/** Takes old segments away, for readers to go on with under their new names. Not that whose place is taken. */
+/**
+ * Renames the replaced segments to `.deleted`, where readers can still finish. `baseOffsets` excludes the first
+ * segment, which was overwritten.
+ */
 export async function retire(disk: Disk, folder: string, baseOffsets: readonly number[]): Promise<void> {
   if (baseOffsets.length === 0) return
   for (const baseOffset of baseOffsets) {
@@ -81,25 +88,25 @@ export async function endSwap(disk: Disk, folder: string, baseOffset: number): P
   if ((await disk.stat(path))?.sizeBytes === 0) await disk.remove(path)
 }
 
-/** The last step of all, once no reader needs them any more. */
+/** Deletes the retired segments' files. This is the final step, once no reader needs them. */
 export async function removeRetired(disk: Disk, folder: string, baseOffsets: readonly number[]): Promise<void> {
   for (const baseOffset of baseOffsets) {
     for (const kind of ALL_KINDS) await disk.remove(deletedPath(folder, baseOffset, kind))
   }
 }
 
-/** Whether a file of this name says that a swap has not come to its end, so that `finishSwaps` is needed. */
+/** Whether a file name indicates an unfinished swap, which requires `finishSwaps`. */
 export function isOfUnfinishedSwap(name: string): boolean {
   return name.endsWith(CLEANED_SUFFIX) || name.endsWith(SWAP_SUFFIX)
 }
 
 /**
- * Brings a folder into order in which a crash has ended a swap somewhere. To be called before anything else looks at
- * the folder; leaves no `.cleaned` and no `.swap`.
+ * Completes or discards the swaps that a crash interrupted, leaving no `.cleaned` or `.swap` files. Call it before
+ * anything else reads the partition directory.
  */
 export async function finishSwaps(disk: Disk, logger: Logger, folder: string): Promise<void> {
   const names = (await disk.list(folder)).map(({ name }) => name)
-  // What a kill has left unsynced must not change any more under what follows from it.
+  // A killed process may have left unsynced renames. Make them durable before acting on them.
   await disk.syncDirectory(folder)
   const bases = new Set<number>()
   for (const name of names) {
@@ -111,7 +118,7 @@ export async function finishSwaps(disk: Disk, logger: Logger, folder: string): P
   }
   for (const { name } of await disk.list(folder)) {
     if (!isOfUnfinishedSwap(name)) continue
-    logger.info({ path: folder, name }, 'unfinished compaction removed')
+    logger.info({ path: folder, name }, 'removed a file of an unfinished compaction')
     await disk.remove(joinPath(folder, name))
   }
   await disk.syncDirectory(folder)
@@ -127,13 +134,15 @@ async function finishSwap(
   const isPromoted = names.includes(logName + SWAP_SUFFIX)
   const before = (await logsIn(disk, folder)).findLast((base) => base < baseOffset)
   const beforeEnd = before === undefined ? 0 : await endOffsetOf(disk, folder, before)
-  // Kafka splits a segment by the same means. Where only the later half is there, the whole one still holds.
+  // Kafka also uses swap files to split a segment. If only the second half was promoted, the original segment is still
+  // valid.
   if (isPromoted && beforeEnd > baseOffset) return
   if (isPromoted) {
     for (const kind of OFFSET_KINDS) {
-      // Kafka promotes the log first.
+      // Kafka renames the log to `.swap` before the indexes.
       await move(disk, folder, { baseOffset, kind, from: CLEANED_SUFFIX, to: SWAP_SUFFIX })
-      // One that was put in place may have been lost on the way, and what is there is the old one.
+      // Without a `.swap` file, the index in place could be the old one if a crash lost the rename. Delete it so that
+      // it is rebuilt.
       const path = joinPath(folder, segmentFileName(baseOffset, kind))
       if ((await disk.stat(path + SWAP_SUFFIX)) === undefined) await disk.remove(path)
     }
@@ -147,13 +156,16 @@ async function finishSwap(
   }
   const endOffset = await endOffsetOf(disk, folder, baseOffset)
   const replaced = (await logsIn(disk, folder)).filter((base) => base > baseOffset && base < endOffset)
-  logger.info({ path: folder, baseOffset, endOffset, replaced: replaced.length }, 'unfinished compaction finished')
+  logger.info(
+    { path: folder, baseOffset, endOffset, replaced: replaced.length },
+    'completed an interrupted segment swap',
+  )
   await retire(disk, folder, replaced)
   await endSwap(disk, folder, baseOffset)
   await removeRetired(disk, folder, replaced)
 }
 
-/** Kafka writes no transaction index where it would be empty. */
+/** Ensures that `X.txnindex.swap` exists to mark the unfinished swap. Kafka omits an empty transaction index. */
 async function makeMarker(disk: Disk, folder: string, baseOffset: number): Promise<void> {
   await move(disk, folder, { baseOffset, kind: 'txnindex', from: CLEANED_SUFFIX, to: SWAP_SUFFIX })
   const file = await disk.open(joinPath(folder, segmentFileName(baseOffset, 'txnindex') + SWAP_SUFFIX), 'create')
@@ -161,7 +173,7 @@ async function makeMarker(disk: Disk, folder: string, baseOffset: number): Promi
   await disk.syncDirectory(folder)
 }
 
-/** A file that is not there is none that the segment has, or was moved before a crash. */
+/** Renames a segment file if it exists. The segment may not have that file, or it was renamed before a crash. */
 async function move(
   disk: Disk,
   folder: string,
@@ -171,7 +183,7 @@ async function move(
   if ((await disk.stat(path + step.from)) !== undefined) await disk.rename(path + step.from, path + step.to)
 }
 
-/** Base offsets of the segments in place, ascending. */
+/** Returns the base offsets of the `.log` files, in ascending order. */
 async function logsIn(disk: Disk, folder: string): Promise<number[]> {
   const bases: number[] = []
   for (const { name } of await disk.list(folder)) {
@@ -181,7 +193,7 @@ async function logsIn(disk: Disk, folder: string): Promise<number[]> {
   return bases.sort((left, right) => left - right)
 }
 
-/** One past the last offset of the whole batches of a segment in place. */
+/** Returns the offset after the last complete batch in a segment. */
 async function endOffsetOf(disk: Disk, folder: string, baseOffset: number): Promise<number> {
   const file = await disk.open(joinPath(folder, segmentFileName(baseOffset, 'log')), 'read')
   try {

@@ -1,14 +1,14 @@
 import { type BatchView, CorruptBatchError, controlRecordType } from '@ottla/protocol/record'
 import type { AbortedTransaction } from '../indexes/transaction-index.ts'
 
-/** Plain data, so that it can go to another thread and back with each chunk. */
+/** The cleaner's transaction tracking state. It is plain data, so that it can go to a worker thread with each chunk. */
 export interface TransactionWalkState {
-  /** Producers with a transaction that was not aborted and of which a batch has been seen. */
+  /** The producers that have a visited batch in an ongoing transaction that is not aborted. */
   readonly committed: Set<number>
   readonly aborted: Map<number, OngoingAbort>
-  /** Those that begin further on, by first offset, the next one last. */
+  /** The aborted transactions that have not started yet, in descending order of first offset. */
   readonly waiting: AbortedTransaction[]
-  /** Aborted transactions whose marker has been seen and of which there is a batch yet: entries of the new index. */
+  /** The completed aborted transactions that still had batches. They become the cleaned segment's transaction index. */
   readonly kept: AbortedTransaction[]
 }
 
@@ -22,12 +22,12 @@ export function emptyTransactionWalk(): TransactionWalkState {
 }
 
 /**
- * What a walk over the batches of a log, in order, knows of their transactions: which batches were aborted, and which
- * markers end a transaction that has no batch left.
+ * Tracks transactions during a sequential scan of a log, to identify aborted batches and markers whose transaction has
+ * no batches left.
  *
- * A marker that goes too early turns aborted records into committed ones, or lets a reader wait for an end that never
- * comes. So the aborted transactions of a segment have to be added before its first batch, and all of them: those
- * that begin or end above the offset up to which keys are known count too.
+ * Removing a marker too early makes aborted records look committed, or leaves a transaction open forever. Therefore all
+ * aborted transactions of a segment must be added before its first batch, including those beyond the end of the offset
+ * map.
  */
 export class TransactionWalk {
   readonly state: TransactionWalkState
@@ -36,14 +36,17 @@ export class TransactionWalk {
     this.state = state
   }
 
-  /** The same one may be added for each segment that it reaches into, before the walk comes to that segment. */
+  /**
+   * Adds aborted transactions before the scan reaches their segment. A transaction may be added again for each segment
+   * that it spans.
+   */
   add(transactions: readonly AbortedTransaction[]): void {
     if (transactions.length === 0) return
     this.state.waiting.push(...transactions)
     this.state.waiting.sort((left, right) => right.firstOffset - left.firstOffset)
   }
 
-  /** Whether the records of this batch were aborted, so that none of them has to stay. Not for control batches. */
+  /** Whether a data batch belongs to an aborted transaction, so that all its records can be dropped. */
   isAborted(batch: BatchView): boolean {
     const { aborted, committed } = this.state
     this.#begin(batch.lastOffset)
@@ -57,11 +60,11 @@ export class TransactionWalk {
     return true
   }
 
-  /** Whether this control batch marks the end of something of which no batch has been seen. */
-  isMarkerOfNothing(batch: BatchView): boolean {
+  /** Whether a control batch ends a transaction for which the scan has seen no batches. */
+  isEmptyTransactionMarker(batch: BatchView): boolean {
     const { aborted, committed, kept } = this.state
     this.#begin(batch.lastOffset)
-    // What an earlier cleaning has left of a marker.
+    // An earlier cleaning reduced this marker to an empty batch.
     if (batch.recordCount === 0) return true
     switch (typeOf(batch)) {
       case 'ABORT': {
@@ -78,7 +81,7 @@ export class TransactionWalk {
     }
   }
 
-  /** Hands over the entries for the index of the segment that was written since the last call. */
+  /** Removes and returns the transaction index entries collected since the last call. */
   takeKept(): AbortedTransaction[] {
     return this.state.kept.splice(0)
   }
@@ -92,7 +95,7 @@ export class TransactionWalk {
   }
 }
 
-/** `undefined` for a control record that is none, or is younger than this code: it stays as it is. */
+/** Returns the control record type, or undefined for an invalid or unknown record, which the cleaner retains. */
 function typeOf(batch: BatchView) {
   try {
     const cursor = batch.recordCursor()

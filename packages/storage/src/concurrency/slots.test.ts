@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { Slots } from './slots.ts'
 
-test('so many run at a time, in order, whatever becomes of them', async () => {
+test('limits concurrency and starts tasks in order, even after a failure', async () => {
   const slots = new Slots(2)
   const ends: (() => void)[] = []
   const started: number[] = []
@@ -25,7 +25,7 @@ test('so many run at a time, in order, whatever becomes of them', async () => {
   expect(await Promise.all(runs.slice(1))).toEqual([1, 2, 3])
 })
 
-test('who is not wanted any more leaves the queue at once', async () => {
+test('removes an aborted task from the queue immediately', async () => {
   const slots = new Slots(1)
   const ends: (() => void)[] = []
   const work = () => new Promise<void>((resolve) => ends.push(resolve))

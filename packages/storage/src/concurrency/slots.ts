@@ -1,4 +1,4 @@
-/** Lets so many run at the same time; the others wait in the order in which they came. */
+/** A FIFO semaphore that limits how many tasks run concurrently. */
 export class Slots {
   #free: number
   readonly #waiting: (() => void)[] = []
@@ -7,7 +7,7 @@ export class Slots {
     this.#free = count
   }
 
-  /** Rejects where `signal` says so before its turn has come. */
+  /** Runs `work` when a slot is free. Rejects if `signal` aborts before the work starts. */
   async run<T>(work: () => Promise<T>, signal?: AbortSignal): Promise<T> {
     signal?.throwIfAborted()
     if (this.#free > 0) this.#free -= 1
@@ -15,7 +15,7 @@ export class Slots {
     try {
       return await work()
     } finally {
-      // The slot goes straight to the next in line, so that no later caller takes it.
+      // Hand the slot directly to the next waiter, so that a later caller cannot take it.
       const next = this.#waiting.shift()
       if (next === undefined) this.#free += 1
       else next()

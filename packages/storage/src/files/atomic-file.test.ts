@@ -3,7 +3,7 @@ import { expect, test } from 'vitest'
 import { readTextFile, replaceFile } from './atomic-file.ts'
 
 test.each(Array.from({ length: 20 }, (_, index) => index))(
-  'after a crash the old text is there or the new one (seed %i)',
+  'leaves either the old or the new content after a crash (seed %i)',
   async (seed) => {
     const world = new World(seed)
     const node = world.node('a')
@@ -29,7 +29,7 @@ test.each(Array.from({ length: 20 }, (_, index) => index))(
   },
 )
 
-test('a missing file is not a failure, any other error is', async () => {
+test('returns undefined for a missing file, and rejects on other errors', async () => {
   const world = new World(1)
   const node = world.node('a')
   await world.run(async () => {

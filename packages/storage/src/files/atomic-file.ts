@@ -5,16 +5,15 @@ const encoder = new TextEncoder()
 const decoder = new TextDecoder()
 
 /**
- * Replaces a small file so that after a crash at any point its old content is there or its new one: the
- * new bytes are on the disk before the name points at them, and the name before the call resolves.
- * Two calls for the same file must not overlap, because they share the name of the new one.
+ * Atomically and durably replaces a small file: writes and syncs a temporary file, renames it, and syncs the directory.
+ * Calls for the same file must not overlap, because they share the temporary name.
  */
 export async function replaceFile(disk: Disk, folder: string, name: string, text: string): Promise<void> {
   await replaceContent(disk, joinPath(folder, name), encoder.encode(text))
   await disk.syncDirectory(folder)
 }
 
-/** Writes a small file in place and syncs nothing: a loss of power may leave any part of it, or none. */
+/** Writes a small file in place without syncing. A power loss may leave it partial or missing. */
 export async function writeUnsynced(disk: Disk, path: string, text: string): Promise<void> {
   const bytes = encoder.encode(text)
   const file = await disk.open(path, 'create')

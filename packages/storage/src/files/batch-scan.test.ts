@@ -30,7 +30,7 @@ async function scan(
 
 const all = batches.map((_, index) => index * 3)
 
-test.each([1, 61, 300, 1_000, 100_000])('every batch, in chunks of %i bytes', async (chunkBytes) => {
+test.each([1, 61, 300, 1_000, 100_000])('visits every batch with chunks of %i bytes', async (chunkBytes) => {
   expect(await scan(bytes, { chunkBytes, verifyCrc: true })).toEqual({
     end: bytes.length,
     damage: undefined,
@@ -38,7 +38,7 @@ test.each([1, 61, 300, 1_000, 100_000])('every batch, in chunks of %i bytes', as
   })
 })
 
-test('a batch larger than any chunk', async () => {
+test('reads a batch that is larger than a chunk', async () => {
   const large = joined([
     testBatch(1),
     testBatch(1, { baseOffset: 1, valueBytes: 3_000_000 }),
@@ -47,7 +47,7 @@ test('a batch larger than any chunk', async () => {
   expect((await scan(large, { verifyCrc: true })).offsets).toEqual([0, 1, 2])
 })
 
-test('a wrong length costs no memory of that size, and a batch that is so large is found all the same', async () => {
+test('does not allocate memory for a corrupt length, but still reads a valid batch of that size', async () => {
   const asked: number[] = []
   const good = testBatch(1)
   const large = testBatch(1, { baseOffset: 1, valueBytes: 17_000_000 })
@@ -69,14 +69,14 @@ test('a wrong length costs no memory of that size, and a batch that is so large 
     return { ...scanned, offsets, largest: Math.max(...asked) }
   }
   expect(await sizes(content)).toMatchObject({ offsets: [0, 1, 2], damage: undefined, largest: large.length })
-  // One bit of the length of the second batch: 17 MB of the rest of the file.
+  // Flip one bit in the second batch's length, so that it claims 17 MB.
   const small = joined([good, testBatch(1, { baseOffset: 1 }), new Uint8Array(20_000_000)])
   small[good.length + 8]! ^= 1
   const damage = `wrong checksum at ${good.length}`
   expect(await sizes(small)).toMatchObject({ offsets: [0], end: good.length, damage, largest: 1024 * 1024 })
 })
 
-test('the visitor ends it, with its batch or without', async () => {
+test('lets the visitor end the scan before or after a batch', async () => {
   const endOfFirst = batches[0]!.length
   const without = await scan(bytes, {}, (offset) => (offset === 3 ? false : undefined))
   expect(without).toEqual({ end: endOfFirst, damage: undefined, offsets: [0, 3] })
@@ -84,7 +84,7 @@ test('the visitor ends it, with its batch or without', async () => {
   expect(withIt.end).toBe(endOfFirst + batches[1]!.length)
 })
 
-test('damage ends it before the batch', async () => {
+test('stops before a damaged batch', async () => {
   const before = joined(batches.slice(0, 5)).length
   const flipped = bytes.slice()
   flipped[before + 90]! ^= 1

@@ -3,33 +3,33 @@ import { crc32c } from '@ottla/protocol'
 import { ATTRIBUTES_AT, BatchCursor, BatchView, batchSizeAt, CorruptBatchError } from '@ottla/protocol/record'
 
 const CHUNK_BYTES = 1024 * 1024
-/** So much memory is taken for a batch without a look at its checksum. */
+/** For a larger batch, the scan verifies the CRC incrementally before allocating memory for it. */
 const LARGE_BYTES = 16 * 1024 * 1024
-/** This much of a batch shows its size. */
+/** The smallest chunk. It is enough to read a batch's length. */
 const CHUNK_BYTES_MIN = 64
 
 export interface ScanOptions {
-  /** Where the first batch begins, and where the file ends for us. */
+  /** The position of the first batch. The scan ends at position `to`. */
   readonly from: number
   readonly to: number
   readonly verifyCrc?: boolean
-  /** First chunk to read, where little is wanted. */
+  /** The size of the first read, for scans that usually stop early. */
   readonly chunkBytes?: number
 }
 
 export interface ScanResult {
-  /** One past the last good batch that was visited. */
+  /** The position after the last valid batch that was visited. */
   readonly end: number
-  /** Why the scan ended before `to`; `undefined` where it did not, or where the visitor ended it. */
+  /** The damage that ended the scan, or undefined if it reached `to` or the visitor ended it. */
   readonly damage: string | undefined
 }
 
 /**
- * Visits the batches of a `.log` file one after the other, in chunks, so that a segment of a gigabyte costs
- * a megabyte of memory. The view is the same object each time and its bytes are read over: nothing of it may
- * be kept. A visitor ends the scan with `false` (its batch then does not count) and `'stop'` (it does).
+ * Visits the batches of a `.log` file in order, reading about a megabyte at a time. The view and its bytes are reused,
+ * so the visitor must not keep them. The visitor returns `false` to end the scan before its batch, or `'stop'` to end
+ * it after its batch.
  *
- * A batch that is truncated, impossible or (where asked) wrong in its checksum ends the scan as damage.
+ * A truncated or malformed batch ends the scan as damage, and so does a wrong CRC if `verifyCrc` is set.
  */
 export async function scanBatches(
   file: DiskFile,
@@ -59,12 +59,12 @@ export async function scanBatches(
     }
     position += cursor.position
     if (position >= to) break
-    // Nothing of what was read is whole: the batch is larger than the buffer, or the file ends inside it.
+    // The chunk has no complete batch: either the batch is larger than the buffer, or the file ends inside it.
     if (cursor.position === 0) {
       const size = sizeOfFirst(buffer, read)
       if (size > to - position || read < wanted.length) return { end: position, damage: `cut short at ${position}` }
       if (size <= buffer.length) continue
-      // A single wrong bit in a length may ask for half a gigabyte.
+      // One flipped bit in the length could otherwise allocate half a gigabyte.
       const isDoubtful = verifyCrc && size > LARGE_BYTES
       if (isDoubtful && !(await isWholeInFile(file, new BatchView(buffer), position))) {
         return { end: position, damage: `wrong checksum at ${position}` }
@@ -77,10 +77,10 @@ export async function scanBatches(
   return { end: position, damage: undefined }
 }
 
-/** Whether the batch that `view` shows the beginning of bears its checksum, told a piece at a time. */
+/** Verifies the CRC of the batch whose header `view` shows, reading the file in chunks. */
 async function isWholeInFile(file: DiskFile, view: BatchView, position: number): Promise<boolean> {
   const { sizeBytes, crc, magic } = view
-  // Today's clients write no larger ones of the old formats.
+  // Skip this check for legacy formats, in which current clients do not write batches this large.
   if (magic < 2) return true
   const piece = new Uint8Array(CHUNK_BYTES)
   let found = 0

@@ -10,7 +10,7 @@ async function inWorld(body: (world: World) => Promise<void>): Promise<void> {
   })
 }
 
-test('who asks during a write shares the next one, which has what holds then', () =>
+test('coalesces requests during a write into one later write of the current state', () =>
   inWorld(async (world) => {
     const { disk, logger } = world.node('a').platform
     let offset = 1
@@ -38,7 +38,7 @@ test('who asks during a write shares the next one, which has what holds then', (
     expect(world.eventCount).toBe(events)
   }))
 
-test('a write that failed is not taken for done', () =>
+test('retries after a failed write, even if the content is unchanged', () =>
   inWorld(async (world) => {
     const node = world.node('a')
     const { disk, logger } = node.platform
@@ -55,7 +55,7 @@ test('a write that failed is not taken for done', () =>
     expect(offsetIn(await readCheckpoint(disk, logger, '/d', 'c'), 't', 0)).toBe(5)
   }))
 
-test('a damaged file says nothing, and the log does', () =>
+test('treats a corrupt file as empty and logs a warning', () =>
   inWorld(async (world) => {
     const { disk, logger } = world.node('a').platform
     const damaged = await disk.open('/d/c', 'create')
@@ -64,7 +64,7 @@ test('a damaged file says nothing, and the log does', () =>
     expect(world.log.lines().map(({ message }) => message)).toEqual(['checkpoint is damaged'])
   }))
 
-test('writes before a partition is forgotten, where the file may speak of it', () =>
+test('rewrites the file to forget a partition only if the file may contain it', () =>
   inWorld(async (world) => {
     const { disk, logger } = world.node('a').platform
     const entries = [{ topic: 't', partition: 0, offset: 5 }]

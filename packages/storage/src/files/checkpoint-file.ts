@@ -5,8 +5,8 @@ import { formatOffsetCheckpoint, type OffsetCheckpointEntry, parseOffsetCheckpoi
 import { joinPath } from './disk-layout.ts'
 
 /**
- * One checkpoint file of a log directory. Its content is collected when its turn comes: one write runs at a time, and
- * all who ask meanwhile share the next one.
+ * Writes one checkpoint file of a log directory. Only one write runs at a time. Requests made during a write share the
+ * next one, which collects the content when it starts.
  */
 export class CheckpointFile {
   readonly #disk: Disk
@@ -14,7 +14,7 @@ export class CheckpointFile {
   readonly #name: string
   readonly #collect: () => OffsetCheckpointEntry[]
   #written: string | undefined
-  /** Partitions that the file may speak of. */
+  /** The partitions that the file on disk may contain. */
   #mentioned: ReadonlySet<string>
   #running: Promise<void> | undefined
   #next: Promise<void> | undefined
@@ -24,7 +24,7 @@ export class CheckpointFile {
     readonly directory: string
     readonly name: string
     readonly collect: () => OffsetCheckpointEntry[]
-    /** What the file held when it was read. */
+    /** The content of the file at startup. */
     readonly found: CheckpointContent
   }) {
     this.#disk = options.disk
@@ -34,7 +34,7 @@ export class CheckpointFile {
     this.#mentioned = new Set(options.found.keys())
   }
 
-  /** Writes what holds now, unless the file says so already. */
+  /** Writes the current offsets, unless they are unchanged since the last write. */
   write(): Promise<void> {
     if (this.#running === undefined) {
       this.#running = this.#run().finally(() => {
@@ -51,8 +51,8 @@ export class CheckpointFile {
   }
 
   /**
-   * Makes sure that the file says nothing of a partition that has no log. Checkpoints know topics by name alone: what
-   * the file says of one that was deleted would otherwise hold for the next of its name, after a crash.
+   * Ensures that the file has no entry for a deleted partition. Checkpoints identify topics only by name, so after a
+   * crash a stale entry would apply to a recreated topic.
    */
   async forget(topic: string, partition: number): Promise<void> {
     if (this.#mentioned.has(partitionKey(topic, partition))) await this.write()
@@ -71,13 +71,13 @@ export class CheckpointFile {
   }
 }
 
-/** Offsets by partition, see `offsetIn`. */
+/** Offsets by partition key. Read them with `offsetIn`. */
 export type CheckpointContent = ReadonlyMap<string, number>
 
-/** That of a file which is missing or damaged: it says nothing, and what it said is lost. */
+/** The empty content that represents a missing or corrupt checkpoint file. */
 export const LOST_CHECKPOINT: CheckpointContent = new Map()
 
-/** 0 where the checkpoint says nothing of the partition. */
+/** Returns a partition's checkpointed offset, or 0 if it has no entry. */
 export function offsetIn(content: CheckpointContent, topic: string, partition: number): number {
   return content.get(partitionKey(topic, partition)) ?? 0
 }

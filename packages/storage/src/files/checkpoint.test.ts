@@ -7,7 +7,7 @@ import {
   parseOffsetCheckpoint,
 } from './checkpoint.ts'
 
-test('an offset checkpoint is written as Kafka writes it', () => {
+test('formats an offset checkpoint as Kafka does', () => {
   const entries = [
     { topic: 'plain', partition: 1, offset: 390 },
     { topic: '__consumer_offsets', partition: 49, offset: 0 },
@@ -16,7 +16,7 @@ test('an offset checkpoint is written as Kafka writes it', () => {
   expect(formatOffsetCheckpoint([])).toBe('0\n0\n')
 })
 
-test('what is written is read back', () => {
+test('round-trips offset and epoch checkpoints', () => {
   const entry = fc.record({
     topic: fc.stringMatching(/^[a-zA-Z0-9._-]+$/),
     partition: fc.nat(),
@@ -43,10 +43,10 @@ test.each([
   '0\n1\nplain 1 3x\n',
   '0\nx\n',
   '0\n1\nplain 1 99999999999999999\n',
-])('%j is refused', (text) => {
+])('rejects %j', (text) => {
   expect(parseOffsetCheckpoint(text)).toBeUndefined()
 })
 
-test('the epochs of a log whose head was removed', () => {
+test('parses an epoch checkpoint that starts above offset 0', () => {
   expect(parseEpochCheckpoint('0\n1\n0 333\n')).toEqual([{ epoch: 0, startOffset: 333 }])
 })

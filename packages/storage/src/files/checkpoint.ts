@@ -1,7 +1,9 @@
 /**
- * The text form that all checkpoints share (docs/formats/checkpoint-files.md, leader-epoch-checkpoint.md):
+ * The text format of all checkpoint files. See checkpoint-files.md and leader-epoch-checkpoint.md in docs/formats.
  *
- *   file := "0\n" count "\n" (field (" " field)* "\n")*
+ * ```text
+ * file := "0\n" count "\n" (field (" " field)* "\n")*
+ * ```
  */
 const VERSION = '0'
 
@@ -20,7 +22,7 @@ export function formatOffsetCheckpoint(entries: readonly OffsetCheckpointEntry[]
   return format(entries.map((entry) => `${entry.topic} ${entry.partition} ${entry.offset}`))
 }
 
-/** `undefined` for a text that is no such checkpoint. */
+/** Parses an offset checkpoint, or returns undefined if it is malformed. */
 export function parseOffsetCheckpoint(text: string): OffsetCheckpointEntry[] | undefined {
   return parse(text, (fields) => {
     const partition = integerOf(fields[1])
@@ -34,7 +36,7 @@ export function formatEpochCheckpoint(entries: readonly EpochEntry[]): string {
   return format(entries.map((entry) => `${entry.epoch} ${entry.startOffset}`))
 }
 
-/** `undefined` for a text that is no such checkpoint. */
+/** Parses a leader epoch checkpoint, or returns undefined if it is malformed. */
 export function parseEpochCheckpoint(text: string): EpochEntry[] | undefined {
   return parse(text, (fields) => {
     const epoch = integerOf(fields[0])

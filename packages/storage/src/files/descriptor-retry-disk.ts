@@ -1,12 +1,9 @@
 import { type Clock, type DirectoryEntry, type Disk, DiskError, type DiskFile, type OpenMode } from '@ottla/platform'
 
-/** After so long without a descriptor a call fails: its caller wants to know, and to do something else. */
+/** A call fails after waiting this long for a file descriptor. */
 const SHORTAGE_MS = 5_000
 
-/**
- * A disk for a process that may have few files open. A call that finds no descriptor has files closed that are idle, and is
- * tried again.
- */
+/** Wraps a disk so that a call that runs out of file descriptors closes idle files and retries. */
 export class DescriptorRetryDisk implements Disk {
   readonly openFilesMax: number | undefined
   readonly replace: Disk['replace']
@@ -14,25 +11,26 @@ export class DescriptorRetryDisk implements Disk {
   readonly #clock: Clock
   readonly #makeRoom: () => Promise<void>
 
-  /** `makeRoom` resolves when there may be a descriptor again, or after a while. */
+  /** `makeRoom` resolves when a descriptor may be available, or after a timeout. */
   constructor(disk: Disk, clock: Clock, makeRoom: () => Promise<void>) {
     this.openFilesMax = disk.openFilesMax
     this.#disk = disk
     this.#clock = clock
     this.#makeRoom = makeRoom
-    if (disk.replace !== undefined) this.replace = (path, bytes) => this.#whileShort(() => disk.replace!(path, bytes))
+    if (disk.replace !== undefined)
+      this.replace = (path, bytes) => this.#retryOnShortage(() => disk.replace!(path, bytes))
   }
 
   open(path: string, mode: OpenMode): Promise<DiskFile> {
-    return this.#whileShort(() => this.#disk.open(path, mode))
+    return this.#retryOnShortage(() => this.#disk.open(path, mode))
   }
 
   readFile(path: string): Promise<Uint8Array> {
-    return this.#whileShort(() => this.#disk.readFile(path))
+    return this.#retryOnShortage(() => this.#disk.readFile(path))
   }
 
   list(path: string): Promise<DirectoryEntry[]> {
-    return this.#whileShort(() => this.#disk.list(path))
+    return this.#retryOnShortage(() => this.#disk.list(path))
   }
 
   makeDirectory(path: string): Promise<void> {
@@ -43,9 +41,9 @@ export class DescriptorRetryDisk implements Disk {
     return this.#disk.rename(from, to)
   }
 
-  /** A folder has to be opened to find what is in it. */
+  /** Removing a directory needs a descriptor to list its contents. */
   remove(path: string): Promise<void> {
-    return this.#whileShort(() => this.#disk.remove(path))
+    return this.#retryOnShortage(() => this.#disk.remove(path))
   }
 
   stat(path: string): ReturnType<Disk['stat']> {
@@ -53,14 +51,14 @@ export class DescriptorRetryDisk implements Disk {
   }
 
   syncDirectory(path: string): Promise<void> {
-    return this.#whileShort(() => this.#disk.syncDirectory(path))
+    return this.#retryOnShortage(() => this.#disk.syncDirectory(path))
   }
 
   space(path: string): ReturnType<Disk['space']> {
     return this.#disk.space(path)
   }
 
-  async #whileShort<T>(call: () => Promise<T>): Promise<T> {
+  async #retryOnShortage<T>(call: () => Promise<T>): Promise<T> {
     let endMs: number | undefined
     for (;;) {
       try {

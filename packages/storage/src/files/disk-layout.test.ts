@@ -14,19 +14,19 @@ test('segment files are named by their base offset in twenty digits', () => {
 })
 
 test.each(['leader-epoch-checkpoint', '135.log', '00000000000000000135.log.deleted', '00009007199254740993.log'])(
-  '%s is no segment file',
+  '%s is not a segment file',
   (name) => {
     expect(parseSegmentFileName(name)).toBeUndefined()
   },
 )
 
-test('leftovers are known by their suffix', () => {
+test('recognizes leftover files by their suffix', () => {
   expect(isLeftoverFile('00000000000000000135.log.deleted')).toBe(true)
   expect(isLeftoverFile('00000000000000000135.log.swap')).toBe(false)
   expect(isLeftoverFile('leader-epoch-checkpoint.tmp')).toBe(true)
 })
 
-test('folders are told apart by name', () => {
+test('classifies directories by name', () => {
   expect(classifyFolder('a-b-c-12')).toEqual({ kind: 'partition', topic: 'a-b-c', partition: 12 })
   expect(classifyFolder('gone-0.8ea44a7350bd4227a317c0715a694e58-delete')).toEqual({ kind: 'deleted' })
   expect(classifyFolder('t-0.8ea44a7350bd4227a317c0715a694e58-future')).toEqual({
@@ -39,7 +39,7 @@ test('folders are told apart by name', () => {
   expect(classifyFolder('t-99999999999')).toEqual({ kind: 'foreign' })
 })
 
-test('the folder of a deleted partition has a name that fits', () => {
+test("keeps the name of a deleted partition's directory within 255 bytes", () => {
   const random = { float: () => 0, integer: () => 0, bytes: (count: number) => new Uint8Array(count).fill(0xab) }
   expect(deletedFolderName('gone', 0, random)).toBe(`gone-0.${'ab'.repeat(16)}-delete`)
   const long = deletedFolderName('t'.repeat(249), 2147483647, random)

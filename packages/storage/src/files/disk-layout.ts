@@ -1,8 +1,6 @@
 import type { Random } from '@ottla/platform'
 
-/**
- * File and folder names of a log directory and what they mean. docs/formats/segment.md has the table.
- */
+/** The file and directory names in a log directory. See docs/formats/segment.md. */
 export const META_PROPERTIES = 'meta.properties'
 export const CLEAN_SHUTDOWN_MARK = '.kafka_cleanshutdown'
 export const RECOVERY_POINT_CHECKPOINT = 'recovery-point-offset-checkpoint'
@@ -10,10 +8,13 @@ export const LOG_START_OFFSET_CHECKPOINT = 'log-start-offset-checkpoint'
 export const HIGH_WATERMARK_CHECKPOINT = 'replication-offset-checkpoint'
 export const LEADER_EPOCH_CHECKPOINT = 'leader-epoch-checkpoint'
 export const PARTITION_METADATA = 'partition.metadata'
-/** With this suffix earlier releases remove it, so it cannot go stale while they work in the folder. Apache Kafka ignores it. */
+/**
+ * The `.tmp` suffix makes older releases delete this marker, so it cannot go stale while they use the directory. Apache
+ * Kafka ignores it.
+ */
 export const UNSYNCED_ROLLS_MARK = 'unsynced-rolls.tmp'
 
-/** Of a file whose log is done with it, until its time has come. */
+/** The suffix of a segment file that is waiting for `file.delete.delay.ms` before deletion. */
 export const REMOVED_SUFFIX = '.deleted'
 
 export const METADATA_TOPIC = '__cluster_metadata'
@@ -27,14 +28,14 @@ const PARTITION_FOLDER = /^([a-zA-Z0-9._-]{1,249})-(\d{1,10})$/
 const DELETED_FOLDER = /-delete$/
 const FUTURE_FOLDER = /^([a-zA-Z0-9._-]{1,249})-(\d{1,10})\.[0-9a-f]{32}-future$/
 const KEPT_FOLDER = /-(future|stray)$/
-/** Left behind by a write, a removal or a compaction that did not end. None of them is part of the log. */
+/** Matches files left by an unfinished write, deletion or compaction. They are not part of the log. */
 const LEFTOVER_FILE = /\.(deleted|cleaned|tmp)$/
 
 export function segmentFileName(baseOffset: number, kind: SegmentFileKind): string {
   return `${String(baseOffset).padStart(DIGITS, '0')}.${kind}`
 }
 
-/** `undefined` for a name that is not that of a segment file. */
+/** Parses a segment file name, or returns undefined for any other name. */
 export function parseSegmentFileName(name: string): { baseOffset: number; kind: SegmentFileKind } | undefined {
   const match = SEGMENT_FILE.exec(name)
   if (match === null) return undefined
@@ -52,13 +53,13 @@ export function partitionFolderName(topic: string, partition: number): string {
 
 export type Folder =
   | { readonly kind: 'partition'; readonly topic: string; readonly partition: number }
-  /** The copy of a log whose move had not come to its end. */
+  /** A future replica: the copy made by an unfinished move between log directories. */
   | { readonly kind: 'future'; readonly topic: string; readonly partition: number }
   | { readonly kind: 'deleted' }
   | { readonly kind: 'kept' }
   | { readonly kind: 'foreign' }
 
-/** What a folder in a log directory is, by its name alone. */
+/** Classifies a subdirectory of a log directory by its name. */
 export function classifyFolder(name: string): Folder {
   if (DELETED_FOLDER.test(name)) return { kind: 'deleted' }
   const future = FUTURE_FOLDER.exec(name)
@@ -70,17 +71,20 @@ export function classifyFolder(name: string): Folder {
   return { kind: 'partition', topic: match[1]!, partition }
 }
 
-/** A name that no folder has had before: the topic may be made, deleted and made again within a second. */
+/**
+ * Returns a unique name for a deleted partition's directory. A topic can be deleted and recreated several times within
+ * a second.
+ */
 export function deletedFolderName(topic: string, partition: number, random: Random): string {
   return markedFolderName(topic, partition, random, 'delete')
 }
 
-/** Kafka's limit: a longer name leaves no room for that of the folder that the log is copied to. */
+/** Whether the partition's `-future` directory name fits in 255 bytes. Kafka has the same limit on moves. */
 export function canMove(topic: string, partition: number): boolean {
   return `${topic}-${partition}.-future`.length + 32 <= NAME_BYTES_MAX
 }
 
-/** Where a log is copied to that moves between directories. */
+/** Returns the directory name for the copy of a log that is moving between log directories. */
 export function futureFolderName(topic: string, partition: number, random: Random): string {
   return markedFolderName(topic, partition, random, 'future')
 }
@@ -89,7 +93,7 @@ export function strayFolderName(topic: string, partition: number, random: Random
   return markedFolderName(topic, partition, random, 'stray')
 }
 
-/** Under which name the copy of a move is kept whose log is gone. */
+/** Returns the `-stray` name under which a future replica is kept if its source log no longer exists. */
 export function asideFolderName(futureName: string): string {
   return futureName.replace(/-future$/, '-stray')
 }

@@ -18,7 +18,7 @@ version=1
 cluster.id=FrMrBkD7RSeYx7oHVMT00g
 `
 
-test("Kafka's meta.properties is read", () => {
+test("parses Kafka's meta.properties", () => {
   expect(parseMetaProperties(kafkas, 'p')).toEqual({
     nodeId: 1,
     clusterId: 'FrMrBkD7RSeYx7oHVMT00g',
@@ -27,7 +27,7 @@ test("Kafka's meta.properties is read", () => {
   })
 })
 
-test('what is written is read back, unknown keys and odd characters too', () => {
+test('round-trips unknown keys and special characters', () => {
   const properties = {
     nodeId: 2147483647,
     clusterId: 'a cluster: né=1 \\ #2',
@@ -45,7 +45,7 @@ test.each([
   ['cluster.id is missing', 'version=1\nnode.id=1'],
   ['node.id is -1', 'version=1\nnode.id=-1\ncluster.id=x'],
   ['directory.id is short', 'version=1\nnode.id=1\ncluster.id=x\ndirectory.id=short'],
-])('%s: refused by name', (detail, text) => {
+])('rejects an invalid file with its path: %s', (detail, text) => {
   expect(() => parseMetaProperties(text, '/d/meta.properties')).toThrow(
     new StorageError('corrupt', `/d/meta.properties: ${detail}`),
   )

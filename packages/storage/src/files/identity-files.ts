@@ -5,19 +5,21 @@ import { readTextFile, replaceFile, writeUnsynced } from './atomic-file.ts'
 import { CLEAN_SHUTDOWN_MARK, joinPath, META_PROPERTIES, PARTITION_METADATA } from './disk-layout.ts'
 
 /**
- * The small files that say whose a folder is: docs/formats/meta-properties.md, partition-metadata.md, and
- * the mark of a clean stop in checkpoint-files.md.
+ * Reads and writes `meta.properties`, `partition.metadata` and the clean shutdown marker. See meta-properties.md,
+ * partition-metadata.md and checkpoint-files.md in docs/formats.
  */
 export interface MetaProperties {
   readonly clusterId: string
   readonly nodeId: number
-  /** Missing in folders from before directory ids. */
+  /** The directory ID. It is missing if the directory was formatted before such IDs existed. */
   readonly directoryId: Uuid | undefined
-  /** Keys that we do not know, kept as they are. */
+  /** Unknown keys, which are preserved. */
   readonly others: ReadonlyMap<string, string>
 }
 
-/** A file that has lost what stood in it; one of another version does not count. */
+/**
+ * The content of `meta.properties` is missing or corrupt. An unsupported version raises a plain `StorageError` instead.
+ */
 export class LostPropertiesError extends StorageError {
   constructor(path: string, detail: string) {
     super('corrupt', `${path}: ${detail}`)
@@ -45,8 +47,11 @@ export function formatMetaProperties(properties: MetaProperties): string {
   return formatProperties(entries)
 }
 
-/** Tells the operator how to mend a directory whose owner is unknown. */
-export function wayToOwn(owner: { readonly nodeId: number; readonly clusterId: string | undefined }): string {
+/** Returns instructions for an operator to restore a directory's `meta.properties`. */
+export function metaPropertiesAdvice(owner: {
+  readonly nodeId: number
+  readonly clusterId: string | undefined
+}): string {
   const cluster = owner.clusterId ?? 'ID, where ID is that of the other nodes; a single node may have any'
   return (
     `Put ${META_PROPERTIES} back from a copy, or write it with the lines version=1, node.id=${owner.nodeId} and ` +
@@ -54,7 +59,7 @@ export function wayToOwn(owner: { readonly nodeId: number; readonly clusterId: s
   )
 }
 
-/** `path` is only for the error. */
+/** Parses `meta.properties`. `path` is used only in error messages. */
 export function parseMetaProperties(text: string, path: string): MetaProperties {
   const { entries } = parseProperties(text)
   const version = take(entries, 'version')
@@ -73,7 +78,7 @@ export function parseMetaProperties(text: string, path: string): MetaProperties 
   return { clusterId, nodeId: Number(nodeText), directoryId, others: entries }
 }
 
-/** `undefined` where there is no such file, or one that a loss of power or rot has left without what stood in it. */
+/** Reads the topic ID from `partition.metadata`. Returns undefined if the file is missing or corrupt. */
 export async function readPartitionMetadata(disk: Disk, folder: string): Promise<Uuid | undefined> {
   const path = joinPath(folder, PARTITION_METADATA)
   const text = await readTextFile(disk, path)
@@ -89,7 +94,10 @@ export async function writePartitionMetadata(disk: Disk, folder: string, topicId
   await replaceFile(disk, folder, PARTITION_METADATA, partitionMetadataOf(topicId))
 }
 
-/** For a new folder. `writePartitionMetadata` must follow before the folder gets records. */
+/**
+ * Writes `partition.metadata` for a new partition without syncing. Call `writePartitionMetadata` before the log
+ * receives records.
+ */
 export async function draftPartitionMetadata(disk: Disk, folder: string, topicId: Uuid): Promise<void> {
   await writeUnsynced(disk, joinPath(folder, PARTITION_METADATA), partitionMetadataOf(topicId))
 }
@@ -99,8 +107,8 @@ function partitionMetadataOf(topicId: Uuid): string {
 }
 
 /**
- * Takes the mark of a clean stop away and answers with the broker epoch in it; `undefined` where there is no
- * mark. It goes before anything is written to the directory, so that a crash from here on is seen as one.
+ * Removes the clean shutdown marker and returns its broker epoch, or undefined if there is no valid marker. Call it
+ * before any write to the directory, so that a later crash is detected.
  */
 export async function takeCleanShutdownMark(
   disk: Disk,
@@ -113,10 +121,10 @@ export async function takeCleanShutdownMark(
   // then bring the mark back, and logs with torn writes would not be recovered.
   await disk.syncDirectory(directory)
   if (text === undefined) return undefined
-  // Brokers from before broker epochs leave an empty file.
+  // Kafka versions that predate the broker epoch in this marker leave an empty file.
   if (text.trim() === '') return { brokerEpoch: -1 }
   const match = /"brokerEpoch"\s*:\s*(-?\d+)\s*[,}]/.exec(text)
-  // Where the mark is damaged other files may be.
+  // Treat a corrupt marker as an unclean shutdown, because other files may be damaged too.
   return match === null ? undefined : { brokerEpoch: Number(match[1]) }
 }
 

@@ -14,7 +14,7 @@ async function withFiles(
   await world.run(() => body(files, (name) => new LazyFile(files, `/${name}`, 'create'), world))
 }
 
-/** The disk for a process that may have so many files open. */
+/** Wraps a disk with a limit of `count` open files. */
 function withDescriptors(disk: Disk, count: number): Disk {
   let openCount = 0
   const isolated: Disk = Object.create(disk)
@@ -40,7 +40,7 @@ const use = async (file: LazyFile) => {
   }
 }
 
-test('a file is opened once, and then it is there at once', () =>
+test('opens a file once, and then returns it synchronously', () =>
   withFiles(10, async (files, lazy) => {
     const file = lazy('a')
     const opened = await Promise.all([file.acquire(), file.acquire()])
@@ -49,7 +49,7 @@ test('a file is opened once, and then it is there at once', () =>
     expect(files.openCount).toBe(1)
   }))
 
-test('the one not used for the longest time is closed', () =>
+test('closes the least recently used file', () =>
   withFiles(2, async (files, lazy) => {
     const [a, b, c] = [lazy('a'), lazy('b'), lazy('c')]
     await use(a)
@@ -72,7 +72,7 @@ test('a file in use stays open beyond the limit', () =>
     expect(files.openCount).toBe(1)
   }))
 
-test('a file that could not be opened is tried again', () =>
+test('retries a file that failed to open', () =>
   withFiles(1, async (_files, lazy, world) => {
     const file = lazy('a')
     world.node('a').disk.faults.add({ operations: ['open'], kind: 'io', times: 1 })
@@ -81,7 +81,7 @@ test('a file that could not be opened is tried again', () =>
     expect(file.isInUse).toBe(false)
   }))
 
-test('closed, it may be opened again', () =>
+test('reopens a closed file', () =>
   withFiles(1, async (files, lazy) => {
     const file = lazy('a')
     await use(file)
@@ -95,7 +95,7 @@ test('closed, it may be opened again', () =>
 test.each([
   ['fewer than the limit', 10],
   ['as many as the limit', 4],
-])('many that are used at once take turns, with descriptors for %s', (_, openMax) =>
+])('queues many concurrent users, with descriptors for %s', (_, openMax) =>
   withFiles(
     openMax,
     async (files, lazy) => {
@@ -117,7 +117,7 @@ test.each([
   ),
 )
 
-test('where none is ever free, a caller that wants one gets an error in the end', () =>
+test('fails eventually if no descriptor becomes free', () =>
   withFiles(
     10,
     async (files, lazy) => {

@@ -1,23 +1,25 @@
 import type { Clock, Disk, DiskFile, OpenMode } from '@ottla/platform'
 import { DescriptorRetryDisk } from './descriptor-retry-disk.ts'
 
-/** So long an open waits for another file to be idle, when all are in use: some are held for long. */
+/**
+ * How long an open waits for an idle file when all are in use. The wait is bounded because some files are held for a
+ * long time.
+ */
 const IDLE_WAIT_MS = 100
 
 /**
- * Keeps at most so many files open over all logs, and closes those that were not used for the longest time.
- * A log may have thousands of segments and a node thousands of logs, nearly all of them idle. Where all are in use, one
- * more waits a moment for its turn: sockets want descriptors too.
+ * An LRU cache that limits open files across all logs. A node can have thousands of logs and segments, most of them
+ * idle. If all cached files are in use, a new open waits briefly, because sockets need descriptors too.
  */
 export class OpenFiles {
-  /** For all who open files beside these: where there are no descriptors left, files from here are closed for them. */
+  /** The disk for opening other files. If descriptors run out, it closes idle cached files and retries. */
   readonly disk: Disk
   readonly #clock: Clock
   readonly #openMax: number
   /** Open files, the least recently used first. */
   readonly #open = new Set<LazyFile>()
   #openingCount = 0
-  /** Who waits for a file that is idle, to have it closed. */
+  /** The callers that are waiting for a file to become idle and be closed. */
   readonly #waiting = new Set<() => void>()
 
   constructor(disk: Disk, openMax: number, clock: Clock) {
@@ -45,7 +47,7 @@ export class OpenFiles {
     }
   }
 
-  /** Notes that a file is in use and closes others where there are too many. */
+  /** Marks a file as most recently used, and closes idle files above the limit. */
   touch(file: LazyFile): void {
     // The Set keeps the order of insertion, so this moves the file to the end.
     this.#open.delete(file)
@@ -62,7 +64,7 @@ export class OpenFiles {
     this.#open.delete(file)
   }
 
-  /** Hears of a file that is in use no longer. */
+  /** Called when a file is released. Closes it if a caller is waiting for a descriptor. */
   onIdle(file: LazyFile): void {
     if (this.#waiting.size === 0 || !this.#open.has(file)) return
     const [first] = this.#waiting
@@ -70,7 +72,7 @@ export class OpenFiles {
     void this.#close(file).then(first)
   }
 
-  /** Closes the one that was not used for the longest time; `undefined` where all are in use. */
+  /** Closes the least recently used idle file. Returns undefined if all files are in use. */
   #closeIdle(): Promise<void> | undefined {
     for (const file of this.#open) if (!file.isInUse) return this.#close(file)
     return undefined
@@ -81,7 +83,7 @@ export class OpenFiles {
     return file.drop()
   }
 
-  /** Resolves when the next file that is idle has been closed, or after a while. */
+  /** Resolves when an idle file has been closed, or after a timeout. */
   #nextClosed(): Promise<void> {
     return new Promise((resolve) => {
       const end = () => {
@@ -96,15 +98,17 @@ export class OpenFiles {
 }
 
 /**
- * A file that is opened when it is first needed, and again after it was closed for others.
+ * A file that is opened on first use, and reopened if `OpenFiles` has closed it.
  *
- *   try {
- *     const opened = lazy.acquire()
- *     const file = opened instanceof Promise ? await opened : opened
- *     ...
- *   } finally {
- *     lazy.release()
- *   }
+ * ```ts
+ * try {
+ *   const opened = lazy.acquire()
+ *   const file = opened instanceof Promise ? await opened : opened
+ *   // use the file
+ * } finally {
+ *   lazy.release()
+ * }
+ * ```
  */
 export class LazyFile {
   readonly path: string
@@ -112,7 +116,7 @@ export class LazyFile {
   readonly #mode: OpenMode
   #file: DiskFile | undefined
   #opening: Promise<DiskFile> | undefined
-  /** The first failure to close: bytes of ours may not have reached the disk. */
+  /** The pending or failed close. A failure means that written bytes may not have reached the disk. */
   #closing: Promise<void> | undefined
   #useCount = 0
 
@@ -126,13 +130,16 @@ export class LazyFile {
     return this.#useCount > 0
   }
 
-  /** The file if it is open, for use within this turn. */
+  /** The file if it is open. It is valid only within the current event loop turn. */
   get ifOpen(): DiskFile | undefined {
     if (this.#file !== undefined) this.#files.touch(this)
     return this.#file
   }
 
-  /** The open file; a promise only where it has to be opened. It stays open until `release`, due in any case. */
+  /**
+   * Returns the open file, or a promise if it must be opened first. Always call `release` afterwards, even if opening
+   * fails.
+   */
   acquire(): DiskFile | Promise<DiskFile> {
     this.#useCount += 1
     if (this.#file !== undefined) {
@@ -148,7 +155,7 @@ export class LazyFile {
     if (this.#useCount === 0) this.#files.onIdle(this)
   }
 
-  /** Closes the file, which must not be in use. Resolves when that is over, and never rejects. */
+  /** Closes the file, which must not be in use. Never rejects. */
   async drop(): Promise<void> {
     const file = this.#file
     this.#file = undefined
@@ -157,7 +164,7 @@ export class LazyFile {
     await this.#closing?.catch(() => undefined)
   }
 
-  /** Closes; the file may be acquired again afterwards. */
+  /** Closes the file and reports any close failure. The file may be acquired again afterwards. */
   async close(): Promise<void> {
     if (this.#file === undefined && this.#opening === undefined && this.#closing === undefined) return
     if (this.#opening !== undefined) await this.#opening

@@ -5,7 +5,7 @@ import type { OpenLogOptions } from '../partition/partition-log.ts'
 import { fromClient, joined, openTestLog, readAll, testBatch, testEnvironment } from '../testing/test-logs.ts'
 
 const config: Partial<LogConfig> = { segmentSizeBytes: 1_000, isPreallocated: true }
-/** Three of these fill a segment. */
+/** Three of these batches fill a segment. */
 const batch = () => testBatch(2, { valueBytes: 100 })
 const batchBytes = batch().length
 const pathOf = (baseOffset: number) => `/logs/t-0/${String(baseOffset).padStart(20, '0')}.log`
@@ -13,7 +13,7 @@ const pathOf = (baseOffset: number) => `/logs/t-0/${String(baseOffset).padStart(
 const open = (node: SimulatedNode, options: Partial<Omit<OpenLogOptions, 'config'>> = {}, own = config) =>
   openTestLog(testEnvironment(node.platform, { recentBytesMax: 0 }), { ...options, config: own })
 
-/** Of the log's files. */
+/** Returns the sizes of the `.log` files. */
 function sizesOf({ disk }: SimulatedNode): number[] {
   return [...disk.volume.files()].filter(({ path }) => path.endsWith('.log')).map(({ path }) => sizeOf(disk, path))
 }
@@ -31,7 +31,7 @@ async function withNode(body: (node: SimulatedNode, world: World) => Promise<voi
 }
 
 describe('a preallocated log', () => {
-  test('has files as long as a segment, truncated to their content when the next one begins, and all by a stop', () =>
+  test('creates full-size segment files, and trims them on roll and on shutdown', () =>
     withNode(async (node) => {
       const log = await open(node)
       expect(sizesOf(node)).toEqual([1_000])
@@ -47,7 +47,7 @@ describe('a preallocated log', () => {
       expect((await readAll(again)).bytes).toEqual(bytes)
     }))
 
-  test('ends at its last batch after a kill, without a word of damage, and goes on there', () =>
+  test('recovers to its last batch after a kill without a warning, and continues there', () =>
     withNode(async (node, world) => {
       const log = await open(node)
       for (let count = 0; count < 5; count += 1) await log.append(batch(), fromClient)
@@ -60,14 +60,14 @@ describe('a preallocated log', () => {
       expect((await readAll(again)).bytes.subarray(0, bytes.length)).toEqual(bytes)
     }))
 
-  test('empty as it was made is empty after a kill', () =>
+  test('is still empty after a kill if nothing was appended', () =>
     withNode(async (node, world) => {
       await open(node)
       expect((await open(node, { wasCleanShutdown: false })).logEndOffset).toBe(0)
       expect([sizesOf(node), lines(world, 'warn')]).toEqual([[0], []])
     }))
 
-  test('whose segment was left uncut loses nothing of what comes behind it', () =>
+  test('keeps later segments if an earlier segment was not trimmed', () =>
     withNode(async (node, world) => {
       const log = await open(node)
       for (let count = 0; count < 7; count += 1) await log.append(batch(), fromClient)
@@ -78,7 +78,7 @@ describe('a preallocated log', () => {
       expect(lines(world, 'warn')).toEqual([])
     }))
 
-  test('is truncated as any other where batches are missing for the zeros', () =>
+  test('is truncated like any other log if zeros have replaced batches', () =>
     withNode(async (node, world) => {
       const log = await open(node)
       for (let count = 0; count < 7; count += 1) await log.append(batch(), fromClient)
@@ -90,7 +90,7 @@ describe('a preallocated log', () => {
       expect(lines(world, 'warn')).toHaveLength(1)
     }))
 
-  test('below the recovery point zeros in the place of batches are damage', () =>
+  test('treats zeros in place of batches below the recovery point as damage', () =>
     withNode(async (node, world) => {
       const log = await open(node)
       for (let count = 0; count < 2; count += 1) await log.append(batch(), fromClient)
@@ -101,7 +101,7 @@ describe('a preallocated log', () => {
       expect(lines(world, 'warn')).toHaveLength(1)
     }))
 
-  test('behind whose zeros something stands is looked at as a damaged one', () =>
+  test('treats data after the zeros as damage', () =>
     withNode(async (node, world) => {
       const log = await open(node)
       await log.append(batch(), fromClient)
@@ -110,7 +110,7 @@ describe('a preallocated log', () => {
       expect(lines(world, 'warn')).toHaveLength(1)
     }))
 
-  test('survives a loss of power in the middle of a roll and of a stop', async () => {
+  test('survives a power loss during a roll or a shutdown', async () => {
     for (let seed = 0; seed < 60; seed += 1) {
       const world = new World(seed)
       const node = world.node('a')

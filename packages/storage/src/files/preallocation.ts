@@ -2,21 +2,21 @@ import type { DiskFile } from '@ottla/platform'
 import type { LogConfig } from '../config.ts'
 
 /**
- * With `preallocate` the file of a new segment has its full length from the beginning. Unused space reads as zeros. The
- * log truncates it when the segment gets a successor, and by a clean stop; after a kill recovery finds it.
+ * Returns the initial size of a new segment file. With `preallocate`, the file starts at the full segment size and
+ * unused space reads as zeros. It is trimmed on roll, on clean shutdown, or by recovery.
  */
 export function preallocatedBytes({ isPreallocated, segmentSizeBytes }: LogConfig): number {
   return isPreallocated ? segmentSizeBytes : 0
 }
 
 /**
- * Of a file that has the size of a preallocated one so much is looked at behind its last batch: it may have a gigabyte of
- * zeros there, and so may each of a thousand logs. A loss of power leaves no larger holes.
+ * How many bytes after the last batch are checked for zeros in a file of the preallocated size. Each of a thousand logs
+ * could have a gigabyte of zeros, and a power loss leaves no larger holes.
  */
 const LOOK_BYTES = 16 * 1024 * 1024
 const CHUNK_BYTES = 1024 * 1024
 
-/** Whether a segment's file has nothing but zeros from `end` on, behind its last good batch. */
+/** Whether a segment file contains only zeros from `end`, the end of its last valid batch. */
 export async function hasOnlyZeros(
   file: DiskFile,
   { end, sizeBytes, config }: { end: number; sizeBytes: number; config: LogConfig },
@@ -25,7 +25,7 @@ export async function hasOnlyZeros(
   const words = new Int32Array(Math.ceil(Math.min(CHUNK_BYTES, to - end) / 4))
   const bytes = new Uint8Array(words.buffer)
   for (let position = end; position < to; ) {
-    // Whole words are compared, and the last one may have a rest of what was read before.
+    // Clear the buffer, because a partly filled last word could keep bytes from the previous read.
     words.fill(0)
     const read = await file.read(bytes.subarray(0, Math.min(bytes.length, to - position)), position)
     if (read === 0) break

@@ -16,20 +16,20 @@ import {
 
 const chunksOf = (...sizes: number[]) => sizes.map((size) => new Uint8Array(size).fill(size))
 
-describe('names of snapshots', () => {
-  it('are those of Kafka', () => {
+describe('snapshot file names', () => {
+  it("match Kafka's", () => {
     const name = '00000000000000000396-0000000003.checkpoint'
     expect(snapshotFileName({ offset: 396, epoch: 3 })).toBe(name)
     expect(parseSnapshotFileName(name)).toEqual({ offset: 396, epoch: 3 })
   })
 
   it.each(['bootstrap.checkpoint', '00000000000000000396.snapshot', '00000000000000000396-0000000003.checkpoint.part'])(
-    'are not %s',
+    'do not include %s',
     (name) => expect(parseSnapshotFileName(name)).toBeUndefined(),
   )
 })
 
-it('are listed oldest first, read, and removed', async () => {
+it('lists snapshots oldest first, reads them and removes them', async () => {
   const world = new World(1)
   const { disk } = world.node('a').platform
   await world.run(async () => {
@@ -54,14 +54,14 @@ it('are listed oldest first, read, and removed', async () => {
   })
 })
 
-it('come in parts from another node, and are there when all of them have come', async () => {
+it('receives a snapshot in chunks, and lists it only when it is complete', async () => {
   const world = new World(1)
   const { disk } = world.node('a').platform
   const id = { offset: 4, epoch: 1 }
   await world.run(async () => {
     await disk.makeDirectory('/d')
     const [first, second] = chunksOf(3, 5) as [Uint8Array, Uint8Array]
-    // A longer one that was given up half-way.
+    // Leave a longer, abandoned transfer behind first.
     await receiveSnapshotPart(disk, '/d', id, { position: 0, bytes: new Uint8Array(20) })
     await receiveSnapshotPart(disk, '/d', id, { position: 0, bytes: first })
     await receiveSnapshotPart(disk, '/d', id, { position: 3, bytes: second })
@@ -75,7 +75,7 @@ it('come in parts from another node, and are there when all of them have come', 
   })
 })
 
-it('leave nothing behind where the disk is full, and what a stop has left is removed', async () => {
+it('cleans up after a full disk, and removes leftover files', async () => {
   const world = new World(1)
   const node = world.node('a')
   const { disk } = node.platform
@@ -95,7 +95,7 @@ it('leave nothing behind where the disk is full, and what a stop has left is rem
 })
 
 it.each(Array.from({ length: 20 }, (_, index) => index))(
-  'are whole after a crash, or not there (seed %i)',
+  'leaves a snapshot complete or absent after a crash (seed %i)',
   async (seed) => {
     const world = new World(seed)
     const node = world.node('a')

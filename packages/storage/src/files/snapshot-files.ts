@@ -2,16 +2,18 @@ import { type Disk, DiskError } from '@ottla/platform'
 import { joinPath } from './disk-layout.ts'
 
 /**
- * Snapshots of the metadata log: files `<offset>-<epoch>.checkpoint` in its folder. A name appears when all of the
- * bytes are on the disk, so whatever bears it was written to its end.
+ * Metadata log snapshots are files named `<offset>-<epoch>.checkpoint` in the log's partition directory. A file gets
+ * that name only after it is synced, so it is always complete.
  *
- *   00000000000000004711-0000000003.checkpoint            all that came before offset 4711; the record before it is of epoch 3
- *   00000000000000004711-0000000003.checkpoint.part       being written
+ * ```text
+ * 00000000000000004711-0000000003.checkpoint       covers offsets below 4711; its last record has epoch 3
+ * 00000000000000004711-0000000003.checkpoint.part  is still being written
+ * ```
  */
 export interface SnapshotId {
-  /** The first offset of the log that is not in the snapshot. */
+  /** The first offset that the snapshot does not cover. */
   readonly offset: number
-  /** Epoch of the last record that is in it. */
+  /** The epoch of the last record that the snapshot covers. */
   readonly epoch: number
 }
 
@@ -20,14 +22,14 @@ export interface SnapshotFile extends SnapshotId {
 }
 
 const SNAPSHOT_FILE = /^(\d{20})-(\d{10})\.checkpoint$/
-/** `.deleted` is what Kafka leaves of one that it is about to remove. */
+/** Matches unfinished snapshots, and those that Kafka renamed to `.deleted` before removing them. */
 const LEFTOVER_FILE = /\.checkpoint\.(part|deleted)$/
 
 export function snapshotFileName({ offset, epoch }: SnapshotId): string {
   return `${String(offset).padStart(20, '0')}-${String(epoch).padStart(10, '0')}.checkpoint`
 }
 
-/** `undefined` for a name that is not that of a snapshot. */
+/** Parses a snapshot file name, or returns undefined for any other name. */
 export function parseSnapshotFileName(name: string): SnapshotId | undefined {
   const match = SNAPSHOT_FILE.exec(name)
   if (match === null) return undefined
@@ -47,7 +49,7 @@ export async function listSnapshots(disk: Disk, folder: string): Promise<Snapsho
   return found.sort((left, right) => left.epoch - right.epoch || left.offset - right.offset)
 }
 
-/** Removes what a stop in the middle of writing or removing has left. No write of a snapshot may be under way. */
+/** Removes files left by an interrupted write or deletion. No snapshot write may be in progress. */
 export async function removeSnapshotLeftovers(disk: Disk, folder: string): Promise<void> {
   for (const { name } of await disk.list(folder)) {
     if (LEFTOVER_FILE.test(name)) await disk.remove(joinPath(folder, name))
@@ -58,7 +60,7 @@ export function readSnapshot(disk: Disk, folder: string, id: SnapshotId): Promis
   return disk.readFile(joinPath(folder, snapshotFileName(id)))
 }
 
-/** At most that many bytes from its beginning. */
+/** Reads up to `bytesMax` bytes from the start of a snapshot. */
 export async function readSnapshotStart(
   disk: Disk,
   folder: string,
@@ -75,8 +77,8 @@ export async function readSnapshotStart(
 }
 
 /**
- * Writes a snapshot and gives it its name when it is on the disk. `chunks` are asked for one at a time, with a write in
- * between. Where it rejects there is no snapshot, and nothing is left of it but what the next start removes.
+ * Writes a snapshot, syncs it and renames it to its final name. `chunks` is consumed lazily, one chunk per write. On
+ * failure, any leftover file is removed at the next startup.
  */
 export async function writeSnapshot(
   disk: Disk,
@@ -89,7 +91,7 @@ export async function writeSnapshot(
   const file = await disk.open(partPath, 'create')
   let sizeBytes = 0
   try {
-    // Something longer may be left of a write that did not end.
+    // An interrupted write may have left a longer file.
     await file.truncate(0)
     for (const chunk of chunks) {
       await file.write([chunk], sizeBytes)
@@ -107,7 +109,10 @@ export async function writeSnapshot(
   return sizeBytes
 }
 
-/** At most `bytesMax` from `position` on, and the size of the whole; `undefined` where there is no such snapshot. */
+/**
+ * Reads up to `bytesMax` bytes from `position`, along with the total size. Returns undefined if the snapshot does not
+ * exist.
+ */
 export async function readSnapshotPart(
   disk: Disk,
   folder: string,
@@ -128,7 +133,7 @@ export async function readSnapshotPart(
   }
 }
 
-/** Takes a part of a snapshot that another node has written. The one at position 0 starts it over. */
+/** Writes a chunk of a snapshot fetched from another node. A chunk at position 0 restarts the file. */
 export async function receiveSnapshotPart(
   disk: Disk,
   folder: string,
@@ -144,7 +149,7 @@ export async function receiveSnapshotPart(
   }
 }
 
-/** All parts have come: the snapshot gets its name when it is on the disk. */
+/** Syncs a fully received snapshot and renames it to its final name. */
 export async function keepReceivedSnapshot(disk: Disk, folder: string, id: SnapshotId): Promise<void> {
   const path = joinPath(folder, snapshotFileName(id))
   const file = await disk.open(`${path}.part`, 'read-write')
@@ -161,7 +166,7 @@ export async function removeSnapshot(disk: Disk, folder: string, id: SnapshotId)
   await disk.remove(joinPath(folder, snapshotFileName(id)))
 }
 
-/** After a failure that is reported already: what cannot be removed either is left for the next start. */
+/** Removes a file during error handling. If that fails too, the next startup removes it. */
 async function removeQuietly(disk: Disk, path: string): Promise<void> {
   try {
     await disk.remove(path)

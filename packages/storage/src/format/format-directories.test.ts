@@ -24,7 +24,7 @@ function optionsOn(disk: Disk, more: Partial<FormatDirectoriesOptions> = {}): Fo
 }
 
 describe('formatDirectories', () => {
-  it('writes what belongs into each, and says whose it is', async () => {
+  it('writes the bootstrap files and meta.properties to each directory', async () => {
     const world = new World(1)
     const { disk } = world.node('a').platform
     await world.run(async () => {
@@ -48,7 +48,7 @@ describe('formatDirectories', () => {
     })
   })
 
-  it('refuses directories that are formatted, or passes over them', async () => {
+  it('rejects or skips formatted directories', async () => {
     const world = new World(1)
     const { disk } = world.node('a').platform
     await world.run(async () => {
@@ -68,7 +68,7 @@ describe('formatDirectories', () => {
     })
   })
 
-  it('refuses a directory that is named twice', async () => {
+  it('rejects a directory that is listed twice', async () => {
     const world = new World(1)
     const { disk } = world.node('a').platform
     await world.run(async () => {
@@ -78,7 +78,7 @@ describe('formatDirectories', () => {
     })
   })
 
-  it('refuses a directory that holds records without a known owner', async () => {
+  it('rejects a directory that has logs but no meta.properties', async () => {
     const world = new World(1)
     const { disk } = world.node('a').platform
     await world.run(async () => {
@@ -93,7 +93,7 @@ describe('formatDirectories', () => {
 })
 
 test.each(Array.from({ length: 60 }, (_, index) => index))(
-  'after a crash a directory is formatted whole or not at all, and can be formatted again (seed %i)',
+  'leaves a directory fully formatted or unformatted after a crash, and can run again (seed %i)',
   async (seed) => {
     const world = new World(seed)
     const node = world.node('a')
@@ -107,7 +107,7 @@ test.each(Array.from({ length: 60 }, (_, index) => index))(
       for (const directory of ['/deep/a', '/b']) {
         if ((await readMetaProperties(disk, directory)) !== undefined) formatted.push(directory)
       }
-      // The one with the metadata log comes first.
+      // The metadata log directory is formatted first.
       expect([[], ['/deep/a'], ['/deep/a', '/b']]).toContainEqual(formatted)
       for (const directory of formatted) {
         expect(await disk.readFile(`${directory}/bootstrap.checkpoint`)).toEqual(content)

@@ -5,44 +5,43 @@ import { classifyFolder, joinPath, META_PROPERTIES, parseSegmentFileName } from 
 import {
   LostPropertiesError,
   type MetaProperties,
+  metaPropertiesAdvice,
   readMetaProperties,
-  wayToOwn,
   writeMetaProperties,
 } from '../files/identity-files.ts'
-import { makeLastingDirectory } from '../manager/log-directory.ts'
+import { makeDurableDirectory } from '../manager/log-directory.ts'
 
 /**
- * Makes log directories belong to a node of a cluster. `meta.properties` is what makes a directory a formatted one, so
- * it is written last: a crash at any point leaves a directory formatted whole or not at all, and in the second case
- * the next format starts over.
+ * Options for assigning log directories to a node and cluster. `meta.properties` marks a directory as formatted and is
+ * written last, so a crash leaves each directory either fully formatted or ready to be formatted again.
  */
 export interface FormatDirectoriesOptions {
   readonly disk: Disk
   readonly random: Random
   /**
-   * That of the metadata log first. It is formatted first, so that a new try after a crash goes on with the features
-   * that were asked for.
+   * The directories, with the metadata log directory first. Formatting it first means that a retry after a crash keeps
+   * the requested features.
    */
   readonly directories: readonly string[]
   readonly nodeId: number
   readonly clusterId: string
   /** What to do with directories that are formatted already. */
   readonly formatted: 'refuse' | 'skip'
-  /** Ids that were given out before; others are made up. */
+  /** Preassigned directory IDs, by path. Other directories get random IDs. */
   readonly directoryIds?: ReadonlyMap<string, Uuid>
-  /** What has to be in a directory before it counts as formatted. */
+  /** Returns the files to write before the directory is marked as formatted. */
   readonly filesOf: (directory: string, directoryId: Uuid) => readonly FormattedFile[]
   readonly onDirectory?: (directory: string) => void
 }
 
 export interface FormattedFile {
-  /** Inside the directory; empty for the directory itself. */
+  /** The subdirectory for the file, or an empty string for the log directory itself. */
   readonly folder: string
   readonly name: string
   readonly bytes: Uint8Array
 }
 
-/** Why directories are not formatted. The words are those of Kafka's tool, which people know and scripts look for. */
+/** The directories cannot be formatted. The messages match kafka-storage, because users and scripts rely on them. */
 export class FormatError extends Error {
   readonly kind: 'already-formatted' | 'wrong-cluster' | 'wrong-node'
 
@@ -66,7 +65,9 @@ export async function isAnyFormatted(disk: Disk, directories: readonly string[])
   return false
 }
 
-/** Answers with the directories that were formatted. Nothing is written before all of them have been looked at. */
+/**
+ * Formats the directories and returns those that it formatted. All directories are checked before anything is written.
+ */
 export async function formatDirectories(options: FormatDirectoriesOptions): Promise<readonly string[]> {
   const { disk, random, directories, directoryIds, filesOf, onDirectory } = options
   const unformatted: string[] = []
@@ -85,7 +86,7 @@ export async function formatDirectories(options: FormatDirectoriesOptions): Prom
   for (const directory of unformatted) {
     const directoryId = directoryIds?.get(directory) ?? newUuid(random)
     onDirectory?.(directory)
-    await makeLastingDirectory(disk, directory)
+    await makeDurableDirectory(disk, directory)
     for (const file of filesOf(directory, directoryId)) await writeFormattedFile(disk, directory, file)
     await writeMetaProperties(disk, directory, {
       clusterId: options.clusterId,
@@ -121,8 +122,8 @@ function refuseFormatted(directory: string, properties: MetaProperties, options:
 }
 
 /**
- * Logs without an owner are records of a cluster whose `meta.properties` is lost. To format the directory would give
- * them to a new cluster, whose metadata knows none of them. A folder without a segment is only what a format left.
+ * Rejects a directory that has logs but has lost its `meta.properties`. Formatting would assign the logs to a new
+ * cluster that does not know them. A partition directory without segments is only left over from an earlier format.
  */
 async function refuseRecordsWithoutOwner(owner: FormatDirectoriesOptions, directory: string): Promise<void> {
   const { disk } = owner
@@ -132,7 +133,7 @@ async function refuseRecordsWithoutOwner(owner: FormatDirectoriesOptions, direct
     const files = await disk.list(joinPath(directory, name))
     if (!files.some((file) => parseSegmentFileName(file.name)?.kind === 'log')) continue
     const message = `${directory} holds the log ${name} and has no ${META_PROPERTIES}`
-    throw new StorageError('not-formatted', `${message}. ${wayToOwn(owner)}`)
+    throw new StorageError('not-formatted', `${message}. ${metaPropertiesAdvice(owner)}`)
   }
 }
 
@@ -149,7 +150,7 @@ async function writeFormattedFile(
   const path = joinPath(inside, name)
   const file = await disk.open(`${path}.tmp`, 'create')
   try {
-    // A longer file may be left from a format that did not end.
+    // An interrupted format may have left a longer file.
     await file.truncate(bytes.length)
     await file.write([bytes], 0)
     await file.sync()

@@ -3,7 +3,7 @@ import { isUuid, uuidToBytes } from '@ottla/protocol'
 import { expect, it } from 'vitest'
 import { newUuid } from './index.ts'
 
-it('makes ids of version 4 that do not look like an option', () => {
+it('generates version 4 UUIDs that do not start with a dash', () => {
   const random = new SeededRandom(1)
   const ids = Array.from({ length: 500 }, () => newUuid(random))
   expect(new Set(ids).size).toBe(500)

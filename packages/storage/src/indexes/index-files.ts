@@ -5,7 +5,7 @@ import { joinPath, type SegmentFileKind, segmentFileName } from '../files/disk-l
 import type { MaxTimestamp } from './time-entry.ts'
 import { TIME_ENTRY_BYTES } from './time-index.ts'
 
-/** The files beside a `.log`, as bytes. */
+/** Raw access to the index files of one segment. */
 export class IndexFiles {
   readonly baseOffset: number
   readonly #disk: Disk
@@ -25,7 +25,7 @@ export class IndexFiles {
     return readFileIfExists(this.#disk, this.path(kind))
   }
 
-  /** The end of a file, at most that much of it, and how large all of it is. */
+  /** Reads up to `bytesMax` bytes from the end of a file, along with its total size. */
   async readTail(
     kind: SegmentFileKind,
     bytesMax: number,
@@ -52,12 +52,12 @@ export class IndexFiles {
     const high = readInt32(tail.bytes, 0)
     const low = readInt32(tail.bytes, 4)
     const relativeOffset = readInt32(tail.bytes, 8)
-    // Zeros are what preallocation leaves; then the last entry stands further up.
+    // Zeros come from preallocation, so the real last entry is earlier in the file.
     if (high === 0 && low === 0 && relativeOffset === 0) return undefined
     return { high, low, lastOffset: this.baseOffset + relativeOffset }
   }
 
-  /** Whole or not at all: a truncated one would look complete. */
+  /** Replaces an index file atomically, because a truncated index would look complete. */
   replace(kind: SegmentFileKind, bytes: Uint8Array): Promise<void> {
     return replaceContent(this.#disk, this.path(kind), bytes)
   }

@@ -9,7 +9,7 @@ const threeEpochs = () =>
     { epoch: 5, startOffset: 30 },
   ])
 
-/** What there is after a change, and whether it has to be written. */
+/** Applies a change, and returns the entries and whether the checkpoint is dirty. */
 function after(change: (epochs: LeaderEpochs) => void): unknown[] {
   const epochs = threeEpochs()
   expect(epochs.isDirty).toBe(false)
@@ -17,7 +17,7 @@ function after(change: (epochs: LeaderEpochs) => void): unknown[] {
   return [...epochs.entries.map(({ epoch, startOffset }) => [epoch, startOffset]), epochs.isDirty]
 }
 
-test('what contradicts itself in a file is mended and rewritten', () => {
+test('drops inconsistent entries from a file and marks it dirty', () => {
   const epochs = new LeaderEpochs([
     { epoch: 0, startOffset: 0 },
     { epoch: 2, startOffset: 10 },
@@ -32,7 +32,7 @@ test.each([
   ['further on', 5, 31, [[0, 0], [2, 10], [5, 30], false]],
   ['before that', 5, 25, [[0, 0], [2, 10], [5, 25], true]],
   ['in place of one that had no record', 6, 30, [[0, 0], [2, 10], [6, 30], true]],
-])('an epoch that is noted %s', (_where, epoch, offset, expected) => {
+])('assigns an epoch %s', (_where, epoch, offset, expected) => {
   expect(after((epochs) => epochs.assign(epoch, offset))).toEqual(expected)
 })
 
@@ -43,11 +43,11 @@ test.each([
   [10, 2],
   [30, 5],
   [1_000, 5],
-])('the epoch at offset %i', (offset, epoch) => {
+])('returns the epoch at offset %i', (offset, epoch) => {
   expect(threeEpochs().epochAt(offset)).toBe(epoch)
 })
 
-test('a log without epochs knows none', () => {
+test('returns no epoch for an empty cache', () => {
   const epochs = new LeaderEpochs()
   expect([epochs.latestEpoch, epochs.epochAt(7), epochs.isDirty]).toEqual([-1, -1, false])
   for (const epoch of [-2, -1, 0]) expect(epochs.endOffsetFor(epoch, 44)).toBeUndefined()
@@ -60,13 +60,13 @@ test.each([
   ['start', -1, [[0, 0], [2, 10], [5, 30], false]],
   ['start', 1, [[0, 1], [2, 10], [5, 30], true]],
   ['start', 10, [[2, 10], [5, 30], true]],
-])('a cut from the %s at %i', (side, offset, expected) => {
+])('truncates from the %s at %i', (side, offset, expected) => {
   expect(
     after((epochs) => (side === 'end' ? epochs.truncateFromEnd(offset) : epochs.truncateFromStart(offset))),
   ).toEqual(expected)
 })
 
-test('only the first batch of an epoch makes an entry', () => {
+test('adds an entry only for the first batch of an epoch', () => {
   const epochs = new LeaderEpochs()
   expect(epochs.assign(3, 7)).toBe(true)
   expect(epochs.assign(3, 8)).toBe(false)
@@ -83,28 +83,28 @@ test.each([
   [5, { epoch: 5, endOffset: 44 }],
   [6, undefined],
   [-1, undefined],
-])('the end of epoch %i', (epoch, expected) => {
+])('returns the end offset of epoch %i', (epoch, expected) => {
   expect(threeEpochs().endOffsetFor(epoch, 44)).toEqual(expected)
 })
 
-test('an epoch older than all that are known ends where the first one begins', () => {
+test('ends an epoch older than all known ones at the start of the first', () => {
   expect(new LeaderEpochs([{ epoch: 4, startOffset: 20 }]).endOffsetFor(2, 44)).toEqual({ epoch: 2, endOffset: 20 })
 })
 
-test('so does any epoch below zero but the one that stands for none', () => {
+test('treats negative epochs other than -1 as older than all known ones', () => {
   const epochs = new LeaderEpochs([{ epoch: 0, startOffset: 0 }])
   expect(epochs.endOffsetFor(-2, 44)).toEqual({ epoch: -2, endOffset: 0 })
   expect(epochs.endOffsetFor(-1, 44)).toBeUndefined()
 })
 
-test('an entry that contradicts the log goes', () => {
+test('removes entries that conflict with a new epoch', () => {
   const epochs = threeEpochs()
   epochs.assign(3, 20)
   expect(epochs.entries.at(-1)).toEqual({ epoch: 3, startOffset: 20 })
   expect(epochs.entries.length).toBe(3)
 })
 
-test('what another one knows is taken over, and has to be written only where it is news', () => {
+test('copies another cache, and becomes dirty only if the entries differ', () => {
   const other = threeEpochs()
   const epochs = new LeaderEpochs(other.entries.slice(0, 2))
   epochs.isDirty = false
@@ -125,7 +125,7 @@ test('what another one knows is taken over, and has to be written only where it 
   }
 })
 
-test('entries rise in epoch and offset whatever was assigned and truncated', () => {
+test('keeps epochs and offsets increasing after any assignments and truncations', () => {
   const operation = fc.oneof(
     fc.tuple(fc.constant('assign' as const), fc.nat(20), fc.nat(100)),
     fc.tuple(fc.constant('end' as const), fc.nat(100), fc.constant(0)),

@@ -1,8 +1,8 @@
 import type { EpochEntry } from '../files/checkpoint.ts'
 
 /**
- * Where each leader epoch of a log begins (KIP-101): pure, sorted by epoch and by offset. A caller that
- * changes it writes `leader-epoch-checkpoint`; `isDirty` says that the file is behind.
+ * The leader epoch cache (KIP-101): the start offset of each epoch, in increasing order. It does no I/O. When `isDirty`
+ * is set, the caller must rewrite `leader-epoch-checkpoint`.
  */
 export class LeaderEpochs {
   isDirty: boolean
@@ -17,14 +17,14 @@ export class LeaderEpochs {
     return this.#entries
   }
 
-  /** -1 where there is none. */
+  /** The latest epoch, or -1 if there is none. */
   get latestEpoch(): number {
     return this.#entries.at(-1)?.epoch ?? -1
   }
 
   /**
-   * Notes that a batch of `epoch` stands at `offset`. True when that begins the epoch. Entries that
-   * contradict it go: after a truncation the log is right, and an old entry about it is not.
+   * Records that the batch at `offset` has `epoch`, and returns true if that starts the epoch. Conflicting entries are
+   * removed, because the log is authoritative after a truncation.
    */
   assign(epoch: number, offset: number): boolean {
     if (epoch < 0) return false
@@ -36,7 +36,7 @@ export class LeaderEpochs {
     return true
   }
 
-  /** All that another log of the same records knows, also of epochs that have none. */
+  /** Copies the entries of another copy of the same log, including epochs that have no records. */
   takeOver({ entries }: LeaderEpochs): void {
     const isSame =
       entries.length === this.#entries.length &&
@@ -49,7 +49,7 @@ export class LeaderEpochs {
     this.isDirty = true
   }
 
-  /** Epoch of the record at `offset`; -1 where the log does not know. */
+  /** Returns the epoch of the record at `offset`, or -1 if it is unknown. */
   epochAt(offset: number): number {
     for (let index = this.#entries.length - 1; index >= 0; index -= 1) {
       const entry = this.#entries[index]!
@@ -59,19 +59,19 @@ export class LeaderEpochs {
   }
 
   /**
-   * The largest epoch at or below the wanted one, and one past its last offset. `undefined` for an epoch
-   * that is younger than the log knows, where it knows none, and for -1, which stands for no epoch.
+   * Returns the largest epoch at or below `epoch`, and the offset after its last record. Returns undefined if `epoch`
+   * is -1 or newer than the latest epoch, or if the cache is empty.
    */
   endOffsetFor(epoch: number, logEndOffset: number): { epoch: number; endOffset: number } | undefined {
     if (epoch === -1 || this.#entries.length === 0 || epoch > this.latestEpoch) return undefined
     if (epoch === this.latestEpoch) return { epoch, endOffset: logEndOffset }
     const next = this.#entries.findIndex((entry) => entry.epoch > epoch)
     const endOffset = this.#entries[next]!.startOffset
-    // An epoch older than all that the log knows ends where the first known one begins.
+    // An epoch older than all known epochs ends where the first known epoch starts.
     return { epoch: next === 0 ? epoch : this.#entries[next - 1]!.epoch, endOffset }
   }
 
-  /** Drops what begins at or above `endOffset`. */
+  /** Removes the epochs that start at or after `endOffset`. */
   truncateFromEnd(endOffset: number): void {
     const kept = this.#entries.filter((entry) => entry.startOffset < endOffset)
     if (kept.length === this.#entries.length) return
@@ -79,7 +79,7 @@ export class LeaderEpochs {
     this.isDirty = true
   }
 
-  /** The epoch that holds `startOffset` becomes the first, beginning there. */
+  /** Removes the epochs before the one that contains `startOffset`, and moves that epoch's start to `startOffset`. */
   truncateFromStart(startOffset: number): void {
     const holding = this.#entries.findLastIndex((entry) => entry.startOffset <= startOffset)
     if (holding < 0 || this.#entries[0]!.startOffset === startOffset) return

@@ -3,7 +3,7 @@ import { expect, it } from 'vitest'
 import { Segment } from '../segment/segment.ts'
 import { fromClient, openTestLog, testBatch, testEnvironment } from '../testing/test-logs.ts'
 
-it('are loaded again for a reader when they were dropped before its turn', async () => {
+it('reloads indexes that were evicted before a waiting reader resumed', async () => {
   const world = new World(1)
   const node = world.node('a')
   await world.run(async () => {
@@ -37,7 +37,7 @@ it('are loaded again for a reader when they were dropped before its turn', async
   })
 })
 
-it('are not used while they are being rebuilt', async () => {
+it('does not use indexes while they are being rebuilt', async () => {
   const world = new World(2)
   const node = world.node('a')
   await world.run(async () => {
@@ -61,13 +61,13 @@ it('are not used while they are being rebuilt', async () => {
     const lastOffset = log.segmentAt(0).endOffset - 1
     const position = await segment.withIndexes(() => segment.positionFor(lastOffset))
     let isRemade = false
-    const remaking = segment.remakeIndexes().finally(() => {
+    const remaking = segment.rebuildIndexes().finally(() => {
       isRemade = true
     })
     const waiting: Promise<void>[] = []
     while (!isRemade) {
       const loading = segment.loadIndexes()
-      // An index that is being rebuilt may not reach so far yet: no reader may use it.
+      // A partly rebuilt index may not cover this offset yet, so readers must wait for it.
       if (loading === undefined) expect(segment.positionFor(lastOffset)).toBe(position)
       else waiting.push(loading)
       await node.platform.clock.sleep(0.05)

@@ -1,15 +1,12 @@
-/** Something that holds the indexes of a segment in memory and can let go of them. */
+/** An object that keeps a segment's indexes in memory and can evict them. */
 export interface IndexHolder {
-  /** Bytes that the indexes take now. */
+  /** The current memory size of the indexes. */
   readonly indexHeldBytes: number
-  /** Lets go of them; they are in their files. */
+  /** Evicts the indexes from memory. They can be reloaded from their files. */
   dropIndexes(): void
 }
 
-/**
- * Bounds the memory that indexes of segments which are no longer written take, over all logs. What was not
- * looked at for the longest time is let go first.
- */
+/** An LRU cache that limits the memory used by the indexes of inactive segments, across all logs. */
 export class LoadedIndexes {
   readonly #bytesMax: number
   readonly #holders = new Map<IndexHolder, number>()

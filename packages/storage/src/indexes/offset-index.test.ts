@@ -7,7 +7,7 @@ const bytesOf = (hex: string) => Uint8Array.from(Buffer.from(hex.replaceAll(' ',
 // Written by Apache Kafka 3.9.1 with index.interval.bytes=4096.
 const kafkas = bytesOf('00000065 000014ee 00000066 00002ba1 00000086 000033eb')
 
-test("Kafka's entries are read and written back as they were", () => {
+test('round-trips an index written by Kafka', () => {
   const index = OffsetIndex.decode(kafkas, 15123)!
   expect(index.count).toBe(3)
   expect([0, 100, 101, 102, 133, 134, 500].map((offset) => index.lookup(offset))).toEqual([
@@ -17,7 +17,7 @@ test("Kafka's entries are read and written back as they were", () => {
   expect(index.encode(2)).toEqual(kafkas.subarray(16))
 })
 
-test('zeros that preallocation left at the end do not count', () => {
+test('ignores trailing zeros from preallocation', () => {
   const preallocated = new Uint8Array(1024)
   expect(OffsetIndex.decode(preallocated, 9003)!.count).toBe(0)
   preallocated.set(kafkas)
@@ -25,17 +25,17 @@ test('zeros that preallocation left at the end do not count', () => {
 })
 
 test.each([
-  ['not whole entries', '00000065 000014ee 00'],
+  ['a partial entry', '00000065 000014ee 00'],
   ['an offset that does not rise', '00000065 000014ee 00000065 00002ba1'],
   ['a position that does not rise', '00000065 000014ee 00000066 000014ee'],
   ['a position beyond the log', '00000065 00003b13'],
   ['a negative offset', 'ffffffff 00000001'],
   ['zeros between entries', '00000065 000014ee 00000000 00000000 00000086 000033eb'],
-])('%s: refused', (_, hex) => {
+])('rejects %s', (_, hex) => {
   expect(OffsetIndex.decode(bytesOf(hex), 15123)).toBeUndefined()
 })
 
-test('the last place up to one agrees with a scan', () => {
+test('positionUpTo agrees with a linear scan', () => {
   const steps = fc.array(fc.integer({ min: 1, max: 90 }), { maxLength: 200 })
   fc.assert(
     fc.property(steps, fc.nat(10_000), (places, wanted) => {
@@ -47,7 +47,7 @@ test('the last place up to one agrees with a scan', () => {
         index.append(offset, position)
         if (position <= wanted) expected = position
       }
-      expect(index.placeUpTo(wanted)).toBe(expected)
+      expect(index.positionUpTo(wanted)).toBe(expected)
     }),
   )
 })

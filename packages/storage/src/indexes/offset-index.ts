@@ -1,12 +1,14 @@
 /**
- * Offset index of one segment: fixed 8-byte entries, sorted, in an `.index` file (docs/formats/offset-index.md).
+ * The offset index of one segment: sorted 8-byte entries in an `.index` file (docs/formats/offset-index.md).
  *
- *   entry := relativeOffset: int32   last offset of a batch, minus the base offset of the segment
- *            position:       int32   where that batch starts in the `.log` file
+ * ```text
+ * entry := relativeOffset: int32   last offset of a batch, minus the segment's base offset
+ *          position:       int32   start of that batch in the .log file
+ * ```
  *
- * The index is sparse and only a hint. `lookup` answers with a position at or before the wanted batch, and the
- * reader scans on from there. A missing entry costs time; a wrong one hides records. So a file that is not what
- * we would have written is discarded and rebuilt from the log, never repaired.
+ * The index is sparse: `lookup` returns a position at or before the target batch, and the reader scans from there. A
+ * missing entry only costs time, but a wrong entry hides records. An invalid file is therefore rebuilt from the log,
+ * never repaired.
  */
 export const OFFSET_ENTRY_BYTES = 8
 
@@ -18,17 +20,17 @@ export class OffsetIndex {
     return this.#count
   }
 
-  /** Bytes of memory that the entries take. */
+  /** The memory allocated for the entries. */
   get heldBytes(): number {
     return this.#entries.byteLength
   }
 
-  /** -1 without entries. */
+  /** The relative offset of the last entry, or -1 if the index is empty. */
   get lastRelativeOffset(): number {
     return this.#count === 0 ? -1 : this.#entries[this.#count * 2 - 2]!
   }
 
-  /** Where a scan for what comes after the last entry begins. */
+  /** The position in the last entry, or 0 if the index is empty. */
   get lastPosition(): number {
     return this.#count === 0 ? 0 : this.#entries[this.#count * 2 - 1]!
   }
@@ -41,20 +43,20 @@ export class OffsetIndex {
     this.#count += 1
   }
 
-  /** Position of a batch at or before the one that holds this offset. */
+  /** Returns the position of a batch at or before the one that contains this offset. */
   lookup(relativeOffset: number): number {
     const above = this.#firstFrom(relativeOffset + 1)
     return above === 0 ? 0 : this.#entries[above * 2 - 1]!
   }
 
-  /** The first offset at or after this one that has an entry; `undefined` where none has. */
+  /** Returns the first indexed offset at or after `relativeOffset`, or undefined if there is none. */
   firstFrom(relativeOffset: number): number | undefined {
     const first = this.#firstFrom(relativeOffset)
     return first === this.#count ? undefined : this.#entries[first * 2]!
   }
 
-  /** The last place up to this one that has an entry; 0 where none has. */
-  placeUpTo(position: number): number {
+  /** Returns the largest indexed position at or before `position`, or 0 if there is none. */
+  positionUpTo(position: number): number {
     let low = 0
     let high = this.#count
     while (low < high) {
@@ -81,7 +83,7 @@ export class OffsetIndex {
     while (this.#count > 0 && this.lastPosition >= logSizeBytes) this.#count -= 1
   }
 
-  /** Entries from `first` on, as they stand in the file. */
+  /** Encodes the entries from index `first` onwards in the file format. */
   encode(first = 0): Uint8Array {
     const bytes = new Uint8Array((this.#count - first) * OFFSET_ENTRY_BYTES)
     const view = new DataView(bytes.buffer)
@@ -89,7 +91,7 @@ export class OffsetIndex {
     return bytes
   }
 
-  /** `undefined` for bytes that cannot be the index of a segment whose `.log` has `logSizeBytes`. */
+  /** Decodes an index file. Returns undefined if it is invalid for a `.log` file of `logSizeBytes`. */
   static decode(bytes: Uint8Array, logSizeBytes: number): OffsetIndex | undefined {
     if (bytes.length % OFFSET_ENTRY_BYTES !== 0) return undefined
     const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength)
@@ -121,8 +123,9 @@ export function grown(entries: Int32Array, neededLength: number): Int32Array<Arr
 }
 
 /**
- * Entries before the zeros that preallocation leaves at the end. An entry of zeros would name the first batch of
- * the segment, and that never has one; only a first time entry, at the epoch itself, can be all zeros (`keepAtLeast`).
+ * Counts the entries before the trailing zeros from preallocation. An all-zero entry would refer to the segment's first
+ * batch, which is never indexed. The exception is a first time index entry with timestamp 0, which `keepAtLeast`
+ * preserves.
  */
 export function countWithoutZeros(view: DataView, entryBytes: number, keepAtLeast: number): number {
   let end = view.byteLength

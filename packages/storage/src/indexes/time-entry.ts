@@ -3,23 +3,23 @@ import type { ScanOptions, ScanResult } from '../files/batch-scan.ts'
 import { OFFSET_ENTRY_BYTES } from './offset-index.ts'
 import { compareInt64 } from './time-index.ts'
 
-/** The largest timestamp so far, all 64 bits of it, and the last offset of the batch that bears it. */
+/** The maximum timestamp so far as two 32-bit halves, and the last offset of the batch that has it. */
 export interface MaxTimestamp {
   readonly high: number
   readonly low: number
   readonly lastOffset: number
 }
 
-/** The largest timestamp of a batch as it stands there; `undefined` for magic 0, which has none. */
+/** Reads a batch's exact maximum timestamp. Returns undefined for magic 0, which has no timestamps. */
 export function timestampOf({ bytes, position, magic }: BatchView): { high: number; low: number } | undefined {
   if (magic === 0) return undefined
   const at = position + (magic === 1 ? LEGACY_TIMESTAMP_AT : MAX_TIMESTAMP_AT)
   return { high: readInt32(bytes, at), low: readInt32(bytes, at + 4) }
 }
 
-/** A batch and what comes before it up to the next place that an index names, with the usual settings. */
+/** With default settings, this covers the bytes from an offset index entry through the target batch. */
 const CHUNK_BYTES = 8192
-/** The end of an offset index, where the newest batches are named. */
+/** How much of the end of an offset index is read to locate the newest batches. */
 export const INDEX_TAIL_BYTES = 512 * OFFSET_ENTRY_BYTES
 
 type Scan = (
@@ -27,43 +27,48 @@ type Scan = (
   visit: (view: BatchView, position: number) => 'stop' | undefined,
 ) => Promise<ScanResult>
 
-/** No entry was ever written, because nothing bears a timestamp. */
-export function namesNothing({ high, low }: MaxTimestamp): boolean {
+/** Whether this is the placeholder for an empty time index, which means that no batch has a timestamp. */
+export function isEmptyTimeEntry({ high, low }: MaxTimestamp): boolean {
   return high === -1 && low === -1
 }
 
 /**
- * Whether this batch bears what the last entry of a time index says, which alone tells how young a segment is.
- * `undefined` for a batch before the one that the entry names. One that is damaged itself says nothing against it.
+ * Checks the last time index entry, which determines a segment's age, against a batch. Returns undefined if the batch
+ * is before the entry's offset. A corrupt batch cannot disprove the entry, so it counts as a match.
  */
-export function verdictOn(entry: MaxTimestamp, view: BatchView): boolean | undefined {
+export function checkEntry(entry: MaxTimestamp, view: BatchView): boolean | undefined {
   if (view.lastOffset < entry.lastOffset) return undefined
   const found = timestampOf(view)
-  const isBorne = found !== undefined && compareInt64(found.high, found.low, entry.high, entry.low) === 0
-  return isBorne || !view.isCrcValid()
+  const matchesBatch = found !== undefined && compareInt64(found.high, found.low, entry.high, entry.low) === 0
+  return matchesBatch || !view.isCrcValid()
 }
 
-/** Whether a batch is younger than all that the index says. One that is damaged itself may only seem so. */
-export function isYounger(view: BatchView, entry: MaxTimestamp): boolean {
+/**
+ * Whether a batch has a later timestamp than the last time index entry. The timestamp of a corrupt batch is ignored.
+ */
+export function hasLaterTimestamp(view: BatchView, entry: MaxTimestamp): boolean {
   const found = timestampOf(view)
   return found !== undefined && compareInt64(found.high, found.low, entry.high, entry.low) > 0 && view.isCrcValid()
 }
 
-/** The verdict of the batches from a place at or before the one that is named. */
-export async function isEntryBorne(
+/** Verifies a time index entry against the log, scanning from a position at or before the entry's batch. */
+export async function matchesLog(
   scan: Scan,
   entry: MaxTimestamp,
   place: { from: number; sizeBytes: number },
 ): Promise<boolean> {
   let verdict: boolean | undefined
   await scan({ from: place.from, to: place.sizeBytes, chunkBytes: CHUNK_BYTES }, (view) => {
-    verdict = verdictOn(entry, view)
+    verdict = checkEntry(entry, view)
     return verdict === undefined ? undefined : 'stop'
   })
   return verdict ?? false
 }
 
-/** Whether no batch from a place on is younger. An index that has lost its last entries would hide those. */
+/**
+ * Checks that no batch from the given position has a later timestamp. A time index that lost its last entries would
+ * hide such batches.
+ */
 export async function isEntryLast(
   scan: Scan,
   entry: MaxTimestamp,
@@ -71,18 +76,18 @@ export async function isEntryLast(
 ): Promise<boolean> {
   let isLast = true
   await scan({ from: place.from, to: place.sizeBytes, chunkBytes: CHUNK_BYTES }, (view) => {
-    isLast = !isYounger(view, entry)
+    isLast = !hasLaterTimestamp(view, entry)
     return isLast ? undefined : 'stop'
   })
   return isLast
 }
 
-/** Behind all that an index may name. */
+/** The largest relative offset that an index can store. */
 export const LAST_RELATIVE_OFFSET = 0x7fffffff
 
 /**
- * Where the batch that holds an offset is to be looked for, as the end of an offset index says; `undefined` where that
- * does not go back so far, or has zeros at its end.
+ * Looks up an offset in the tail of an offset index, and returns the position to scan from. Returns undefined if the
+ * tail does not reach back far enough or ends in zeros.
  */
 export function positionInTail(tail: Uint8Array, isWhole: boolean, relativeOffset: number): number | undefined {
   const view = new DataView(tail.buffer, tail.byteOffset, tail.byteLength)

@@ -9,7 +9,7 @@ const kafkas = bytesOf('0000018bcfebfb98 00000065 0000018bcfec22a8 00000066 0000
 
 const halves = (value: bigint) => [Number(value >> 32n) | 0, Number(BigInt.asIntN(32, value))] as const
 
-test("Kafka's entries are read and written back as they were", () => {
+test('round-trips an index written by Kafka', () => {
   const index = TimeIndex.decode(kafkas)!
   expect(index.count).toBe(3)
   expect(index.lookup(...halves(0x018bcfebfb97n))).toBe(0)
@@ -19,7 +19,7 @@ test("Kafka's entries are read and written back as they were", () => {
   expect(index.encode()).toEqual(kafkas)
 })
 
-test('zeros that preallocation left at the end do not count, an entry at the epoch itself does', () => {
+test('ignores trailing zeros from preallocation, but keeps a single entry with timestamp 0', () => {
   const preallocated = new Uint8Array(1020)
   expect(TimeIndex.decode(preallocated)!.count).toBe(0)
   preallocated.set(kafkas)
@@ -28,14 +28,14 @@ test('zeros that preallocation left at the end do not count, an entry at the epo
 })
 
 test.each([
-  ['not whole entries', '0000018bcfebfb98 00000065 00'],
+  ['a partial entry', '0000018bcfebfb98 00000065 00'],
   ['a timestamp that does not rise', '0000018bcfebfb98 00000065 0000018bcfebfb98 00000066'],
   ['an offset that does not rise', '0000018bcfebfb98 00000065 0000018bcfebfb99 00000065'],
-])('%s: refused', (_, hex) => {
+])('rejects %s', (_, hex) => {
   expect(TimeIndex.decode(bytesOf(hex))).toBeUndefined()
 })
 
-test('timestamps of all 64 bits keep every bit', () => {
+test('preserves all 64 bits of a timestamp', () => {
   const index = new TimeIndex()
   expect(index.isLater(-1, -1)).toBe(false)
   index.append(...halves(1n), 1)
@@ -46,7 +46,7 @@ test('timestamps of all 64 bits keep every bit', () => {
   expect(Buffer.from(index.encode(1)).toString('hex')).toBe('7ffffffffffffffe00000002')
 })
 
-test('halves are ordered as the integers are', () => {
+test('compares 32-bit halves in int64 order', () => {
   const int64 = fc.bigInt({ min: -(2n ** 63n), max: 2n ** 63n - 1n })
   fc.assert(
     fc.property(int64, int64, (left, right) => {

@@ -1,13 +1,14 @@
 import { countWithoutZeros, grown } from './offset-index.ts'
 
 /**
- * Time index of one segment: fixed 12-byte entries, sorted, in a `.timeindex` file (docs/formats/time-index.md).
+ * The time index of one segment: sorted 12-byte entries in a `.timeindex` file (docs/formats/time-index.md).
  *
- *   entry := timestamp:      int64   largest timestamp in the segment up to here
- *            relativeOffset: int32   last offset of the batch that bears it, minus the base offset
+ * ```text
+ * entry := timestamp:      int64   maximum timestamp in the segment so far
+ *          relativeOffset: int32   last offset of the batch that has it, minus the base offset
+ * ```
  *
- * Timestamps are the producers' and may use all 64 bits. They are held as two halves, compared as integers and
- * written back bit for bit.
+ * Producers can set all 64 bits of a timestamp, so timestamps are stored as two 32-bit halves and never rounded.
  */
 export const TIME_ENTRY_BYTES = 12
 
@@ -19,12 +20,12 @@ export class TimeIndex {
     return this.#count
   }
 
-  /** Bytes of memory that the entries take. */
+  /** The memory allocated for the entries. */
   get heldBytes(): number {
     return this.#entries.byteLength
   }
 
-  /** The last entry; timestamp -1 at offset 0 without entries. */
+  /** The high half of the last entry's timestamp. An empty index reports timestamp -1 and offset 0. */
   get lastHigh(): number {
     return this.#count === 0 ? -1 : this.#entries[this.#count * 3 - 3]!
   }
@@ -37,7 +38,7 @@ export class TimeIndex {
     return this.#count === 0 ? 0 : this.#entries[this.#count * 3 - 1]!
   }
 
-  /** True when the timestamp has grown since the last entry, which is when it needs one. */
+  /** Whether a timestamp is later than the last entry's, and so needs a new entry. */
   isLater(high: number, low: number): boolean {
     return compareInt64(high, low, this.lastHigh, this.lastLow) > 0
   }
@@ -51,7 +52,7 @@ export class TimeIndex {
     this.#count += 1
   }
 
-  /** Relative offset of the last entry whose timestamp is at or below the wanted one; 0 without such an entry. */
+  /** Returns the relative offset of the last entry at or before the timestamp, or 0 if there is none. */
   lookup(high: number, low: number): number {
     let from = 0
     let to = this.#count
@@ -69,7 +70,7 @@ export class TimeIndex {
     while (this.#count > 0 && this.lastRelativeOffset >= relativeEndOffset) this.#count -= 1
   }
 
-  /** Entries from `first` on, as they stand in the file. */
+  /** Encodes the entries from index `first` onwards in the file format. */
   encode(first = 0): Uint8Array {
     const bytes = new Uint8Array((this.#count - first) * TIME_ENTRY_BYTES)
     const view = new DataView(bytes.buffer)
@@ -77,7 +78,7 @@ export class TimeIndex {
     return bytes
   }
 
-  /** `undefined` for bytes that cannot be a time index. */
+  /** Decodes a time index file, or returns undefined if it is invalid. */
   static decode(bytes: Uint8Array): TimeIndex | undefined {
     if (bytes.length % TIME_ENTRY_BYTES !== 0) return undefined
     const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength)
@@ -102,7 +103,7 @@ export class TimeIndex {
 
 const EMPTY = new Int32Array(0)
 
-/** Order of two int64 given as halves. */
+/** Compares two int64 values given as 32-bit halves. */
 export function compareInt64(leftHigh: number, leftLow: number, rightHigh: number, rightLow: number): number {
   if (leftHigh !== rightHigh) return leftHigh < rightHigh ? -1 : 1
   const left = leftLow >>> 0

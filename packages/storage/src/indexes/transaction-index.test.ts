@@ -35,10 +35,10 @@ test.each([
   ['an unknown version', (bytes: Uint8Array) => bytes.with(35, 1)],
   ['a marker before the segment', (bytes: Uint8Array) => bytes.with(25, 9)],
   ['markers that do not rise', (bytes: Uint8Array) => bytes.with(34 + 25, 20)],
-  ['a beginning behind the end', (bytes: Uint8Array) => bytes.with(34 + 17, 31)],
+  ['a first offset after the marker', (bytes: Uint8Array) => bytes.with(34 + 17, 31)],
   ['a negative offset', (bytes: Uint8Array) => bytes.with(10, 0x80)],
   ['a negative producer id', (bytes: Uint8Array) => bytes.with(2, 0x80)],
-] as const)('refuses %s', (_, damage) => {
+] as const)('rejects %s', (_, damage) => {
   expect(indexOf(a!, b!).count).toBe(2)
   expect(TransactionIndex.decode(damage(encodeTransactionIndex([a!, b!])), 10)).toBeUndefined()
 })
@@ -62,7 +62,7 @@ describe('collect', () => {
   })
 })
 
-test('is truncated by the offsets of markers', () => {
+test('truncates by marker offset', () => {
   const index = indexOf(a!, b!, c!)
   index.truncate(31)
   expect([index.count, index.lastOffset]).toEqual([2, 30])

@@ -1,20 +1,22 @@
 import { readInt64, writeInt64 } from '@ottla/protocol/record'
 
 /**
- * Transaction index of one segment: the aborted transactions whose marker stands in it, in a `.txnindex` file
+ * The transaction index of one segment: the aborted transactions whose marker is in that segment, in a `.txnindex` file
  * (docs/formats/transaction-index.md).
  *
- *   entry := version: int16 (0), producerId: int64, firstOffset: int64, lastOffset: int64, lastStableOffset: int64
+ * ```text
+ * entry := version: int16 (0), producerId: int64, firstOffset: int64, lastOffset: int64, lastStableOffset: int64
+ * ```
  *
- * Unlike the other two it is complete and no hint: readers of committed data drop what it names and nothing else. An
- * entry too few shows them records that were aborted.
+ * Unlike the offset and time indexes, this index must be complete. `read_committed` consumers drop exactly the listed
+ * transactions, so a missing entry exposes aborted records.
  */
 export interface AbortedTransaction {
   readonly producerId: number
   readonly firstOffset: number
-  /** Of the marker. */
+  /** The offset of the abort marker. */
   readonly lastOffset: number
-  /** As it was once the transaction had ended: nothing that ends later begins before it. */
+  /** The last stable offset after the transaction ended. No transaction that ends later starts before it. */
   readonly lastStableOffset: number
 }
 
@@ -27,7 +29,7 @@ export class TransactionIndex {
   #numbers = new Float64Array(NUMBERS)
   #count = 0
 
-  /** `undefined` for bytes that are not an index of a segment with this base offset. */
+  /** Decodes a transaction index file. Returns undefined if it is invalid for a segment with this base offset. */
   static decode(bytes: Uint8Array, baseOffset: number): TransactionIndex | undefined {
     if (bytes.length % TRANSACTION_ENTRY_BYTES !== 0) return undefined
     const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength)
@@ -39,7 +41,7 @@ export class TransactionIndex {
       const firstOffset = readInt64(bytes, at + 10)
       const lastOffset = readInt64(bytes, at + 18)
       const lastStableOffset = readInt64(bytes, at + 26)
-      // The marker comes behind what it has aborted.
+      // Markers must be in offset order, and each must follow its transaction's first offset.
       if (lastOffset <= before || firstOffset >= lastOffset || firstOffset < 0 || producerId < 0) return undefined
       index.append({ producerId, firstOffset, lastOffset, lastStableOffset })
       before = lastOffset
@@ -51,7 +53,7 @@ export class TransactionIndex {
     return this.#count
   }
 
-  /** Offset of the last marker; -1 without entries. */
+  /** The offset of the last marker, or -1 if the index is empty. */
   get lastOffset(): number {
     return this.#count === 0 ? -1 : this.#numbers[(this.#count - 1) * NUMBERS + LAST]!
   }
@@ -60,7 +62,7 @@ export class TransactionIndex {
     return this.#numbers.byteLength
   }
 
-  /** The marker has to stand behind those of all entries before. */
+  /** Appends an entry. Its marker offset must be higher than those of all earlier entries. */
   append({ producerId, firstOffset, lastOffset, lastStableOffset }: AbortedTransaction): void {
     const at = this.#count * NUMBERS
     if (at === this.#numbers.length) {
@@ -81,8 +83,8 @@ export class TransactionIndex {
   }
 
   /**
-   * Adds the transactions that end at or after `fromOffset` and begin before `toOffset`. True where no later segment
-   * can have another one.
+   * Adds the transactions that end at or after `fromOffset` and start before `toOffset` to `into`. Returns true if no
+   * later segment can contain another.
    */
   collect(fromOffset: number, toOffset: number, into: AbortedTransaction[]): boolean {
     for (let index = this.#firstEndingAt(fromOffset); index < this.#count; index += 1) {

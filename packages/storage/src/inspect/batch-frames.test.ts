@@ -8,7 +8,7 @@ function batch(baseOffset: number, valueBytes: number): Uint8Array {
   return builder.buildSync()
 }
 
-/** A file of these pieces; `later` are those that come when the end has been seen. */
+/** A file with these pieces. The `later` pieces are appended after the reader first reaches the end. */
 function sourceOf(pieces: readonly Uint8Array[], later: readonly Uint8Array[] = []): ByteSource & { reads: number } {
   let bytes = Buffer.concat(pieces)
   let asked = 0
@@ -38,7 +38,7 @@ function walk(source: ByteSource, options?: { to?: number }) {
 }
 
 describe('batchFrames', () => {
-  it('finds batches that are larger than a chunk and that lie across two', () => {
+  it('finds batches that are larger than a chunk or span two chunks', () => {
     const sizes = [10, 1_500_000, 700_000, 700_000, 3_000_000, 5]
     const pieces = sizes.map((size, offset) => batch(offset, size))
     const { found, end } = walk(sourceOf(pieces))
@@ -57,13 +57,13 @@ describe('batchFrames', () => {
     expect(source.reads).toBeLessThan(10)
   })
 
-  it('looks again where the end is torn: a broker may be writing', () => {
+  it('rechecks the file size at a partial batch, because a broker may be writing', () => {
     const [first, second] = [batch(0, 10), batch(1, 10)]
     const source = sourceOf([first, second.subarray(0, 30)], [second.subarray(30)])
     expect(walk(source).found.map(([, offset]) => offset)).toEqual([0, 1])
   })
 
-  it('says where whole batches end', () => {
+  it('reports the end of the last complete batch', () => {
     const first = batch(0, 10)
     for (const tail of [Uint8Array.of(1), new Uint8Array(11).fill(7), batch(1, 10).subarray(0, 40)]) {
       expect(walk(sourceOf([first, tail])).end).toEqual({
@@ -74,13 +74,13 @@ describe('batchFrames', () => {
     }
   })
 
-  it('does not take memory for a length that passes the end of the file', () => {
+  it('does not allocate memory for a length beyond the end of the file', () => {
     const torn = Uint8Array.from(batch(0, 10))
     new DataView(torn.buffer).setInt32(8, 0x7ffffff0)
     expect(walk(sourceOf([torn])).end).toEqual({ position: 0, tornBytes: torn.length, damage: undefined })
   })
 
-  it('ends where no batch can begin', () => {
+  it('stops at an invalid batch length', () => {
     const first = batch(0, 10)
     const { found, end } = walk(sourceOf([first, new Uint8Array(200)]))
     expect(found.length).toBe(1)

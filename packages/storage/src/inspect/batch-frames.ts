@@ -1,13 +1,13 @@
 import { BATCH_PREFIX_BYTES, BatchView, LENGTH_AT, readInt32 } from '@ottla/protocol/record'
 
 /**
- * Walks the batches of a `.log` or `.checkpoint` file for inspection. Recovery ends at the first bad byte. This goes on
- * for as long as it can find the end of a batch, and says what is wrong and where.
+ * Iterates over the batches of a `.log` or `.checkpoint` file for inspection tools. Unlike recovery, it reports damage
+ * and continues as long as it can find the end of the batch.
  */
 
-/** Bytes of a file. `read` fills `target` from `position` and answers with how many bytes there were. */
+/** A readable file. `read` fills `target` from `position` and returns the number of bytes read. */
 export interface ByteSource {
-  /** What the file holds now: it may grow while it is read. */
+  /** Returns the current size. The file may grow while it is read. */
   sizeBytes(): number
   read(target: Uint8Array, position: number): number
 }
@@ -18,20 +18,20 @@ export interface Damage {
 }
 
 export interface BatchFrame {
-  /** A view on memory that is read over for the next batch. */
+  /** A view of the batch. Its memory is reused for the next batch. */
   readonly batch: BatchView
   /** Where the batch begins in the file. */
   readonly position: number
-  /** What is wrong with the header, though it tells where the batch ends. */
+  /** A problem in the header that still leaves the batch length usable. */
   readonly damage: string | undefined
 }
 
 export interface FramesEnd {
-  /** Where the last whole batch ends. */
+  /** The end position of the last complete batch. */
   readonly position: number
-  /** Bytes behind it. */
+  /** The number of bytes after the last complete batch. */
   readonly tornBytes: number
-  /** Where no batch can begin, though there is room for one: what comes behind cannot be told. */
+  /** Set if an invalid batch length makes the rest of the file unreadable. */
   readonly damage: Damage | undefined
 }
 
@@ -40,8 +40,8 @@ const HEADER_BYTES = [14 + BATCH_PREFIX_BYTES, 22 + BATCH_PREFIX_BYTES, 61] as c
 const MAGIC_AT = 16
 
 /**
- * The batches up to `to`, or to the end of the file. Memory is a chunk of a megabyte, or the largest batch where that
- * is larger.
+ * Yields the batches up to `to` or the end of the file. It buffers one megabyte, or the largest batch if that is
+ * bigger.
  */
 export function* batchFrames(
   source: ByteSource,
@@ -57,8 +57,8 @@ export function* batchFrames(
     const size = filled - at >= MAGIC_AT + 1 ? readInt32(buffer, at + LENGTH_AT) + BATCH_PREFIX_BYTES : 0
     const wanted = Math.max(size, MAGIC_AT + 1)
     if (filled - at < wanted && position + (filled - at) < end && size <= end - position) {
-      // What is left moves to the front, so that a batch is always in one piece. A length that reaches past the end of
-      // the file is no reason to ask for that much memory.
+      // Move the remaining bytes to the front so that each batch is contiguous. The buffer never grows for a length
+      // beyond the end of the file.
       const larger = wanted > buffer.length ? new Uint8Array(wanted) : buffer
       larger.set(buffer.subarray(at, filled))
       filled -= at
@@ -67,7 +67,7 @@ export function* batchFrames(
       const room = Math.min(buffer.length, end - position)
       const read = source.read(buffer.subarray(filled, room), position + filled)
       filled += read
-      // The file is shorter than it was when we looked.
+      // The file has shrunk since its size was read.
       if (read === 0) end = position + filled
       continue
     }
@@ -77,7 +77,7 @@ export function* batchFrames(
       return { position, tornBytes: end - position, damage: { position, detail } }
     }
     if (size === 0 || filled - at < size) {
-      // A broker may be writing: what is torn now may be whole when we look again.
+      // A broker may be appending, so check whether the file has grown to complete the batch.
       const grown = Math.min(source.sizeBytes(), limit)
       if (grown > end) {
         end = grown
@@ -98,7 +98,7 @@ export function* batchFrames(
   }
 }
 
-/** The last offset, the size and the largest timestamp of the batch at `position`; undefined where none is whole. */
+/** The offsets, size and maximum timestamp of a batch. */
 export interface BatchSummary {
   readonly baseOffset: number
   readonly lastOffset: number
@@ -108,9 +108,12 @@ export interface BatchSummary {
 
 const SUMMARY_BYTES = 61
 
-/** Reads the header alone, for checks of an index against its log. */
+/**
+ * Reads only a batch's header, to check an index against its log. Returns undefined if no complete batch starts at
+ * `position`.
+ */
 export function batchSummaryAt(source: ByteSource, position: number): BatchSummary | undefined {
-  // An index may send us anywhere.
+  // A corrupt index can contain any position.
   if (position < 0) return undefined
   const bytes = new Uint8Array(SUMMARY_BYTES)
   const read = source.read(bytes, position)
@@ -126,7 +129,7 @@ export function batchSummaryAt(source: ByteSource, position: number): BatchSumma
 const MAX_TIMESTAMP_AT = 35
 const LEGACY_TIMESTAMP_AT = 18
 
-/** Exact, where the view rounds: a producer may set any 64 bits. */
+/** Returns a batch's exact maximum timestamp. `BatchView` rounds it, but a producer may set all 64 bits. */
 export function maxTimestampOf({ bytes, position, magic }: BatchView): bigint {
   if (magic === 0) return -1n
   return int64At(bytes, position + (magic === 1 ? LEGACY_TIMESTAMP_AT : MAX_TIMESTAMP_AT))

@@ -1,10 +1,10 @@
 /**
- * The text checkpoints (docs/formats/checkpoint-files.md, leader-epoch-checkpoint.md) for inspection:
- * the lines that are good, and what is wrong with the first one that is not.
+ * A text checkpoint file parsed for inspection: its valid lines, and the problem with the first invalid line. See
+ * checkpoint-files.md and leader-epoch-checkpoint.md in docs/formats.
  */
 export interface CheckpointLines {
   readonly rows: readonly Readonly<Record<string, string | bigint>>[]
-  /** With the number of the line, from 1. */
+  /** The first problem found, with its 1-based line number. */
   readonly damage: string | undefined
 }
 
@@ -31,15 +31,15 @@ function linesOf(
   const lines = text.split('\n')
   if (lines.at(-1) === '') lines.pop()
   if (lines[0] !== '0') return { rows: [], damage: `line 1: version ${JSON.stringify(lines[0] ?? '')} is unknown` }
-  if (!/^\d+$/.test(lines[1] ?? '')) return { rows: [], damage: 'line 2: no count of entries' }
+  if (!/^\d+$/.test(lines[1] ?? '')) return { rows: [], damage: 'line 2: the entry count is missing' }
   const rows = []
   for (const [index, line] of lines.slice(2).entries()) {
     const match = form.exec(line)
-    if (match === null) return { rows, damage: `line ${index + 3}: ${JSON.stringify(line)} is no entry` }
+    if (match === null) return { rows, damage: `line ${index + 3}: ${JSON.stringify(line)} is not a valid entry` }
     rows.push(rowOf(match))
   }
   const count = Number(lines[1])
   const damage =
-    count === rows.length ? undefined : `line 2: ${count} entries are announced, and ${rows.length} are there`
+    count === rows.length ? undefined : `line 2: the entry count is ${count}, but the file has ${rows.length} entries`
   return { rows, damage }
 }

@@ -16,7 +16,7 @@ function int32s(...values: number[]): Buffer {
   return bytes
 }
 
-it('ends where what was allocated in advance begins', () => {
+it('stops at preallocated space', () => {
   const bytes = Buffer.concat([offsets([5, 4096], [9, 8192]), Buffer.alloc(80)])
   expect(offsetIndexEntries(bytes, 100)).toEqual({
     entries: [
@@ -29,7 +29,7 @@ it('ends where what was allocated in advance begins', () => {
   })
 })
 
-it('knows an index without any entry', () => {
+it('recognizes an index without entries', () => {
   expect(offsetIndexEntries(Buffer.alloc(80), 7)).toMatchObject({
     isUnused: true,
     entries: [{ offset: 7, position: 0 }],
@@ -42,14 +42,14 @@ it('keeps all bits of a timestamp', () => {
   expect(timeIndexEntries(times([2n ** 63n - 1n, 4]), 0).entries).toEqual([{ timestamp: 2n ** 63n - 1n, offset: 4 }])
 })
 
-it('counts the bytes after the last whole entry', () => {
+it('counts the bytes after the last complete entry', () => {
   expect(offsetIndexEntries(offsets([5, 1]).subarray(0, 7), 0)).toMatchObject({ entries: [], tornBytes: 7 })
 })
 
-it('finds what a broker would find', () => {
+it("reports the same damage as a broker's sanity check", () => {
   expect(offsetIndexDamage(offsets([5, 1], [9, 2]), 10)).toBeUndefined()
   expect(offsetIndexDamage(offsets([-5, 1]), 10)).toBe('the last offset 5 is below the base offset 10')
-  expect(offsetIndexDamage(Buffer.alloc(9), 10)).toBe('9 bytes are no whole number of entries of 8 bytes')
+  expect(offsetIndexDamage(Buffer.alloc(9), 10)).toBe('9 bytes are not a multiple of the entry size of 8 bytes')
   expect(timeIndexDamage(times([5n, 1], [9n, 2]), 10)).toBeUndefined()
   expect(timeIndexDamage(times([5n, 1], [4n, 2]), 10)).toBe('the last timestamp 4 is below the first, 5')
   expect(timeIndexDamage(times([5n, -1]), 10)).toBe('the last offset 9 is below the base offset 10')

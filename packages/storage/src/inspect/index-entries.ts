@@ -1,8 +1,8 @@
 import { int64At } from './batch-frames.ts'
 
 /**
- * The entries of the index files of a segment, as they stand in the bytes and whether or not they are right.
- * docs/formats/offset-index.md, time-index.md and transaction-index.md draw them.
+ * Parses a segment's index files for inspection, without validating the entries. See offset-index.md, time-index.md and
+ * transaction-index.md in docs/formats.
  */
 const OFFSET_ENTRY_BYTES = 8
 const TIME_ENTRY_BYTES = 12
@@ -27,17 +27,17 @@ export interface TransactionEntry {
 }
 
 export interface IndexEntries<Entry> {
-  /** The first one also where it is zeros. */
+  /** The entries. The first is included even if it is all zeros. */
   readonly entries: readonly Entry[]
-  /** No entry was ever written: the first one is zeros, allocated in advance. */
+  /** Whether the index is preallocated and has never had an entry written. */
   readonly isUnused: boolean
-  /** Zeros that were allocated in advance, at the end. */
+  /** The number of trailing zero bytes from preallocation. */
   readonly unusedBytes: number
-  /** Bytes after the last whole entry. */
+  /** The number of bytes after the last complete entry. */
   readonly tornBytes: number
 }
 
-/** An index that a broker has open is allocated in advance: an entry of zeros behind the first one is the end. */
+/** Parses an offset index. Kafka preallocates an active index, so a zero entry after the first marks the end. */
 export function offsetIndexEntries(bytes: Uint8Array, baseOffset: number): IndexEntries<OffsetEntry> {
   const view = viewOf(bytes)
   return entriesOf(bytes, OFFSET_ENTRY_BYTES, (at) => {
@@ -89,8 +89,8 @@ function entriesOf<Entry>(
 }
 
 /**
- * What a broker would find wrong with an offset index when it opens it, undefined where nothing. The last entry is
- * looked at whether or not it was ever used.
+ * Runs the sanity check that a broker applies to an offset index, and returns the problem if there is one. The file's
+ * last entry is checked even if it is unused.
  */
 export function offsetIndexDamage(bytes: Uint8Array, baseOffset: number): string | undefined {
   const count = Math.floor(bytes.length / OFFSET_ENTRY_BYTES)
@@ -114,7 +114,7 @@ export function timeIndexDamage(bytes: Uint8Array, baseOffset: number): string |
 
 function sizeDamage(bytes: Uint8Array, entryBytes: number): string | undefined {
   if (bytes.length % entryBytes === 0) return undefined
-  return `${bytes.length} bytes are no whole number of entries of ${entryBytes} bytes`
+  return `${bytes.length} bytes are not a multiple of the entry size of ${entryBytes} bytes`
 }
 
 function viewOf(bytes: Uint8Array): DataView {

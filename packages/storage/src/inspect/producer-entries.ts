@@ -1,7 +1,7 @@
 import { crc32c } from '@ottla/protocol'
 import { int64At } from './batch-frames.ts'
 
-/** One producer of a `.snapshot` file (docs/formats/producer-snapshot.md), with all 64 bits of its numbers. */
+/** One producer in a `.snapshot` file (docs/formats/producer-snapshot.md), with exact 64-bit values. */
 export interface ProducerSnapshotEntry {
   readonly producerId: bigint
   readonly producerEpoch: number
@@ -10,13 +10,13 @@ export interface ProducerSnapshotEntry {
   readonly offsetDelta: number
   readonly timestamp: bigint
   readonly coordinatorEpoch: number
-  /** -1: no transaction is open. */
+  /** The first offset of the producer's open transaction, or -1 if there is none. */
   readonly currentTxnFirstOffset: bigint
 }
 
 export interface ProducerSnapshotContent {
   readonly producers: readonly ProducerSnapshotEntry[]
-  /** Then no producer is told of: the numbers of a damaged snapshot may be anything. */
+  /** Why the snapshot is invalid. If set, `producers` is empty, because none of the values can be trusted. */
   readonly damage: string | undefined
 }
 
@@ -26,7 +26,7 @@ const COUNT_AT = 6
 const HEADER_BYTES = 10
 const PRODUCER_BYTES = 46
 
-/** Reads a snapshot and, unlike the loader of a log, says why one is no good. */
+/** Parses a producer snapshot. Unlike log recovery, it reports why a snapshot is invalid. */
 export function producerSnapshotContent(bytes: Uint8Array): ProducerSnapshotContent {
   const damaged = (damage: string) => ({ producers: [], damage })
   if (bytes.length < HEADER_BYTES) return damaged(`${bytes.length} bytes are less than a header`)
@@ -35,7 +35,7 @@ export function producerSnapshotContent(bytes: Uint8Array): ProducerSnapshotCont
   if (version !== VERSION) return damaged(`version ${version} is unknown`)
   const stored = view.getUint32(CRC_AT)
   const computed = crc32c(bytes.subarray(COUNT_AT))
-  if (stored !== computed) return damaged(`wrong checksum: ${stored} is stored, and ${computed} is right`)
+  if (stored !== computed) return damaged(`wrong checksum: ${stored} is stored, but ${computed} was computed`)
   const count = view.getInt32(COUNT_AT)
   if (bytes.length !== HEADER_BYTES + count * PRODUCER_BYTES) {
     return damaged(`${bytes.length} bytes cannot hold ${count} producers`)

@@ -3,10 +3,10 @@ import { storageErrorOf } from '../errors.ts'
 import type { LogDirectoryState } from './log-directory.ts'
 import type { NodeLogs } from './node-logs.ts'
 
-/** A full disk stays full for a while and fails every write: the same line is logged once in this time. */
+/** A full disk fails every write, so the same line is logged only once per interval. */
 const SHORTAGE_INTERVAL_MS = 60_000
 
-/** Work in the log directories that no caller waits for, until the logs are closed. */
+/** Runs background tasks on the log directories until shutdown. */
 export class BackgroundWork {
   readonly shortageLogger: Logger
   readonly #clock: Clock
@@ -26,14 +26,14 @@ export class BackgroundWork {
     return this.#isStopped
   }
 
-  /** Begins nothing any more. What is under way goes on. */
+  /** Cancels all scheduled tasks. Running tasks continue. */
   stop(): void {
     this.#isStopped = true
     for (const timer of this.#timers) timer.cancel()
     this.#timers.clear()
   }
 
-  /** Calls once after the delay, unless the logs are closed by then. */
+  /** Runs `action` once after the delay, unless the logs are closed first. */
   after(delayMs: number, action: () => Promise<void>): void {
     if (this.#isStopped) return
     const timer = this.#clock.setTimer(delayMs, () => {
@@ -43,19 +43,19 @@ export class BackgroundWork {
     this.#timers.add(timer)
   }
 
-  /** The same for work of one log. What fails is left to the next start. */
+  /** Like `after`, for deleting a log's files. A failure is logged, and the next startup retries the cleanup. */
   later(delayMs: number, action: () => Promise<void>): void {
     this.after(delayMs, async () => {
       try {
         await action()
       } catch (error) {
-        const failure = storageErrorOf(error, 'remove what is not needed any more')
+        const failure = storageErrorOf(error, 'remove obsolete files')
         this.#logger.warn({ kind: failure.kind, error: failure }, 'background work failed')
       }
     })
   }
 
-  /** Calls for each directory that is online, again and again. */
+  /** Runs `action` periodically for each online log directory. */
   every(intervalMs: number, action: (directory: LogDirectoryState) => Promise<void>, delayMs = intervalMs): void {
     this.after(delayMs, async () => {
       for (const directory of this.#logs.directories) {
@@ -65,7 +65,10 @@ export class BackgroundWork {
     })
   }
 
-  /** Never rejects. A full disk is tried again next time; any other failure takes the directory offline. */
+  /**
+   * Awaits `work` and never rejects. A transient shortage is logged, and any other failure takes the log directory
+   * offline.
+   */
   async run(directory: LogDirectoryState, work: Promise<void>): Promise<void> {
     try {
       await work
@@ -79,7 +82,7 @@ export class BackgroundWork {
     }
   }
 
-  /** Never rejects. A log that was closed meanwhile, or has damaged bytes, is no reason to stop the others. */
+  /** Awaits `work` for one log and never rejects. A closed or corrupt log does not affect the other logs. */
   async runForLog(directory: LogDirectoryState, work: Promise<unknown>): Promise<void> {
     try {
       await work

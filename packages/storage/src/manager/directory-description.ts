@@ -10,12 +10,12 @@ export interface LogDirectory {
   readonly path: string
   readonly id: Uuid
   readonly failure: StorageError | undefined
-  /** `cordoned.log.dirs`: no new log comes here (KIP-1066). */
+  /** Whether the directory is in `cordoned.log.dirs`, and so receives no new logs (KIP-1066). */
   readonly isCordoned: boolean
 }
 
 export interface LogDirectoryDescription extends LogDirectory {
-  /** -1 where the directory is offline. */
+  /** The size of the volume, or -1 if the directory is offline. */
   readonly totalBytes: number
   readonly usableBytes: number
   readonly logs: readonly {
@@ -23,13 +23,13 @@ export interface LogDirectoryDescription extends LogDirectory {
     readonly topicId: Uuid
     readonly partition: number
     readonly sizeBytes: number
-    /** Records that have yet to be copied, of a log that moves to this directory. */
+    /** For a future replica, the number of offsets that remain to be copied. */
     readonly offsetLag: number
     readonly isFuture: boolean
   }[]
 }
 
-/** What DescribeLogDirs tells of a directory and of the logs that are in it or on their way there. */
+/** Builds the DescribeLogDirs result for a directory, including the logs that are moving to it. */
 export async function describeDirectory(
   { disk }: LogEnvironment,
   directory: LogDirectoryState,

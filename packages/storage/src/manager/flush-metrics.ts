@@ -6,7 +6,7 @@ export const flushMetrics = defineMetrics({
     kind: 'histogram',
     unit: 'ms',
     labels: [],
-    text: 'Time to sync a log to its disk.',
+    text: 'Time taken to sync a log to disk.',
     kafkaName: 'kafka.log:type=LogFlushStats,name=LogFlushRateAndTimeMs',
   },
 })

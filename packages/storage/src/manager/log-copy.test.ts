@@ -66,10 +66,10 @@ const moved = async (node: SimulatedNode, log: PartitionLog) => {
 
 const copyIn = async (manager: LogManager) => (await manager.describe()).at(-1)!.logs.find(({ isFuture }) => isFuture)
 
-/** So slow that some of the log is copied, and not all of it. */
+/** A move rate slow enough that only part of the log is copied. */
 const slow = 1000
 
-/** A log in `/a` of which some is copied to `/b`. */
+/** Creates a log in `/a` that is partly copied to `/b`. */
 async function halfMoved(node: SimulatedNode, log: LogConfig = config): Promise<[LogManager, PartitionLog]> {
   const manager = await started(node, { moveBytesPerSecondMax: slow, log })
   const source = await logIn(manager, '/a', log)
@@ -84,7 +84,7 @@ const messagesOf = (world: World) => world.log.lines().map(({ message }) => mess
 const goesOn = 'copy of a log resumed'
 const beginsAnew = 'log changed; its copy restarts'
 
-test('copies have the segments of the log, also such as its settings would not make any more', () =>
+test("a copy keeps the source's segment boundaries, even if segment.bytes has changed", () =>
   inWorld(1, async (node) => {
     const manager = await started(node)
     const log = await logIn(manager, '/a')
@@ -98,7 +98,7 @@ test('copies have the segments of the log, also such as its settings would not m
     await manager.shutdown({ brokerEpoch: 1 })
   }))
 
-test('a log with preallocated files moves as any other, and what is written there is preallocated again', () =>
+test('a preallocated log moves normally, and its new segments are preallocated', () =>
   inWorld(21, async (node) => {
     const preallocated = { ...config, isPreallocated: true }
     const manager = await started(node, { log: preallocated })
@@ -116,7 +116,7 @@ test('a log with preallocated files moves as any other, and what is written ther
     await manager.shutdown({ brokerEpoch: 1 })
   }))
 
-test('all moves together are held to a rate, which may change while they are under way', () =>
+test('all moves share one rate limit, which can change during a move', () =>
   inWorld(2, async (node) => {
     const [manager, log] = await halfMoved(node)
     const copied = (await copyIn(manager))!.sizeBytes
@@ -133,7 +133,7 @@ test('all moves together are held to a rate, which may change while they are und
     await manager.shutdown({ brokerEpoch: 1 })
   }))
 
-test.each(['stop', 'kill', 'crash'] as const)('what was copied before a %s is not copied again', (ending) =>
+test.each(['stop', 'kill', 'crash'] as const)('data copied before a %s is not copied again', (ending) =>
   inWorld(3, async (node, world) => {
     const [manager] = await halfMoved(node)
     if (ending === 'stop') await manager.shutdown({ brokerEpoch: 1 })
@@ -143,7 +143,7 @@ test.each(['stop', 'kill', 'crash'] as const)('what was copied before a %s is no
     const again = await started(node, { moveBytesPerSecondMax: slow })
     const log = again.get(testTopicId, 0)!
     while (!messagesOf(world).includes(goesOn)) await node.platform.clock.sleep(1)
-    // Where the machine went down, what was synced when a segment was left is there at least.
+    // After a machine crash, at least the segments that were synced on roll survive.
     expect((await copyIn(again))!.sizeBytes).toBeGreaterThan(config.segmentSizeBytes)
     await fill(log, 5, 1)
     again.setMoveRate(unlimited)
@@ -155,7 +155,7 @@ test.each(['stop', 'kill', 'crash'] as const)('what was copied before a %s is no
   }),
 )
 
-test('what was truncated and written again while the copy could not be seen is copied again', () =>
+test("records rewritten while the copy's directory was absent are copied again", () =>
   inWorld(4, async (node) => {
     const [manager] = await halfMoved(node)
     await manager.shutdown({ brokerEpoch: 1 })
@@ -176,11 +176,11 @@ test('what was truncated and written again while the copy could not be seen is c
     await again.shutdown({ brokerEpoch: 3 })
   }))
 
-test('a log that was compacted while its copy could not be seen is copied from its beginning', () =>
+test("a log compacted while the copy's directory was absent is copied from the start", () =>
   inWorld(5, async (node, world) => {
     const compacted = { ...config, isCompacted: true, minCleanableDirtyRatio: 0.01 }
     const [manager, source] = await halfMoved(node, compacted)
-    // Not as long as it is being copied.
+    // The log is not compacted while it is being copied.
     manager.setMoveRate(0)
     await node.platform.clock.sleep(60_000)
     expect((await readAll(source)).batches).toHaveLength(100)
@@ -201,7 +201,7 @@ test('a log that was compacted while its copy could not be seen is copied from i
     await again.shutdown({ brokerEpoch: 3 })
   }))
 
-test('a copy that rot has damaged goes on before the damage', () =>
+test('a corrupt copy resumes from before the damage', () =>
   inWorld(6, async (node, world) => {
     const [manager] = await halfMoved(node)
     await manager.shutdown({ brokerEpoch: 1 })
@@ -224,7 +224,7 @@ test('a copy that rot has damaged goes on before the damage', () =>
     await again.shutdown({ brokerEpoch: 2 })
   }))
 
-test('an append that came while the log changed its place is held to the settings of that time', () =>
+test('an append that arrives during the handover uses the settings in effect when it arrived', () =>
   inWorld(7, async (node) => {
     const manager = await started(node)
     const log = await logIn(manager, '/a')

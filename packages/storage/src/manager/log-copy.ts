@@ -12,9 +12,9 @@ const CHUNK_BYTES = 1024 * 1024
 const NO_BYTES = new Uint8Array(0)
 
 /**
- * The copy of a log in another directory while the log serves: a log of its own, in a `-future` folder, with the same
- * batches in the same segments. The cleaner must leave the log alone between `settle` and the last `copyAll`: what had
- * been copied would still hold a record whose tombstone or abort marker is gone by the time that its place is copied.
+ * The future replica of an online log: a separate log in a `-future` directory, with the same batches and segment
+ * boundaries. The source must not be cleaned between `settle` and the last `copyAll`. Otherwise the copy could keep a
+ * record whose tombstone or abort marker was removed before it was copied.
  */
 export class LogCopy {
   readonly path: string
@@ -22,14 +22,17 @@ export class LogCopy {
   readonly #log: PartitionLog
   readonly #target: LogDirectoryState
   #future: PartitionLog | undefined
-  /** Of the log when the copy was begun: what was copied before a truncation may not be in the log any more. */
+  /**
+   * The source's truncation count when copying started. After a truncation, copied records may no longer be in the
+   * source.
+   */
   #cutCount: number
-  /** Of the log when what a stop has left of its copy was found: what comes later may be other records than those. */
+  /** The source's log end offset when this object was created. A leftover copy cannot be trusted beyond it. */
   readonly #endWhenFound: number
 
   constructor(environment: LogEnvironment, log: PartitionLog, target: LogDirectoryState, path: string) {
     this.path = path
-    // What is copied is not what readers at the tail ask for next.
+    // Disable the tail cache, because the future replica has no consumers.
     this.#environment = { ...environment, recentBytes: new RecentBytes(0, 0) }
     this.#log = log
     this.#target = target
@@ -45,12 +48,12 @@ export class LogCopy {
     return this.#future?.logEndOffset ?? this.#log.logStartOffset
   }
 
-  /** Makes the folder, without a record. */
+  /** Creates an empty future replica. */
   async create(): Promise<void> {
     const { disk } = this.#environment
     const { topic, topicId, partition } = this.#log
     try {
-      // What the directory remembers of an earlier log of this name does not hold for this one.
+      // Checkpoint entries of an earlier log with this name must not apply to this one.
       await this.#target.forgetInCheckpoints(topic, partition)
       await disk.makeDirectory(this.path)
       await writePartitionMetadata(disk, this.path, topicId)
@@ -62,7 +65,7 @@ export class LogCopy {
     await this.#restart()
   }
 
-  /** Opens the folder that a stop has left, as recovery does. Starts over where it cannot be used. */
+  /** Recovers a future replica left by the previous run, and recreates it if it is corrupt. */
   async reopen(): Promise<void> {
     const { disk, logger } = this.#environment
     const { topic, partition } = this.#log
@@ -83,7 +86,10 @@ export class LogCopy {
     await this.create()
   }
 
-  /** Keeps of what a stop has left what the log has too, and in the same segments. */
+  /**
+   * Reconciles a leftover copy with the source: keeps the prefix that matches in records and segments, or restarts the
+   * copy.
+   */
   async settle(): Promise<void> {
     const future = this.#openFuture
     const log = this.#log
@@ -104,11 +110,11 @@ export class LogCopy {
     }
   }
 
-  /** Copies until nothing is left to copy; with a throttle no faster than it lets. */
+  /** Copies until the future replica has caught up, limited by `throttle` if one is given. */
   async copyAll(signal: AbortSignal, throttle?: Throttle): Promise<void> {
     const log = this.#log
     for (;;) {
-      if (signal.aborted) throw new StorageError('offline', `${this.path} is not wanted any more`)
+      if (signal.aborted) throw new StorageError('offline', `the move to ${this.path} was cancelled`)
       if (log.cutCount !== this.#cutCount) await this.#restart()
       const future = this.#openFuture
       const copied = future.logEndOffset
@@ -124,7 +130,7 @@ export class LogCopy {
       }
       if (result.errorName !== 'NONE') throw new StorageError('offline', `${log.path} cannot be read`)
       if (bytes.length === 0) {
-        // Compaction has taken what stood there, or the log was truncated between two batches.
+        // Compaction or truncation has left a gap at the end of the source log.
         await future.skipTo(logEndOffset)
         continue
       }
@@ -133,27 +139,27 @@ export class LogCopy {
     }
   }
 
-  /** To be called when all is copied, before the copy gets the name of the log. */
+  /** Copies the leader epochs of records in remote storage. Call it after copying and before the final rename. */
   keepRemotePart(): void {
     if (this.#log.retainedStartOffset < this.#log.logStartOffset) this.#openFuture.copyEpochsOf(this.#log)
   }
 
-  /** Brings everything to the disk and lets go of the files. */
+  /** Flushes the future replica and closes its files. */
   async close(): Promise<void> {
     await this.#future?.close()
   }
 
-  /** Lets go of the files as they are. */
+  /** Closes the future replica's files without flushing. */
   async discard(): Promise<void> {
     await this.#future?.discard()
   }
 
-  /** The directory speaks of it no longer. */
+  /** Removes the future replica from the target directory's checkpointed logs. */
   forget(): void {
     if (this.#future !== undefined) this.#target.copies.delete(this.#future)
   }
 
-  /** Never rejects: a folder that is left is removed by the next start. */
+  /** Deletes the future replica. Never rejects; the next startup handles a leftover directory. */
   async remove(): Promise<void> {
     const { disk, logger } = this.#environment
     this.forget()
@@ -179,7 +185,8 @@ export class LogCopy {
       partition,
       path: this.path,
       directory: this.#target.path,
-      // A segment ends where that of the log does, and nowhere else. How long its file will be is not known before.
+      // The copy rolls only where the source does, so disable rolling by size and time. Skip preallocation, because the
+      // final sizes are unknown.
       config: {
         ...config,
         flushMessages: unlimited,
@@ -194,7 +201,7 @@ export class LogCopy {
     this.#target.copies.add(this.#future)
   }
 
-  /** Forgets what was copied: the log begins further on by now, or was truncated. */
+  /** Empties the copy and restarts it at the source's log start offset. */
   async #restart(): Promise<void> {
     const future = this.#openFuture
     const { logStartOffset, cutCount } = this.#log
@@ -207,7 +214,7 @@ export class LogCopy {
   async #append(bytes: Uint8Array, copied: number): Promise<void> {
     const future = this.#openFuture
     const { baseOffset } = new BatchView(bytes)
-    // The start of the log lies in the middle of its first batch.
+    // The source's log start offset is in the middle of its first batch.
     if (baseOffset < copied) await future.truncateFullyAndStartAt(baseOffset)
     else if (this.#log.segmentAt(baseOffset).baseOffset >= copied) await future.roll()
     const appended = await future.appendAsFollower(bytes)
@@ -216,7 +223,7 @@ export class LogCopy {
     }
   }
 
-  /** What is read from memory may go beyond the segment that it begins in. */
+  /** Trims the batches to the source segment of the first one. A read from the tail cache can span segments. */
   #ofOneSegment(bytes: Uint8Array): Uint8Array {
     const cursor = new BatchCursor(bytes)
     if (!cursor.moveNext()) return NO_BYTES
@@ -225,7 +232,10 @@ export class LogCopy {
     return bytes
   }
 
-  /** Up to where both may hold the same, as their ends and leader epochs tell (KIP-101). */
+  /**
+   * Returns the offset up to which the copy and the source can match, based on their end offsets and leader epochs
+   * (KIP-101).
+   */
   #agreedEnd(): number {
     const future = this.#openFuture
     const endOffset = Math.min(future.logEndOffset, this.#endWhenFound, this.#log.logEndOffset)
@@ -237,15 +247,16 @@ export class LogCopy {
   }
 
   /**
-   * Whether both have the same segments and the same last batch. Compaction, which may have been at work while nothing
-   * was copied, takes bytes away or joins segments.
+   * Whether the copy and the source have the same segments and last batch below `endOffset`. Compaction while the move
+   * was suspended would have shrunk or merged segments.
    */
   async #agreesBelow(endOffset: number): Promise<boolean> {
     const future = this.#openFuture
     const log = this.#log
     const [ours, theirs] = await Promise.all([future.layoutBelow(endOffset), log.layoutBelow(endOffset)])
     const sizes = new Map(theirs.map(({ baseOffset, sizeBytes }) => [baseOffset, sizeBytes]))
-    // A loss of power may have taken a whole segment from the middle. In a compacted log only this check notices.
+    // A power loss may have removed a whole segment from the middle of the copy. In a compacted log, only this check
+    // detects it.
     const bases = new Set(ours.map(({ baseOffset }) => baseOffset))
     const isMissing = theirs.some(({ baseOffset, sizeBytes }) => {
       return sizeBytes > 0 && baseOffset > (ours[0]?.baseOffset ?? 0) && !bases.has(baseOffset)
@@ -253,9 +264,9 @@ export class LogCopy {
     if (isMissing) return false
     for (const [index, { baseOffset, sizeBytes }] of ours.entries()) {
       const nextBase = ours[index + 1]?.baseOffset
-      // Readers may not ask for it any more, and the log has removed it.
+      // The source has deleted this segment, so it no longer matters.
       if (nextBase !== undefined && nextBase <= log.firstSegmentOffset) continue
-      // The copy was begun in the middle of a segment.
+      // The copy started in the middle of a source segment.
       if (index === 0 && !sizes.has(baseOffset) && !log.config.isCompacted) continue
       if (sizes.get(baseOffset) !== sizeBytes) return false
     }
@@ -267,7 +278,7 @@ export class LogCopy {
     return isSame
   }
 
-  /** What a log meets while it is open it tells the directory itself; this is for all that comes before. */
+  /** Wraps a disk error, and takes the target directory offline on an I/O error. An open log does this itself. */
   #failureOf(error: unknown, what: string): StorageError {
     const failure = storageErrorOf(error, what)
     if (failure.kind === 'io') this.#environment.onFailure(this.#target.path, failure)

@@ -11,17 +11,17 @@ import type { LogDirectoryState } from './log-directory.ts'
 import type { LogIdentity, LogOpener } from './log-opener.ts'
 import type { NodeLogs } from './node-logs.ts'
 
-/** How many logs are made at the same time. More would not be faster, and each has files open meanwhile. */
+/** The number of logs created concurrently. More would not be faster, and each holds files open. */
 const CREATE_PARALLELISM = 8
 
 export interface CreateLogOptions extends LogIdentity {
-  /** `undefined`: the directory with the fewest logs. */
+  /** The target log directory. The default is the one with the fewest logs. */
   readonly directoryId?: Uuid
-  /** It was made before, so where it is not there it may be in a directory that is offline. */
+  /** Whether the log existed before. If so and it is missing, it may be in an offline directory. */
   readonly isKnown?: boolean
 }
 
-/** Of a log whose making failed on its way. */
+/** The partition directory of a log whose creation failed. */
 interface UnfinishedFolder {
   readonly directory: LogDirectoryState
   readonly name: string
@@ -33,11 +33,11 @@ export interface LogCreatorOptions {
   readonly logs: NodeLogs
   readonly background: BackgroundWork
   readonly opener: LogOpener
-  /** Resolves when no folder of this path is being deleted any more: a topic may be created again meanwhile. */
+  /** Resolves when a pending deletion has freed this path, because a topic can be recreated during its deletion. */
   readonly whenDeleted: (path: string) => Promise<void> | undefined
 }
 
-/** Makes logs, and takes back what was made of one that failed on its way. */
+/** Creates logs, and rolls back a creation that fails. */
 export class LogCreator {
   readonly #environment: LogEnvironment
   readonly #logs: NodeLogs
@@ -45,9 +45,9 @@ export class LogCreator {
   readonly #opener: LogOpener
   readonly #whenDeleted: LogCreatorOptions['whenDeleted']
   readonly #creating = new Map<string, Promise<PartitionLog>>()
-  /** As long as they could not be removed. */
+  /** The directories of failed creations that could not be removed yet. */
   readonly #unfinished = new Set<UnfinishedFolder>()
-  /** Where a log is to be made that is not there yet, by topic and partition. */
+  /** The preferred log directory of each partition whose log does not exist yet. */
   readonly #preferred = new Map<string, LogDirectoryState>()
   readonly #slots = new Slots(CREATE_PARALLELISM)
 
@@ -59,7 +59,7 @@ export class LogCreator {
     this.#whenDeleted = options.whenDeleted
   }
 
-  /** Gives the existing one where there is one. Rejects with a `StorageError`. */
+  /** Creates a log, or returns it if it already exists. Rejects with a `StorageError`. */
   create(options: CreateLogOptions): Promise<PartitionLog> {
     const existing = this.#logs.get(options.topicId, options.partition)
     if (existing !== undefined) return Promise.resolve(existing)
@@ -70,17 +70,17 @@ export class LogCreator {
     return creating
   }
 
-  /** Those that are on their way. */
+  /** Returns the creations in flight. */
   creating(): Iterable<Promise<PartitionLog>> {
     return this.#creating.values()
   }
 
-  /** A log that is not there yet will be made in this directory. */
+  /** Sets the log directory in which a log that does not exist yet will be created. */
   prefer(topicId: Uuid, partition: number, directory: LogDirectoryState): void {
     this.#preferred.set(partitionKey(topicId, partition), directory)
   }
 
-  /** Removes what is left of a log whose making failed. */
+  /** Removes the leftovers of a failed creation. */
   removeUnfinished(topicId: Uuid, partition: number): Promise<void> {
     return this.#removeUnfinished(({ key }) => key === partitionKey(topicId, partition))
   }
@@ -89,7 +89,7 @@ export class LogCreator {
     if (this.#background.isStopped) throw new StorageError('offline', 'the logs are closed')
     const { directories } = this.#logs
     const name = partitionFolderName(options.topic, options.partition)
-    // Where its folder stands that did not open, and nowhere else.
+    // If the partition's directory exists but failed to open, do not create the log anywhere else.
     const ownDirectory = directories.find((each) => this.#opener.refusalOf(each.pathOf(name)) !== undefined)
     const offline = directories.find(({ failure }) => failure !== undefined)
     if (options.isKnown === true && options.directoryId === undefined && offline !== undefined) {
@@ -106,7 +106,7 @@ export class LogCreator {
     this.#preferred.delete(key)
     directory.logsBeingMade++
     try {
-      // Before it is made in another directory, or after a restart there would be two of them.
+      // Remove leftovers before creating the log in another directory, or a restart would find two logs.
       await this.#removeUnfinished((unfinished) => unfinished.name === name)
       return await this.#createIn(directory, options)
     } catch (error) {
@@ -131,7 +131,7 @@ export class LogCreator {
     if (refused !== undefined) throw refused
     await this.#whenDeleted(path)
     try {
-      if ((await disk.stat(path)) !== undefined) throw new StorageError('corrupt', `${path} is there already`)
+      if ((await disk.stat(path)) !== undefined) throw new StorageError('corrupt', `${path} already exists`)
       await directory.forgetInCheckpoints(topic, partition)
     } catch (error) {
       throw storageErrorOf(error, `create ${path}`)
@@ -141,11 +141,11 @@ export class LogCreator {
       await disk.makeDirectory(path)
       await draftPartitionMetadata(disk, path, topicId)
       log = await this.#opener.openNew(directory, options)
-      // Other logs are made again from the metadata log after a loss of power. That one is made from nothing else.
+      // After a power loss, other logs can be recreated from the metadata log, but the metadata log itself cannot.
       if (topic === METADATA_TOPIC) await log.syncFolder()
     } catch (error) {
       await log?.discard()
-      await this.#takeBack({ directory, name, key: partitionKey(topicId, partition) })
+      await this.#rollBack({ directory, name, key: partitionKey(topicId, partition) })
       throw storageErrorOf(error, `create ${path}`)
     }
     this.#logs.remember(directory, log)
@@ -153,10 +153,10 @@ export class LogCreator {
   }
 
   /**
-   * What was made of a log goes at once, also from a disk that has failed: it holds nothing, and found after a restart it
-   * would be a second log of its partition, or one of a topic that is gone.
+   * Removes a partly created log immediately, even from a failed disk. It has no records, and after a restart it would
+   * be a duplicate or belong to a deleted topic.
    */
-  async #takeBack(made: UnfinishedFolder): Promise<void> {
+  async #rollBack(made: UnfinishedFolder): Promise<void> {
     const { disk, logger } = this.#environment
     const path = made.directory.pathOf(made.name)
     try {
@@ -167,12 +167,12 @@ export class LogCreator {
       const failure = storageErrorOf(error, `remove ${path}`)
       logger.warn(
         { path, kind: failure.kind, error: failure },
-        'folder of a log that failed to be created could not be removed',
+        'could not remove the directory of a log whose creation failed',
       )
     }
   }
 
-  /** Those of a directory that has failed are left to the next start. */
+  /** Retries removing the matching leftovers. Those in offline log directories wait for the next startup. */
   async #removeUnfinished(isMeant: (folder: UnfinishedFolder) => boolean): Promise<void> {
     for (const folder of [...this.#unfinished]) {
       const { directory, name } = folder

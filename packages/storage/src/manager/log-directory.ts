@@ -20,9 +20,9 @@ import {
 import {
   LostPropertiesError,
   type MetaProperties,
+  metaPropertiesAdvice,
   readMetaProperties,
   takeCleanShutdownMark,
-  wayToOwn,
   writeCleanShutdownMark,
   writeMetaProperties,
 } from '../files/identity-files.ts'
@@ -45,8 +45,8 @@ export interface ClaimedDirectories {
 }
 
 /**
- * Makes sure that all directories belong to this node of this cluster, before anything in them is touched, and
- * formats those that have no owner yet.
+ * Verifies that all log directories belong to this node and cluster before modifying them, and formats those that have
+ * no owner.
  */
 export async function claimDirectories(options: ClaimOptions): Promise<ClaimedDirectories> {
   const { disk, directories, random, nodeId } = options
@@ -54,7 +54,7 @@ export async function claimDirectories(options: ClaimOptions): Promise<ClaimedDi
   const states = new Map<string, LogDirectoryState>()
   const fail = (path: string, error: unknown) => {
     const failure = storageErrorOf(error, `open ${path}`)
-    // Without the metadata log, which is in the first one, the broker cannot know what is in the others.
+    // A failure of the first directory is fatal, because it contains the metadata log.
     if (failure.kind !== 'io' || path === directories[0]) throw failure
     options.logger.error({ directory: path, kind: failure.kind, error: failure }, 'log directory is offline')
     states.set(path, LogDirectoryState.offline(options, path, failure))
@@ -84,9 +84,9 @@ export async function claimDirectories(options: ClaimOptions): Promise<ClaimedDi
   checkOwner(found, options)
   const known = found.find(({ properties }) => properties !== undefined)?.properties?.clusterId
   for (const [path, { message }] of lost) {
-    // Otherwise the other directories say whose this one is.
+    // A corrupt `meta.properties` can be rebuilt only if the settings or another directory provide the cluster ID.
     if ((options.clusterId ?? known) === undefined)
-      throw new StorageError('corrupt', `${message}. ${wayToOwn(options)}`)
+      throw new StorageError('corrupt', `${message}. ${metaPropertiesAdvice(options)}`)
     options.logger.warn({ path: joinPath(path, META_PROPERTIES), damage: message }, `${META_PROPERTIES} rebuilt`)
   }
   const clusterId = options.clusterId ?? known ?? newUuid(random)
@@ -94,7 +94,7 @@ export async function claimDirectories(options: ClaimOptions): Promise<ClaimedDi
     const id = properties?.directoryId ?? newUuid(random)
     try {
       if (properties?.directoryId === undefined) {
-        await makeLastingDirectory(disk, path)
+        await makeDurableDirectory(disk, path)
         const others = properties?.others ?? new Map<string, string>()
         await writeMetaProperties(disk, path, { clusterId, nodeId, directoryId: id, others })
       }
@@ -112,8 +112,8 @@ export async function claimDirectories(options: ClaimOptions): Promise<ClaimedDi
 }
 
 /**
- * Logs without an owner are records of a cluster whose `meta.properties` is lost. To format the folder would give
- * them to a new cluster, whose metadata knows none of them.
+ * Rejects a directory that has logs but has lost its `meta.properties`. Formatting would assign the logs to a new
+ * cluster that does not know them.
  */
 async function refuseOwnerlessLogs(owner: ClaimOptions, path: string): Promise<void> {
   const { disk } = owner
@@ -121,12 +121,12 @@ async function refuseOwnerlessLogs(owner: ClaimOptions, path: string): Promise<v
   for (const { name, kind } of await disk.list(path)) {
     if (kind !== 'directory' || classifyFolder(name).kind !== 'partition') continue
     const message = `${path} holds the log ${name} and has no ${META_PROPERTIES}`
-    throw new StorageError('not-formatted', `${message}. ${wayToOwn(owner)}`)
+    throw new StorageError('not-formatted', `${message}. ${metaPropertiesAdvice(owner)}`)
   }
 }
 
-/** Makes a folder and its missing parents so that their names survive a crash: each stands in the one above it. */
-export async function makeLastingDirectory(disk: Disk, path: string): Promise<void> {
+/** Creates a directory and its missing parents durably, by syncing the parent of each. */
+export async function makeDurableDirectory(disk: Disk, path: string): Promise<void> {
   const above: string[] = []
   for (let folder = path; (await disk.stat(folder)) === undefined; folder = above.at(-1)!) {
     const parent = /^(.*)\/[^/]+\/*$/.exec(folder)?.[1]
@@ -160,13 +160,13 @@ function checkOwner(
   }
 }
 
-/** How a stop has left a log, as far as its directory knows. */
+/** A log's state at the last shutdown, according to its log directory's checkpoints. */
 export type CheckpointedLog = Pick<
   OpenLogOptions,
   'wasCleanShutdown' | 'recoveryPoint' | 'logStartOffset' | 'isLogStartLost' | 'highWatermark'
 >
 
-/** One whose folder was just made. */
+/** The checkpointed state of a newly created log. */
 export const NEW_LOG: CheckpointedLog = Object.freeze({
   wasCleanShutdown: true,
   recoveryPoint: 0,
@@ -174,23 +174,23 @@ export const NEW_LOG: CheckpointedLog = Object.freeze({
   highWatermark: 0,
 })
 
-/** One entry of `log.dirs`: what its files say, its logs, its checkpoints. */
+/** One entry of `log.dirs`, with its identity, logs and checkpoint files. */
 export class LogDirectoryState {
   readonly path: string
   readonly id: Uuid
-  /** From the mark of a clean stop; `undefined` where there was none. */
+  /** The broker epoch from the clean shutdown marker, or undefined if there was no marker. */
   readonly previousBrokerEpoch: number | undefined
-  /** What the checkpoints said of a log when they were read. */
+  /** Returns a log's checkpointed offsets as they were at startup. */
   readonly checkpointed: (topic: string, partition: number) => CheckpointedLog
   readonly logs = new Set<PartitionLog>()
-  /** Of logs that are on their way to this directory. */
+  /** The future replicas that are being copied to this directory. */
   readonly copies = new Set<PartitionLog>()
   logsBeingMade = 0
   readonly recoveryPoints: CheckpointFile
   readonly logStartOffsets: CheckpointFile
   readonly highWatermarks: CheckpointFile
   failure: StorageError | undefined
-  /** No new log comes here. */
+  /** Whether the directory is closed to new logs. */
   isCordoned = false
   readonly #disk: Disk
   #syncing: Promise<void> | undefined
@@ -247,8 +247,8 @@ export class LogDirectoryState {
       RECOVERY_POINT_CHECKPOINT,
       recoveryPoints,
       (log) => log.lastingRecoveryPoint,
-      // A log of the same name that stands here already is not the one that the copy is of.
-      () => [...this.copies].filter((copy) => ![...this.logs].some((log) => isNamesake(log, copy))),
+      // Skip a future replica whose name matches an existing log here, which belongs to a different topic ID.
+      () => [...this.copies].filter((copy) => ![...this.logs].some((log) => hasSameName(log, copy))),
     )
     this.highWatermarks = this.#checkpoint(HIGH_WATERMARK_CHECKPOINT, highWatermarks, (log) => log.highWatermark)
     this.logStartOffsets = this.#checkpoint(LOG_START_OFFSET_CHECKPOINT, logStartOffsets, (log) => log.lastingLogStart)
@@ -258,7 +258,7 @@ export class LogDirectoryState {
     return this.previousBrokerEpoch !== undefined
   }
 
-  /** With those on their way: many are made at once, and they shall not all go to the same directory. */
+  /** The number of logs, including those being created, so that concurrent creations spread across directories. */
   get logCount(): number {
     return this.logs.size + this.logsBeingMade
   }
@@ -267,7 +267,9 @@ export class LogDirectoryState {
     return joinPath(this.path, name)
   }
 
-  /** Makes names in the directory survive a crash. Many folders are made at once: who comes meanwhile shares the next. */
+  /**
+   * Syncs the directory's entries. Calls made during a sync share the next one, because many logs are created at once.
+   */
   syncNames(): Promise<void> {
     if (this.#syncing === undefined) {
       this.#syncing = this.#disk.syncDirectory(this.path).finally(() => {
@@ -283,7 +285,7 @@ export class LogDirectoryState {
     return this.#nextSync
   }
 
-  /** No checkpoint speaks of this partition any more: a new log is about to take the place of one that is gone. */
+  /** Removes a partition from all checkpoints, before a new log reuses its name. */
   async forgetInCheckpoints(topic: string, partition: number): Promise<void> {
     await Promise.all([
       this.recoveryPoints.forget(topic, partition),
@@ -292,7 +294,7 @@ export class LogDirectoryState {
     ])
   }
 
-  /** All checkpoints, and that this directory needs no recovery. Last of all in a stop. */
+  /** Writes all checkpoints and then the clean shutdown marker. This is the last step of a shutdown. */
   async writeCleanShutdown(brokerEpoch: number): Promise<void> {
     await this.recoveryPoints.write()
     await this.logStartOffsets.write()
@@ -300,7 +302,7 @@ export class LogDirectoryState {
     await writeCleanShutdownMark(this.#disk, this.path, brokerEpoch)
   }
 
-  /** After a start that opened no log: what was clean before it is clean still, and the checkpoints hold. */
+  /** Restores the clean shutdown marker after a startup that opened no logs. The checkpoints are still valid. */
   async restoreCleanShutdown(): Promise<void> {
     if (this.previousBrokerEpoch !== undefined) {
       await writeCleanShutdownMark(this.#disk, this.path, this.previousBrokerEpoch)
@@ -330,6 +332,6 @@ export class LogDirectoryState {
   }
 }
 
-function isNamesake(log: PartitionLog, other: PartitionLog): boolean {
+function hasSameName(log: PartitionLog, other: PartitionLog): boolean {
   return log.topic === other.topic && log.partition === other.partition
 }

@@ -55,8 +55,8 @@ const foldersOf = (node: SimulatedNode, directory: string) =>
     .filter(([, { kind }]) => kind === 'directory')
     .map(([name]) => name)
 
-describe('whose folders they are', () => {
-  test('empty ones are formatted once, and known again', () =>
+describe('directory ownership', () => {
+  test('formats empty directories once and recognizes them afterwards', () =>
     inWorld(async (node) => {
       const first = await openManager(node)
       expect(first.isNewlyFormatted).toBe(true)
@@ -68,7 +68,7 @@ describe('whose folders they are', () => {
       expect(new Set(second.directories.map(({ id }) => id)).size).toBe(2)
     }))
 
-  test('a new directory joins those that there are', () =>
+  test('adds a new directory to the existing cluster', () =>
     inWorld(async (node) => {
       const first = await openManager(node, { directories: ['/a'] })
       const second = await openManager(node)
@@ -80,7 +80,7 @@ describe('whose folders they are', () => {
     ['another cluster', { clusterId: 'other' }, 'wrong-cluster', 'not to other'],
     ['no node', { directories: ['/a', '/new'], unformatted: 'refuse' }, 'not-formatted', '/new has no meta.properties'],
     ['this node, but listed twice', { directories: ['/a', '/a'] }, 'duplicate-directory', '/a is listed twice'],
-  ] as const)('one of %s is refused by name, and nothing is touched', (_, options, kind, message) =>
+  ] as const)('rejects a directory of %s without modifying anything', (_, options, kind, message) =>
     inWorld(async (node) => {
       await openManager(node)
       const before = [...node.disk.volume.files()].map(({ path, file }) => [path, file.sizeBytes])
@@ -90,7 +90,7 @@ describe('whose folders they are', () => {
     }),
   )
 
-  test('a directory that has logs and no owner is not given to a new cluster', () =>
+  test('does not format a directory that has logs but no meta.properties', () =>
     inWorld(async (node) => {
       await node.platform.disk.makeDirectory('/a/orders-0')
       await expect(openManager(node, { directories: ['/a'] })).rejects.toMatchObject({
@@ -103,7 +103,7 @@ describe('whose folders they are', () => {
     }))
 
   test.each(['emptied', 'zeroed', 'truncated'] as const)(
-    'one whose meta.properties is %s gets it back from the others; where there are none, words on what to do',
+    'rebuilds a meta.properties that is %s from other directories, or explains how to restore it',
     (damage) =>
       inWorld(async (node, world) => {
         const { clusterId } = await openManager(node)
@@ -123,7 +123,7 @@ describe('whose folders they are', () => {
       }),
   )
 
-  test('directories of two clusters do not go together, nor a copy of one with itself', () =>
+  test('rejects directories of two clusters, and two directories with the same ID', () =>
     inWorld(async (node) => {
       await openManager(node, { directories: ['/a'] })
       await openManager(node, { directories: ['/b'] })
@@ -136,7 +136,7 @@ describe('whose folders they are', () => {
 })
 
 describe('logs', () => {
-  test('are made in the directory with the fewest, once each', () =>
+  test('are created once each, in the directory with the fewest logs', () =>
     inWorld(async (node) => {
       const manager = await started(node)
       const made = await Promise.all([0, 1, 2, 1, 0].map((partition) => create(manager, partition)))
@@ -160,7 +160,7 @@ describe('logs', () => {
       expect(manager.directoryOf(there)).toBe(second)
     }))
 
-  test('are found again after a clean stop, with nothing to recover', () =>
+  test('reopen without recovery after a clean shutdown', () =>
     inWorld(async (node, world) => {
       const manager = await started(node)
       const log = await create(manager, 0)
@@ -182,7 +182,7 @@ describe('logs', () => {
       expect(node.disk.volume.find('/a/.kafka_cleanshutdown')).toBeUndefined()
     }))
 
-  test.each([0, 1, 2, 4, 8])('that are being cut when all are closed are cut by then (after %i ms)', (delayMs) =>
+  test.each([0, 1, 2, 4, 8])('finish a truncation that started %i ms before shutdown', (delayMs) =>
     inWorld(async (node, world) => {
       const manager = await started(node)
       const [log, other] = await Promise.all([create(manager, 0), create(manager, 1)])
@@ -200,7 +200,7 @@ describe('logs', () => {
     }),
   )
 
-  test('that are still being made when all are closed are closed too', () =>
+  test('that are still being created at shutdown are closed too', () =>
     inWorld(async (node, world) => {
       const manager = await started(node)
       const made = [0, 1, 2].map((partition) => create(manager, partition))
@@ -214,7 +214,7 @@ describe('logs', () => {
       for (const log of await Promise.all(made)) expect(log.failure?.kind).toBe('offline')
     }))
 
-  test('are as they were after a start that did not come to open them', () =>
+  test('are unchanged by a startup that failed before opening them', () =>
     inWorld(async (node, world) => {
       const manager = await started(node)
       const log = await create(manager, 0)
@@ -232,7 +232,7 @@ describe('logs', () => {
       expect([reopened.logStartOffset, reopened.logEndOffset, reopened.highWatermark]).toEqual([3, 10, 8])
     }))
 
-  test('are not called clean by a start that failed after a kill', () =>
+  test('are not marked clean by a failed startup after a kill', () =>
     inWorld(async (node) => {
       await create(await started(node), 0)
       node.kill()
@@ -243,7 +243,7 @@ describe('logs', () => {
       expect((await started(node)).previousBrokerEpoch).toBeUndefined()
     }))
 
-  test('are set aside under another name, which is left alone from then on', () =>
+  test('are set aside under a -stray name, which later startups ignore', () =>
     inWorld(async (node, world) => {
       const manager = await started(node)
       const log = await create(manager, 0)
@@ -259,14 +259,15 @@ describe('logs', () => {
       expect(foldersOf(node, log.directory).some(isStray)).toBe(true)
     }))
 
-  test('are recovered after a kill, from the checkpoint on', () =>
+  test('are recovered from the recovery point after a kill', () =>
     inWorld(async (node, world) => {
       const manager = await started(node)
       const log = await create(manager, 0)
       await log.append(testBatch(10), fromClient)
       await log.flush()
       await world.sleep(60_100)
-      // One less than what is synced: the segment has no indexes on the disk, and the next one may begin at 10.
+      // The checkpoint is one below the synced offset, because the segment's indexes are not on disk and the next
+      // segment could start at 10.
       expect(textOf(node, `${log.directory}/recovery-point-offset-checkpoint`)).toBe('0\n1\nt 0 9\n')
       await log.append(testBatch(10), fromClient)
       log.advanceHighWatermark(20)
@@ -279,7 +280,7 @@ describe('logs', () => {
       expect(again.get(testTopicId, 0)).toMatchObject({ logEndOffset: 20, highWatermark: 20, recoveryPoint: 9 })
     }))
 
-  test('that end below what their checkpoint says are looked at again before anything is appended', () =>
+  test('that end below their checkpointed recovery point lower it before any append', () =>
     inWorld(async (node) => {
       const first = await started(node)
       const { directory } = await create(first, 0)
@@ -297,7 +298,7 @@ describe('logs', () => {
     ['', true],
     ['{"version":0,"brokerEpoch":7', false],
     ['\0\0\0\0', false],
-  ])('were stopped cleanly where the mark is %j: %s', (text, isClean) =>
+  ])('treat the marker %j as a clean shutdown: %s', (text, isClean) =>
     inWorld(async (node, world) => {
       const first = await started(node)
       const log = await create(first, 0)
@@ -329,7 +330,7 @@ describe('logs', () => {
       expect(again.logEndOffset).toBe(30)
     }))
 
-  test('first written just before the machine lost power are there, with their topic ids', async () => {
+  test('keep their directories and topic IDs if power is lost right after the first write', async () => {
     const world = new World(6)
     const node = world.node('n')
     await world.run(async () => {
@@ -337,7 +338,7 @@ describe('logs', () => {
       await node.platform.disk.syncDirectory('/')
       const manager = await started(node)
       const logs = await Promise.all([0, 1, 2, 3].map((partition) => create(manager, partition)))
-      // Their records are not synced and may be lost, but the first write has synced each folder.
+      // The unsynced records may be lost, but the first write has synced each partition directory.
       await Promise.all(logs.map((log) => log.append(testBatch(1), { leaderEpoch: 1, origin: 'client' })))
       const metadata = manager.get('AAAAAAAAAAAAAAAAAAAAAQ', 0)!
       await metadata.append(testBatch(3), { leaderEpoch: 1, origin: 'controller' })
@@ -353,7 +354,7 @@ describe('logs', () => {
     })
   })
 
-  test('are deleted: out of sight at once, from the disk later, or at the next start', () =>
+  test('disappear immediately when deleted, and leave the disk later or at the next startup', () =>
     inWorld(async (node, world) => {
       const manager = await started(node, { directories: ['/a'] })
       await create(manager, 0)
@@ -374,8 +375,8 @@ describe('logs', () => {
       expect(foldersOf(node, '/a')).toEqual(['__cluster_metadata-0', 't-0'])
     }))
 
-  test.each([true, false])('made just before a kill, they outlive a loss of power (flushed: %s)', async (isFlushed) => {
-    // In some of these worlds the kill comes between the making of a name and its sync, and the crash loses it.
+  test.each([true, false])('created just before a kill survive a later power loss (flushed: %s)', async (isFlushed) => {
+    // For some seeds, the kill falls between creating a file and syncing its directory, so a crash could lose it.
     for (let seed = 0; seed < 40; seed += 1) {
       const world = new World(seed)
       const node = world.node('n')
@@ -402,7 +403,7 @@ describe('logs', () => {
     }
   })
 
-  test('are deleted while they are truncated', () =>
+  test('can be deleted during a truncation', () =>
     inWorld(async (node, world) => {
       const manager = await started(node)
       const config = { ...testLogConfig, segmentSizeBytes: 300 }
@@ -420,7 +421,7 @@ describe('logs', () => {
       }
     }))
 
-  test('a topic may be created again while its namesake is being deleted', () =>
+  test('can be recreated while a log with the same name is being deleted', () =>
     inWorld(async (node) => {
       const manager = await started(node, { directories: ['/a'] })
       const old = await create(manager, 0)
@@ -431,7 +432,7 @@ describe('logs', () => {
       expect(made.logEndOffset).toBe(0)
     }))
 
-  test('are made and opened where descriptors are short for a while, or else by a retry', () =>
+  test('are created despite a brief descriptor shortage, and on retry after a long one', () =>
     inWorld(async (node) => {
       const directories = ['/a']
       const manager = await started(node, { directories })
@@ -452,7 +453,7 @@ describe('logs', () => {
       for (const partition of [1, 2, 3, 4, 5, 6]) expect(again.get(testTopicId, partition)).toBeDefined()
     }))
 
-  test('without descriptors for a whole start, one is opened later, and not called clean before', () =>
+  test('that lacked descriptors at startup open later, and are not marked clean until then', () =>
     inWorld(async (node) => {
       const directories = ['/a', '/b']
       const first = await started(node, { directories })
@@ -471,7 +472,7 @@ describe('logs', () => {
       expect(await create(manager, 0)).toBe(manager.get(testTopicId, 0))
     }))
 
-  test.each(['index', 'timeindex'])('are not taken at the word of a broken %s', (kind) =>
+  test.each(['index', 'timeindex'])('do not trust a corrupt %s', (kind) =>
     inWorld(async (node, world) => {
       const directories = ['/a']
       const manager = await started(node, { directories })
@@ -485,7 +486,7 @@ describe('logs', () => {
       node.disk.faults.add({ operations: ['write'], path: new RegExp(`/0+\\.${kind}\\.tmp$`), kind: 'full' })
       await log.append(testBatch(1, { timestampMs: testTimestampMs + 1000 }), fromClient)
       await world.sleep(60_100)
-      // What others may leave of it.
+      // Simulate an index that another program left filled with zeros.
       const index = await node.platform.disk.open(`/a/t-0/00000000000000000000.${kind}`, 'create')
       await index.write([new Uint8Array(24)], 0)
       await index.close()
@@ -499,7 +500,7 @@ describe('logs', () => {
     }),
   )
 
-  test('a topic that is created again inherits nothing from the checkpoints of its namesake', () =>
+  test("of a recreated topic do not inherit the old topic's checkpoints", () =>
     inWorld(async (node, world) => {
       const directories = ['/a']
       const manager = await started(node, { directories })
@@ -521,7 +522,7 @@ describe('logs', () => {
       expect([log.logStartOffset, log.logEndOffset, log.recoveryPoint]).toEqual([0, 2, 0])
     }))
 
-  test('a folder whose making did not come to its end goes, one with records and no topic id is left alone', () =>
+  test('are removed if their creation was interrupted, but kept if they have records and no topic ID', () =>
     inWorld(async (node, world) => {
       const { disk } = node.platform
       await openManager(node, { directories: ['/a'] })
@@ -556,7 +557,7 @@ describe('logs', () => {
       await expect(inItsPlace).rejects.toMatchObject({ kind: 'corrupt' })
     }))
 
-  test('are described with their sizes and the room that is left', () =>
+  test('are described with their sizes and the usable space', () =>
     inWorld(async (node) => {
       const manager = await started(node)
       const log = await create(manager, 0)
@@ -571,7 +572,7 @@ describe('logs', () => {
 })
 
 describe('when a disk fails', () => {
-  test('one that cannot be read at the start is offline, and nothing that is on it is created again elsewhere', () =>
+  test('a directory that is unreadable at startup is offline, and its logs are not recreated elsewhere', () =>
     inWorld(async (node) => {
       const first = await started(node)
       const directoryId = first.directories[1]!.id
@@ -598,7 +599,7 @@ describe('when a disk fails', () => {
       expect((await started(node)).get(testTopicId, 0)!.logEndOffset).toBe(3)
     }))
 
-  test('logs without records are created, recovered and closed without an fsync in their folders', () =>
+  test('empty logs are created, recovered and closed without an fsync in their directories', () =>
     inWorld(async (node) => {
       node.disk.faults.add({ operations: ['sync', 'sync directory'], path: /\/t-\d/, kind: 'io' })
       const first = await started(node)
@@ -613,7 +614,7 @@ describe('when a disk fails', () => {
       expect(names).toEqual(['.index', '.log', '.timeindex', 'partition.metadata'])
     }))
 
-  test('a first write fails while its folder cannot be synced, and works when there is room again', () =>
+  test('the first write fails if the partition directory cannot be synced, and succeeds later', () =>
     inWorld(async (node) => {
       const log = await create(await started(node), 0)
       const append = () => log.append(testBatch(2), { leaderEpoch: 1, origin: 'client' })
@@ -622,7 +623,7 @@ describe('when a disk fails', () => {
       expect(await append()).toMatchObject({ errorName: 'NONE', baseOffset: 0 })
     }))
 
-  test('a start that takes long says how far it is', () =>
+  test('a slow startup logs its progress', () =>
     inWorld(async (node, world) => {
       const first = await started(node)
       for (let partition = 0; partition < 20; partition += 1) await (await create(first, partition)).syncFolder()
@@ -635,7 +636,7 @@ describe('when a disk fails', () => {
       expect(lines[0]!.fields).toMatchObject({ total: 20 })
     }))
 
-  test('its directory goes offline with all its logs, the others go on', () =>
+  test('its directory and logs go offline, and other directories keep working', () =>
     inWorld(async (node) => {
       const failed: string[] = []
       const manager = await started(node, { onDirectoryFailure: ({ path }) => failed.push(path) })
@@ -655,7 +656,7 @@ describe('when a disk fails', () => {
       expect(node.disk.volume.find('/b/.kafka_cleanshutdown')).toBeUndefined()
     }))
 
-  test('a folder that is not there any more is found out though nothing is written', () =>
+  test('a missing log directory is detected even without writes', () =>
     inWorld(async (node, world) => {
       const failed: string[] = []
       const manager = await started(node, { onDirectoryFailure: ({ path }) => failed.push(path) })
@@ -666,7 +667,7 @@ describe('when a disk fails', () => {
       expect([...manager.logs()].filter(({ failure }) => failure !== undefined)).toHaveLength(1)
     }))
 
-  test('a log that cannot be made in one directory is made in another, and the first one is offline', () =>
+  test('a log is created in another directory, and the failed one goes offline', () =>
     inWorld(async (node) => {
       const manager = await started(node)
       const stop = node.disk.faults.add({ operations: ['make directory'], path: /^\/b\//, kind: 'io' })
@@ -679,7 +680,7 @@ describe('when a disk fails', () => {
       expect((await create(manager, 1)).directory).toBe('/a')
     }))
 
-  test('what was made of a log that is then made elsewhere goes, and does not come back when its topic is deleted', () =>
+  test('a partly created log is removed, and does not reappear after its topic is deleted', () =>
     inWorld(async (node) => {
       const manager = await started(node)
       node.disk.faults.add({ operations: ['truncate'], path: /^\/b\/t-0\/.*log$/, kind: 'io', times: 1 })
@@ -694,7 +695,7 @@ describe('when a disk fails', () => {
     }))
 
   test.each(['open', 'write'] as const)(
-    'what was made of a log when its disk was full at "%s" goes as soon as it can',
+    'a log partly created when the disk filled at "%s" is removed as soon as possible',
     (operation) =>
       inWorld(async (node) => {
         const manager = await started(node)
@@ -720,7 +721,7 @@ describe('when a disk fails', () => {
       }),
   )
 
-  test.each(['/a', '/b'])('of two logs of one partition the one without records gives way, be it in %s', (empty) =>
+  test.each(['/a', '/b'])('of two logs of one partition, the empty one in %s is discarded', (empty) =>
     inWorld(async (node, world) => {
       const manager = await started(node)
       if (empty === '/a') await create(manager, 1)
@@ -748,7 +749,7 @@ describe('when a disk fails', () => {
     }),
   )
 
-  test('a log that cannot be opened for an I/O error takes its directory along', () =>
+  test('an I/O error while opening a log takes its directory offline', () =>
     inWorld(async (node) => {
       const first = await started(node)
       const logs = await Promise.all([0, 1, 2, 3].map((partition) => create(first, partition)))
@@ -760,7 +761,7 @@ describe('when a disk fails', () => {
       await manager.deleteLog(testTopicId, logs.find((log) => log.directory === '/b' && log !== bad)!.partition)
     }))
 
-  test('files that cannot be removed any more are left to the next start', () =>
+  test('files that cannot be removed are left for the next startup', () =>
     inWorld(async (node, world) => {
       const manager = await started(node)
       const config = { ...testLogConfig, segmentSizeBytes: 300, fileDeleteDelayMs: 1_000 }
@@ -780,7 +781,7 @@ describe('when a disk fails', () => {
       expect(left()).toEqual([])
     }))
 
-  test('a checkpoint that finds the disk full is written the next time', () =>
+  test('a checkpoint that hits a full disk is written at the next interval', () =>
     inWorld(async (node, world) => {
       const manager = await started(node, { directories: ['/a'] })
       const log = await create(manager, 0)
@@ -795,7 +796,7 @@ describe('when a disk fails', () => {
     }))
 })
 
-describe("Kafka's own folder", () => {
+describe('a log directory written by Kafka', () => {
   const source = new URL('../../testdata/kafka-3.9.1/', import.meta.url)
   const expected = fs
     .readFileSync(new URL('expected.jsonl', source), 'utf8')
@@ -803,7 +804,7 @@ describe("Kafka's own folder", () => {
     .split('\n')
     .map((line) => JSON.parse(line) as unknown[])
 
-  /** Puts the folder on a simulated disk; `isClean` says how Kafka went. */
+  /** Copies the directory to a simulated disk. `isClean` selects whether Kafka shut down cleanly. */
   async function copyTo(node: SimulatedNode, isClean: boolean): Promise<void> {
     for (const name of fs.readdirSync(source, { recursive: true }) as string[]) {
       const from = new URL(name, source)
@@ -859,7 +860,7 @@ describe("Kafka's own folder", () => {
         timestampMs: 1700000899000,
       })
 
-      // What we leave behind is what Kafka had left, bit for bit.
+      // After a shutdown, the files are byte-identical to those that Kafka left.
       await manager.shutdown({ brokerEpoch: 175 })
       for (const folder of ['plain-0', 'txn-0', 'codec-zstd-0']) {
         for (const name of fs.readdirSync(new URL(folder, source))) {

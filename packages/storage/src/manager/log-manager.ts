@@ -23,7 +23,7 @@ import { readPartitionMetadata, writePartitionMetadata } from '../files/identity
 import { OpenFiles } from '../files/open-files.ts'
 import { LoadedIndexes } from '../indexes/loaded-indexes.ts'
 import type { PartitionLog } from '../partition/partition-log.ts'
-import { startAtSnapshotBehindDamage } from '../recovery/snapshot-start.ts'
+import { repairFromSnapshot } from '../recovery/snapshot-start.ts'
 import { BackgroundWork } from './background-work.ts'
 import { describeDirectory, type LogDirectory, type LogDirectoryDescription } from './directory-description.ts'
 import { flushMetrics } from './flush-metrics.ts'
@@ -40,48 +40,48 @@ export interface LogManagerOptions {
   readonly clock: Clock
   readonly random: Random
   readonly logger: Logger
-  /** `log.dirs`; a metadata log directory of its own stands first. */
+  /** The directories in `log.dirs`. A separate metadata log directory must come first. */
   readonly directories: readonly string[]
   readonly nodeId: number
-  /** Checked against the folders. `undefined`: theirs is taken, and a new one made up where there is none. */
+  /** The expected cluster ID. If undefined, it is read from the directories, or generated if none has one. */
   readonly clusterId: string | undefined
-  /** What to do with a folder that has no meta.properties. */
+  /** What to do with a directory that has no `meta.properties`. */
   readonly unformatted: 'format' | 'refuse'
   readonly config: StorageConfig
-  /** Where large memory comes from and goes to; without it nothing is kept. */
+  /** The pool for large buffers. Without it, buffers are not reused. */
   readonly pool?: MemoryPool
-  /** The simulated world needs the synchronous ones. */
+  /** The compression codecs. The default is threaded; the simulator needs the synchronous ones. */
   readonly codecs?: Codecs
-  /** Where compaction does its work; without them it does so here, in turns. They have to know `compactionTasks`. */
+  /** Worker threads for compaction, which must load `compactionTasks`. Without them, compaction runs on this thread. */
   readonly workers?: Workers
   readonly metrics?: Metrics
-  /** A directory has gone offline, and all its logs with it. */
+  /** Called when a log directory and its logs go offline. */
   readonly onDirectoryFailure?: (directory: LogDirectory) => void
-  /** A log stands in another directory now. */
+  /** Called when a log has moved to another log directory. */
   readonly onLogMoved?: (log: PartitionLog) => void
 }
 
 const SEGMENT_FILES_SHARE = 0.4
 
 /**
- * All logs of a node, in all its directories: opens them at the start, makes and removes them, writes the checkpoints
- * now and then, and closes everything in the end so that the next start has nothing to recover.
+ * Manages all logs in a node's log directories. It opens and recovers them at startup, creates and deletes them, writes
+ * checkpoints periodically, and closes them so that the next startup needs no recovery.
  */
 export class LogManager {
   readonly clusterId: string
   readonly nodeId: number
-  /** A folder was without meta.properties, and none of the others had one: a new cluster begins here. */
+  /** Whether no directory had a `meta.properties`, so that this startup formatted them all. */
   readonly isNewlyFormatted: boolean
   readonly #options: LogManagerOptions
   readonly #environment: LogEnvironment
   readonly #logs: NodeLogs
   readonly #background: BackgroundWork
   readonly #opener: LogOpener
-  readonly #maker: LogCreator
+  readonly #creator: LogCreator
   readonly #moves: LogMoves
   readonly #remover: LogRemover
   #cleaner: NodeCleaner | undefined
-  /** Until then a checkpoint would forget the logs that were not opened yet. */
+  /** Checkpoints must not be written until this is set, or they would drop the logs that are not open yet. */
   #areLogsOpen = false
 
   static async open(given: LogManagerOptions): Promise<LogManager> {
@@ -134,7 +134,7 @@ export class LogManager {
       whileNotCompacted,
       forgetCompaction: async (log) => this.#cleaner?.forget(log.cleanable),
     })
-    this.#maker = new LogCreator({
+    this.#creator = new LogCreator({
       environment,
       logs,
       background,
@@ -147,12 +147,14 @@ export class LogManager {
     return this.#logs.directories
   }
 
-  /** The disk that the logs are on. Where no more files may be open, idle ones of theirs are closed for others. */
+  /** The disk that holds the logs. It closes idle segment files if the process runs out of file descriptors. */
   get disk(): Disk {
     return this.#environment.disk
   }
 
-  /** Broker epoch from the mark of the last clean stop; `undefined` where a directory was not stopped cleanly. */
+  /**
+   * The broker epoch from the last clean shutdown, or undefined if any readable directory was not shut down cleanly.
+   */
   get previousBrokerEpoch(): number | undefined {
     const readable = this.#logs.directories.filter(({ failure }) => failure?.kind !== 'io')
     const epochs = readable.map((directory) => directory.previousBrokerEpoch)
@@ -160,8 +162,8 @@ export class LogManager {
   }
 
   /**
-   * `__cluster_metadata-0`, made where there is none. Before `openLogs`, which needs what stands in it. Where it is damaged
-   * below its newest snapshot it begins there.
+   * Opens or creates `__cluster_metadata-0`. Call it before `openLogs`, which needs the metadata. If the log is damaged
+   * below its newest snapshot, it restarts at that snapshot.
    */
   async openMetadataLog(config: LogConfig): Promise<PartitionLog> {
     const directory = this.#logs.directories[0]
@@ -174,8 +176,8 @@ export class LogManager {
     const { wasCleanShutdown } = directory
     const path = directory.pathOf(name)
     try {
-      await startAtSnapshotBehindDamage({ disk, logger, path, wasCleanShutdown })
-      // Nothing here reads it, but Apache Kafka does.
+      await repairFromSnapshot({ disk, logger, path, wasCleanShutdown })
+      // Ottla does not need this file for the metadata log, but Apache Kafka does.
       if ((await readPartitionMetadata(disk, path)) === undefined) {
         await writePartitionMetadata(disk, path, METADATA_TOPIC_ID)
       }
@@ -186,8 +188,8 @@ export class LogManager {
   }
 
   /**
-   * Opens all logs in the directories and recovers those that need it. A log that cannot be opened is logged and left
-   * alone; everything else goes on. `topicIdFor` is asked where a folder does not say any more whose log it holds.
+   * Opens all logs and recovers those that need it. A log that fails to open is reported and left untouched.
+   * `topicIdFor` supplies the topic ID if a log's `partition.metadata` is lost.
    */
   async openLogs(
     configFor: KnownLogs['configFor'],
@@ -197,25 +199,25 @@ export class LogManager {
     this.#areLogsOpen = true
     await this.#openCleaner()
     startPeriodicTasks(this.#environment, this.#background)
-    await this.#moves.moveAgain(this.#opener.leftCopies)
+    await this.#moves.resume(this.#opener.leftCopies)
   }
 
-  /** For settings that were changed while the node runs. */
+  /** Applies a dynamic change to the log cleaner settings. */
   setCleanerConfig(config: LogCleanerConfig): void {
     this.#cleaner?.setConfig(config)
   }
 
-  /** For `producer.id.expiration.ms`, which may change while the node runs. */
+  /** Applies a dynamic change to `producer.id.expiration.ms`. */
   setProducerIdExpiration(producerIdExpirationMs: number): void {
     this.#environment.config = Object.freeze({ ...this.#environment.config, producerIdExpirationMs })
   }
 
-  /** `replica.alter.log.dirs.io.max.bytes.per.second`, which may change while the node runs. */
+  /** Applies a dynamic change to `replica.alter.log.dirs.io.max.bytes.per.second`. */
   setMoveRate(bytesPerSecondMax: number): void {
     this.#moves.setRate(bytesPerSecondMax)
   }
 
-  /** `cordoned.log.dirs`, which may change while the node runs: in these no log is made, and to these none is moved. */
+  /** Applies a dynamic change to `cordoned.log.dirs`. Cordoned directories receive no new or moved logs. */
   setCordoned(paths: readonly string[]): void {
     for (const directory of this.#logs.directories) directory.isCordoned = paths.includes(directory.path)
   }
@@ -232,20 +234,23 @@ export class LogManager {
     return this.#logs.directoryOf(log)
   }
 
-  /** Gives the existing one where there is one. Rejects with a `StorageError`. */
+  /** Creates a log, or returns it if it already exists. Rejects with a `StorageError`. */
   createLog(options: CreateLogOptions): Promise<PartitionLog> {
-    return this.#maker.create(options)
-  }
-
-  /** Out of sight at once, under another name before this resolves, gone from the disk after `file.delete.delay.ms`. */
-  deleteLog(topicId: Uuid, partition: number): Promise<void> {
-    const log = this.get(topicId, partition)
-    return log === undefined ? this.#maker.removeUnfinished(topicId, partition) : this.#remover.delete(log)
+    return this.#creator.create(options)
   }
 
   /**
-   * AlterReplicaLogDirs: begins to move a log to the directory of this path, or ends a move where it is there already.
-   * Answers when it has begun. Where there is no such log, it will be made there.
+   * Deletes a log. It is unregistered immediately, renamed before the promise resolves, and removed from disk after
+   * `file.delete.delay.ms`.
+   */
+  deleteLog(topicId: Uuid, partition: number): Promise<void> {
+    const log = this.get(topicId, partition)
+    return log === undefined ? this.#creator.removeUnfinished(topicId, partition) : this.#remover.delete(log)
+  }
+
+  /**
+   * Implements AlterReplicaLogDirs: starts moving a log to the directory at `path`, or cancels a move if the log is
+   * already there. Resolves once the move has started. A log that does not exist yet will be created there.
    */
   async moveLog(
     { topic, topicId, partition }: { readonly topic: string; readonly topicId: Uuid; readonly partition: number },
@@ -258,7 +263,7 @@ export class LogManager {
     if (!canMove(topic, partition)) return 'long-name'
     const log = this.get(topicId, partition)
     if (log === undefined) {
-      this.#maker.prefer(topicId, partition, directory)
+      this.#creator.prefer(topicId, partition, directory)
       return 'no-log'
     }
     if (log.failure !== undefined) return 'offline'
@@ -268,15 +273,15 @@ export class LogManager {
   }
 
   /**
-   * Takes a log that the metadata does not know out of the way and keeps its folder under another name, as Kafka does.
-   * It may be what a crash left of a deleted topic, or all that is left of one whose metadata was lost.
+   * Renames a log that the metadata does not know to `-stray`, as Kafka does. It is kept because it could be either the
+   * leftover of a deleted topic or the only copy of a topic whose metadata was lost.
    */
   async setAside(topicId: Uuid, partition: number): Promise<void> {
     const log = this.get(topicId, partition)
     if (log !== undefined) await this.#remover.setAside(log)
   }
 
-  /** Rejects with a `StorageError` where a directory that is online cannot be looked at. */
+  /** Describes the log directories. Rejects with a `StorageError` if an online directory cannot be read. */
   describe(): Promise<LogDirectoryDescription[]> {
     const moves = [...this.#moves.all()]
     return Promise.all(
@@ -285,20 +290,23 @@ export class LogManager {
   }
 
   /**
-   * Flushes and closes all logs, writes the checkpoints and the mark of a clean stop. A directory where something of
-   * that failed gets no mark, and is recovered at the next start. After a start that did not get as far as opening the
-   * logs everything is as it was before it.
+   * Flushes and closes all logs, and writes the checkpoints and the clean shutdown marker. A directory in which
+   * anything failed gets no marker and is recovered at the next startup. If startup never opened the logs, the
+   * directories keep their previous state.
    */
   async shutdown(options: { brokerEpoch: number }): Promise<void> {
     this.#background.stop()
     await this.#moves.leaveAll()
     await this.#cleaner?.stop()
-    // One that is being made would be there after all others were closed, and its directory called clean all the same.
-    await Promise.allSettled([...this.#maker.creating(), ...this.#remover.deleting()])
+    // Wait for creations in flight. Otherwise a log could stay open in a directory that is marked clean.
+    await Promise.allSettled([...this.#creator.creating(), ...this.#remover.deleting()])
     await Promise.all(this.#logs.directories.map((directory) => this.#closeDirectory(directory, options.brokerEpoch)))
   }
 
-  /** Calls once after the delay, unless the logs are closed by then. What fails is left to the next start. */
+  /**
+   * Runs `action` once after the delay, unless the logs are closed first. A failure is logged and left for the next
+   * startup.
+   */
   later(delayMs: number, action: () => Promise<void>): void {
     this.#background.later(delayMs, action)
   }
@@ -353,7 +361,7 @@ export class LogManager {
     }).catch((error: unknown) => {
       throw storageErrorOf(error, 'read cleaner checkpoints')
     })
-    // A stop may have come meanwhile.
+    // Shutdown may have started during the await.
     if (this.#background.isStopped) return
     this.#cleaner = cleaner
     cleaner.start()
@@ -363,7 +371,7 @@ export class LogManager {
     const cleaner = this.#cleaner
     if (cleaner === undefined) return work()
     return cleaner.without(log, async () => {
-      // Before anything goes: what is written there later must not pass for clean after a crash either.
+      // Lower the cleaner checkpoint before truncating, so that later records do not count as clean after a crash.
       await this.#background.run(this.#logs.directoryOf(log), cleaner.truncated(log, endOffset))
       return work()
     })
@@ -403,7 +411,10 @@ export class LogManager {
   }
 }
 
-/** What is left of the system's limit is for sockets, for files that are open for a moment, and for the runtime. */
+/**
+ * Limits the open segment files to a share of the process's limit. The rest is for sockets, briefly opened files and
+ * the runtime.
+ */
 function segmentFilesMax(disk: Disk, config: StorageConfig): number {
   const limit = disk.openFilesMax ?? Number.POSITIVE_INFINITY
   return Math.max(1, Math.min(config.openFilesMax, Math.floor(limit * SEGMENT_FILES_SHARE)))

@@ -54,7 +54,7 @@ async function expectDense(log: PartitionLog, endOffset: number): Promise<void> 
   expect(next).toBeGreaterThanOrEqual(endOffset)
 }
 
-it('moves while it serves, and keeps everything', async () => {
+it('moves a log without data loss while it takes appends', async () => {
   const world = new World(1)
   const node = world.node('n')
   await world.run(
@@ -111,7 +111,7 @@ it('moves while it serves, and keeps everything', async () => {
   )
 })
 
-it('stays where it is when the move is taken back, and goes elsewhere when it is wanted there', async () => {
+it('keeps a log in place if the move is cancelled, and can redirect a move', async () => {
   const world = new World(2)
   const node = world.node('n')
   await world.run(
@@ -147,7 +147,7 @@ it('stays where it is when the move is taken back, and goes elsewhere when it is
 })
 
 it.each(Array.from({ length: 60 }, (_, index) => index))(
-  'leaves one whole log when the machine goes down at any point (seed %i)',
+  'leaves one complete log after a machine crash at any point (seed %i)',
   async (seed) => {
     const world = new World(seed)
     const node = world.node('n')
@@ -174,7 +174,7 @@ it.each(Array.from({ length: 60 }, (_, index) => index))(
         const manager = await started(node)
         const log = manager.get(testTopicId, 0)!
         await expectDense(log, acknowledged.endOffset)
-        // Where it had not come to its end, the move goes on.
+        // An unfinished move resumes.
         await node.platform.clock.sleep(10_000)
         const folders = ['/a', '/b'].flatMap((path) => foldersIn(node, path))
         expect(folders.filter((name) => name === 't-0')).toHaveLength(1)
@@ -187,7 +187,7 @@ it.each(Array.from({ length: 60 }, (_, index) => index))(
   },
 )
 
-it('answers every append that comes meanwhile, though each waits for an fsync', async () => {
+it('completes every append during a move, even if each waits for an fsync', async () => {
   for (let seed = 0; seed < 10; seed += 1) {
     const world = new World(seed)
     const node = world.node('n')
@@ -218,7 +218,7 @@ it('answers every append that comes meanwhile, though each waits for an fsync', 
   }
 })
 
-it('takes the copy away when the target is full, and serves on', async () => {
+it('removes the copy if the target is full, and keeps the log online', async () => {
   const world = new World(4)
   const node = world.node('n')
   await world.run(
@@ -241,7 +241,7 @@ it('takes the copy away when the target is full, and serves on', async () => {
   )
 })
 
-it('goes on after a stop, and leaves the log alone when the target fails', async () => {
+it('resumes after a restart, and keeps the source log if the target fails', async () => {
   const world = new World(3)
   const node = world.node('n')
   await world.run(
@@ -271,7 +271,7 @@ it('goes on after a stop, and leaves the log alone when the target fails', async
   )
 })
 
-it('is taken back at once while it waits for others to come to their end', async () => {
+it('cancels a queued move immediately', async () => {
   const world = new World(3)
   const node = world.node('n')
   await world.run(
@@ -295,7 +295,7 @@ it('is taken back at once while it waits for others to come to their end', async
   )
 })
 
-it('knows a batch that comes again, also one before the last', async () => {
+it('detects duplicate batches after a move, including batches before the last', async () => {
   const world = new World(4)
   const node = world.node('n')
   await world.run(
@@ -315,7 +315,7 @@ it('knows a batch that comes again, also one before the last', async () => {
   )
 })
 
-it('copies again what was truncated and rewritten between the copy and the change of place', async () => {
+it('recopies records that were truncated and rewritten before the handover', async () => {
   const world = new World(5)
   const node = world.node('n')
   await world.run(
@@ -341,7 +341,7 @@ it('copies again what was truncated and rewritten between the copy and the chang
 })
 
 it.each(['write', 'sync', 'open', 'make directory', 'rename'] as const)(
-  'stays where it is when the other disk fails at %s',
+  'keeps a log in place if the target disk fails at %s',
   async (operation) => {
     const world = new World(6)
     const node = world.node('n')
@@ -363,7 +363,7 @@ it.each(['write', 'sync', 'open', 'make directory', 'rename'] as const)(
   },
 )
 
-it('keeps what comes while the log changes its place: flushes, deletions, an epoch without records', async () => {
+it('keeps flushes, record deletions and an empty epoch that arrive during the handover', async () => {
   const world = new World(7)
   const node = world.node('n')
   await world.run(
@@ -378,7 +378,7 @@ it('keeps what comes while the log changes its place: flushes, deletions, an epo
       log.handOver = (prepare, onSwitched) =>
         handOver(async () => {
           const copy = await prepare()
-          // The records are copied and the new files are open.
+          // At this point the records are copied and the new files are open.
           log.beginLeaderEpoch(4)
           expect(log.incrementLogStartOffset(255)).toBe(true)
           answers.push(log.flush(), log.removeHead())
@@ -395,7 +395,7 @@ it('keeps what comes while the log changes its place: flushes, deletions, an epo
   )
 })
 
-it('stays taken back through a loss of power', async () => {
+it('does not resume a cancelled move after a power loss', async () => {
   for (let seed = 0; seed < 10; seed += 1) {
     const world = new World(seed)
     const node = world.node('n')
@@ -416,7 +416,7 @@ it('stays taken back through a loss of power', async () => {
   }
 })
 
-it('sets the copy of a log aside that was deleted while the directory of the copy was offline', async () => {
+it("sets aside the copy of a log that was deleted while the copy's directory was offline", async () => {
   const world = new World(9)
   const node = world.node('n')
   await world.run(
@@ -433,7 +433,7 @@ it('sets the copy of a log aside that was deleted while the directory of the cop
       await manager.shutdown({ brokerEpoch: 1 })
       expect(foldersIn(node, '/b')).toEqual(['t-0.HEX-future'])
 
-      // As long as a directory is offline the log may be in there.
+      // While a directory is offline, it might contain the source log.
       node.disk.faults.add({ operations: ['read'], path: /^\/a\//, kind: 'io' })
       const offline = await started(node)
       await clock.sleep(100)
@@ -451,7 +451,7 @@ it('sets the copy of a log aside that was deleted while the directory of the cop
   )
 })
 
-it('ends where the log does whose last records were compacted away', async () => {
+it('preserves the log end offset if the last records were compacted away', async () => {
   const world = new World(10)
   const node = world.node('n')
   await world.run(
@@ -459,7 +459,7 @@ it('ends where the log does whose last records were compacted away', async () =>
       const manager = await started(node)
       const log = await logIn(manager, '/a')
       await log.append(testBatch(10), fromClient)
-      // As the log of a replica does that has copied a compacted one.
+      // A follower that has replicated a compacted log can have such a gap.
       await log.skipTo(18)
       expect(log.logEndOffset).toBe(18)
       await manager.moveLog(id, '/b')
@@ -476,7 +476,7 @@ it('ends where the log does whose last records were compacted away', async () =>
   )
 })
 
-it('creates a topic again that was deleted while its log came to another directory', async () => {
+it('recreates a topic that was deleted during the handover of its log', async () => {
   const world = new World(11)
   const node = world.node('n')
   await world.run(
@@ -489,7 +489,7 @@ it('creates a topic again that was deleted while its log came to another directo
       log.handOver = (prepare, onSwitched) =>
         handOver(async () => {
           const copy = await prepare()
-          // Too late to take the move back.
+          // It is too late to cancel the move.
           deleting = manager.deleteLog(testTopicId, 0)
           return copy
         }, onSwitched)
@@ -507,7 +507,7 @@ it('creates a topic again that was deleted while its log came to another directo
   )
 })
 
-it('gives a copy that cannot be opened under its last name another one, through a loss of power too', async () => {
+it('durably renames a copy away again if it cannot be opened under its final name', async () => {
   const world = new World(10)
   const node = world.node('n')
   await world.run(
@@ -527,7 +527,7 @@ it('gives a copy that cannot be opened under its last name another one, through 
   expect(foldersIn(node, '/b')).toEqual(['t-0.HEX-delete'])
 })
 
-it('starts over where a loss of power has taken a segment from the middle of the copy', async () => {
+it('restarts the copy if a power loss removed a segment from its middle', async () => {
   const world = new World(11)
   const node = world.node('n')
   const compacted = { ...config, isCompacted: true, minCleanableDirtyRatio: 1 }

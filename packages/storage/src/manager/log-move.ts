@@ -8,46 +8,46 @@ import { PartitionLog } from '../partition/partition-log.ts'
 import { LogCopy } from './log-copy.ts'
 import type { LogDirectoryState } from './log-directory.ts'
 
-/** What a move asks of those who keep the logs. */
+/** The services that a move needs from the log manager. */
 export interface MoveActions {
-  /** Only so many copy at the same time. */
+  /** Limits the number of concurrent moves. */
   readonly slots: Slots
-  /** All of them together copy no faster. */
+  /** Limits the combined copy rate of all moves. */
   readonly throttle: Throttle
-  /** Runs `work` while the cleaner leaves the log alone. */
+  /** Runs `work` while cleaning of the log is paused. */
   readonly whileNotCompacted: (work: () => Promise<void>) => Promise<void>
-  /** What the cleaner knows of the log holds in the target too; before the log stands there. */
+  /** Copies the log's cleaner checkpoint to the target directory, before the switch. */
   readonly carryCompaction: () => Promise<void>
-  /** The log stands in the target from now on; called in the turn in which it begins to. */
+  /** Called synchronously when the log switches to the target directory. */
   readonly onSwitched: (from: { readonly directory: string; readonly path: string }) => void
-  /** Takes the old folder away; before that nothing is appended to the new one. Never rejects. */
+  /** Marks the old partition directory for deletion. Appends resume only afterwards. Never rejects. */
   readonly letGo: (fromDirectory: string, oldPath: string) => Promise<void>
 }
 
 /**
- * Moves a log to another directory while it serves.
+ * Moves an online log to another log directory, in three steps:
  *
- *   copy      into `TOPIC-PARTITION.HEX-future` of the target, until there is nothing left to copy; the cleaner waits
- *   hand over appends wait; the rest is copied, all of it synced, the folder gets its last name, and the log goes on in it
- *   let go    the old folder becomes `-delete`
+ * 1. Copy the log to `TOPIC-PARTITION.HEX-future` in the target until it has caught up. Cleaning is paused.
+ * 2. Hand over: hold appends, copy and sync the rest, rename the copy to its final name, and switch to it.
+ * 3. Rename the old partition directory to `-delete`.
  *
- * The new folder gets its name when it holds all that was ever acknowledged, and only then the old one loses its own. A
- * crash before that leaves the old one, one after it the new one, and one in between both with the same records; the
- * next start then keeps the one that goes further. A copy that a stop has left is gone on with.
+ * The copy gets its final name only when it has every acknowledged record, and only then is the old directory renamed.
+ * A crash between the two renames leaves two logs, and the next startup keeps the one that is further ahead. An
+ * unfinished copy resumes after a restart.
  */
 export class LogMove {
   readonly log: PartitionLog
   readonly target: LogDirectoryState
-  /** Never rejects. False where the log stays where it was. */
+  /** Resolves to whether the log moved. Never rejects. */
   readonly done: Promise<boolean>
   readonly #environment: LogEnvironment
   readonly #actions: MoveActions
   readonly #abort = new AbortController()
   readonly #copy: LogCopy
-  /** The copy is there already. */
-  readonly #isLeft: boolean
+  /** Whether this move resumes a copy from the previous run. */
+  readonly #isResumed: boolean
   #staysForNextStart = false
-  /** From here on there is no way back. */
+  /** Whether the log has switched to the target, after which the move cannot be cancelled. */
   #isHandedOver = false
 
   constructor(
@@ -61,7 +61,7 @@ export class LogMove {
     this.#actions = actions
     this.log = log
     this.target = target
-    this.#isLeft = left !== undefined
+    this.#isResumed = left !== undefined
     const name = left ?? futureFolderName(log.topic, log.partition, environment.random)
     this.#copy = new LogCopy(environment, log, target, target.pathOf(name))
     this.done = this.#run()
@@ -71,12 +71,12 @@ export class LogMove {
     return this.#copy.sizeBytes
   }
 
-  /** Records that are still to be copied. */
+  /** The number of offsets that remain to be copied. */
   get offsetLag(): number {
     return Math.max(0, this.log.logEndOffset - this.#copy.logEndOffset)
   }
 
-  /** Leaves the log where it is, unless it is too late. What was copied goes, or stays for the next start. */
+  /** Cancels the move unless the log has already switched. The copy is removed, or left for the next startup. */
   async cancel(copied: 'remove' | 'leave' = 'remove'): Promise<void> {
     this.#staysForNextStart = copied === 'leave'
     this.#abort.abort()
@@ -88,12 +88,12 @@ export class LogMove {
     const { logger } = this.#environment
     const { topic, partition, directory } = this.log
     const fields = { topic, partition, from: directory, to: this.target.path }
-    logger.info(fields, this.#isLeft ? 'log move resumed' : 'log move started')
+    logger.info(fields, this.#isResumed ? 'log move resumed' : 'log move started')
     try {
-      await (this.#isLeft ? this.#copy.reopen() : this.#copy.create())
+      await (this.#isResumed ? this.#copy.reopen() : this.#copy.create())
       await this.#actions.slots.run(() => this.#actions.whileNotCompacted(() => this.#move()), this.#abort.signal)
     } catch (error) {
-      await this.#letGoOfCopy()
+      await this.#closeCopy()
       if (!this.#isHandedOver && !this.#abort.signal.aborted) {
         logger.error({ ...fields, error: storageErrorOf(error, `move ${this.log.path}`) }, 'log move failed')
         await this.#copy.remove()
@@ -106,13 +106,13 @@ export class LogMove {
 
   async #move(): Promise<void> {
     const { signal } = this.#abort
-    if (this.#isLeft) await this.#copy.settle()
+    if (this.#isResumed) await this.#copy.settle()
     await this.#copy.copyAll(signal, this.#actions.throttle)
     await this.#handOver()
   }
 
-  /** One that stays is brought to the disk, so that the next start need not look at all of it. */
-  async #letGoOfCopy(): Promise<void> {
+  /** Closes the copy. A copy that will be resumed is flushed first, to shorten its recovery. */
+  async #closeCopy(): Promise<void> {
     try {
       if (this.#staysForNextStart && !this.#isHandedOver) await this.#copy.close()
     } catch (error) {
@@ -138,7 +138,7 @@ export class LogMove {
     )
   }
 
-  /** Makes the copy the log. Nothing is appended meanwhile, and the little that is left is copied at once. */
+  /** Copies the remaining records without throttling, and gives the copy its final name. Appends are held meanwhile. */
   async #prepare(): Promise<PartitionLog> {
     const { disk } = this.#environment
     const { topic, partition } = this.log
@@ -149,7 +149,7 @@ export class LogMove {
     await this.#actions.carryCompaction()
     const path = this.target.pathOf(partitionFolderName(topic, partition))
     try {
-      if ((await disk.stat(path)) !== undefined) throw new StorageError('corrupt', `${path} is there already`)
+      if ((await disk.stat(path)) !== undefined) throw new StorageError('corrupt', `${path} already exists`)
       await disk.rename(this.#copy.path, path)
     } catch (error) {
       throw this.#failureOf(error, `rename ${this.#copy.path}`)
@@ -158,13 +158,16 @@ export class LogMove {
       await this.target.syncNames()
       return await this.#open(path, logEndOffset)
     } catch (error) {
-      await this.#takeNameBack(path)
+      await this.#undoRename(path)
       throw this.#failureOf(error, `open ${path}`)
     }
   }
 
-  /** Two logs of the same name would be there from now on, and this one would fall behind. */
-  async #takeNameBack(path: string): Promise<void> {
+  /**
+   * Marks the renamed copy for deletion after a failed handover. Otherwise it would remain as a stale duplicate of the
+   * log.
+   */
+  async #undoRename(path: string): Promise<void> {
     const { disk, random, logger } = this.#environment
     const { topic, partition } = this.log
     try {
@@ -194,7 +197,7 @@ export class LogMove {
     })
   }
 
-  /** What a log meets while it is open it tells the directory itself; this is for all that comes before. */
+  /** Wraps a disk error, and takes the target directory offline on an I/O error. An open log does this itself. */
   #failureOf(error: unknown, what: string): StorageError {
     const failure = storageErrorOf(error, what)
     if (failure.kind === 'io') this.#environment.onFailure(this.target.path, failure)

@@ -15,18 +15,18 @@ export interface LogMovesOptions {
   readonly environment: LogEnvironment
   readonly logs: NodeLogs
   readonly background: BackgroundWork
-  /** Runs `work` while the cleaner leaves the log alone. */
+  /** Runs `work` while cleaning of the log is paused. */
   readonly whileNotCompacted: (log: PartitionLog, work: () => Promise<void>) => Promise<void>
-  /** What the cleaner knows of a log, before it stands in another directory, and once it does. */
+  /** Copies a log's cleaner checkpoint before a move completes. `compactionMoved` notifies the cleaner afterwards. */
   readonly carryCompaction: (log: PartitionLog, target: LogDirectoryState) => Promise<void>
   readonly compactionMoved: (log: PartitionLog, from: { directory: string; path: string }) => void
-  /** No directory is offline, and no folder was refused: a log that is not there is nowhere. */
+  /** Whether all directories and logs are open, so that a missing log really does not exist. */
   readonly areAllOpen: () => boolean
-  /** A log stands in another directory now. */
+  /** Called when a log has moved to another log directory. */
   readonly onMoved: (log: PartitionLog) => void
 }
 
-/** The logs that are on their way to another directory. */
+/** Tracks the logs that are moving to another log directory. */
 export class LogMoves {
   readonly #environment: LogEnvironment
   readonly #logs: NodeLogs
@@ -50,22 +50,24 @@ export class LogMoves {
     return this.#moves.values()
   }
 
-  /** For all moves together, also those that are under way; 0 lets them wait. */
+  /** Sets the combined rate limit, including for running moves. A rate of 0 pauses them. */
   setRate(bytesPerSecondMax: number): void {
     this.#throttle.setRate(bytesPerSecondMax)
   }
 
-  /** Cancels the move of a log, unless it is too late. Resolves when no move is under way. */
+  /** Cancels a log's move unless it has already switched. Resolves when the move has ended. */
   async cancel(log: PartitionLog): Promise<void> {
     await this.#moves.get(log)?.cancel()
   }
 
-  /** For a stop: what was copied stays for the next start. */
+  /** Suspends all moves for shutdown, keeping their copies for the next startup. */
   async leaveAll(): Promise<void> {
     await Promise.all([...this.#moves.values()].map((move) => move.cancel('leave')))
   }
 
-  /** Begins to move a log to another directory; to its own one ends a move. Answers when it has begun. */
+  /**
+   * Starts moving a log, or cancels its move if `target` is its current directory. Resolves once the move has started.
+   */
   async moveTo(log: PartitionLog, target: LogDirectoryState): Promise<void> {
     const running = this.#moves.get(log)
     if (running?.target === target) return
@@ -74,19 +76,22 @@ export class LogMoves {
     if (isStillThere && !this.#moves.has(log) && log.directory !== target.path) this.#start(log, { target })
   }
 
-  /** Goes on with what a stop has left of moves. Before anything is appended: what is there now is what was copied. */
-  async moveAgain(copies: readonly LeftCopy[]): Promise<void> {
-    await Promise.all(copies.map((copy) => this.#background.run(copy.directory, this.#moveAgain(copy))))
+  /**
+   * Resumes the moves left by the previous run. Call it before any append, because each copy is compared with the log
+   * as it is now.
+   */
+  async resume(copies: readonly LeftCopy[]): Promise<void> {
+    await Promise.all(copies.map((copy) => this.#background.run(copy.directory, this.#resume(copy))))
   }
 
-  async #moveAgain({ directory, name }: LeftCopy): Promise<void> {
+  async #resume({ directory, name }: LeftCopy): Promise<void> {
     const { disk, logger } = this.#environment
     const folder = classifyFolder(name)
     const path = directory.pathOf(name)
     const topicId = await readPartitionMetadata(disk, path)
     const log = folder.kind === 'future' ? this.#logOf(folder, topicId) : undefined
     if (topicId !== undefined && log === undefined) {
-      // Its log may be in a directory that is offline: what was copied may be all that is left.
+      // The source log may be in an offline directory, and then this copy could be the only data left.
       if (!this.#options.areAllOpen()) {
         logger.warn({ path }, 'copy kept: its log is missing, and a directory is offline')
         return

@@ -29,7 +29,7 @@ async function started(node: SimulatedNode, topicIdFor?: () => Uuid | undefined)
   return manager
 }
 
-/** A stopped node with a log of two batches in `/a`. */
+/** Runs `body` with a stopped node that has a log of two batches in `/a`. */
 async function withLog(body: (node: SimulatedNode, written: Uint8Array, world: World) => Promise<void>): Promise<void> {
   const world = new World(3)
   const node = world.node('n')
@@ -52,8 +52,8 @@ async function withLog(body: (node: SimulatedNode, written: Uint8Array, world: W
 const linesOf = (world: World) =>
   world.log.lines().flatMap(({ level, message, fields }) => (level === 'info' ? [] : [{ level, message, fields }]))
 
-describe.each(fileDamages)('a folder whose partition.metadata is %s', (damage) => {
-  test('gets it back as the metadata log has it, with all its records and a warning', () =>
+describe.each(fileDamages)('a log whose partition.metadata is %s', (damage) => {
+  test('gets the file rebuilt from the metadata log, keeps its records, and logs a warning', () =>
     withLog(async (node, written, world) => {
       await damageFile(node.platform.disk, metadata, damage)
       const manager = await started(node, () => testTopicId)
@@ -65,7 +65,7 @@ describe.each(fileDamages)('a folder whose partition.metadata is %s', (damage) =
       expect((await readAll(again.get(testTopicId, 0)!)).bytes).toEqual(written)
     }))
 
-  test('is left alone where the metadata log does not know it, and named with the way out', () =>
+  test('is left untouched if the metadata log does not know it, and the error explains the fix', () =>
     withLog(async (node, _, world) => {
       await damageFile(node.platform.disk, metadata, damage)
       const before = node.disk.volume.content(`${folder}/00000000000000000000.log`)
@@ -78,7 +78,7 @@ describe.each(fileDamages)('a folder whose partition.metadata is %s', (damage) =
     }))
 })
 
-test('a partition.metadata of a later form is not written over', () =>
+test('does not overwrite a partition.metadata of a newer version', () =>
   withLog(async (node, _, world) => {
     const file = await node.platform.disk.open(metadata, 'create')
     await file.write([Buffer.from('version: 1')], 0)
@@ -86,7 +86,7 @@ test('a partition.metadata of a later form is not written over', () =>
     expect(String(linesOf(world)[0]!.fields.error)).toContain(`${metadata}: version is 1`)
   }))
 
-test.each(fileDamages)('the copy of a moving log whose partition.metadata is %s is made anew', (damage) =>
+test.each(fileDamages)('recreates a future replica whose partition.metadata is %s', (damage) =>
   withLog(async (node, written) => {
     const manager = await started(node)
     const log = manager.get(testTopicId, 0)!

@@ -29,10 +29,10 @@ export interface LogIdentity {
   readonly config: LogConfig
 }
 
-/** What is known of logs before they are opened. */
+/** Lookups into the cluster metadata that are needed to open logs. */
 export interface KnownLogs {
   readonly configFor: (topic: string, topicId: Uuid) => LogConfig
-  /** For a folder that has lost the word of whose log it holds; `undefined` where that is not known. */
+  /** Returns the topic ID for a log that has lost its `partition.metadata`, or undefined if it is unknown. */
   readonly topicIdFor: (folder: FolderOfLog) => Uuid | undefined
 }
 
@@ -42,20 +42,20 @@ export interface FolderOfLog {
   readonly directoryId: Uuid
 }
 
-/** A folder that a stop has left of a move. */
+/** A future replica left by a move in the previous run. */
 export interface LeftCopy {
   readonly directory: LogDirectoryState
   readonly name: string
 }
 
-/** Opens the logs that stand in the directories, and remembers which of them it could not open. */
+/** Opens the logs in the log directories, and remembers those that failed to open. */
 export class LogOpener {
-  /** Found while the directories were opened. */
+  /** The future replicas found while opening the directories. */
   readonly leftCopies: LeftCopy[] = []
   readonly #environment: LogEnvironment
   readonly #logs: NodeLogs
   readonly #background: BackgroundWork
-  /** Folders that could not be opened. Nothing may be made in their place. */
+  /** The errors of partition directories that failed to open, by path. No log may be created in their place. */
   readonly #refused = new Map<string, StorageError>()
 
   constructor(environment: LogEnvironment, logs: NodeLogs, background: BackgroundWork) {
@@ -64,29 +64,32 @@ export class LogOpener {
     this.#background = background
   }
 
-  /** Why the folder of this path did not open. */
+  /** Returns the error with which the partition directory at `path` failed to open. */
   refusalOf(path: string): StorageError | undefined {
     return this.#refused.get(path)
   }
 
-  /** Whether every folder of every directory was opened. */
+  /** Whether all log directories are online and all their logs opened. */
   get areAllOpen(): boolean {
     return this.#refused.size === 0 && this.#logs.directories.every(({ failure }) => failure === undefined)
   }
 
-  /** One that was never opened was never recovered either, so its directory must not be called clean. */
+  /**
+   * Whether a log in this directory failed to open for a transient reason. That log was not recovered, so the directory
+   * must not be marked clean.
+   */
   hasUnopened(directory: LogDirectoryState): boolean {
     return [...this.#refused].some(([path, { isPassing }]) => isPassing && path.startsWith(directory.pathOf('')))
   }
 
-  /** Opens all logs of all directories. A log that cannot be opened is logged and left alone. */
+  /** Opens the logs in all directories. A log that fails to open is reported and left untouched. */
   async openAll(known: KnownLogs): Promise<void> {
     const { clock, logger } = this.#environment
     const { directories } = this.#logs
     const startedMs = clock.monotonicMs()
     const progress = { opened: 0, total: 0 }
     const unclean = directories.filter(({ wasCleanShutdown, failure }) => !wasCleanShutdown && failure === undefined)
-    const timer = this.#tellProgress(progress)
+    const timer = this.#logProgress(progress)
     try {
       await Promise.all(directories.map((directory) => this.#openDirectory(directory, known, progress)))
     } finally {
@@ -99,7 +102,7 @@ export class LogOpener {
     else logger.info(opened, 'logs opened and recovered after an unclean stop')
   }
 
-  /** Opens the log of a folder as the directory's checkpoints say that it was left. */
+  /** Opens an existing log, using its log directory's checkpoints. */
   async open(directory: LogDirectoryState, identity: LogIdentity): Promise<PartitionLog> {
     const { topic, topicId, partition } = identity
     const log = await this.#openIn(directory, identity, directory.checkpointed(topic, partition))
@@ -109,17 +112,17 @@ export class LogOpener {
     return log
   }
 
-  /** The same for a folder that was just made. No other caller knows the log yet. */
+  /** Opens a log whose partition directory was just created, without registering it. */
   openNew(directory: LogDirectoryState, identity: LogIdentity): Promise<PartitionLog> {
     return this.#openIn(directory, identity, NEW_LOG)
   }
 
-  /** One for which there was no room at the start may open now. */
+  /** Retries opening a log that failed at startup for lack of disk space or file descriptors. */
   async openRefused(directory: LogDirectoryState, path: string, identity: LogIdentity): Promise<PartitionLog> {
     try {
       const topicId = await this.#topicIdOf(path, () => identity.topicId)
       if (topicId === undefined) await writePartitionMetadata(this.#environment.disk, path, identity.topicId)
-      else if (topicId !== identity.topicId) throw new StorageError('corrupt', `${path} is that of topic id ${topicId}`)
+      else if (topicId !== identity.topicId) throw new StorageError('corrupt', `${path} belongs to topic id ${topicId}`)
       const log = await this.open(directory, identity)
       this.#refused.delete(path)
       return log
@@ -142,15 +145,15 @@ export class LogOpener {
       },
       directory: directory.path,
       config,
-      // The metadata log stands in no checkpoint: after an unclean stop it is read whole.
+      // The metadata log has no checkpoint entries, so it is recovered in full after an unclean shutdown.
       ...found,
-      // Without what stands in it no other log would be known any more.
+      // Never truncate the metadata log at corruption, because all other logs depend on its records.
       isRotRefused: topic === METADATA_TOPIC,
     })
   }
 
-  /** Logs a line each second: after a crash a start may take a while, and the operator wants to know why. */
-  #tellProgress(progress: { readonly opened: number; readonly total: number }): Pick<Timer, 'cancel'> {
+  /** Logs progress every second, so that an operator can see why a startup after a crash is slow. */
+  #logProgress(progress: { readonly opened: number; readonly total: number }): Pick<Timer, 'cancel'> {
     const { clock, logger } = this.#environment
     let timer: Timer
     const arm = () => {
@@ -188,13 +191,16 @@ export class LogOpener {
       }
       progress.opened += 1
     })
-    // A log may end below its recovery point now, and what is appended there was never looked at.
+    // Recovery may have truncated a log below its checkpointed recovery point. Lower the checkpoint, or later appends
+    // there would escape recovery.
     if (!directory.wasCleanShutdown && directory.failure === undefined) {
       await this.#background.run(directory, directory.recoveryPoints.write())
     }
   }
 
-  /** The folders that hold logs. What else lies there is noted, or removed. */
+  /**
+   * Lists the partition directories. It also records future replicas and schedules `-delete` directories for removal.
+   */
   async #foldersIn(directory: LogDirectoryState): Promise<{ name: string; topic: string; partition: number }[]> {
     const folders: { name: string; topic: string; partition: number }[] = []
     try {
@@ -206,7 +212,7 @@ export class LogOpener {
           this.#background.after(0, () => this.#removeFolder(directory, directory.pathOf(name)))
         }
       }
-      // A kill may have come between the making of a folder and the sync of its name.
+      // The process may have been killed between creating a partition directory and syncing its parent.
       if (!directory.wasCleanShutdown) await directory.syncNames()
       return folders
     } catch (error) {
@@ -217,7 +223,10 @@ export class LogOpener {
     }
   }
 
-  /** `undefined` for a folder in which nothing was ever written: its creation did not come to its end. */
+  /**
+   * Returns a log's topic ID, rebuilding `partition.metadata` if needed. Returns undefined for an empty log whose
+   * creation was interrupted.
+   */
   async #topicIdOf(path: string, lookUp: () => Uuid | undefined): Promise<Uuid | undefined> {
     const { disk, logger } = this.#environment
     const found = await readPartitionMetadata(disk, path)
@@ -226,8 +235,8 @@ export class LogOpener {
     if (topicId === undefined) {
       throw new StorageError(
         'corrupt',
-        `${path} has records, and neither its ${PARTITION_METADATA} nor the metadata log says of which topic. ` +
-          'Put the file back from a copy, or move the folder away',
+        `${path} has records, and neither its ${PARTITION_METADATA} nor the metadata log identifies their topic. ` +
+          'Restore the file from a backup, or move the directory away',
       )
     }
     await writePartitionMetadata(disk, path, topicId)
@@ -235,7 +244,7 @@ export class LogOpener {
     return topicId
   }
 
-  /** A file without any may be all that a loss of power has left of the making of a log. */
+  /** Whether any segment has data. Empty segments may be left from a creation that a power loss interrupted. */
   async #hasRecords(path: string): Promise<boolean> {
     const { disk } = this.#environment
     for (const { name } of await disk.list(path)) {
@@ -246,8 +255,8 @@ export class LogOpener {
   }
 
   /**
-   * A stop in the middle of a move, or one while a directory was offline, has left two logs of one partition. The one
-   * that goes further has all that the other one has.
+   * Resolves two logs of one partition, which an interrupted move or an offline directory can leave. The log that is
+   * further ahead is kept, because it has all records of the other.
    */
   async #settleDuplicate(directory: LogDirectoryState, log: PartitionLog, other: PartitionLog): Promise<PartitionLog> {
     const { disk, random, logger } = this.#environment

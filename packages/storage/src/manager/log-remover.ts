@@ -11,33 +11,38 @@ export interface LogRemoverOptions {
   readonly logs: NodeLogs
   readonly background: BackgroundWork
   readonly moves: LogMoves
-  /** Runs `work` while the cleaner leaves the log alone. */
+  /** Runs `work` while cleaning of the log is paused. */
   readonly whileNotCompacted: (log: PartitionLog, work: () => Promise<void>) => Promise<void>
   readonly forgetCompaction: (log: PartitionLog) => Promise<void>
 }
 
-/** Takes logs out of the way: the folder gets another name, under which it is removed later or kept. */
+/**
+ * Removes logs by renaming their partition directories: to `-delete` for later deletion, or to `-stray` to keep them.
+ */
 export class LogRemover {
   readonly #options: LogRemoverOptions
-  /** A topic may be created again while its namesake is still being moved away. */
+  /** The deletions in flight. A topic can be recreated before the old directory has been renamed. */
   readonly #deleting = new Map<PartitionLog, Promise<void>>()
 
   constructor(options: LogRemoverOptions) {
     this.#options = options
   }
 
-  /** Those that are on their way. */
+  /** Returns the deletions in flight. */
   deleting(): Iterable<Promise<void>> {
     return this.#deleting.values()
   }
 
-  /** Resolves when the folder of this path is renamed; `undefined` where no deletion is about to rename it. */
+  /** Returns a promise for the deletion that is about to rename `path`, or undefined if there is none. */
   whenDeleted(path: string): Promise<void> | undefined {
-    // Its folder may be another one by now: a move that was about to end goes to its end first.
+    // Compare with the log's current path, which a nearly finished move can still change.
     return this.#find((log) => log.path === path)
   }
 
-  /** Out of sight at once, under another name before this resolves, gone from the disk after `file.delete.delay.ms`. */
+  /**
+   * Deletes a log. It is unregistered immediately, renamed before the promise resolves, and removed from disk after
+   * `file.delete.delay.ms`.
+   */
   delete(log: PartitionLog): Promise<void> {
     const deleting = this.#delete(log).finally(() => this.#deleting.delete(log))
     this.#deleting.set(log, deleting)
@@ -49,7 +54,7 @@ export class LogRemover {
     return undefined
   }
 
-  /** Keeps the folder of a log under a name that no start opens. */
+  /** Renames a log's directory to `-stray`, which startup ignores. */
   async setAside(log: PartitionLog): Promise<void> {
     const { random, logger } = this.#options.environment
     const { topic, topicId, partition } = log
@@ -71,7 +76,7 @@ export class LogRemover {
     const { environment, logs, background, moves } = this.#options
     logs.forget(log)
     await moves.cancel(log)
-    // It may have been too late for that.
+    // Look up the directory after cancelling, because the move may have completed anyway.
     const directory = logs.directoryOf(log)
     directory.logs.delete(log)
     await this.#options.whileNotCompacted(log, () => log.discard())

@@ -4,7 +4,7 @@ import { StorageError } from '../errors.ts'
 import type { PartitionLog } from '../partition/partition-log.ts'
 import type { LogDirectoryState } from './log-directory.ts'
 
-/** Which logs a node has, in which of its directories each of them stands, and which directories are offline. */
+/** The registry of a node's logs and log directories, including which directories are offline. */
 export class NodeLogs {
   readonly directories: readonly LogDirectoryState[]
   readonly #logger: Logger
@@ -29,7 +29,7 @@ export class NodeLogs {
     for (const partitions of this.#logs.values()) yield* partitions.values()
   }
 
-  /** From now on the log is found, in this directory. */
+  /** Registers a log in a log directory. */
   remember(directory: LogDirectoryState, log: PartitionLog): void {
     let partitions = this.#logs.get(log.topicId)
     if (partitions === undefined) {
@@ -59,8 +59,8 @@ export class NodeLogs {
   }
 
   /**
-   * The directory of this id, or the one with the fewest logs, and one that is cordoned only where all are. Throws where
-   * none that fits is online.
+   * Returns the directory with this ID, or else the one with the fewest logs, preferring uncordoned directories. Throws
+   * if no suitable directory is online.
    */
   directoryFor(id: Uuid | undefined): LogDirectoryState {
     let best: LogDirectoryState | undefined
@@ -72,7 +72,7 @@ export class NodeLogs {
     return best
   }
 
-  /** Takes a directory offline with all its logs, until the next start. */
+  /** Takes a log directory and all its logs offline until the next restart. */
   failDirectory(path: string, error: StorageError): void {
     const directory = this.directoryAt(path)
     if (directory.failure !== undefined) return

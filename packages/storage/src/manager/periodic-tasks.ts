@@ -4,16 +4,16 @@ import { META_PROPERTIES, METADATA_TOPIC } from '../files/disk-layout.ts'
 import type { BackgroundWork } from './background-work.ts'
 import type { LogDirectoryState } from './log-directory.ts'
 
-/** Begins what is done for all logs again and again: checkpoints, retention, flushes, producers that expire. */
+/** Starts the periodic tasks for all logs: checkpoints, retention, flushes and producer expiration. */
 export function startPeriodicTasks(environment: LogEnvironment, background: BackgroundWork): void {
   const { config, disk } = environment
   const delayMs = config.initialTaskDelayMs
   background.every(config.recoveryPointCheckpointMs, (directory) => directory.recoveryPoints.write())
   background.every(config.logStartOffsetCheckpointMs, (directory) => directory.logStartOffsets.write())
   background.every(config.highWatermarkCheckpointMs, async (directory) => {
-    // Files that are open outlive a folder that is taken away, and where nothing changes nothing is written.
+    // Detect a removed or unmounted directory. Open files keep working, and an idle directory is never written.
     const isThere = (await disk.stat(directory.pathOf(META_PROPERTIES))) !== undefined
-    if (!isThere) throw new StorageError('io', `${directory.path} is gone, or another one stands in its place`)
+    if (!isThere) throw new StorageError('io', `${directory.path} was removed or replaced`)
     await directory.highWatermarks.write()
   })
   background.every(config.producerIdExpirationCheckMs, async ({ logs }) => {
@@ -25,7 +25,7 @@ export function startPeriodicTasks(environment: LogEnvironment, background: Back
   }
 }
 
-/** The metadata log is trimmed behind its snapshots, by those who write them. */
+/** Applies retention to all logs except the metadata log, which is trimmed when its snapshots are written. */
 async function deleteOldSegments(directory: LogDirectoryState, background: BackgroundWork): Promise<void> {
   for (const log of [...directory.logs]) {
     if (log.topic !== METADATA_TOPIC && !background.isStopped) {

@@ -11,7 +11,7 @@ import type { PartitionLog } from './partition-log.ts'
 const folder = '/logs/t-0'
 const small: Partial<LogConfig> = { segmentSizeBytes: 1_500, indexIntervalBytes: 200 }
 
-/** Runs `body` on an empty log, whose high watermark `append` moves on. */
+/** Runs `body` with an empty log and a writer that advances the high watermark on each append. */
 async function withLog(
   body: (
     log: PartitionLog,
@@ -71,7 +71,7 @@ async function abortedAt(log: PartitionLog, offset: number, maxBytes = 1_000_000
   return abortedTransactions.map(({ producerId, firstOffset }) => [producerId, firstOffset])
 }
 
-test('readers of committed data see nothing from the oldest open transaction on', () =>
+test('read_committed stops at the oldest open transaction', () =>
   withLog(async (log, write) => {
     await write.batch(1, { isTransactional: false })
     const first = await write.batch(2)
@@ -86,7 +86,7 @@ test('readers of committed data see nothing from the oldest open transaction on'
     expect(await readCommitted(log, 3, 1)).toEqual(['3/4'])
   }))
 
-test('a marker counts once it is below the high watermark', () =>
+test('a marker takes effect once it is below the high watermark', () =>
   withLog(async (log, write) => {
     await write.batch(2)
     await appendMarker(log, 'COMMIT', 2)
@@ -97,7 +97,7 @@ test('a marker counts once it is below the high watermark', () =>
     expect(log.lastStableOffset).toBe(3)
   }))
 
-test('reports what ends segments later, and nothing that is over or has not begun', () =>
+test('reports transactions aborted in later segments, but not those outside the read range', () =>
   withLog(async (log, write) => {
     await write.batch(1)
     await write.end('ABORT', 1)
@@ -118,7 +118,7 @@ test('reports what ends segments later, and nothing that is over or has not begu
     expect(all).toEqual([1, 2, 4])
   }))
 
-test('deleted records end what hides others: the last stable offset is not below the start', () =>
+test('the last stable offset is never below the log start offset', () =>
   withLog(async (log, write) => {
     await write.batch(1, { count: 4 })
     await write.batch(2, { isTransactional: false })
@@ -129,7 +129,7 @@ test('deleted records end what hides others: the last stable offset is not below
     expect(log.lastStableOffset).toBe(log.highWatermark)
   }))
 
-test.each([true, false])('an index that is wrong is rebuilt (after a clean stop: %s)', (clean) =>
+test.each([true, false])('a corrupt transaction index is rebuilt (after a clean shutdown: %s)', (clean) =>
   withLog(async (log, write, reopen, node) => {
     for (let round = 0; round < 10; round += 1) {
       await write.batch(1)
@@ -157,7 +157,7 @@ test.each([true, false])('an index that is wrong is rebuilt (after a clean stop:
   }),
 )
 
-test('what a failed write takes back was not aborted', () => {
+test('an abort marker whose write fails does not abort the transaction', () => {
   const world = new World(9)
   const node = world.node('a')
   return world.run(async () => {
@@ -176,7 +176,10 @@ test('what a failed write takes back was not aborted', () => {
   })
 })
 
-/** What must be the same after a restart: of its batches a snapshot keeps the last of each producer, without its time. */
+/**
+ * The producer state that must survive a restart. A snapshot keeps only each producer's last batch, without its
+ * timestamp.
+ */
 function essence(entries: Iterable<ProducerEntry>) {
   return [...entries]
     .sort((left, right) => left.producerId - right.producerId)
@@ -231,7 +234,7 @@ async function checkLog(log: PartitionLog): Promise<void> {
 }
 
 /** Random producers, transactions, markers, rolls, failed writes, stops and crashes. */
-describe('whatever happens', () => {
+describe('random workloads', () => {
   test.each(Array.from({ length: 20 }, (_, index) => index))('seed %i', async (seed) => {
     const world = new World(seed)
     const node = world.node('a')
@@ -252,7 +255,7 @@ describe('whatever happens', () => {
           loadedIndexBytesMax: random.pick([0, 100_000]),
         })
         const log = await openTestLog(environment, { wasCleanShutdown, recoveryPoint, highWatermark, config: small })
-        // A snapshot tells nothing of those that have ended.
+        // A snapshot does not include completed transactions.
         log.advanceHighWatermark(log.logEndOffset)
         if (before !== undefined) expect(essence(log.producers())).toEqual(before)
         await checkLog(log)
@@ -296,7 +299,7 @@ describe('whatever happens', () => {
         highWatermark = random.integer(log.highWatermark + 1)
       })
       const isCrash = random.chance(0.5)
-      // Without a fsync the machine takes the end of the log along.
+      // Without an fsync, a machine crash can lose the end of the log.
       if (isCrash && !wasCleanShutdown) before = undefined
       if (isCrash) node.crash()
       else node.kill()

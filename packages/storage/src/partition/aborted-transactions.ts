@@ -5,11 +5,11 @@ import type { LogState } from './log-state.ts'
 export const NONE_ABORTED: readonly AbortedTransaction[] = Object.freeze([])
 
 /**
- * Looks for the aborted transactions that a reader of the batches from `fromOffset` to before `nextOffset` has to know
- * of, and as Kafka does also for those that begin before the next place that the offset index names.
+ * Finds the aborted transactions that a consumer of the offsets from `fromOffset` up to `nextOffset` needs. As in
+ * Kafka, the range extends to the next offset index entry.
  *
- * Where an index has to be loaded, `run` gives the promise of that and goes on from there when it is called again.
- * What it finds holds for the segments that stood in the log when it began: see `SegmentList.version`.
+ * If an index must be loaded, `run` returns a promise, and resumes when it is called again. The result is valid only
+ * while `SegmentList.version` is unchanged.
  */
 export class AbortedSearch {
   readonly #state: LogState
@@ -19,7 +19,7 @@ export class AbortedSearch {
   #index: number
   #found: AbortedTransaction[] | undefined
 
-  /** `toOffset` says where to stop, where that is known. */
+  /** `toOffset` is the end of the search, if it is already known. */
   constructor(state: LogState, fromOffset: number, nextOffset: number, toOffset?: number) {
     this.#state = state
     this.#fromOffset = fromOffset
@@ -31,7 +31,7 @@ export class AbortedSearch {
   get found(): readonly AbortedTransaction[] {
     const found = this.#found
     if (found === undefined) return NONE_ABORTED
-    // What is not written may be taken back, and then it was not aborted.
+    // Exclude markers that are not written yet, because a failed write would roll them back.
     while (found.length > 0 && found[found.length - 1]!.lastOffset >= this.#state.logEndOffset) found.pop()
     return found
   }
@@ -66,7 +66,7 @@ export class AbortedSearch {
   }
 }
 
-/** Aborted transactions that have a record or their marker at or above `fromOffset`, and begin before `toOffset`. */
+/** Returns the aborted transactions that overlap the range from `fromOffset` (inclusive) to `toOffset` (exclusive). */
 export async function abortedIn(
   state: LogState,
   fromOffset: number,
@@ -83,7 +83,7 @@ export async function abortedIn(
       }
       if (segments.version === version) return search.found
     } catch (error) {
-      // A segment that has left the log refuses readers.
+      // A segment that was removed from the log rejects reads, so retry if the segments changed.
       if (segments.version === version) throw error
     }
   }

@@ -5,7 +5,7 @@ import { AppendQueue } from './append-queue.ts'
 
 const options: AppendOptions = { leaderEpoch: 0, origin: 'client' }
 
-/** A line that notes the names of what it admits. */
+/** Returns a queue that records the names of the appends that it admits. */
 function notingLine(): { line: AppendQueue; noted: string[]; validated: (name: string) => Validated } {
   const noted: string[] = []
   const names = new Map<Validated, string>()
@@ -21,7 +21,7 @@ function notingLine(): { line: AppendQueue; noted: string[]; validated: (name: s
   return { line, noted, validated }
 }
 
-it('admits in the order of the calls, whatever the look at their records takes', async () => {
+it('admits appends in call order, however long their validation takes', async () => {
   const { line, noted, validated } = notingLine()
   let settle: (validated: Validated) => void = () => undefined
   const looking = new Promise<Validated>((resolve) => {
@@ -39,7 +39,7 @@ it('admits in the order of the calls, whatever the look at their records takes',
   expect(noted.at(-1)).toBe('at once')
 })
 
-it('goes on without one whose records cannot be looked at', async () => {
+it('skips an append whose validation throws', async () => {
   const { line, noted, validated } = notingLine()
   const broken = line.enter(Promise.reject(new Error('no thread')), options)
   const next = line.enter(validated('next'), options)
@@ -48,7 +48,7 @@ it('goes on without one whose records cannot be looked at', async () => {
   expect(noted).toEqual(['next'])
 })
 
-it('keeps the order of what comes while it is held', async () => {
+it('keeps the order of appends that arrive while it is held', async () => {
   const { line, noted, validated } = notingLine()
   const waiting: Promise<AppendResult>[] = []
   await line.hold(async () => {

@@ -4,21 +4,21 @@ import type { AppendOptions, AppendResult } from '../batches/append.ts'
 import type { Validated } from '../batches/batch-validator.ts'
 
 interface Arrival {
-  /** What is done when its turn has come; `undefined` as long as its records are being looked at. */
+  /** The action that admits this entry, or undefined while its validation is still running. */
   admit: (() => void) | undefined
 }
 
 type Admit = (validated: Validated, options: AppendOptions, resolve: (result: AppendResult) => void) => void
 
 /**
- * Where appends to one log wait for their turn: for the look at their records, which may happen on another thread, and
- * for a change of the log during which nothing may be appended. They are admitted in the order in which they came.
+ * Orders the appends to one log. An append waits here during its validation, which may run on another thread, and
+ * during operations that block appends. Appends are admitted in arrival order.
  */
 export class AppendQueue {
   readonly #admit: Admit
-  /** Appends whose records are still being looked at, and what came after them. */
+  /** The appends that are still being validated, and those queued after them. */
   readonly #arrivals: Arrival[] = []
-  /** What came while nothing may be appended; `undefined` where it may. */
+  /** The actions deferred while the queue is held, or undefined if it is not held. */
   #held: (() => void)[] | undefined
 
   constructor(admit: Admit) {
@@ -29,7 +29,7 @@ export class AppendQueue {
     return this.#held !== undefined
   }
 
-  /** An append keeps its place before later ones. Rejects only where looking at its records does. */
+  /** Queues an append ahead of all later ones. Rejects only if validation rejects. */
   enter(validated: MaybePromise<Validated>, options: AppendOptions): Promise<AppendResult> {
     return new Promise((resolve, reject) => {
       const admit = (result: Validated) => this.#admit(result, options, resolve)
@@ -38,14 +38,14 @@ export class AppendQueue {
     })
   }
 
-  /** Does something when all that came before has been admitted: at once where nothing waits. */
+  /** Runs `action` after all earlier entries have been admitted, or immediately if the queue is empty. */
   inTurn(action: () => void): void {
     if (this.#held !== undefined) this.#held.push(() => this.inTurn(action))
     else if (this.#arrivals.length === 0) action()
     else this.#arrivals.push({ admit: action })
   }
 
-  /** For an append that comes while the line is held: it begins when the line is released. */
+  /** Defers an append until the held queue is released. */
   afterHold(append: () => Promise<AppendResult>): Promise<AppendResult> {
     const held = this.#held
     assert(held !== undefined, 'an append is deferred only while the queue is held')
@@ -54,7 +54,7 @@ export class AppendQueue {
     })
   }
 
-  /** Nothing is admitted until `work` has ended. */
+  /** Blocks admission until `work` has finished. */
   async hold<T>(work: () => Promise<T>): Promise<T> {
     this.#held = []
     try {

@@ -55,7 +55,7 @@ async function open(
   return { log, environment, cleaner, checkpoint }
 }
 
-/** Appends batches of five keys each, of which every third is written again and again. */
+/** Appends batches of five keys each. Every third batch repeats the same keys. */
 async function fill(log: PartitionLog, count: number, from = 0): Promise<void> {
   for (let index = from; index < from + count; index += 1) {
     const key = index % 3 === 0 ? 'same ' : `${index} of `
@@ -83,7 +83,7 @@ function inWorld(seed: number, body: (node: SimulatedNode, world: World) => Prom
 }
 
 describe('a partition', () => {
-  test('lets go of all files again when there are too many open for a swap', () =>
+  test('releases all files if a swap runs out of file descriptors', () =>
     inWorld(12, async (node) => {
       const { log } = await open(node)
       await fill(log, 60)
@@ -106,7 +106,7 @@ describe('a partition', () => {
       await again.close()
     }))
 
-  test('is looked at without the segments whose files have yet to be made', () =>
+  test('hides segments whose files are not created yet from the cleaner', () =>
     inWorld(13, async (node) => {
       const { log } = await open(node)
       await fill(log, 30)
@@ -120,7 +120,7 @@ describe('a partition', () => {
       await log.close()
     }))
 
-  test('is compacted while it is open, and reads the same after any kind of restart', () =>
+  test('is compacted while online, and has the same content after any restart', () =>
     inWorld(1, async (node) => {
       const { log, cleaner, environment } = await open(node)
       await fill(log, 60)
@@ -147,12 +147,12 @@ describe('a partition', () => {
       const recovered = (await open(node, { wasCleanShutdown: false })).log
       expect(await tableIn(recovered)).toEqual(after)
       expect(recovered.logEndOffset).toBe(400)
-      // A retry of what is the last batch of its producer is known as such.
+      // A retry of the producer's last batch is still detected as a duplicate.
       const retry = testBatch(5, { producerId: 3, producerEpoch: 0, baseSequence: 95, key: 'x' })
       expect(await recovered.append(retry, fromClient)).toMatchObject({ errorName: 'NONE', isDuplicate: true })
     }))
 
-  test('loses the names of old files at once and their bytes after a while', () =>
+  test('renames replaced segments immediately and deletes them after a delay', () =>
     inWorld(2, async (node, world) => {
       const { log, cleaner } = await open(node)
       await fill(log, 30)
@@ -166,7 +166,7 @@ describe('a partition', () => {
       expect((await names()).filter((name) => name.endsWith('.deleted'))).toEqual([])
     }))
 
-  test('is read to its end by readers that have begun before it was compacted', () =>
+  test('can be read to the end by consumers that started before compaction', () =>
     inWorld(3, async (node) => {
       const { log, cleaner, environment } = await open(node)
       await fill(log, 60)
@@ -192,7 +192,7 @@ describe('a partition', () => {
       expect(environment.failures).toEqual([])
     }))
 
-  test('does not count on batches of a producer that are not written yet', () =>
+  test("ignores a producer's unwritten batches when it reports the last batch", () =>
     inWorld(7, async (node) => {
       const { log } = await open(node)
       const batchAt = (index: number) =>
@@ -202,14 +202,14 @@ describe('a partition', () => {
       expect(lastOffset()).toEqual([4])
       const writes = [log.append(batchAt(1), fromClient)]
       expect(lastOffset()).toEqual([4])
-      // Of the last five batches, which is all that is known, none is written.
+      // None of the five batches that the producer state retains is written yet.
       for (let index = 2; index < 6; index += 1) writes.push(log.append(batchAt(index), fromClient))
       expect(lastOffset()).toEqual([UNKNOWN])
       await Promise.all(writes)
       expect(lastOffset()).toEqual([29])
     }))
 
-  test('lets go of batches in memory that it has cleaned', () =>
+  test('evicts cleaned batches from the tail cache', () =>
     inWorld(4, async (node) => {
       const { log, cleaner } = await open(node, { recentBytesMax: 1_000_000 })
       await fill(log, 30)
@@ -218,7 +218,7 @@ describe('a partition', () => {
       expect(batches.length).toBeLessThan(30)
     }))
 
-  test('has no aborted record left, and its readers are told of those of the active segment', () =>
+  test('loses its aborted records, while the marker in the active segment remains', () =>
     inWorld(5, async (node) => {
       const { log, cleaner } = await open(node)
       const transaction = { producerId: 9, producerEpoch: 0, isTransactional: true }
@@ -234,12 +234,12 @@ describe('a partition', () => {
         partitionLeaderEpoch: 0,
         timestampMs: Date.UTC(2026, 0, 1),
       } as Parameters<typeof endTransactionBatch>[0])
-      // As long as it is open nothing may be cleaned.
+      // Nothing can be cleaned while the transaction is open.
       expect(await cleaner.cleanOnce()).toBe(false)
       await log.append(marker.slice(), { leaderEpoch: 0, origin: 'coordinator' })
       log.advanceHighWatermark(log.logEndOffset)
       await log.flush()
-      // The marker stands in the active segment, which is not cleaned itself.
+      // The marker is in the active segment, which is not cleaned.
       expect(await cleaner.cleanOnce()).toBe(true)
       const { batches } = await readAll(log)
       const left = batches.filter((batch) => batch.producerId === 9)
@@ -251,7 +251,7 @@ describe('a partition', () => {
     }))
 })
 
-describe('wherever a crash comes', () => {
+describe('a failure at any step of compaction', () => {
   test.each(['kill', 'crash'] as const)('a %s leaves every key with its newest value', async (ending) => {
     let isOverAtEnd = false
     for (let step = 0; !isOverAtEnd; step += ending === 'kill' ? 3 : 1) {
@@ -275,7 +275,7 @@ describe('wherever a crash comes', () => {
         const after = await open(node, { wasCleanShutdown: false, recoveryPoint })
         expect(after.log.logEndOffset).toBe(logEndOffset)
         expect(await tableIn(after.log)).toEqual(before)
-        // The next round finds everything as it has to be.
+        // The next cleaning round succeeds too.
         await after.cleaner.cleanOnce()
         expect(await tableIn(after.log)).toEqual(before)
         expect(after.environment.failures).toEqual([])

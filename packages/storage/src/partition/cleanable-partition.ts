@@ -8,12 +8,12 @@ import { Segment } from '../segment/segment.ts'
 import { abortedIn } from './aborted-transactions.ts'
 import type { LogState } from './log-state.ts'
 
-/** The log of a partition as the cleaner sees it. */
+/** Adapts a partition's log to the interface that the cleaner uses. */
 export class CleanablePartition implements CleanableLog {
   readonly topic: string
   readonly partition: number
   readonly #state: LogState
-  /** First timestamps of finished segments, which do not change. */
+  /** Caches the first timestamp of each inactive segment, which never changes. */
   readonly #firstTimestamps = new WeakMap<Segment, number>()
 
   constructor(topic: string, partition: number, state: LogState) {
@@ -31,7 +31,6 @@ export class CleanablePartition implements CleanableLog {
   }
 
   get config(): CompactionConfig {
-    // Its names for these are the same.
     return this.#state.config
   }
 
@@ -56,7 +55,7 @@ export class CleanablePartition implements CleanableLog {
   }
 
   segments(): readonly CleanableSegment[] {
-    // One that has its place and no file yet is as good as not there: what it follows is written to.
+    // Hide a planned segment whose file does not exist yet, because the segment before it is still being written.
     const created = [...this.#state.segments].filter((segment) => segment.isCreated)
     return created.map((segment) => this.#cleanable(segment))
   }
@@ -64,7 +63,7 @@ export class CleanablePartition implements CleanableLog {
   *lastRecords(): IterableIterator<LastRecord> {
     const { producers, logEndOffset } = this.#state
     for (const { producerId, producerEpoch, batches } of producers.entries()) {
-      // What is not written may be taken back yet, and then the one before it is the last again.
+      // Ignore unwritten batches. A failed write would roll them back and make an earlier batch the last.
       const written = batches.findLast((batch) => batch.lastOffset < logEndOffset)
       const none = batches.length === 0 ? NO_DATA : UNKNOWN
       yield { producerId, producerEpoch, lastOffset: written?.lastOffset ?? none }
@@ -94,7 +93,7 @@ export class CleanablePartition implements CleanableLog {
     try {
       await promote(disk, state.path, baseOffset)
     } catch (error) {
-      await this.#takeBack(old, baseOffset, storageErrorOf(error, `compact ${state.path}`))
+      await this.#rollBack(old, baseOffset, storageErrorOf(error, `compact ${state.path}`))
       throw error
     }
     try {
@@ -102,7 +101,7 @@ export class CleanablePartition implements CleanableLog {
       await retire(disk, state.path, retired)
       await endSwap(disk, state.path, baseOffset)
     } catch (error) {
-      // The folder is between the old and the new. The log takes no writes until the next start finishes the swap.
+      // The swap is half done. Keep the log offline until the next startup completes it.
       const failure = storageErrorOf(error, `compact ${state.path}`)
       state.fail(failure)
       throw failure
@@ -120,9 +119,10 @@ export class CleanablePartition implements CleanableLog {
       jitterMs: 0,
     })
     state.segments.replace(old, segment)
-    // Who reads from memory would still see aborted records there of which the files no longer say that they are.
+    // The tail cache could still return aborted records that the transaction index no longer lists.
     state.recent.dropBelow(cleaned.nextOffset)
-    // A read that is under way ends on the open file. Who comes back to a closed one begins again with the new list.
+    // A read in flight finishes on the open file. A reader that finds a segment closed retries with the new segment
+    // list.
     for (const segment of old) await segment.close()
     if (retired.length > 0) {
       state.environment.later(state.config.fileDeleteDelayMs, () => removeRetired(disk, state.path, retired))
@@ -130,8 +130,11 @@ export class CleanablePartition implements CleanableLog {
     return true
   }
 
-  /** As long as the new log bears no name that counts, nothing has happened. */
-  async #takeBack(old: readonly Segment[], baseOffset: number, error: StorageError): Promise<void> {
+  /**
+   * Rolls back a failed swap if the `.log.swap` file was not created and the error is transient. Otherwise takes the
+   * log offline.
+   */
+  async #rollBack(old: readonly Segment[], baseOffset: number, error: StorageError): Promise<void> {
     const state = this.#state
     const { disk } = state.environment
     const path = joinPath(state.path, segmentFileName(baseOffset, 'log') + SWAP_SUFFIX)
@@ -175,7 +178,7 @@ export class CleanablePartition implements CleanableLog {
   }
 }
 
-/** All of them or none. */
+/** Detaches all the segments, or none if one fails. */
 async function detachAll(segments: readonly Segment[]): Promise<void> {
   const detached: Segment[] = []
   try {

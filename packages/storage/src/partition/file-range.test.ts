@@ -15,7 +15,7 @@ interface Stage {
   reopen(): Promise<PartitionLog>
 }
 
-/** The simulated disk has no page cache; here its files say that they are cached. */
+/** The simulated disk has no page cache, so this fixture makes its files report that they are cached. */
 async function withLog(config: Partial<LogConfig>, body: (stage: Stage) => Promise<void>): Promise<void> {
   const world = new World(3)
   const { platform } = world.node('a')
@@ -36,7 +36,7 @@ async function fill(log: PartitionLog, batchCount: number): Promise<void> {
   log.advanceHighWatermark(log.logEndOffset)
 }
 
-test.each([1, 2, 3, 4])('a range has the bytes that a read gives, seed %i', (seed) => {
+test.each([1, 2, 3, 4])('a range has the same bytes as a read, seed %i', (seed) => {
   const random = new SeededRandom(seed)
   const config = { indexIntervalBytes: [1, 4096, 4096, 30_000][seed - 1]!, segmentSizeBytes: 700_000 }
   return withLog(config, async ({ log }) => {
@@ -63,7 +63,7 @@ test.each([1, 2, 3, 4])('a range has the bytes that a read gives, seed %i', (see
   })
 })
 
-test('a range ends at the high watermark for a follower too, because what is above may be truncated', () =>
+test('a range ends at the high watermark even for a follower, because later records may be truncated', () =>
   withLog({}, async ({ log }) => {
     await fill(log, 5)
     const committedBytes = log.sizeBytes
@@ -72,7 +72,7 @@ test('a range ends at the high watermark for a follower too, because what is abo
     expect([range?.length, hasMore]).toEqual([committedBytes, true])
   }))
 
-test('a reader of committed records is told what was aborted in a range', () =>
+test('a read_committed range includes its aborted transactions', () =>
   withLog({}, async ({ log }) => {
     const producer = { producerId: 7, producerEpoch: 0, baseSequence: 0, isTransactional: true }
     await log.append(testBatch(10, { valueBytes: 2000, ...producer }), fromClient)
@@ -83,14 +83,14 @@ test('a reader of committed records is told what was aborted in a range', () =>
     expect(abortedTransactions).toMatchObject([{ producerId: 7, firstOffset: 0 }])
   }))
 
-test('records that are not cached are read, so that no socket waits for the disk', () =>
+test('records outside the page cache are read into memory, so that no send blocks on the disk', () =>
   withLog({}, async ({ log, cache }) => {
     await fill(log, 5)
     cache.isWarm = false
     expect(await log.read(all)).toMatchObject({ range: undefined, sizeBytes: log.sizeBytes })
   }))
 
-test('a range that has waited reads at once only what is still cached', () =>
+test('a delayed range reads synchronously only if its bytes are still cached', () =>
   withLog({}, async ({ log, cache, world }) => {
     await fill(log, 5)
     const range = (await log.read(all)).range!
@@ -101,7 +101,7 @@ test('a range that has waited reads at once only what is still cached', () =>
     expect(range.readNow(10, 100)).toEqual(await range.read(10, 100))
   }))
 
-test('no range holds a batch that may have linked blocks: a copied one, or one from before the start', () =>
+test('no range covers batches that may have linked lz4 blocks: unvalidated ones, or those from before a restart', () =>
   withLog({}, async ({ log, reopen }) => {
     await log.append(linkedBatch(), { leaderEpoch: 0, origin: 'controller' })
     const behind = log.logEndOffset + 30
@@ -113,7 +113,7 @@ test('no range holds a batch that may have linked blocks: a copied one, or one f
     expect((await again.read({ ...all, offset: behind })).range).toBeUndefined()
   }))
 
-test('a range gives no bytes of a log that was truncated and written again, or closed', () =>
+test('a range returns no bytes after the log was truncated and rewritten, or closed', () =>
   withLog({}, async ({ log }) => {
     await fill(log, 5)
     const first = (await log.read(all)).range!

@@ -5,36 +5,47 @@ import { StorageError, storageErrorOf } from '../errors.ts'
 import type { Segment } from '../segment/segment.ts'
 import type { LogState } from './log-state.ts'
 
-/** Below this size a copy costs less than the system calls that avoid it. */
+/** Below this size, copying is cheaper than the system calls for a zero-copy send. */
 const RANGE_BYTES_MIN = 32 * 1024
-/** Bytes of a batch that show its size and last offset. */
+/** The prefix of a batch that contains its size and last offset. */
 export const HEADER_START_BYTES = 27
-/** Headers are read in windows of this size. With the default index interval, one holds all between two entries. */
+/**
+ * Batch headers are read in windows of this size. With the default index interval, one window covers all headers
+ * between two index entries.
+ */
 const WINDOW_BYTES = 8 * 1024
 const WINDOWS_MAX = 8
-/** Pages that were just found in the cache are taken to be there still. At worst one send waits for the disk. */
+/** How long a page cache check stays valid. If the pages were evicted meanwhile, one send blocks on the disk. */
 const CACHED_FOR_MS = 100
 
-/** Whole batches that stay in their file until a socket takes them. It holds neither memory nor a descriptor. */
+/**
+ * A range of complete batches in a segment file, for sending to a socket without a copy. It holds no buffer or file
+ * descriptor.
+ */
 export interface FileRange {
   readonly length: number
-  /** Returns how many bytes the socket took at once. With fewer than `sizeBytes`, the caller reads what follows. */
+  /**
+   * Sends bytes without blocking, and returns how many the socket accepted. The caller reads and writes any remainder.
+   */
   sendNow(socket: Socket, start: number, sizeBytes: number): number
-  /** `undefined` where that could wait for the disk, or fails. The caller then goes on with `read`. */
+  /**
+   * Reads bytes synchronously from the page cache. Returns undefined if that could block or fails, and the caller then
+   * uses `read`.
+   */
   readNow(start: number, sizeBytes: number): Uint8Array | undefined
-  /** Rejects with a `StorageError` when the bytes are gone: the log was truncated, compacted or deleted. */
+  /** Reads bytes asynchronously. Rejects with a `StorageError` if the log was truncated, compacted or deleted. */
   read(start: number, sizeBytes: number): Promise<Uint8Array>
 }
 
 /**
- * Finds the batches from `offset` on by the index and a few headers, without reading their records. Returns `undefined`
- * where that could wait for the disk or is not worth it.
+ * Locates the batches from `offset` using the index and a few headers, without reading their records. Returns undefined
+ * if that could block on the disk or the range is too small.
  */
 export function findRange(
   state: LogState,
   { offset, endOffset, maxBytes, minOneBatch }: Within,
 ): { range: FileRange; nextOffset: number } | undefined {
-  // What is above the high watermark may be truncated while the range waits for its socket.
+  // Stop at the high watermark, because later records could be truncated before the range is sent.
   const limit = Math.min(endOffset, state.highWatermark)
   if (offset >= limit || maxBytes < RANGE_BYTES_MIN) return undefined
   const segment = state.segments.at(state.segments.indexFor(offset))
@@ -49,7 +60,7 @@ export function findRange(
   if (!headers.moveTo(start)) return undefined
   const endMax = Math.min(start + Math.max(maxBytes, minOneBatch ? headers.sizeBytes : 0), segment.sizeBytes)
   if (!headers.areCached(start, Math.min(endMax + WINDOW_BYTES, segment.sizeBytes))) return undefined
-  let end = Math.max(start, Math.min(segment.batchPlaceUpTo(endMax), segment.positionFor(limit - 1)))
+  let end = Math.max(start, Math.min(segment.batchBoundaryUpTo(endMax), segment.positionFor(limit - 1)))
   if (!headers.moveTo(end)) return undefined
   let nextOffset = headers.view.baseOffset
   while (headers.moveTo(end) && headers.view.lastOffset < limit && end + headers.sizeBytes <= endMax) {
@@ -60,10 +71,10 @@ export function findRange(
   return { range: new SegmentRange(state, segment, start, end - start), nextOffset }
 }
 
-/** Shared by all logs: a search ends in the turn in which it began. */
+/** One buffer serves all logs, because each search is synchronous. */
 const window = new Uint8Array(WINDOW_BYTES)
 
-/** Reads batch headers from a file that ends at `to`, as long as they are cached. */
+/** Reads batch headers synchronously from the page cache, for a file that ends at `to`. */
 class Headers {
   readonly view = new BatchView(window)
   sizeBytes = 0
@@ -80,7 +91,10 @@ class Headers {
     this.#to = to
   }
 
-  /** Remembers the last answer, because asking takes three system calls. */
+  /**
+   * Whether a byte range is in the page cache. The last positive result is reused, because a check takes three system
+   * calls.
+   */
   areCached(from: number, to: number): boolean {
     if (from >= this.#cachedFrom && to <= this.#cachedTo) return true
     if (!isCached(this.#file, from, to - from)) return false
@@ -130,13 +144,13 @@ class SegmentRange implements FileRange {
     try {
       return this.#cachedFile(start)?.readNow(bytes, this.#position + start) === sizeBytes ? bytes : undefined
     } catch (error) {
-      // `read` meets the same failure, and reports it.
+      // The fallback to `read` hits the same error and reports it.
       if (error instanceof DiskError) return undefined
       throw error
     }
   }
 
-  /** The open file, if all of the range from `start` on is cached. */
+  /** Returns the open file if the rest of the range from `start` is in the page cache. */
   #cachedFile(start: number): DiskFile | undefined {
     const file = this.#state.failure === undefined ? this.#segment.openLog : undefined
     const nowMs = this.#state.environment.clock.monotonicMs()
@@ -155,7 +169,7 @@ class SegmentRange implements FileRange {
     try {
       readBytes = await this.#segment.withLog((file) => file.read(bytes, this.#position + start))
     } catch (error) {
-      // The consumer fetches again, and that read decides whether the disk has failed.
+      // Do not fail the log here. The consumer fetches again, and that read detects a failed disk.
       throw storageErrorOf(error, `read ${state.path}`)
     }
     if (readBytes < sizeBytes) throw new StorageError('offline', `${this.#segment.log.path} was truncated`)

@@ -4,7 +4,7 @@ import { expect, test } from 'vitest'
 import { OpenFiles } from '../files/open-files.ts'
 import { fromClient, openTestLog, readAll, testBatch, testEnvironment, testTimestampMs } from '../testing/test-logs.ts'
 
-test('after a flush everything that was written survives a crash of the machine', async () => {
+test('a flush makes all written records survive a machine crash', async () => {
   const world = new World(3)
   const node = world.node('a')
   await world.run(async () => {
@@ -25,7 +25,7 @@ test('after a flush everything that was written survives a crash of the machine'
   })
 })
 
-/** How often the file of a log is synced. */
+/** Counts the fsyncs of a log's segment file. */
 function countedSyncs({ disk }: Platform): { count: number } {
   const syncs = { count: 0 }
   const open = disk.open.bind(disk)
@@ -41,7 +41,7 @@ function countedSyncs({ disk }: Platform): { count: number } {
   return syncs
 }
 
-test('who comes during a flush shares the next one', async () => {
+test('flushes requested during a flush share the next one', async () => {
   const world = new World(3)
   const { platform } = world.node('a')
   const syncs = countedSyncs(platform)
@@ -58,7 +58,7 @@ test('who comes during a flush shares the next one', async () => {
   })
 })
 
-test('what comes in one turn is answered by one fsync, large or not', async () => {
+test('appends in one event loop turn share one fsync, whatever their size', async () => {
   const world = new World(3)
   const { platform } = world.node('a')
   const syncs = countedSyncs(platform)
@@ -73,7 +73,7 @@ test('what comes in one turn is answered by one fsync, large or not', async () =
   })
 })
 
-test('a flush with nothing to do touches no disk', async () => {
+test('a flush of a clean log does no I/O', async () => {
   const world = new World(3)
   await world.run(async () => {
     const log = await openTestLog(testEnvironment(world.node('a').platform))
@@ -84,7 +84,7 @@ test('a flush with nothing to do touches no disk', async () => {
   })
 })
 
-test('on a full disk the recovery point stays, and a later flush moves it', async () => {
+test('a full disk leaves the recovery point unchanged until a later flush', async () => {
   const world = new World(3)
   await world.run(async () => {
     const environment = testEnvironment(world.node('a').platform)
@@ -102,7 +102,7 @@ test('on a full disk the recovery point stays, and a later flush moves it', asyn
   })
 })
 
-test('a failed fsync takes the log offline for good', async () => {
+test('a failed fsync takes the log offline permanently', async () => {
   const world = new World(3)
   await world.run(async () => {
     const environment = testEnvironment(world.node('a').platform)
@@ -117,7 +117,7 @@ test('a failed fsync takes the log offline for good', async () => {
   })
 })
 
-test('an index leaves memory only when it is in its file', async () => {
+test('an index is evicted from memory only after it is written', async () => {
   const world = new World(3)
   const node = world.node('a')
   await world.run(async () => {
@@ -129,7 +129,7 @@ test('an index leaves memory only when it is in its file', async () => {
     await log.flush()
     const isFound = async () => {
       expect(await log.offsetForTimestamp(testTimestampMs + 3)).toMatchObject({ offset: 1 })
-      // Its index drives out the other one, where that may go.
+      // Loading this segment's index evicts the other one if that is allowed.
       expect(await log.offsetForTimestamp(testTimestampMs + 1)).toMatchObject({ offset: 0 })
     }
     node.disk.faults.add({ operations: ['write'], path: /0001\.(time)?index/, kind: 'full' })
@@ -144,7 +144,7 @@ test('an index leaves memory only when it is in its file', async () => {
   })
 })
 
-test('a loss of power after a kill takes an index away whole', async () => {
+test('a power loss after a kill never leaves a partial index', async () => {
   for (let seed = 0; seed < 40; seed += 1) {
     const world = new World(seed)
     const node = world.node('a')
@@ -158,7 +158,7 @@ test('a loss of power after a kill takes an index away whole', async () => {
       await log.append(testBatch(1, { valueBytes: 700, timestampMs: testTimestampMs }), fromClient)
     })
     await world.advance(seed / 20)
-    // What the process had written stays for the next one, though it may not be on the disk yet.
+    // After a kill, unsynced writes remain visible to the next process.
     node.kill()
     node.restart()
     const options = { config, wasCleanShutdown: false, recoveryPoint: 2 }
@@ -203,7 +203,7 @@ function environmentOn(platform: Platform, disk: Disk) {
   return { ...testEnvironment(platform), disk, files: new OpenFiles(disk, 100, platform.clock) }
 }
 
-test('answers with flush.messages=1 only what survives a crash, and many with one fsync', async () => {
+test('with flush.messages=1, acknowledges only durable appends and batches their fsyncs', async () => {
   const world = new World(1)
   const node = world.node('a')
   const disk = counting(node.platform.disk)
@@ -235,7 +235,7 @@ test('answers with flush.messages=1 only what survives a crash, and many with on
   })
 })
 
-test('lets flush.messages records stand between one fsync and the next', async () => {
+test('syncs after every flush.messages records', async () => {
   const world = new World(2)
   const node = world.node('a')
   const disk = counting(node.platform.disk)
@@ -253,7 +253,7 @@ test('lets flush.messages records stand between one fsync and the next', async (
   })
 })
 
-test('answers all with an error when the fsync fails, and never tries it again', async () => {
+test('fails all waiting appends if the fsync fails, and never retries it', async () => {
   const world = new World(3)
   const node = world.node('a')
   await world.run(async () => {
@@ -268,7 +268,7 @@ test('answers all with an error when the fsync fails, and never tries it again',
   })
 })
 
-test('makes the duplicate of a batch wait for its fsync too', async () => {
+test("makes a duplicate batch wait for the original's fsync", async () => {
   const world = new World(4)
   const node = world.node('a')
   await world.run(async () => {
@@ -284,7 +284,7 @@ test('makes the duplicate of a batch wait for its fsync too', async () => {
   })
 })
 
-test('flushes by time what has not been flushed for flush.ms, and only where something came', async () => {
+test('flushes after flush.ms, but only if there are new records', async () => {
   const world = new World(5)
   const node = world.node('a')
   await world.run(async () => {
@@ -305,7 +305,7 @@ test('flushes by time what has not been flushed for flush.ms, and only where som
   })
 })
 
-test('a flush brings to the disk what it was called for, though the one that it shares has failed', async () => {
+test('a flush syncs its records even if the flush before it failed', async () => {
   const world = new World(3)
   await world.run(async () => {
     const node = world.node('a')
@@ -316,7 +316,7 @@ test('a flush brings to the disk what it was called for, though the one that it 
     log.incrementLogStartOffset(450)
     const removing = log.removeHead()
     await node.platform.clock.sleep(20)
-    // The indexes of the segment that is left now have to wait until the old segments are gone.
+    // The rolled segment's indexes cannot be written until the old segments are removed.
     await log.append(testBatch(45), fromClient)
     node.disk.faults.add({ operations: ['open'], path: /index/, kind: 'full', times: 1 })
     await log.flush()
@@ -325,7 +325,7 @@ test('a flush brings to the disk what it was called for, though the one that it 
   })
 })
 
-test.each([1, 2, 3, 4, 5, 6])('a cut that recovery has found is brought to the disk (seed %i)', async (seed) => {
+test.each([1, 2, 3, 4, 5, 6])('syncs a truncation that recovery finds (seed %i)', async (seed) => {
   const world = new World(seed)
   const node = world.node('a')
   await world.run(async () => {
@@ -336,7 +336,7 @@ test.each([1, 2, 3, 4, 5, 6])('a cut that recovery has found is brought to the d
     const { sizeBytes } = log
     await log.append(testBatch(4), fromClient)
     await log.close()
-    // As a truncation does that a kill ends before its sync.
+    // Simulate a truncation that was killed before its fsync.
     const file = await disk.open('/logs/t-0/00000000000000000000.log', 'read-write')
     await file.truncate(sizeBytes)
     await file.close()

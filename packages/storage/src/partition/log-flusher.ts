@@ -6,22 +6,21 @@ import { encodeProducerSnapshot, syncProducerSnapshot } from '../producers/produ
 import type { LogState } from './log-state.ts'
 
 /**
- * Brings a log to the disk and moves its recovery point.
+ * Syncs a log to disk and advances its recovery point.
  *
- * The recovery point is a promise: below it nothing needs to be read again after a crash. So everything that
- * recovery would make from the batches (indexes of segments that are no longer written, leader epochs) has to be
- * on the disk before it moves. The indexes of the active segment need not: a recovery point inside it means
- * that recovery reads that segment whole.
+ * Recovery does not reread segments below the recovery point, so everything that it would rebuild, such as the indexes
+ * of inactive segments and the leader epochs, must be durable before the point advances. The active segment's indexes
+ * are exempt, because recovery rereads the whole segment that contains the recovery point.
  */
 export class LogFlusher {
   readonly #state: LogState
   #running: Promise<void> | undefined
   #next: Promise<void> | undefined
-  /** The next run is to bring the active segment to the disk too. */
+  /** Whether the next flush must also sync the active segment. */
   #includesActive = false
-  /** It is to leave a log that needs no recovery. */
+  /** Whether the next flush is the final one, after which the log needs no recovery. */
   #isLast = false
-  /** When all that was written was last brought to the disk. */
+  /** The time of the last flush that included the active segment. */
   flushedMs: number
 
   constructor(state: LogState) {
@@ -29,13 +28,13 @@ export class LogFlusher {
     this.flushedMs = state.environment.clock.now()
   }
 
-  /** fsync of all that is written now. One runs at a time; who comes meanwhile shares the one after it. */
+  /** Syncs everything written so far. Only one flush runs at a time, and calls made during it share the next one. */
   flush(): Promise<void> {
     this.#includesActive = true
     return this.flushFinished()
   }
 
-  /** The same for segments that are no longer written: it does not get in the way of appends. */
+  /** Syncs only the inactive segments, which does not slow down appends. */
   flushFinished(): Promise<void> {
     if (this.#running === undefined) {
       this.#running = this.#state.fileWork
@@ -49,14 +48,14 @@ export class LogFlusher {
       this.#next = undefined
       return this.flushFinished()
     }
-    // The running one may have passed the file already that the caller has just written to.
+    // The running flush may already have passed the file that the caller just wrote, so queue another.
     this.#next ??= this.#running.then(start, start)
     return this.#next
   }
 
   /** Resolves when no flush is running. */
   async idle(): Promise<void> {
-    // The caller of that flush learns of a failure, and the log is offline by then.
+    // Ignore failures here: the caller of that flush receives them.
     while (this.#running !== undefined) await this.#running.catch(() => undefined)
   }
 
@@ -70,7 +69,7 @@ export class LogFlusher {
     const { baseOffset } = segments.lastCreated
     const nowMs = state.environment.clock.now()
     const target = includesActive ? state.logEndOffset : baseOffset
-    // A segment may have been left while the last run was at work, and nothing come after it yet.
+    // A segment may have rolled during the last flush with no append since, so check its indexes separately.
     const isIndexed = baseOffset <= state.indexedOffset
     // Recovery may have found a truncated segment, and cannot know whether the truncation was synced.
     const isSynced = !(includesActive && segments.lastCreated.isDirty)
@@ -85,10 +84,10 @@ export class LogFlusher {
       await this.#writeEpochs()
       if (isLast) await this.#complete()
       await this.#syncNames()
-      // A roll that began during this run may rely on the mark.
+      // A roll that started during this flush may depend on the marker, so keep it in that case.
       if (isMarkObsolete && segments.active.baseOffset === baseOffset) await state.unsyncedRolls.clear()
     } catch (error) {
-      // Who came before this run began may be answered by the next one, which then has to do what this one has not.
+      // The next flush may serve callers of this one, so it must still sync the active segment.
       this.#includesActive ||= includesActive
       throw this.#failureOf(error, 'flush')
     }
@@ -100,11 +99,11 @@ export class LogFlusher {
 
   async #syncSegments(includesActive: boolean): Promise<void> {
     const { segments, recoveryPoint, indexedOffset } = this.#state
-    // Below both everything is on the disk: of a thousand segments one is looked at.
+    // Skip the segments below both offsets, which are already durable. A log can have thousands.
     const first = segments.at(segments.indexFor(Math.min(recoveryPoint, indexedOffset)))
     for (let segment = first; segment !== undefined; segment = segments.after(segment)) {
       if (!segment.isCreated) return
-      // A segment is left when its successor is there: until then bytes for it may wait in the queue.
+      // A segment is inactive only once its successor's file exists. Until then, queued appends may still target it.
       const isLeft = segments.after(segment)?.isCreated === true
       if (isLeft && !segment.areIndexesWritten) {
         await segment.writeIndexes()
@@ -115,7 +114,10 @@ export class LogFlusher {
     }
   }
 
-  /** Once the segments below a snapshot are deleted, what their producers had come to stands nowhere else. */
+  /**
+   * Syncs the producer snapshots. Once earlier segments are deleted, a snapshot is the only record of their producers'
+   * state.
+   */
   async #syncSnapshots(): Promise<void> {
     const { unsyncedSnapshots, environment, path } = this.#state
     for (const offset of [...unsyncedSnapshots]) {
@@ -124,7 +126,9 @@ export class LogFlusher {
     }
   }
 
-  /** The last flush of a log that will not be written any more: complete indexes and a snapshot of its producers. */
+  /**
+   * Performs the final flush before closing, which also writes the active segment's indexes and a producer snapshot.
+   */
   async finish(): Promise<void> {
     const { isBlank, config, segments } = this.#state
     try {
@@ -171,9 +175,8 @@ export class LogFlusher {
   }
 
   /**
-   * A full disk has no room for an index today and may have it tomorrow; the recovery point stays where it is. A
-   * failed fsync may have lost pages for good and trying again would not tell, whatever its reason: the log goes
-   * offline.
+   * Wraps a flush error. A full disk is transient and only leaves the recovery point unchanged. A failed fsync always
+   * takes the log offline, because pages may be lost and a retry could falsely succeed.
    */
   #failureOf(error: unknown, what: string): StorageError {
     const state = this.#state

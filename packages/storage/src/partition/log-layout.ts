@@ -1,13 +1,13 @@
 import type { Segment } from '../segment/segment.ts'
 import type { LogState } from './log-state.ts'
 
-/** A segment, and how many of its bytes are meant. */
+/** A prefix of a segment: its base offset and a size in bytes. */
 export interface SegmentExtent {
   readonly baseOffset: number
   readonly sizeBytes: number
 }
 
-/** What the batches of a log that end before `endOffset` take up in its segments. */
+/** Returns, for each segment, the size of its batches that end before `endOffset`. */
 export async function layoutBelow({ segments }: LogState, endOffset: number): Promise<SegmentExtent[]> {
   const extents: SegmentExtent[] = []
   const last = segments.indexFor(endOffset - 1)
@@ -19,7 +19,7 @@ export async function layoutBelow({ segments }: LogState, endOffset: number): Pr
   return extents
 }
 
-/** Bytes of the batches of a segment that end before `offset`. */
+/** Returns the size of a segment's batches that end before `offset`. */
 export async function sizeBelow(segment: Segment, offset: number): Promise<number> {
   const from = await segment.withIndexes(() => segment.positionFor(offset))
   let sizeBytes = segment.sizeBytes

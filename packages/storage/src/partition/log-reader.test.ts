@@ -7,7 +7,7 @@ import { fromClient, openTestLog, readAll, testBatch, testEnvironment } from '..
 const config: Partial<LogConfig> = { indexIntervalBytes: 1 }
 const batch = (valueBytes: number) => testBatch(2, { valueBytes })
 
-/** The bytes of each read of a `.log` are noted. */
+/** Records the size of each read of a `.log` file. */
 function watched(node: SimulatedNode): number[] {
   const reads: number[] = []
   const { disk } = node.platform
@@ -40,8 +40,8 @@ async function withLog(
   })
 }
 
-describe('reading on from where a read has ended', () => {
-  test('ends where a batch begins, so that nothing is read twice', () =>
+describe('a sequential read', () => {
+  test('ends at a batch boundary, so that no bytes are read twice', () =>
     withLog(async (node, open, written) => {
       const reads = watched(node)
       const log = await open()
@@ -53,7 +53,7 @@ describe('reading on from where a read has ended', () => {
       expect(reads.reduce((sum, count) => sum + count, 0)).toBe(bytes.length)
     }))
 
-  test('hides nothing where an index leads into the middle of a batch', () =>
+  test('skips no records if the index points into the middle of a batch', () =>
     withLog(async (node, open, written) => {
       const path = '/logs/t-0/00000000000000000000.index'
       const bytes = node.disk.volume.content(path).slice()
@@ -67,13 +67,13 @@ describe('reading on from where a read has ended', () => {
     }))
 })
 
-test('lz4 blocks that Java cannot read are given in a form that it can', async () => {
+test('recompresses linked lz4 blocks, which Java clients cannot read', async () => {
   const world = new World(6)
   const node = world.node('a')
   await world.run(async () => {
     const log = await openTestLog(testEnvironment(node.platform, { recentBytesMax: 0 }))
     const unlinked = testBatch(3, { compression: 'lz4' })
-    // Only the broker's own batches are not held against that rule.
+    // Append as the controller, because linked blocks from clients are rejected.
     const own = { leaderEpoch: 0, origin: 'controller' } as const
     for (const bytes of [unlinked, linkedBatch(), linkedBatch(), unlinked]) await log.append(bytes.slice(), own)
     const { batches, bytes } = await readAll(log)
@@ -93,7 +93,7 @@ test('lz4 blocks that Java cannot read are given in a form that it can', async (
   })
 })
 
-/** Where each of the batches ends. */
+/** Yields the end position of each batch. */
 function* endsIn(bytes: Uint8Array): IterableIterator<number> {
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength)
   for (let end = 0; end < bytes.length; ) {

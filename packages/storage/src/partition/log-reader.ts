@@ -11,17 +11,17 @@ import { findRange, HEADER_START_BYTES } from './file-range.ts'
 import type { LogState } from './log-state.ts'
 import { type ReadLimit, type ReadOptions, ReadResult } from './read.ts'
 
-/** Places where a reader has stopped and may go on: enough for the consumers of one partition. */
+/** How many file positions are cached for readers to resume from. It is enough for the consumers of one partition. */
 const RESUME_POINTS = 16
-/** Read beyond the index entry where a reader begins: most batches begin within this. */
+/** Extra bytes to read when starting from an index entry. The target batch usually starts within this distance. */
 const SLACK_BYTES = 8 * 1024
-/** Of one answer, whatever the reader asks for; a single larger batch is still given whole. */
+/** The size limit of one read, whatever the caller requests. A single larger batch is still returned in full. */
 const READ_BYTES_MAX = 8 * 1024 * 1024
 
 const NO_CHUNKS: readonly Uint8Array[] = Object.freeze([])
 const NO_MEMORY: readonly SharedMemory[] = Object.freeze([])
 
-/** What was read, and what was aborted of it. */
+/** The batches that were read, with their aborted transactions. */
 interface Found extends RecentRead {
   readonly aborted: readonly AbortedTransaction[]
 }
@@ -33,14 +33,14 @@ interface ResumePoint {
 }
 
 /**
- * Reads batches by offset: from memory what was written last, the rest from the files. An answer from a file is
- * one read into one buffer, which is not copied again.
+ * Reads batches by offset, from the tail cache or from segment files. A file read goes into one buffer that is not
+ * copied again.
  */
 export class LogReader {
   readonly #state: LogState
   #resumePoints: ResumePoint[] | undefined
   #nextResumePoint = 0
-  /** Resume points are places in segments that were there then. */
+  /** The segment list version for which the resume points are valid. */
   #resumeVersion = 0
 
   constructor(state: LogState) {
@@ -88,7 +88,7 @@ export class LogReader {
       const maxBytes = Math.min(options.maxBytes, READ_BYTES_MAX)
       found = findRange(this.#state, { offset: options.offset, endOffset, maxBytes, minOneBatch: options.minOneBatch })
     } catch (error) {
-      // The read from the disk that follows meets the same damage, and reports it.
+      // The fallback disk read hits the same error and reports it.
       if (error instanceof CorruptBatchError || error instanceof DiskError) return undefined
       throw error
     }
@@ -99,13 +99,13 @@ export class LogReader {
     return new ReadResult(this.#state, { range, sizeBytes: range.length, abortedTransactions, hasMore })
   }
 
-  /** `undefined` where an index has to be loaded first. */
+  /** Returns the aborted transactions synchronously, or undefined if an index must be loaded first. */
   #abortedNow({ offset, upTo }: ReadOptions, nextOffset: number): readonly AbortedTransaction[] | undefined {
     if (upTo !== 'last-stable') return NONE_ABORTED
     const search = new AbortedSearch(this.#state, offset, nextOffset)
     const loading = search.run()
     if (loading === undefined) return search.found
-    // The read from the disk that follows waits for the same index, and learns of a failure.
+    // The fallback disk read awaits the same index load and reports any failure.
     loading.catch(() => undefined)
     return undefined
   }
@@ -136,7 +136,10 @@ export class LogReader {
     })
   }
 
-  /** `undefined` where the offset has been deleted meanwhile. */
+  /**
+   * Reads from the segment files, retrying if the segments change. Returns undefined if the offset was deleted
+   * meanwhile.
+   */
   async #readFromDisk(options: ReadOptions, endOffset: number): Promise<Found | undefined> {
     const { segments } = this.#state
     let isIndexNew = false
@@ -148,11 +151,11 @@ export class LogReader {
         const whole = found && (await this.#withAborted(found, options.offset, version))
         if (whole !== undefined) return whole
       } catch (error) {
-        // The file of a segment that was replaced or removed is closed some time after that.
+        // If the segments changed, the error came from a replaced or deleted segment, so retry.
         if (segments.version === version) {
           if (isIndexNew || !(error instanceof CorruptBatchError)) throw error
-          // An index that leads to the wrong place does not harm the records.
-          isIndexNew = await this.#remakeIndexes(options.offset)
+          // The index may be corrupt while the records are intact, so rebuild it and retry once.
+          isIndexNew = await this.#rebuildIndexes(options.offset)
           if (!isIndexNew) throw error
         }
       }
@@ -160,14 +163,14 @@ export class LogReader {
     }
   }
 
-  async #remakeIndexes(offset: number): Promise<boolean> {
+  async #rebuildIndexes(offset: number): Promise<boolean> {
     const { segments } = this.#state
     this.#resumePoints = undefined
     this.#nextResumePoint = 0
-    return (await segments.at(segments.indexFor(offset))?.remakeIndexes()) ?? false
+    return (await segments.at(segments.indexFor(offset))?.rebuildIndexes()) ?? false
   }
 
-  /** Lets go of what was read unless it answers with it. */
+  /** Adds the aborted transactions to a read. Releases the read's buffers if it does not return them. */
   async #withAborted(found: RecentRead, offset: number, version: number): Promise<Found | undefined> {
     let aborted: readonly AbortedTransaction[] | undefined
     try {
@@ -179,8 +182,8 @@ export class LogReader {
   }
 
   /**
-   * `undefined` where the segments have changed. The batches were read from those that stood there before, and what
-   * stands in the log now may not name what was aborted of them any more.
+   * Finds the aborted transactions for a read. Returns undefined if the segments have changed since the read, because
+   * the new transaction indexes may no longer list them.
    */
   async #abortedOf(
     { nextOffset }: RecentRead,
@@ -197,7 +200,10 @@ export class LogReader {
     return search.found
   }
 
-  /** `undefined` where the segments have changed, so that what comes after the one looked at last is not the next. */
+  /**
+   * Reads from the first segment that has a matching batch. Returns undefined if the segments changed, which could make
+   * the search skip one.
+   */
   async #readSegments(options: ReadOptions, endOffset: number): Promise<RecentRead | undefined> {
     const { segments } = this.#state
     const { version } = segments
@@ -210,7 +216,7 @@ export class LogReader {
     const resumed = this.#resumePoints?.find((point) => point.offset === offset)
     let segment = resumed?.segment ?? segments.at(segments.indexFor(offset))
     let position = resumed?.position
-    // Compaction may leave a segment without the wanted offset: the next batch then stands in a later one.
+    // After compaction, the next batch may be in a later segment.
     while (segment !== undefined && segment.baseOffset < endOffset) {
       if (position === undefined) {
         const sought = segment
@@ -226,7 +232,7 @@ export class LogReader {
     return nothingAt(offset)
   }
 
-  /** `undefined` where the segment has no batch that ends at or after the offset. */
+  /** Reads from one segment. Returns undefined if it has no batch that ends at or after the offset. */
   async #readSegment(
     segment: Segment,
     start: number,
@@ -239,8 +245,8 @@ export class LogReader {
     const maxBytes = Math.min(options.maxBytes, READ_BYTES_MAX)
     let position = start
     let wanted = Math.max(maxBytes, HEADER_START_BYTES) + (isExact ? 0 : SLACK_BYTES)
-    // Where it is known that a batch begins, a read ends there: what would be read of that batch is read in vain.
-    if (isExact) wanted = Math.max(segment.batchPlaceUpTo(start + maxBytes) - start, 0) || wanted
+    // End the read at a known batch boundary, because a partial batch would be discarded.
+    if (isExact) wanted = Math.max(segment.batchBoundaryUpTo(start + maxBytes) - start, 0) || wanted
     while (position < segment.sizeBytes) {
       const sizeBytes = Math.min(wanted, segment.sizeBytes - position)
       const buffer = pool.take(sizeBytes).subarray(0, sizeBytes)
@@ -249,7 +255,7 @@ export class LogReader {
       let first: ReturnType<typeof firstBatch>
       try {
         read = await segment.withLog((file) => file.read(buffer, at))
-        if (at === start && start > 0 && !isExact) checkIndexedPlace(buffer, read, offset, segment.sizeBytes - at)
+        if (at === start && start > 0 && !isExact) checkIndexedPosition(buffer, read, offset, segment.sizeBytes - at)
         first = firstBatch(buffer, read, offset)
         if (first.isComplete) {
           const bytes = buffer.subarray(first.position, read)
@@ -287,7 +293,7 @@ export class LogReader {
 
   #keepResumePoint(offset: number, segment: Segment, position: number): void {
     const { segments } = this.#state
-    // One that was replaced while it was read must not be found here again.
+    // Do not cache a position in a segment that was replaced during the read.
     if (segments.at(segments.indexFor(segment.baseOffset)) !== segment) return
     this.#resumePoints ??= []
     const known = this.#resumePoints.findIndex((point) => point.offset === offset)
@@ -306,19 +312,19 @@ function releaseAll({ memory }: RecentRead): void {
 }
 
 /**
- * An index leads to a batch that begins at the wanted offset or before it. From any other place records would be passed
- * over without a word.
+ * Checks that an index entry points to a batch that starts at or before the target offset. Otherwise the read would
+ * silently skip records.
  */
-function checkIndexedPlace(bytes: Uint8Array, end: number, offset: number, remainingBytes: number): void {
+function checkIndexedPosition(bytes: Uint8Array, end: number, offset: number, remainingBytes: number): void {
   const sizeBytes = batchSizeAt(bytes, 0, end)
   if (sizeBytes === undefined || sizeBytes > remainingBytes || new BatchView(bytes).baseOffset > offset) {
-    throw new CorruptBatchError('bad-length', 0, `no batch that begins at offset ${offset} or before it`)
+    throw new CorruptBatchError('bad-length', 0, `the index does not point to a batch at or before offset ${offset}`)
   }
 }
 
 /**
- * The first batch in `bytes` that ends at or after `offset`. Where it is not all there, `position` says where to read
- * on and `sizeBytes` how much is needed at least (0 where that is unknown).
+ * Finds the first batch in `bytes` that ends at or after `offset`. If it is incomplete, `position` is where to continue
+ * reading and `sizeBytes` is its size, or 0 if unknown.
  */
 function firstBatch(
   bytes: Uint8Array,

@@ -10,7 +10,7 @@ async function namesIn(disk: { list(path: string): Promise<{ name: string }[]> }
   return (await disk.list('/logs/t-0')).map(({ name }) => name)
 }
 
-it('rolls the active segment when it is too old, deletes all, and takes the files away later', async () => {
+it('rolls an expired active segment, deletes all segments, and removes their files later', async () => {
   const world = new World(1)
   const node = world.node('a')
   await world.run(async () => {
@@ -36,7 +36,7 @@ it('rolls the active segment when it is too old, deletes all, and takes the file
   })
 })
 
-it('deletes by size, writes the start down first, and removes what a stop has left of it', async () => {
+it('deletes by size, checkpoints the log start offset first, and removes leftovers after a restart', async () => {
   const world = new World(2)
   const node = world.node('a')
   await world.run(async () => {
@@ -72,7 +72,7 @@ it('deletes by size, writes the start down first, and removes what a stop has le
 })
 
 it.each(Array.from({ length: 30 }, (_, index) => index))(
-  'leaves a log without a hole when the machine goes down meanwhile (seed %i)',
+  'leaves no gap in the log after a machine crash during deletion (seed %i)',
   async (seed) => {
     const world = new World(seed)
     const node = world.node('a')
@@ -102,7 +102,7 @@ it.each(Array.from({ length: 30 }, (_, index) => index))(
   },
 )
 
-it('lets a reader go on whose segment is deleted, or tells it that its offset is gone', async () => {
+it('either completes a read of a deleted segment or returns OFFSET_OUT_OF_RANGE', async () => {
   const world = new World(3)
   const node = world.node('a')
   await world.run(async () => {
@@ -123,7 +123,7 @@ it('lets a reader go on whose segment is deleted, or tells it that its offset is
   })
 })
 
-it('takes files that are gone because the log went meanwhile for no failure of the disk', async () => {
+it('does not report a disk failure if the log is deleted during retention', async () => {
   const world = new World(6)
   const node = world.node('a')
   await world.run(async () => {

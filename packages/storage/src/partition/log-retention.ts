@@ -4,15 +4,15 @@ import type { LogState } from './log-state.ts'
 import { findBreach, type RetainedSegment } from './retention.ts'
 import { isRemovable, removeFirst } from './segment-removal.ts'
 
-/** What deletion asks of the rest of a log. */
+/** The log operations that retention needs. */
 export interface RetentionActions {
-  /** Begins a new segment after all that has its place. Resolves when it is there. */
+  /** Rolls a new segment after all queued appends. Resolves when its file exists. */
   readonly roll: () => Promise<void>
-  /** Brings all segments to the disk that are not written to any more. */
+  /** Syncs all inactive segments. */
   readonly flushFinished: () => Promise<void>
 }
 
-/** Deletes what the topic's settings do not keep, and gives the number of segments. */
+/** Deletes the segments that breach the retention settings, and returns how many it deleted. */
 export async function deleteOldSegments(state: LogState, actions: RetentionActions): Promise<number> {
   const { config, logStartOffset, highWatermark, environment } = state
   const list = [...state.segments].filter((segment) => segment.isCreated)
@@ -35,10 +35,13 @@ export async function deleteOldSegments(state: LogState, actions: RetentionActio
   return removed
 }
 
-/** The new start is written down before the first file goes, and what is not as it was found stays until the next time. */
+/**
+ * Checkpoints the new log start offset and then deletes the segments. Segments that changed since they were selected
+ * wait for the next check.
+ */
 async function remove(state: LogState, found: readonly Segment[]): Promise<number> {
   const { segments } = state
-  // It may have moved to another directory meanwhile.
+  // The log may have moved to another log directory meanwhile.
   if (state.failure !== undefined) return 0
   let count = 0
   while (count < found.length && segments.at(count) === found[count]) {

@@ -30,8 +30,8 @@ async function start(node: SimulatedNode): Promise<LogManager> {
 }
 
 /**
- * Runs `body` on a log as Kafka leaves it: epochs 0 to 3 have ten records each, the first five are deleted, and only the last ten are
- * local. Returns what Kafka would find after a stop.
+ * Runs `body` on a tiered log as Kafka leaves it: epochs 0 to 3 have ten records each, the first five records are
+ * deleted, and only the last ten are local. Returns the checkpoints that Kafka would find after shutdown.
  */
 async function afterUse(body: (log: PartitionLog, manager: LogManager, world: World) => Promise<unknown>) {
   const world = new World('tiered')
@@ -74,7 +74,7 @@ describe('a log whose first records are only in remote storage', () => {
     expect(found).toEqual(untouched)
   })
 
-  it('keeps them when it moves to another directory', async () => {
+  it('keeps the remote epochs and start offset when it moves to another directory', async () => {
     const found = await afterUse(async (log, manager, world) => {
       await manager.moveLog(id, '/b')
       await world.sleep(1_000)
@@ -91,7 +91,7 @@ describe('a log whose first records are only in remote storage', () => {
     expect(await afterUse(async (log) => log.incrementLogStartOffset(offset))).toEqual(expected)
   })
 
-  it('keeps what lies before a truncation inside the remote part', async () => {
+  it('keeps the epochs before a truncation point inside the remote part', async () => {
     expect(await afterUse((log) => log.truncateTo(15))).toEqual({ epochs: '0 5, 1 10', start: 't 0 5' })
   })
 })

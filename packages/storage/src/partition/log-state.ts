@@ -11,14 +11,16 @@ import { SegmentList } from '../segment/segment-list.ts'
 import { UnsyncedRollsMark } from './unsynced-rolls.ts'
 
 /**
- * What the parts of one log (writer, flusher, reader) share. It belongs to that log alone.
+ * The state shared by one log's writer, flusher and reader. Its invariants are:
  *
- *   logStartOffset <= recoveryPoint <= logEndOffset <= nextOffset      (recoveryPoint may be below the start)
- *   logStartOffset <= highWatermark <= logEndOffset
+ * ```text
+ * recoveryPoint <= logEndOffset <= nextOffset
+ * logStartOffset <= highWatermark <= logEndOffset
+ * ```
  */
 export class LogState {
   readonly environment: LogEnvironment
-  /** The folder of the partition, and the log directory that it stands in. */
+  /** The partition directory. `directory` is the log directory that contains it. */
   readonly path: string
   readonly directory: string
   readonly segments: SegmentList
@@ -27,35 +29,35 @@ export class LogState {
   readonly recent: RecentBatches
   readonly unsyncedRolls: UnsyncedRollsMark
   /**
-   * On it the work on its files takes turns: what writes the indexes of finished segments, removes segments, puts cleaned
-   * ones in place, truncates the log or moves it. A flush takes a turn too. The roll of a compacted log waits for a
-   * flush, so work on this lane must never wait for the writer. Reads do not come here.
+   * Serializes changes to the log's files: flushes, index writes, segment deletion, compaction swaps, truncation and
+   * moves. A compacted log's roll waits for a flush, so work in this queue must never wait for the writer. Reads do not
+   * use it.
    */
   readonly fileWork = new Lane()
   config: LogConfig
   logStartOffset: number
   /**
-   * Where the part of a tiered log begins that is only in Kafka's remote storage, below `logStartOffset`; `undefined` if there is
-   * none. It cannot be read here. Kafka deletes remote segments that its leader epochs or its log start do not cover, so both
-   * reach back to this offset on disk.
+   * The first offset that exists only in Kafka's remote storage, below `logStartOffset`, or undefined if there is none.
+   * Ottla cannot read those records. Kafka deletes remote segments that the leader epochs or log start offset do not
+   * cover, so both checkpoints extend back to this offset.
    */
   remoteStartOffset: number | undefined
   highWatermark: number
-  /** Below it everything survives a crash of the machine. */
+  /** Records below this offset survive a machine crash. */
   recoveryPoint: number
-  /** A segment boundary, or the end: the indexes of the segments below it are on the disk, whole. */
+  /** The segments below this offset have complete indexes on disk. It is a segment boundary or the log end offset. */
   indexedOffset: number
-  /** One past the last offset that a write call has returned for. */
+  /** The offset after the last record whose write has completed. */
   logEndOffset: number
-  /** One past the last offset that has its place. */
+  /** The next offset to assign. It includes appends that are still queued. */
   nextOffset: number
-  /** Offsets of producer snapshots that a crash of the machine may take along. */
+  /** The offsets of producer snapshots that are not synced yet. */
   readonly unsyncedSnapshots = new Set<number>()
   /** Offset of the newest producer snapshot on disk. */
   snapshotOffset: number
-  /** Files were made or removed since the folder was last synced. */
+  /** Whether files were created or removed since the partition directory was last synced. */
   areNamesDirty = false
-  /** What to write down as the log start during a truncation: the files do not say it, or not yet. */
+  /** The log start offset to checkpoint during a truncation, while the segment files do not reflect it. */
   #keptStart: number | undefined
   failure: StorageError | undefined
   #syncFolder: LoadedLog['syncFolder']
@@ -90,14 +92,14 @@ export class LogState {
     return this.#syncFolder === undefined
   }
 
-  /** Nothing has been written since the log was opened empty, so a loss of power has nothing to take. */
+  /** Whether the log was opened empty and never written, so that a power loss cannot lose anything. */
   get isBlank(): boolean {
     return !this.isFolderSynced && this.logEndOffset === 0
   }
 
   /**
-   * Must come before the first write. Records in a folder that has lost its topic id could be taken for those of a later topic with
-   * the same name.
+   * Makes the partition directory and its topic ID durable. This must precede the first write, or records without a
+   * topic ID could be attributed to a later topic with the same name.
    */
   async syncFolder(): Promise<void> {
     if (this.#syncFolder === undefined) return
@@ -108,39 +110,41 @@ export class LogState {
     this.#syncFolder = undefined
   }
 
-  /** Up to there every transaction has ended for good. */
+  /** The offset below which all transactions are complete and committed to the ISR. */
   get lastStableOffset(): number {
     const { firstUnstableOffset } = this.producers
-    // A transaction may have begun before the records that are left.
+    // An open transaction may have started before the log start offset.
     return firstUnstableOffset < this.highWatermark
       ? Math.max(firstUnstableOffset, this.logStartOffset)
       : this.highWatermark
   }
 
   /**
-   * The recovery point as it is to be written down. Recovery trusts everything in the segments before the one that
-   * holds it, indexes too. A segment may begin there later, as after a truncation, and those of the segment before
-   * need not be on the disk: so it is one less, and that segment will be read again.
+   * The recovery point to checkpoint. Recovery trusts all segments before the one that contains it, including their
+   * indexes. A later roll could start a segment exactly at the recovery point while the previous segment's indexes are
+   * unwritten, so in that case the value is one less.
    */
   get lastingRecoveryPoint(): number {
     const { recoveryPoint, indexedOffset } = this
     return recoveryPoint <= indexedOffset ? recoveryPoint : recoveryPoint - 1
   }
 
-  /** The first offset that has not been deleted, in remote storage or here. */
+  /** The first offset that has not been deleted, locally or in remote storage. */
   get retainedStartOffset(): number {
     return this.remoteStartOffset ?? this.logStartOffset
   }
 
-  /** The log start as it is to be written down; `undefined` where the first segment says it. */
+  /** The log start offset to checkpoint, or undefined if the first segment's base offset implies it. */
   get lastingLogStart(): number | undefined {
     if (this.#keptStart !== undefined) return this.#keptStart
-    // For a tiered log Kafka does not look at the first segment.
+    // Kafka does not infer a tiered log's start offset from its first segment.
     if (this.config.isTiered === true) return this.retainedStartOffset
     return this.logStartOffset > this.segments.first.baseOffset ? this.logStartOffset : undefined
   }
 
-  /** Until `releaseStart` this is the log start that is written down. The segment that says it may be gone for a moment. */
+  /**
+   * Pins the checkpointed log start offset until `releaseStart`, while the first segment may be temporarily missing.
+   */
   keepStart(offset: number): void {
     this.#keptStart = offset
   }
@@ -149,7 +153,7 @@ export class LogState {
     this.#keptStart = undefined
   }
 
-  /** Readers find nothing below any more. The caller has it written down. */
+  /** Advances the log start offset. The caller must checkpoint it. */
   moveStart(offset: number): void {
     if (offset <= this.retainedStartOffset) return
     this.remoteStartOffset = offset < this.logStartOffset ? offset : undefined
@@ -157,7 +161,7 @@ export class LogState {
     this.epochs.truncateFromStart(offset)
   }
 
-  /** Writes the producers as they stood before `offset`. */
+  /** Writes a snapshot of the producer state for the records below `offset`. */
   async writeSnapshot(offset: number, bytes: Uint8Array): Promise<void> {
     await writeProducerSnapshot(this.environment.disk, this.path, offset, bytes)
     this.unsyncedSnapshots.add(offset)
@@ -165,7 +169,10 @@ export class LogState {
     this.snapshotOffset = offset
   }
 
-  /** The log is between the old and the new for want of room. Its directory is none the worse for that. */
+  /**
+   * Takes only this log offline, for example after a full disk interrupted a truncation. Its log directory stays
+   * online.
+   */
   giveUp(error: StorageError): void {
     if (this.failure !== undefined) return
     this.failure = error
@@ -173,7 +180,7 @@ export class LogState {
     this.environment.logger.error({ path: this.path, kind: error.kind, error }, 'log is offline')
   }
 
-  /** The disk can no longer be trusted with this log. The first failure is the one that counts. */
+  /** Takes this log and its log directory offline after a disk failure. Only the first failure is recorded. */
   fail(error: StorageError): void {
     if (this.failure !== undefined) return
     this.giveUp(error)

@@ -33,24 +33,24 @@ async function withLog(body: (subject: Subject) => Promise<void>, config: Partia
   })
 }
 
-/** Small segments: three of these batches fill one. */
+/** A segment size that fits three of these batches. */
 const small: Partial<LogConfig> = { segmentSizeBytes: 1_000 }
 const batch = () => testBatch(2, { valueBytes: 100 })
 
-describe('a new segment begins', () => {
+describe('a segment rolls', () => {
   const bases = ({ names }: Subject) =>
     names()
       .filter((name) => name.endsWith('.log'))
       .map((name) => Number(name.slice(0, 20)))
 
-  test('when the active one would grow too large', () =>
+  test('when it would exceed segment.bytes', () =>
     withLog(async (subject) => {
       for (let count = 0; count < 7; count += 1) await subject.log.append(batch(), fromClient)
       expect(bases(subject)).toEqual([0, 6, 12])
       expect(subject.names()).toContain('00000000000000000006.snapshot')
     }, small))
 
-  test('when its first record is old enough, by the timestamps of the records', () =>
+  test('when the record timestamps span more than segment.ms', () =>
     withLog(
       async (subject) => {
         const at = (timestampMs: number) => subject.log.append(testBatch(1, { timestampMs }), fromClient)
@@ -63,7 +63,7 @@ describe('a new segment begins', () => {
       { segmentMs: 1_000 },
     ))
 
-  test('when it was made long ago, where records have no timestamps', () =>
+  test('by its creation time if the records have no timestamps', () =>
     withLog(
       async (subject) => {
         await subject.log.append(testBatch(1, { timestampMs: -10 }), fromClient)
@@ -76,7 +76,7 @@ describe('a new segment begins', () => {
       { segmentMs: 1_000 },
     ))
 
-  test('earlier by its share of the jitter', () =>
+  test('earlier by its random jitter', () =>
     withLog(
       async (subject) => {
         const at = (timestampMs: number) => subject.log.append(testBatch(1, { timestampMs }), fromClient)
@@ -102,7 +102,7 @@ describe('a new segment begins', () => {
       { indexSizeBytesMax: 36, indexIntervalBytes: 0 },
     ))
 
-  test('when an offset does not fit the indexes', () =>
+  test('when a relative offset would overflow the indexes', () =>
     withLog(async (subject) => {
       await subject.log.appendAsFollower(testBatch(1, { baseOffset: 0 }))
       await subject.log.appendAsFollower(testBatch(1, { baseOffset: 2 ** 31 - 1 }))
@@ -111,7 +111,7 @@ describe('a new segment begins', () => {
       expect((await readAll(subject.log)).batches.map((each) => each.baseOffset)).toEqual([0, 2 ** 31 - 1, 2 ** 31])
     }))
 
-  test('in the middle of what waits to be written', () =>
+  test('between queued appends', () =>
     withLog(async (subject) => {
       const results = await Promise.all(Array.from({ length: 10 }, () => subject.log.append(batch(), fromClient)))
       expect(results.map((result) => result.baseOffset)).toEqual([0, 2, 4, 6, 8, 10, 12, 14, 16, 18])
@@ -119,7 +119,7 @@ describe('a new segment begins', () => {
       expect((await readAll(subject.log)).batches.length).toBe(10)
     }, small))
 
-  test('and the old one is brought to the disk behind our back', () =>
+  test('and the old segment is synced in the background', () =>
     withLog(async ({ log, world, names }) => {
       for (let count = 0; count < 4; count += 1) await log.append(batch(), fromClient)
       while (log.recoveryPoint < 6) await world.sleep(1)
@@ -128,8 +128,10 @@ describe('a new segment begins', () => {
     }, small))
 })
 
-describe('what waits', () => {
-  /** How many batches each write to the log's file had, and how many appends had been answered when it began. */
+describe('queued appends', () => {
+  /**
+   * Returns, for each write to the segment file, its batch count and how many appends had completed when it started.
+   */
   async function writesOf(
     writeAtOnceBytes: number,
     body: (append: () => Promise<void>) => Promise<unknown>,
@@ -163,18 +165,18 @@ describe('what waits', () => {
   const together = (count: number) => (append: () => Promise<void>) =>
     Promise.all(Array.from({ length: count }, append))
 
-  test('is one write at the end of the turn, while it is little', async () => {
+  test('share one write at the end of the event loop turn if they are small', async () => {
     expect(await writesOf(1_000_000, together(4))).toEqual([{ batches: 4, answers: 0 }])
   })
 
-  test('is written at once when it is much, and the next write begins before the first is answered', async () => {
+  test('are written immediately if they are large, and the next write starts before the responses', async () => {
     expect(await writesOf(10_000, together(4))).toEqual([
       { batches: 1, answers: 0 },
       { batches: 3, answers: 0 },
     ])
   })
 
-  test('of producers that send again when they are answered takes turns: one half is written, the other made ready', async () => {
+  test('from pipelined producers alternate: one half is written while the other is prepared', async () => {
     const writes = await writesOf(10_000, (append) =>
       together(5)(async () => {
         for (let count = 0; count < 20; count += 1) await append()
@@ -188,7 +190,7 @@ describe('what waits', () => {
     }
   })
 
-  test('is written and answered before a log closes', async () => {
+  test('are written and completed before the log closes', async () => {
     const world = new World(7)
     const environment = testEnvironment(world.node('a').platform, { storage: { writeAtOnceBytes: 1 } })
     await world.run(async () => {
@@ -208,7 +210,7 @@ describe('when a write fails', () => {
   const sequenced = (baseSequence: number) =>
     testBatch(2, { valueBytes: 100, producerId: 5, producerEpoch: 0, baseSequence })
 
-  test('right after a segment was left, its indexes are written all the same', async () => {
+  test("right after a roll, the old segment's indexes are still written", async () => {
     for (const delayMs of [0, 0.5, 1, 2, 3, 4]) {
       await withLog(async ({ log, world, names }) => {
         for (let count = 0; count < 3; count += 1) await log.append(batch(), fromClient)
@@ -223,7 +225,7 @@ describe('when a write fails', () => {
     }
   })
 
-  test('of a copy that begins a segment behind a gap, and the log goes on there', () =>
+  test('for a follower batch that rolled after an offset gap, the log continues at the new segment', () =>
     withLog(async ({ log, world }) => {
       for (let count = 0; count < 3; count += 1) await log.append(batch(), fromClient)
       const copy = testBatch(2, { valueBytes: 100, baseOffset: 9, partitionLeaderEpoch: 0 })
@@ -236,7 +238,7 @@ describe('when a write fails', () => {
       expect(offsets).toEqual([0, 2, 4, 9, 11, 13, 15, 17])
     }, small))
 
-  test('on a full disk, everything that waited is refused, and the log goes on where it was', () =>
+  test('on a full disk, all queued appends fail and the log continues from its previous end', () =>
     withLog(async ({ log, world, environment }) => {
       const { faults } = world.node('a').disk
       await log.append(sequenced(0), fromClient)
@@ -250,7 +252,7 @@ describe('when a write fails', () => {
       expect([log.failure, environment.failures]).toEqual([undefined, []])
     }))
 
-  test('half written, the file is truncated to what was whole', async () => {
+  test('partway, the file is truncated to its last complete batch', async () => {
     const world = new World(7)
     const device = world.node('a', { disk: { capacityBytes: 60_000 } }).disk
     const environment = testEnvironment(world.node('a').platform)
@@ -264,7 +266,7 @@ describe('when a write fails', () => {
     })
   })
 
-  test('a duplicate of what failed is refused too, and may then be sent again', () =>
+  test('a queued duplicate fails too, and can be retried', () =>
     withLog(async ({ log, world }) => {
       world.node('a').disk.faults.add({ operations: ['write'], kind: 'full', times: 1 })
       const results = await Promise.all([log.append(sequenced(0), fromClient), log.append(sequenced(0), fromClient)])
@@ -272,7 +274,7 @@ describe('when a write fails', () => {
       expect(await log.append(sequenced(0), fromClient)).toMatchObject({ baseOffset: 0, isDuplicate: false })
     }))
 
-  test('what comes behind the first batch of a producer is out of order until that has come again', () =>
+  test("for a producer's first batch, later batches are out of order until it is retried", () =>
     withLog(async ({ log, world }) => {
       world.node('a').disk.faults.add({ operations: ['write'], kind: 'full', times: 1 })
       const first = await log.append(sequenced(0), fromClient)
@@ -282,7 +284,7 @@ describe('when a write fails', () => {
       expect(await log.append(sequenced(2), fromClient)).toMatchObject({ errorName: 'NONE', baseOffset: 2 })
     }))
 
-  test('while a new segment is made, the old one stays the active one', () =>
+  test('during a roll, the old segment stays active', () =>
     withLog(async ({ log, world, names }) => {
       const before = async () => {
         for (let count = 0; count < 3; count += 1) await log.append(batch(), fromClient)
@@ -302,7 +304,7 @@ describe('when a write fails', () => {
       expect((await readAll(log)).batches.length).toBe(4)
     }, small))
 
-  test('for want of file descriptors, even to truncate the file: the next append does it', () =>
+  test('and no descriptor is free to truncate the file, the next append truncates it', () =>
     withLog(async ({ log, world, environment }) => {
       await log.append(batch(), fromClient)
       for (const file of environment.files.openFiles()) await file.close()
@@ -313,7 +315,7 @@ describe('when a write fails', () => {
       expect((await log.append(batch(), fromClient)).baseOffset).toBe(2)
     }))
 
-  test('again and again, it is logged at once and then now and then, with the number of those in between', () =>
+  test('repeatedly, the warning is rate-limited and counts the suppressed failures', () =>
     withLog(async ({ log, world }) => {
       world.node('a').disk.faults.add({ operations: ['write'], kind: 'full' })
       for (let count = 0; count < 12; count += 1) {
@@ -324,7 +326,7 @@ describe('when a write fails', () => {
       expect(lines.map(({ fields }) => fields.suppressed)).toEqual([undefined, 9])
     }))
 
-  test('because the disk is broken, the log is offline', () =>
+  test('with an I/O error, the log goes offline', () =>
     withLog(async ({ log, world, environment }) => {
       await log.append(batch(), fromClient)
       world.node('a').disk.faults.add({ operations: ['write'], kind: 'io', times: 1 })
@@ -335,7 +337,7 @@ describe('when a write fails', () => {
       await expect(log.close()).rejects.toBe(log.failure)
     }))
 
-  test('and the file cannot be truncated, the log is offline', () =>
+  test('and the file cannot be truncated, the log goes offline', () =>
     withLog(async ({ log, world }) => {
       const { faults } = world.node('a').disk
       faults.add({ operations: ['write'], kind: 'full', times: 1 })

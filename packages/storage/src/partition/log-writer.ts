@@ -17,29 +17,29 @@ import { randomJitterMs, Segment } from '../segment/segment.ts'
 import type { LogState } from './log-state.ts'
 import { gather, type PendingAppend, type Resolve, recordsToWrite } from './pending-append.ts'
 
-/** Buffers and bytes that one write call takes at most. */
+/** The maximum number of buffers and bytes in one write call. */
 const BUFFERS_PER_WRITE_MAX = 512
 const BYTES_PER_WRITE_MAX = 8 * 1024 * 1024
-/** A compacted log syncs this often in the background, so that appends wait for little at the next roll. */
+/** A compacted log starts a background sync after this many bytes, to shorten the fsync that blocks its next roll. */
 const SYNC_AHEAD_BYTES = 16 * 1024 * 1024
 
 interface PendingRoll {
   readonly kind: 'roll'
   readonly segment: Segment
-  /** The producers as they stand before the first offset of the new segment. */
+  /** The encoded producer state at the new segment's base offset. */
   readonly snapshot: Uint8Array
-  /** For a caller that asked for the segment apart from an append. */
+  /** Set if the roll was requested explicitly instead of being caused by an append. */
   readonly resolve?: () => void
   readonly reject?: (error: StorageError) => void
 }
 
-/** What the writer asks of the rest of the log. */
+/** The log operations that the writer needs. */
 export interface WriterActions {
-  /** A segment will not be appended to any more. */
+  /** Called when a roll has made a segment inactive. */
   readonly onSegmentLeft: () => void
-  /** Starts an fsync of all that is written, for which no caller waits. */
+  /** Starts a background sync of everything written so far. */
   readonly flushAhead: () => void
-  /** fsync of all that is written. */
+  /** Syncs everything written so far. */
   readonly flush: () => Promise<void>
 }
 
@@ -48,12 +48,11 @@ const NO_APPENDS: readonly PendingAppend[] = Object.freeze([])
 const NO_BYTES = new Uint8Array(0)
 
 /**
- * Puts batches into the log in the order in which they come.
+ * Appends batches to the log in arrival order.
  *
- * `append` fixes the place of a batch at once: offset, segment, position, sequence. Everything that needs the
- * disk waits in one queue, whose head is worked on by one write at a time; what has come meanwhile goes into
- * the next one. When a write fails, everything from it on is taken back as if it had never come, the file is
- * truncated to what was whole, and each append in the queue is answered with the failure.
+ * `append` synchronously assigns a batch its offsets, segment and position, and updates the producer state. Writes and
+ * rolls then wait in one queue with a single write in flight, and appends that arrive meanwhile share the next write.
+ * If a write fails, all queued appends are rolled back and fail, and the file is truncated to its last complete batch.
  */
 export class LogWriter {
   readonly #state: LogState
@@ -61,16 +60,15 @@ export class LogWriter {
   readonly #view = new BatchView(NO_BYTES)
   #queue: (PendingAppend | PendingRoll)[] = []
   #queuedBytes = 0
-  /** A write or a roll is under way. */
+  /** Whether a write or a roll is in flight. */
   #isWorking = false
   #isTurnAwaited = false
   #lastWriteBytes = 0
   readonly #idleWaiters: (() => void)[] = []
-  /** The file of the active segment may be longer than what is committed. */
-  #hasLooseEnd = false
-  /** Up to there a flush is under way, or was. */
+  /** Whether a failed write may have left extra bytes at the end of the active segment's file. */
+  #hasPartialWrite = false
+  /** The log end offset covered by the most recently started flush. */
   #flushingTo = 0
-  /** When a failed write was last logged, and how many more have failed since. */
 
   constructor(state: LogState, actions: WriterActions) {
     this.#state = state
@@ -81,7 +79,7 @@ export class LogWriter {
     return this.#queuedBytes
   }
 
-  /** Resolves when nothing waits any more. */
+  /** Resolves when the queue is empty and no write is in flight. */
   async idle(): Promise<void> {
     while (this.#isWorking || this.#queue.length > 0) {
       await new Promise<void>((resolve) => {
@@ -90,14 +88,14 @@ export class LogWriter {
     }
   }
 
-  /** Truncates what a failed write has left, where that has not been possible so far. */
-  async cutLooseEnd(): Promise<void> {
-    if (!this.#hasLooseEnd) return
+  /** Truncates the bytes left by a failed write, if that has not succeeded yet. */
+  async truncatePartialWrite(): Promise<void> {
+    if (!this.#hasPartialWrite) return
     await this.#state.segments.lastCreated.cutFile()
-    this.#hasLooseEnd = false
+    this.#hasPartialWrite = false
   }
 
-  /** A leader's epoch begins at the end of its log, before it has written anything (KIP-101). */
+  /** Starts a leader epoch at the end of the log, before any record is written in it (KIP-101). */
   beginEpoch(leaderEpoch: number): void {
     this.#state.epochs.assign(leaderEpoch, this.#state.nextOffset)
   }
@@ -132,10 +130,10 @@ export class LogWriter {
     this.#place(bytes, maxTimestamp, { memory: options.memory, result, resolve })
   }
 
-  /** `undefined` where nothing speaks against these batches. */
+  /** Checks the batches against the producer state. Returns undefined if there is nothing to reject or deduplicate. */
   #verdictOn(view: BatchView, { origin, guard, raisesEpoch }: AppendOptions): ProducerVerdict | undefined {
     const { producers } = this.#state
-    // A client's is a single batch.
+    // A client's append is always a single batch.
     if (origin === 'client') return view.producerId >= 0 ? producers.check(view, guard) : undefined
     const { length } = view.bytes
     for (view.position = 0; view.position < length; view.position += view.sizeBytes) {
@@ -154,7 +152,7 @@ export class LogWriter {
     return undefined
   }
 
-  /** Offsets and leader epochs stay as the leader has set them. */
+  /** Appends replicated batches, keeping the offsets and leader epochs that the leader assigned. */
   appendAsFollower(bytes: Uint8Array, resolve: Resolve): void {
     const state = this.#state
     if (state.failure !== undefined) {
@@ -185,7 +183,7 @@ export class LogWriter {
     this.#place(bytes, maxTimestamp, { memory: undefined, result, resolve })
   }
 
-  /** Answers with the largest timestamp. */
+  /** Assigns offsets and the leader epoch in place, and returns the batches' maximum timestamp. */
   #assignOffsets(view: BatchView, leaderEpoch: number): number {
     const state = this.#state
     const { length } = view.bytes
@@ -199,7 +197,7 @@ export class LogWriter {
     return maxTimestamp
   }
 
-  /** Gives batches that have their offsets a segment, a position and a place in the queue. */
+  /** Assigns a segment and position to batches that already have offsets, and queues them for writing. */
   #place(
     bytes: Uint8Array,
     maxTimestampMs: number,
@@ -238,7 +236,7 @@ export class LogWriter {
     })
   }
 
-  /** Begins a new segment though the active one is not full; not where that one is empty. */
+  /** Rolls a new segment, unless the active segment is empty. */
   roll(): Promise<void> {
     const { failure, segments, nextOffset } = this.#state
     if (failure !== undefined) return Promise.reject(failure)
@@ -248,7 +246,7 @@ export class LogWriter {
     })
   }
 
-  /** Goes on at an offset behind the end, in a new segment. The caller must not append meanwhile. */
+  /** Advances the log end offset to `offset` by rolling a new segment there. The caller must not append meanwhile. */
   async skipTo(offset: number): Promise<void> {
     const state = this.#state
     if (state.failure !== undefined) throw state.failure
@@ -281,7 +279,7 @@ export class LogWriter {
     return segment
   }
 
-  /** The original may still be on its way to the disk: then its duplicate is answered together with it. */
+  /** Completes a duplicate append. If the original is still queued, the duplicate waits for it. */
   #answerDuplicate(batch: ProducerBatch, resolve: Resolve): void {
     const { logStartOffset, logEndOffset, recoveryPoint, segments } = this.#state
     const { lastOffset } = batch
@@ -316,21 +314,24 @@ export class LogWriter {
     this.#queue.push(pending)
     if (pending.kind === 'append') this.#queuedBytes += pending.sizeBytes
     if (this.#isWorking) return
-    if (this.#isWorthAWrite) void this.#work()
+    if (this.#shouldWriteNow) void this.#work()
     else this.#workAfterTurn()
   }
 
   /**
-   * As much waits as makes a write worth while, so that what comes next is made ready while it is under way. Half of what
-   * went last will do: of many that were answered together, and come back together, one half is checked from then on
-   * while the other is being written. Not where fsyncs are waited for: halves would need twice as many.
+   * Whether enough bytes are queued to write immediately. Half the size of the previous write is enough: pipelined
+   * producers then split into two groups, and one is validated while the other is written. This is disabled with
+   * `flush.messages`, where it would double the fsyncs.
    */
-  get #isWorthAWrite(): boolean {
+  get #shouldWriteNow(): boolean {
     if (this.#state.config.flushMessages < Number.POSITIVE_INFINITY) return false
     return this.#queuedBytes >= Math.max(this.#state.environment.config.writeAtOnceBytes, this.#lastWriteBytes / 2)
   }
 
-  /** What else comes in this turn goes along: the call costs more than to write what is in most batches. */
+  /**
+   * Defers the write to the end of the event loop turn so that other appends can share it. The system call costs more
+   * than writing a typical batch.
+   */
   #workAfterTurn(): void {
     if (this.#isTurnAwaited) return
     this.#isTurnAwaited = true
@@ -340,13 +341,13 @@ export class LogWriter {
     })
   }
 
-  /** Begins at once. Where the next write can begin, it does so before those are answered who waited for the last one. */
+  /** Processes the queue. If the next write can start, it starts before the previous write's appends are completed. */
   async #work(): Promise<void> {
     this.#isWorking = true
     let step = this.#step()
     while (this.#isWorking) {
       const written = await step
-      if (this.#queue[0]?.kind === 'roll' || this.#isWorthAWrite) step = this.#step()
+      if (this.#queue[0]?.kind === 'roll' || this.#shouldWriteNow) step = this.#step()
       else this.#isWorking = false
       if (written.length > 0) this.#answer(written)
     }
@@ -354,17 +355,17 @@ export class LogWriter {
     else for (const resolve of this.#idleWaiters.splice(0)) resolve()
   }
 
-  /** The first of what waits, with what can go along. Gives the appends that are to be answered. */
+  /** Performs the roll or the group of appends at the head of the queue, and returns the appends that it wrote. */
   async #step(): Promise<readonly PendingAppend[]> {
     try {
       if (!this.#state.isFolderSynced) await this.#state.syncFolder()
-      if (this.#hasLooseEnd) await this.cutLooseEnd()
+      if (this.#hasPartialWrite) await this.truncatePartialWrite()
       const head = this.#queue[0]
       assert(head !== undefined, 'the write queue is not emptied during a step')
       if (head.kind === 'append') return await this.#writeGroup()
       await this.#roll(head)
     } catch (error) {
-      await this.#takeBack(storageErrorOf(error, `append to ${this.#state.path}`))
+      await this.#rollBack(storageErrorOf(error, `append to ${this.#state.path}`))
     }
     return NO_APPENDS
   }
@@ -399,7 +400,7 @@ export class LogWriter {
     this.#lastWriteBytes = 0
     for (const { sizeBytes } of group) this.#lastWriteBytes += sizeBytes
     this.#queuedBytes -= this.#lastWriteBytes
-    // This write has crossed a multiple of that size.
+    // Start a background sync if this write crossed a multiple of `SYNC_AHEAD_BYTES`.
     if (state.config.isCompacted && segment.sizeBytes % SYNC_AHEAD_BYTES < this.#lastWriteBytes)
       this.#actions.flushAhead()
     return group
@@ -410,20 +411,25 @@ export class LogWriter {
     else for (const { resolve, result } of group) resolve(result)
   }
 
-  /** The log was truncated: what stands behind its end from now on was in no flush. */
+  /**
+   * Resets the flush position after a truncation, because earlier flushes do not cover the records that reuse those
+   * offsets.
+   */
   forgetFlushes(): void {
     this.#flushingTo = 0
   }
 
-  /** `flush.messages`: so many records may stand in the log that are not on the disk. */
+  /** Whether the number of unflushed records has reached `flush.messages`. */
   #isFlushDue(): boolean {
     const { logEndOffset, recoveryPoint, config } = this.#state
     return logEndOffset - Math.max(recoveryPoint, this.#flushingTo) >= config.flushMessages
   }
 
-  /** Meanwhile the next group is written, and all that is written during one fsync shares the one after it. */
+  /**
+   * Completes the appends after a flush. Writing continues meanwhile, and all writes during one fsync share the next.
+   */
   #answerFlushed(group: readonly Pick<PendingAppend, 'resolve' | 'result'>[]): void {
-    // Where every record counts, whatever comes has to wait for a flush that begins after it.
+    // With `flush.messages=1`, every append must wait for a flush that starts after its write.
     if (this.#state.config.flushMessages > 1) this.#flushingTo = this.#state.logEndOffset
     this.#actions.flush().then(
       () => {
@@ -437,7 +443,7 @@ export class LogWriter {
     )
   }
 
-  /** What may go into one write: appends to one segment, as many as fit. */
+  /** Selects the appends for one write: consecutive appends to one segment, within the size limits. */
   #group(): PendingAppend[] {
     const group: PendingAppend[] = []
     let sizeBytes = 0
@@ -455,9 +461,10 @@ export class LogWriter {
     const { segment, snapshot } = pending
     await state.writeSnapshot(segment.baseOffset, snapshot)
     const before = state.segments.before(segment)
-    // While it has no successor: zeros in the middle of a log would be a hole.
+    // Trim preallocated space before creating the successor, because zeros in the middle of a log would look like lost
+    // data.
     await before?.trim()
-    await this.#guardAgainstHole()
+    await this.#guardAgainstGap()
     await segment.create(preallocatedBytes(state.config))
     state.areNamesDirty = true
     before?.left()
@@ -466,11 +473,12 @@ export class LogWriter {
     pending.resolve?.()
   }
 
-  /** Either the records before a new segment are synced, or recovery is told to look for a hole. */
-  async #guardAgainstHole(): Promise<void> {
+  /** Before a roll, either syncs the earlier records or sets the marker that makes recovery check for a gap. */
+  async #guardAgainstGap(): Promise<void> {
     const { config, fileWork, unsyncedRolls, recoveryPoint, logEndOffset } = this.#state
     if (config.isCompacted) {
-      // Gaps between segments are normal in a compacted log, so recovery cannot detect a lost end. None may be lost, then.
+      // Gaps between segments are normal in a compacted log, so recovery could not detect lost records. Sync them
+      // first.
       await this.#actions.flush()
       if (unsyncedRolls.isSet) await fileWork.runExclusive(() => unsyncedRolls.clear())
     } else if (!unsyncedRolls.isSet && recoveryPoint < logEndOffset) {
@@ -478,8 +486,8 @@ export class LogWriter {
     }
   }
 
-  /** A write has failed: whatever is not in the file never happened. */
-  async #takeBack(error: StorageError): Promise<void> {
+  /** Rolls back and fails all queued appends and rolls after a failed write. */
+  async #rollBack(error: StorageError): Promise<void> {
     const state = this.#state
     const failed = this.#queue
     this.#queue = []
@@ -498,12 +506,13 @@ export class LogWriter {
     }
     const { active } = state.segments
     active.revert(state.logEndOffset)
-    // Where a copy of a compacted log began a new segment behind a gap, nothing can stand before that any more.
+    // A follower of a compacted log may have rolled after an offset gap. New offsets must not be below that segment's
+    // base offset.
     state.nextOffset = Math.max(state.logEndOffset, active.baseOffset)
-    // An epoch that begins at the end has begun all the same: it is that of the leader.
+    // Keep an epoch that starts at the log end offset, because it is the current leader's.
     state.epochs.truncateFromEnd(state.logEndOffset + 1)
     this.#report(error, failed.length)
-    this.#hasLooseEnd = true
+    this.#hasPartialWrite = true
     if (error.isPassing) await this.#cutFiles(failed)
     else state.fail(error)
     const result = failedByDisk(error)
@@ -519,7 +528,7 @@ export class LogWriter {
     logger.warn({ path, kind: error.kind, error, appends }, 'write failed')
   }
 
-  /** Removes what a failed write or roll may have left, so that the next one finds the file as it was. */
+  /** Removes the bytes and files left by a failed write or roll. */
   async #cutFiles(failed: readonly (PendingAppend | PendingRoll)[]): Promise<void> {
     const state = this.#state
     try {
@@ -528,10 +537,10 @@ export class LogWriter {
         await pending.segment.close()
         await state.environment.disk.remove(pending.segment.log.path)
       }
-      await this.cutLooseEnd()
+      await this.truncatePartialWrite()
     } catch (error) {
-      const failure = storageErrorOf(error, `cut back ${state.path}`)
-      // Where the file cannot even be opened for want of descriptors, the next append tries again.
+      const failure = storageErrorOf(error, `truncate ${state.path} after a failed write`)
+      // If the file could not be opened for lack of descriptors, the next append retries the truncation.
       const isOpen = error instanceof DiskError && error.operation === 'open'
       if (!failure.isPassing || !isOpen) state.fail(failure)
     }

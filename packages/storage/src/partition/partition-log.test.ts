@@ -32,7 +32,7 @@ async function withLog(
 }
 
 describe('append', () => {
-  test('gives offsets in the order of calls, and the bytes stand in the file as they came', () =>
+  test('assigns offsets in call order, and stores the bytes unchanged', () =>
     withLog(async (log, world) => {
       const batches = [testBatch(3), testBatch(5), testBatch(1)]
       const results = await Promise.all(batches.map((batch) => log.append(batch, { leaderEpoch: 4, origin: 'client' })))
@@ -60,7 +60,7 @@ describe('append', () => {
       ])
     }))
 
-  test('answers only when the write call has returned', () =>
+  test('completes only after the write has returned', () =>
     withLog(async (log) => {
       const appended = log.append(testBatch(3), fromClient)
       expect(log.logEndOffset).toBe(0)
@@ -70,7 +70,7 @@ describe('append', () => {
       expect(log.queuedBytes).toBe(0)
     }))
 
-  test('what arrives during a write goes into the next one', () =>
+  test('batches the appends that arrive during a write into the next write', () =>
     withLog(async (log, world) => {
       const before = world.eventCount
       await log.append(testBatch(1), fromClient)
@@ -80,7 +80,7 @@ describe('append', () => {
       expect(world.eventCount - before).toBeLessThan(eventsForOne * 4)
     }))
 
-  test('an append that waits for a codec keeps its place before later ones', async () => {
+  test('keeps the order of an append that waits for a codec', async () => {
     const world = new World(1)
     const codecs: Codecs = {
       ...synchronousCodecs,
@@ -100,7 +100,7 @@ describe('append', () => {
     })
   })
 
-  test('a refused append takes no offset', () =>
+  test('assigns no offset to a rejected append', () =>
     withLog(async (log) => {
       const bad = testBatch(2)
       bad[70]! ^= 1
@@ -116,7 +116,7 @@ describe('append', () => {
       ])
     }))
 
-  test('as follower: offsets and epochs stay, gaps are taken, going back is not', () =>
+  test('as a follower keeps offsets and epochs, accepts gaps, and rejects lower offsets', () =>
     withLog(async (log) => {
       const ahead = testBatch(3, { baseOffset: 10, partitionLeaderEpoch: 2 })
       expect(await log.appendAsFollower(ahead)).toMatchObject({ errorName: 'NONE', baseOffset: 10, lastOffset: 12 })
@@ -140,7 +140,7 @@ describe('idempotent producers', () => {
       ...(timestampMs === undefined ? {} : { timestampMs }),
     })
 
-  test('a duplicate is answered with the offsets and the timestamp of the original', () =>
+  test('a duplicate returns the offsets and timestamp of the original', () =>
     withLog(async (log) => {
       await log.append(sequenced(0), fromClient)
       await log.append(sequenced(2, 2, 5000), fromClient)
@@ -155,7 +155,7 @@ describe('idempotent producers', () => {
       expect(log.logEndOffset).toBe(4)
     }))
 
-  test('a duplicate of what is still being written is answered together with it', () =>
+  test('a duplicate of a batch in flight completes together with it', () =>
     withLog(async (log) => {
       const order: string[] = []
       const original = log
@@ -169,7 +169,7 @@ describe('idempotent producers', () => {
       expect(order).toEqual(['original 0', 'duplicate 0', 'next 2'])
     }))
 
-  test('a gap and an old epoch are refused with the log start offset', () =>
+  test('a sequence gap and an old epoch are rejected with the log start offset', () =>
     withLog(async (log) => {
       await log.append(sequenced(0), fromClient)
       expect(await log.append(sequenced(5), fromClient)).toMatchObject({
@@ -181,7 +181,7 @@ describe('idempotent producers', () => {
       expect((await log.append(sequenced(2), fromClient)).errorName).toBe('INVALID_PRODUCER_EPOCH')
     }))
 
-  test('silent producers are forgotten', () =>
+  test('idle producers expire', () =>
     withLog(async (log, world) => {
       await log.append(sequenced(0, 2, world.node('a').platform.clock.now()), fromClient)
       expect(log.producerCount).toBe(1)
@@ -193,7 +193,7 @@ describe('idempotent producers', () => {
 
 describe('read', () => {
   const limits = { maxBytes: 1_000_000, minOneBatch: true, upTo: 'log-end' } as const
-  /** Ten batches of ten records, about 1,200 bytes each. */
+  /** Appends ten batches of ten records, about 1,200 bytes each. */
   const fill = async (log: PartitionLog) => {
     for (let index = 0; index < 10; index += 1) await log.append(testBatch(10, { valueBytes: 100 }), fromClient)
   }
@@ -211,7 +211,7 @@ describe('read', () => {
     ['from disk', 0],
   ] as const) {
     describe(where, () => {
-      test('begins with the batch that holds the offset', () =>
+      test('starts with the batch that contains the offset', () =>
         withLog(
           async (log) => {
             await fill(log)
@@ -224,7 +224,7 @@ describe('read', () => {
           { recentBytesMax },
         ))
 
-      test('gives whole batches within the limit, and one in any case', () =>
+      test('returns complete batches within the limit, or one larger batch if requested', () =>
         withLog(
           async (log) => {
             await fill(log)
@@ -241,7 +241,7 @@ describe('read', () => {
           { recentBytesMax },
         ))
 
-      test('ends at the limit of what the reader may see', () =>
+      test('stops at the requested upper bound', () =>
         withLog(
           async (log) => {
             await fill(log)
@@ -260,7 +260,7 @@ describe('read', () => {
           { recentBytesMax },
         ))
 
-      test('an open transaction holds back readers of stable records', () =>
+      test('stops at an open transaction when reading up to the last stable offset', () =>
         withLog(
           async (log) => {
             const transactional = { producerId: 3, producerEpoch: 0, baseSequence: 0, isTransactional: true }
@@ -275,7 +275,7 @@ describe('read', () => {
           { recentBytesMax },
         ))
 
-      test('every offset, at every limit, through many segments', () =>
+      test('finds every offset with every size limit across many segments', () =>
         withLog(
           async (log) => {
             for (let count = 1; count <= 40; count += 1)
@@ -294,7 +294,7 @@ describe('read', () => {
     })
   }
 
-  test('outside of the log', () =>
+  test('rejects offsets outside the log', () =>
     withLog(async (log) => {
       await fill(log)
       log.advanceHighWatermark(100)
@@ -304,7 +304,7 @@ describe('read', () => {
       expect((await log.read({ ...limits, offset: 100 })).errorName).toBe('NONE')
     }))
 
-  test('from memory at once where it can', () =>
+  test('returns cached batches synchronously', () =>
     withLog(async (log) => {
       await fill(log)
       const { chunks } = log.readFromMemory({ ...limits, offset: 50 })!
@@ -312,7 +312,7 @@ describe('read', () => {
       expect(log.readFromMemory({ ...limits, offset: 100 })).toMatchObject({ errorName: 'NONE', sizeBytes: 0 })
     }))
 
-  test('a large read is limited to what is reasonable, a large batch is not', () =>
+  test('caps the size of a read, but returns a larger batch in full', () =>
     withLog(
       async (log) => {
         await log.append(testBatch(1, { valueBytes: 9_000_000 }), fromClient)
@@ -324,7 +324,7 @@ describe('read', () => {
       { recentBytesMax: 0, config: { maxMessageBytes: 10_000_000 } },
     ))
 
-  test('files beyond the limit are closed and opened again', () =>
+  test('closes and reopens files beyond the open file limit', () =>
     withLog(
       async (log, _world, environment) => {
         for (let count = 0; count < 30; count += 1) await log.append(testBatch(5, { valueBytes: 200 }), fromClient)
@@ -337,8 +337,8 @@ describe('read', () => {
     ))
 })
 
-describe('offsets by time', () => {
-  test('the first record at or after a timestamp, across segments and codecs', () =>
+describe('timestamp lookups', () => {
+  test('find the first record at or after a timestamp, across segments and codecs', () =>
     withLog(
       async (log) => {
         const compressions = ['none', 'gzip', 'none', 'lz4'] as const
@@ -357,7 +357,7 @@ describe('offsets by time', () => {
       { config: { segmentSizeBytes: 6_000, indexIntervalBytes: 1_000 } },
     ))
 
-  test('timestamps out of order: the first that is late enough, and the largest wherever it stands', () =>
+  test('handle out-of-order timestamps', () =>
     withLog(
       async (log) => {
         for (const timestampMs of [500, 9_000, 100, 7_000, 200, 300])
@@ -373,7 +373,7 @@ describe('offsets by time', () => {
       { config: { segmentSizeBytes: 2_000, indexIntervalBytes: 100 } },
     ))
 
-  test('the largest of what is left, where the youngest of a batch is below the log start', () =>
+  test("ignore a batch's maximum timestamp if its record is below the log start offset", () =>
     withLog(async (log) => {
       const batch = (...timestamps: number[]) => {
         const builder = new RecordBatchBuilder()
@@ -391,7 +391,7 @@ describe('offsets by time', () => {
       expect(await log.offsetForMaxTimestamp()).toMatchObject({ offset: 5, timestampMs: 500 })
     }))
 
-  test('timestamps of nanoseconds and at the very end', () =>
+  test('handle nanosecond timestamps and the int64 maximum', () =>
     withLog(async (log) => {
       await log.append(testBatch(1, { timestampMs: 1.7e18 }), fromClient)
       await log.append(testBatch(1, { timestampMs: 2 ** 63 }), fromClient)
@@ -400,13 +400,13 @@ describe('offsets by time', () => {
       expect(await log.offsetForMaxTimestamp()).toMatchObject({ offset: 1, timestampMs: 2 ** 63 })
     }))
 
-  test('where no record has a timestamp, the first one has the largest', () =>
+  test('return the first record as the maximum if no record has a timestamp', () =>
     withLog(async (log) => {
       for (let count = 0; count < 2; count += 1) await log.append(testBatch(1, { timestampMs: -1 }), fromClient)
       expect(await log.offsetForMaxTimestamp()).toMatchObject({ offset: 0, timestampMs: -1 })
     }))
 
-  test('an empty log has none', () =>
+  test('find nothing in an empty log', () =>
     withLog(async (log) => {
       expect(await log.offsetForTimestamp(0)).toBeUndefined()
       expect(await log.offsetForMaxTimestamp()).toBeUndefined()
@@ -425,7 +425,7 @@ describe('watermarks and epochs', () => {
       expect(log.highWatermark).toBe(5)
     }))
 
-  test('the log start rises up to the high watermark', () =>
+  test('the log start offset can advance up to the high watermark', () =>
     withLog(async (log) => {
       await log.append(testBatch(5), { leaderEpoch: 0, origin: 'client' })
       await log.append(testBatch(5), { leaderEpoch: 1, origin: 'client' })
@@ -439,7 +439,7 @@ describe('watermarks and epochs', () => {
       expect(log.epochs).toEqual([{ epoch: 1, startOffset: 7 }])
     }))
 
-  test('the end of an epoch', () =>
+  test('returns the end offset of an epoch', () =>
     withLog(async (log) => {
       log.beginLeaderEpoch(3)
       expect(log.endOffsetForEpoch(3)).toEqual({ epoch: 3, endOffset: 0 })
@@ -451,7 +451,7 @@ describe('watermarks and epochs', () => {
     }))
 })
 
-test('a closed log answers every call with an error', () =>
+test('a closed log fails every call', () =>
   withLog(async (log) => {
     const pending = log.append(testBatch(5), fromClient)
     await log.close()
@@ -465,8 +465,8 @@ test('a closed log answers every call with an error', () =>
     await log.close()
   }))
 
-describe('memory that is used again', () => {
-  /** Fills returned memory with rubbish at once, so that a test fails where code still reads it. */
+describe('pooled memory', () => {
+  /** Overwrites released memory immediately, so that a use after release fails the test. */
   class SpoilingPool extends MemoryPool {
     takenAgain = 0
 
@@ -483,13 +483,13 @@ describe('memory that is used again', () => {
     }
   }
 
-  test.each([1, 2, 3, 4])('is never that of something which may still be read (%i)', async (seed) => {
+  test.each([1, 2, 3, 4])('is never reused while it can still be read (%i)', async (seed) => {
     const random = new SeededRandom(`memory ${seed}`)
     const world = new World(seed)
     const pool = new SpoilingPool(2_000_000)
     const recentBytesMax = [0, 300_000, 2_000_000][seed % 3]!
     const environment = testEnvironment(world.node('a').platform, { pool, recentBytesMax })
-    /** A request with one or several batches in one memory, as a connection receives it. */
+    /** Simulates a received request, whose batches share one buffer. */
     const received = (batches: readonly Uint8Array[]) => {
       const memory = pool.take(batches.reduce((sum, batch) => sum + batch.length, 100))
       let at = 100
@@ -544,8 +544,8 @@ describe('memory that is used again', () => {
 
 test.each([
   ['the records', /log$/],
-  ['what was aborted of them', /txnindex$/],
-])('a read that fails at %s gives its memory back', async (_, path) => {
+  ['the transaction index', /txnindex$/],
+])('is released by a read that fails at %s', async (_, path) => {
   class CountingPool extends MemoryPool {
     outstanding = 0
     override take(sizeBytes: number): Uint8Array {
@@ -566,7 +566,7 @@ test.each([
     const producer = { producerId: 1, producerEpoch: 0, baseSequence: 0, isTransactional: true }
     await log.append(testBatch(3, producer), fromClient)
     await appendMarker(log, 'ABORT', 1)
-    // The indexes of the segment that was left last stay in memory.
+    // Roll twice, because the most recently rolled segment keeps its indexes in memory.
     for (let rolls = 0; rolls < 2; rolls += 1) {
       await log.roll()
       await log.append(testBatch(3), fromClient)

@@ -30,45 +30,45 @@ export interface OpenLogOptions {
   readonly topic: string
   readonly partition: number
   readonly topicId: Uuid
-  /** The folder of this log, and the log directory that it stands in. */
+  /** The partition directory. `directory` is the log directory that contains it. */
   readonly path: string
   readonly directory: string
   readonly config: LogConfig
   readonly wasCleanShutdown: boolean
-  /** What the checkpoints say; 0 where they say nothing. */
+  /** The checkpointed recovery point. This and the next two offsets are 0 if there is no checkpoint entry. */
   readonly recoveryPoint: number
   readonly logStartOffset: number
   readonly highWatermark: number
-  /** See `LoadOptions`. */
+  /** Whether the log start offset checkpoint was lost. See `LoadOptions` for this and `isRotRefused`. */
   readonly isLogStartLost?: boolean
   readonly isRotRefused?: boolean
   /**
-   * Makes the folder, its names and its topic id survive a loss of power. With it, a log without records syncs nothing before its
-   * first write: thousands of partitions are created, recovered and closed without an fsync.
+   * Makes the partition directory, its entries and its topic ID durable. If provided, an empty log defers that until
+   * its first write, so thousands of empty partitions can be created, recovered and closed without an fsync.
    */
   readonly syncFolder?: () => Promise<void>
 }
 
 /**
- * One partition on disk: what is appended is checked, put in order and written; what is written can be read.
+ * The log of one partition on disk. It validates, orders and writes appends, and serves reads.
  *
- * Nothing here knows of brokers. Who appends, who may see what, and when the high watermark moves is decided
- * by those who call.
+ * It knows nothing about brokers or replication. The caller decides who may append, what a reader may see, and when the
+ * high watermark advances.
  */
 export class PartitionLog {
   readonly topic: string
   readonly partition: number
   readonly topicId: Uuid
   readonly #environment: LogEnvironment
-  /** These change when the log moves to another directory. */
+  /** The state, writer, flusher and reader are replaced when the log moves to another log directory. */
   #state: LogState
   #writer: LogWriter
   #flusher: LogFlusher
   #reader: LogReader
-  readonly #line = new AppendQueue((validated, options, resolve) => this.#admit(validated, options, resolve))
+  readonly #appendQueue = new AppendQueue((validated, options, resolve) => this.#admit(validated, options, resolve))
   #closing: Promise<void> | undefined
   #cleanable: CleanableLog | undefined
-  /** Rises when records go that stood at the end: what was read before may not be in the log any more. */
+  /** The number of truncations. If it changes, records that were read earlier may no longer be in the log. */
   cutCount = 0
   readonly #changes = new Lane()
 
@@ -76,7 +76,7 @@ export class PartitionLog {
     try {
       const loaded = await loadLog(environment, options)
       const log = new PartitionLog(environment, options, new LogState(environment, options, loaded))
-      // What recovery has made again need not be made a third time.
+      // Persist the indexes that recovery rebuilt, so that another crash does not repeat the work.
       if (!options.wasCleanShutdown) log.#flushInBackground()
       return log
     } catch (error) {
@@ -98,11 +98,11 @@ export class PartitionLog {
       flush: () => this.#flusher.flush(),
     })
     this.advanceHighWatermark(options.highWatermark)
-    // What the checkpoint said may have been above the end of what is left.
+    // Pass the effective high watermark, because the checkpointed one may have been beyond the recovered log end.
     state.producers.advanceHighWatermark(state.highWatermark)
   }
 
-  /** The folder of this log, and the log directory that it stands in. */
+  /** The partition directory. `directory` is the log directory that contains it. */
   get path(): string {
     return this.#state.path
   }
@@ -111,23 +111,26 @@ export class PartitionLog {
     return this.#state.directory
   }
 
-  /** The file that holds an offset, for messages to the operator. */
+  /** Returns the path of the segment file that contains an offset, for operator messages. */
   fileOf(offset: number): string {
     const { segments } = this.#state
     return segments.containing(offset).log.path
   }
 
-  /** First offset that readers may ask for. */
+  /** The first readable offset. */
   get logStartOffset(): number {
     return this.#state.logStartOffset
   }
 
-  /** The log start for other replicas: below `logStartOffset` if Kafka has moved records to remote storage. */
+  /**
+   * The log start offset to report to other replicas. It is below `logStartOffset` if Kafka has moved records to remote
+   * storage.
+   */
   get retainedStartOffset(): number {
     return this.#state.retainedStartOffset
   }
 
-  /** One past the last offset that a write call has returned for. */
+  /** The offset after the last record whose write has completed. */
   get logEndOffset(): number {
     return this.#state.logEndOffset
   }
@@ -140,12 +143,12 @@ export class PartitionLog {
     return this.#state.lastStableOffset
   }
 
-  /** Below it everything survives a crash of the machine. */
+  /** Records below this offset survive a machine crash. */
   get recoveryPoint(): number {
     return this.#state.recoveryPoint
   }
 
-  /** What to write down of it, see `LogState`. */
+  /** The recovery point to write to the checkpoint file. See `LogState`. */
   get lastingRecoveryPoint(): number {
     return this.#state.lastingRecoveryPoint
   }
@@ -154,7 +157,7 @@ export class PartitionLog {
     return this.#state.lastingLogStart
   }
 
-  /** Latest leader epoch that the log knows; -1 when it knows none. */
+  /** The latest leader epoch in the log, or -1 if there is none. */
   get leaderEpoch(): number {
     return this.#state.epochs.latestEpoch
   }
@@ -167,12 +170,12 @@ export class PartitionLog {
     return this.#state.segments.sizeBytes
   }
 
-  /** The first segment's base offset. Only a log start offset above it has to be remembered apart from the files. */
+  /** The first segment's base offset. The log start offset needs a checkpoint entry only if it is higher. */
   get firstSegmentOffset(): number {
     return this.#state.segments.first.baseOffset
   }
 
-  /** The segment that holds an offset: where it begins, and where the next one does. */
+  /** Returns the base offset of the segment that contains an offset, and the base offset of the next segment. */
   segmentAt(offset: number): { baseOffset: number; endOffset: number } {
     const { segments } = this.#state
     const index = segments.indexFor(offset)
@@ -188,12 +191,12 @@ export class PartitionLog {
     return this.#state.producers.size
   }
 
-  /** Bytes given to `append` that have their place and are not written yet. */
+  /** The size of the appends that have offsets but are not written yet. */
   get queuedBytes(): number {
     return this.#writer.queuedBytes
   }
 
-  /** Why this log answers every call with an error; `undefined` while it works. */
+  /** The error that took this log offline, or undefined while it is online. */
   get failure(): StorageError | undefined {
     return this.#state.failure
   }
@@ -202,63 +205,67 @@ export class PartitionLog {
     return this.#state.config
   }
 
-  /** This log as the cleaner sees it. */
+  /** The cleaner's view of this log. */
   get cleanable(): CleanableLog {
     this.#cleanable ??= new CleanablePartition(this.topic, this.partition, this.#state)
     return this.#cleanable
   }
 
-  /** Holds for what is appended from now on. */
+  /** Applies new topic settings to subsequent appends. */
   setConfig(config: LogConfig): void {
     this.#state.config = config
-    // Removes the mark, before the cleaner leaves gaps.
+    // The flush removes the unsynced-rolls marker, which must happen before the cleaner creates offset gaps.
     if (config.isCompacted && this.#state.unsyncedRolls.isSet) this.#flushInBackground()
   }
 
   /**
-   * Checks records, gives them offsets (in place) and writes them. Their place in the log is fixed in the order of
-   * calls. The promise resolves when the write call has returned, which is not yet an fsync; an outcome that Kafka has
-   * a code for is a value. `records` belongs to the log from now on and must not be changed.
+   * Validates records, assigns their offsets in place, and writes them in call order. Resolves when the write has
+   * returned, which does not imply an fsync. Errors that have a Kafka error code are returned in the result. The log
+   * takes ownership of `records`, so the caller must not modify them.
    */
   append(records: Uint8Array, options: AppendOptions): Promise<AppendResult> {
     return this.#append(records, options, this.#state.config)
   }
 
   /**
-   * Called before the coordinator of a transaction is asked about a batch. `append` wants the guard that this gives, and
-   * refuses the batch with TRANSACTION_ABORTABLE where a marker came first. `IN_OPEN_TRANSACTION`: there is nothing to ask.
+   * Starts verifying a transactional batch with its coordinator, and returns the guard to pass to `append`. The append
+   * fails with TRANSACTION_ABORTABLE if a marker was written in between. `IN_OPEN_TRANSACTION` means that no
+   * verification is needed.
    */
   beginVerification(producer: VerifiedProducer): number {
     return this.#state.producers.beginVerification(producer, this.#environment.clock.now())
   }
 
-  /** Notes that a leader begins its epoch, which may stay without records. What was to be appended before comes before. */
+  /** Starts a leader epoch after all earlier appends. The epoch may remain without records. */
   beginLeaderEpoch(leaderEpoch: number): void {
-    this.#line.inTurn(() => this.#writer.beginEpoch(leaderEpoch))
+    this.#appendQueue.inTurn(() => this.#writer.beginEpoch(leaderEpoch))
   }
 
-  /** For bytes as another log has them: offsets, leader epochs and all else stay. A gap is taken, going back is not. */
+  /**
+   * Appends batches from another log unchanged, including offsets and leader epochs. An offset gap is accepted, but an
+   * offset below the log end is rejected.
+   */
   appendAsFollower(records: Uint8Array): Promise<AppendResult> {
-    if (this.#line.isHeld) return this.#line.afterHold(() => this.appendAsFollower(records))
+    if (this.#appendQueue.isHeld) return this.#appendQueue.afterHold(() => this.appendAsFollower(records))
     const damage = damageOf(records)
     if (damage !== undefined) return Promise.resolve(failedAppend('CORRUPT_MESSAGE', damage))
     return new Promise((resolve) => this.#writer.appendAsFollower(records, resolve))
   }
 
-  /** Resolves when all that was to be appended up to now has been written, or has failed. */
+  /** Resolves when all earlier appends have been written or have failed. */
   async whenWritten(): Promise<void> {
-    await new Promise<void>((resolve) => this.#line.inTurn(resolve))
+    await new Promise<void>((resolve) => this.#appendQueue.inTurn(resolve))
     await this.#writer.idle()
   }
 
   async read(options: ReadOptions): Promise<ReadResult> {
     const reader = this.#reader
     const result = await reader.read(options)
-    // The log has moved meanwhile, and the file was not there any more.
+    // Retry if the read failed because the log moved to another log directory.
     return result.errorName === 'KAFKA_STORAGE_ERROR' && reader !== this.#reader ? this.read(options) : result
   }
 
-  /** The same at once where it needs no disk; `undefined` where it does. */
+  /** Reads synchronously, or returns undefined if the read needs the disk. */
   readFromMemory(options: ReadOptions): ReadResult | undefined {
     return this.#reader.readFromMemory(options)
   }
@@ -268,37 +275,39 @@ export class PartitionLog {
     return this.#lookUp(() => findTimestamp(this.#state, timestampMs))
   }
 
-  /** The first record that bears the largest timestamp in the log. */
+  /** Finds the first record with the log's maximum timestamp. */
   offsetForMaxTimestamp(): Promise<TimestampedOffset | undefined> {
     return this.#lookUp(() => findMaxTimestamp(this.#state))
   }
 
-  /** KIP-101; `undefined` where the log knows nothing of that epoch. */
+  /** Returns the end offset of a leader epoch (KIP-101), or undefined if the epoch is unknown. */
   endOffsetForEpoch(epoch: number): { epoch: number; endOffset: number } | undefined {
     return this.#state.epochs.endOffsetFor(epoch, this.#state.logEndOffset)
   }
 
-  /** Aborted transactions that have a record or their marker at or above `fromOffset`, and begin before `toOffset`. */
+  /**
+   * Returns the aborted transactions that overlap the range from `fromOffset` (inclusive) to `toOffset` (exclusive).
+   */
   abortedIn(fromOffset: number, toOffset: number): Promise<readonly AbortedTransaction[]> {
     return this.#lookUp(() => abortedIn(this.#state, fromOffset, toOffset))
   }
 
-  /** Which segments the batches that end before this offset stand in, and how many bytes of them they take up. */
+  /** Returns, for each segment, the size of its batches that end before `endOffset`. */
   layoutBelow(endOffset: number): Promise<readonly SegmentExtent[]> {
     return this.#lookUp(() => layoutBelow(this.#state, endOffset))
   }
 
-  /** The producers that the log remembers. What they have written may not have reached the disk yet. */
+  /** Returns the producer state, including batches that are still queued for writing. */
   producers(): readonly ProducerEntry[] {
     return [...this.#state.producers.entries()]
   }
 
-  /** Leader epoch of the record at this offset; -1 where the log does not know. */
+  /** Returns the leader epoch of the record at `offset`, or -1 if it is unknown. */
   epochAt(offset: number): number {
     return this.#state.epochs.epochAt(offset)
   }
 
-  /** Never goes back, and not beyond the log end. True when it moved. */
+  /** Advances the high watermark, at most to the log end offset. Returns whether it moved. */
   advanceHighWatermark(offset: number): boolean {
     const state = this.#state
     const next = Math.min(offset, state.logEndOffset)
@@ -308,7 +317,7 @@ export class PartitionLog {
     return true
   }
 
-  /** DeleteRecords. False for an offset above the high watermark. */
+  /** Advances the log start offset for DeleteRecords. Returns false if `offset` is above the high watermark. */
   incrementLogStartOffset(offset: number): boolean {
     const state = this.#state
     if (offset > state.highWatermark) return false
@@ -318,7 +327,7 @@ export class PartitionLog {
     return true
   }
 
-  /** Removes the files that hold nothing from the log start offset on. */
+  /** Deletes the segments that are entirely below the log start offset. */
   async removeHead(): Promise<void> {
     try {
       await this.flush()
@@ -335,9 +344,9 @@ export class PartitionLog {
   }
 
   /**
-   * Removes what stands at `offset` and behind, for a follower whose leader has something else there (KIP-101). Appends
-   * wait meanwhile. Rejects with a `StorageError`, and then the log is offline, unless there was no room before anything had
-   * changed: then it may be tried again.
+   * Removes the records at and after `offset`, for a follower that has diverged from its leader (KIP-101). Appends wait
+   * meanwhile. On failure it rejects with a `StorageError` and the log goes offline, unless a transient shortage
+   * occurred before anything changed; then the call can be retried.
    */
   truncateTo(offset: number): Promise<void> {
     return this.#cut(offset, async (state) => {
@@ -347,35 +356,40 @@ export class PartitionLog {
     })
   }
 
-  /** Removes everything and restarts at `offset`: the leader has nothing older. */
+  /** Removes all records and restarts the log at `offset`, typically the leader's log start offset. */
   truncateFullyAndStartAt(offset: number): Promise<void> {
     return this.#cut(offset, (state) => restartAt(state, offset))
   }
 
-  /** For the complete copy of a tiered log: the epochs of the remote part cannot be rebuilt from the batches. */
+  /**
+   * Copies the leader epochs from the source of a moved tiered log, because epochs in remote storage cannot be rebuilt
+   * from local batches.
+   */
   copyEpochsOf(original: PartitionLog): void {
     this.#state.epochs.takeOver(original.#state.epochs)
   }
 
-  /** Begins a new segment, unless nothing stands in the last one. Rejects with a `StorageError`. */
+  /** Rolls a new segment, unless the active segment is empty. Rejects with a `StorageError`. */
   roll(): Promise<void> {
     return this.#canRoll ? this.#writer.roll() : Promise.reject(this.#busy())
   }
 
-  /** For the copy of a log whose last records compaction has taken: their offsets are not given again. */
+  /** Advances the log end offset across a gap, for a copy of a log whose last records were compacted away. */
   skipTo(offset: number): Promise<void> {
     return this.#canRoll ? this.#writer.skipTo(offset) : Promise.reject(this.#busy())
   }
 
   /**
-   * Deletes what the topic's settings do not keep, and gives the number of segments. Rejects with a `StorageError`.
+   * Deletes the segments that breach the retention settings, and returns how many it deleted. Rejects with a
+   * `StorageError`.
    */
   async deleteOldSegments(): Promise<number> {
     const state = this.#state
     if (state.failure !== undefined || this.#closing !== undefined) return 0
     try {
       return await deleteOldSegments(state, {
-        // A close that has begun would leave the segment without the indexes that a clean stop promises.
+        // `roll` rejects once closing has started, because the new segment would lack the indexes that a clean shutdown
+        // guarantees.
         roll: () => this.roll(),
         flushFinished: () => this.#flusher.flushFinished(),
       })
@@ -384,7 +398,7 @@ export class PartitionLog {
     }
   }
 
-  /** Brings the log to the disk where `flush.ms` asks for it. Rejects as `flush` does. */
+  /** Flushes the log if `flush.ms` has elapsed. Rejects like `flush`. */
   async flushIfDue(): Promise<void> {
     const { failure, config, logEndOffset, recoveryPoint } = this.#state
     if (failure !== undefined || this.#closing !== undefined || logEndOffset <= recoveryPoint) return
@@ -397,38 +411,41 @@ export class PartitionLog {
     this.#state.producers.removeExpired(clock.now(), config.producerIdExpirationMs)
   }
 
-  /** Makes a log without records survive a loss of power. Its first write does that by itself. */
+  /** Makes an empty log survive a power loss. The first write does this automatically. */
   async syncFolder(): Promise<void> {
     await this.#state.syncFolder()
   }
 
-  /** fsync of all that was written when it was called. Rejects with a `StorageError`, and then the log is offline. */
+  /**
+   * Syncs everything written before the call. Rejects with a `StorageError`; unless that is a transient shortage, the
+   * log is then offline.
+   */
   async flush(): Promise<void> {
     const flusher = this.#flusher
     try {
       await flusher.flush()
     } catch (error) {
       if (flusher === this.#flusher) throw error
-      // The log has moved meanwhile, and there was nothing left to bring to the disk that it has left.
+      // The log moved to another log directory meanwhile, and the old files no longer matter. Flush the new ones.
       await this.flush()
     }
   }
 
   /**
-   * Writes what is queued, brings everything to the disk and lets go of the files. Calls that come later are
-   * answered with an error. Rejects where the log is, or goes, offline.
+   * Writes the queued appends, syncs the log and closes its files. Later calls fail. Rejects if the log is or goes
+   * offline.
    */
   close(): Promise<void> {
     this.#closing ??= this.#close()
     return this.#closing
   }
 
-  /** Answers every call from now on with an error, because the disk under it failed. */
+  /** Takes the log offline after a disk failure, so that every later call fails. */
   takeOffline(error: StorageError): void {
     this.#state.fail(error)
   }
 
-  /** Lets go of the files as they are: they will be removed. Never rejects for what the disk does. */
+  /** Closes the files without flushing, for a log that will be deleted. Disk errors are logged instead of thrown. */
   async discard(): Promise<void> {
     this.#closing ??= this.#release()
     try {
@@ -444,11 +461,11 @@ export class PartitionLog {
 
   async #close(): Promise<void> {
     try {
-      // A truncation that has begun is brought to its end, or the stop would be called clean in the middle of it.
+      // Wait for a running truncation, or the shutdown would be marked clean in the middle of it.
       await this.#changes.idle()
       await this.#writer.idle()
       if (this.#state.failure !== undefined) throw this.#state.failure
-      await this.#writer.cutLooseEnd()
+      await this.#writer.truncatePartialWrite()
       await this.#flusher.finish()
     } finally {
       await this.#release()
@@ -460,24 +477,27 @@ export class PartitionLog {
     state.failure ??= new StorageError('offline', `${state.path} is closed`)
     await this.#writer.idle()
     await this.#flusher.idle()
-    // Its folder may be renamed next, and running work would not find its files any more.
+    // Wait for file operations in flight, because the partition directory may be renamed next.
     await this.#changes.idle()
     await state.fileWork.idle()
     state.recent.clear()
     for (const segment of state.segments) await segment.close()
   }
 
-  // ---- changes of what has been written ----
+  // ---- truncation, deletion and moves ----
 
-  /** A segment that is out of the list and could not be removed would be back with a start after a clean stop. */
+  /**
+   * Takes the log offline on an I/O error. Otherwise a segment that could not be deleted would reappear after a clean
+   * shutdown.
+   */
   #removalFailure(state: LogState, error: unknown): StorageError {
-    // Where it was deleted or has moved meanwhile, that its files are gone says nothing of the disk.
+    // If the log was deleted or moved meanwhile, missing files do not indicate a disk failure.
     const failure = state.failure ?? storageErrorOf(error, `remove segments of ${state.path}`)
     if (failure.kind === 'io') state.fail(failure)
     return failure
   }
 
-  /** One at a time; what is not appended yet waits, and what is queued is written before. */
+  /** Runs one truncation at a time. Queued appends are written first, and new appends wait. */
   #cut(offset: number, work: (state: LogState) => Promise<void>): Promise<void> {
     return this.#changes.runExclusive(async () => {
       const state = this.#state
@@ -491,11 +511,11 @@ export class PartitionLog {
           this.#writer.forgetFlushes()
           return work(state)
         }
-        // A round of compaction may be in the lane of the files itself: it is ended before that is taken.
+        // Abort any cleaning round before entering the file queue, because the round may be using that queue.
         await this.#environment.whileCut(this.cleanable, offset, () => this.#holding(cut))
       } catch (error) {
         const failure = storageErrorOf(error, `truncate ${state.path}`)
-        // Once it has begun the files are between the old and the new.
+        // A truncation that has started leaves the files inconsistent, so even a transient error takes the log offline.
         if (!failure.isPassing) state.fail(failure)
         else if (hasBegun) state.giveUp(failure)
         throw failure
@@ -505,9 +525,9 @@ export class PartitionLog {
   }
 
   /**
-   * Goes on in the files of another log, which `prepare` makes ready while nothing is appended. `onSwitched` is called in
-   * the turn in which it does, and appends wait for it too. The old files are closed and no longer read.
-   * Where `prepare` rejects, the log is what it was.
+   * Switches this log to the files of the log that `prepare` returns, while appends are held. `onSwitched` is called
+   * synchronously at the switch, and appends also wait for its promise. The old files are then closed. If `prepare`
+   * rejects, the log is unchanged.
    */
   handOver(prepare: () => Promise<PartitionLog>, onSwitched: () => Promise<void>): Promise<void> {
     return this.#changes.runExclusive(async () => {
@@ -520,8 +540,8 @@ export class PartitionLog {
           throw this.#busy()
         }
         const { highWatermark, config } = old
-        // The copy knows the last batch of each producer, and those alone whose records it has. It knows no epoch
-        // without records, and readers may have lost more of its beginning meanwhile.
+        // The copy knows only the last batch of each producer whose records it has, and no empty epochs. The log start
+        // offset may also have advanced.
         other.#state.producers.takeOver(old.producers)
         other.#state.epochs.takeOver(old.epochs)
         other.#state.moveStart(old.retainedStartOffset)
@@ -533,7 +553,7 @@ export class PartitionLog {
         this.setConfig(config)
         this.advanceHighWatermark(highWatermark)
         const switched = onSwitched()
-        // First of all: failures in the old files do not matter from now on.
+        // Mark the old state as failed first, so that errors in the old files no longer take a directory offline.
         old.failure = new StorageError('offline', `${old.path} has moved`)
         old.recent.clear()
         for (const segment of old.segments) {
@@ -542,31 +562,31 @@ export class PartitionLog {
         }
         await switched
       }
-      // Who waits for an fsync of the old files is answered before they are left.
+      // Flush first, so that appends waiting for an fsync of the old files complete.
       await this.#holding(goOn, () => this.flush())
     })
   }
 
   #holding<T>(work: () => Promise<T>, prepare?: () => Promise<void>): Promise<T> {
-    return this.#line.hold(async () => {
+    return this.#appendQueue.hold(async () => {
       await this.#writer.idle()
       await prepare?.()
       return this.#state.fileWork.runExclusive(work)
     })
   }
 
-  /** The settings that count are those of the time when it came, also for one that has to wait. */
+  /** An append uses the settings from when it arrived, even if it has to wait. */
   #append(records: Uint8Array, options: AppendOptions, config: LogConfig): Promise<AppendResult> {
-    if (this.#line.isHeld) return this.#line.afterHold(() => this.#append(records, options, config))
+    if (this.#appendQueue.isHeld) return this.#appendQueue.afterHold(() => this.#append(records, options, config))
     const { codecs, clock, pool } = this.#environment
-    return this.#line.enter(
+    return this.#appendQueue.enter(
       validateRecords(records, { options, config, nowMs: clock.now(), clock, codecs, pool }),
       options,
     )
   }
 
   get #canRoll(): boolean {
-    return !this.#line.isHeld && this.#closing === undefined
+    return !this.#appendQueue.isHeld && this.#closing === undefined
   }
 
   #busy(): StorageError {
@@ -579,13 +599,13 @@ export class PartitionLog {
     } else if (validated.isValid) {
       this.#writer.append(validated, options, resolve)
     } else {
-      const logStartOffset = validated.tellsLogStart ? this.#state.logStartOffset : -1
+      const logStartOffset = validated.includesLogStart ? this.#state.logStartOffset : -1
       resolve(failedAppend(validated.errorName, validated.message, logStartOffset, validated.recordErrors))
     }
   }
 
   #flushInBackground(flushing = this.#flusher.flushFinished()): void {
-    // A failure has taken the log offline and been logged; no caller waits for this flush.
+    // No caller awaits this flush. A disk failure has already been logged and has taken the log offline.
     flushing.catch((error: unknown) => {
       if (!(error instanceof StorageError)) throw error
     })
@@ -603,7 +623,7 @@ export class PartitionLog {
       } catch (error) {
         if (isSame()) throw this.#lookUpFailure(error)
       }
-      // Segments have gone meanwhile, or others have taken their place, and what comes next could be missed.
+      // Segments were deleted or replaced during the lookup, which could have skipped records, so retry.
     }
   }
 

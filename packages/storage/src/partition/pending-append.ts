@@ -3,19 +3,26 @@ import type { AppendResult } from '../batches/append.ts'
 import type { NotedBatch } from '../producers/producer-batch.ts'
 import type { MaxTimestamp, Segment } from '../segment/segment.ts'
 
-/** Batches up to this size that wait together are copied into one buffer: cheaper than a place in the vector. */
+/**
+ * Adjacent queued batches up to this size are copied into one buffer, which is cheaper than separate `writev` entries.
+ */
 const SMALL_BYTES = 8 * 1024
 
 export type Resolve = (result: AppendResult) => void
 
-/** An append that has its place in the log and waits to be written. */
+/** An append that has its offsets and position, and is waiting to be written. */
 export interface PendingAppend {
   readonly kind: 'append'
-  /** Nothing for a duplicate, which only waits for the original. They are let go on their way to the file. */
+  /**
+   * The batches to write, or undefined for a duplicate that only waits for its original. `gather` takes ownership of
+   * them.
+   */
   readonly records: HeldBytes | undefined
   readonly sizeBytes: number
   readonly segment: Segment
-  /** The end of the segment's file, the log and the timestamps once this is written. */
+  /**
+   * The segment size after this write. `endOffset` and `max` are the resulting log end offset and maximum timestamp.
+   */
   readonly endPosition: number
   readonly endOffset: number
   readonly max: MaxTimestamp
@@ -24,25 +31,24 @@ export interface PendingAppend {
   readonly resolve: Resolve
 }
 
-/** Bytes on their way to the file, and to readers after that. */
+/** A buffer of batches that is written to the segment and then added to the tail cache. */
 export interface Gathered {
   readonly records: HeldBytes
   readonly baseOffset: number
   readonly lastOffset: number
 }
 
-/** What is to be written of an append whose records came in `memory`. */
+/** Pairs an append's bytes with the shared request buffer, if they are still in it. */
 export function recordsToWrite(bytes: Uint8Array, memory: SharedMemory | undefined): HeldBytes {
   if (memory === undefined || memory.holds(bytes)) return new HeldBytes(bytes, memory)
-  // The batch was rebuilt, and nothing is left to do for what it was built from.
+  // The batch was rebuilt in a new buffer, so release the request buffer.
   memory.release()
   return new HeldBytes(bytes, undefined)
 }
 
 /**
- * Takes the records of a group, in as few buffers as it makes sense to have. Small batches that stand next to each other are
- * copied together, and one that holds a much larger buffer alive is copied too: these buffers will stay in memory
- * for readers.
+ * Combines a group's records into a few buffers for writing. Adjacent small batches are copied together. A batch that
+ * pins a much larger request buffer is copied too, because these buffers stay in the tail cache.
  */
 export function gather(group: readonly PendingAppend[], pool: MemoryPool): Gathered[] {
   const gathered: Gathered[] = []

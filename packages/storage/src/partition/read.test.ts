@@ -4,7 +4,7 @@ import { ReadResult } from './read.ts'
 
 const offsets = { highWatermark: 5, lastStableOffset: 5, logStartOffset: 0, logEndOffset: 6 }
 
-test('records can be looked at until they are let go, and their size for ever', () => {
+test('chunks are accessible until they are released, and the size remains accessible', () => {
   const pool = new MemoryPool(1e6)
   const memory = pool.take(100_000)
   const chunks = [memory.subarray(0, 10)]

@@ -3,20 +3,20 @@ import type { ErrorName } from '@ottla/protocol'
 import type { AbortedTransaction } from '../indexes/transaction-index.ts'
 import type { FileRange } from './file-range.ts'
 
-/** How far a reader may see. */
+/** The upper bound of a read. */
 export type ReadLimit = 'high-watermark' | 'last-stable' | 'log-end'
 
 export interface ReadOptions {
   readonly offset: number
   readonly maxBytes: number
-  /** Gives the first batch whole even where it is larger than `maxBytes`. */
+  /** Returns the first batch even if it is larger than `maxBytes`. */
   readonly minOneBatch: boolean
   readonly upTo: ReadLimit
-  /** The reader only passes the batches on to a socket, so it may get a `range` in place of chunks. */
+  /** Allows the result to be a file `range` instead of chunks, for a caller that only sends the batches to a socket. */
   readonly takesRange?: boolean | undefined
 }
 
-/** Where a log stood when it was read. */
+/** A log's offsets at the time of a read. */
 export interface LogOffsets {
   readonly highWatermark: number
   readonly lastStableOffset: number
@@ -24,18 +24,18 @@ export interface LogOffsets {
   readonly logEndOffset: number
 }
 
-/** What a reader gets: how much it is can be asked for at any time, the records only until it lets go of them. */
+/** The result of a read. The chunks are accessible only until `letGo` is called; the other fields stay valid. */
 export class ReadResult implements LogOffsets {
   /** `NONE`, `OFFSET_OUT_OF_RANGE` or `KAFKA_STORAGE_ERROR`. */
   readonly errorName: ErrorName
   readonly sizeBytes: number
-  /** Where the batches stand in their file, if they were not read. There are no chunks then. */
+  /** The batches as a file range, if they were not read into memory. `chunks` is then empty. */
   readonly range: FileRange | undefined
-  /** The reader may see offsets behind the chunks: `maxBytes` or the end of a file came before them. */
+  /** Whether more records are readable, because the read stopped at `maxBytes` or at the end of a segment. */
   readonly hasMore: boolean
   /**
-   * For a read up to `last-stable`: the aborted transactions that have a part in the chunks, by the offset of their
-   * marker. There may be more, whose records come later.
+   * For a read up to `last-stable`, the aborted transactions that overlap the batches, ordered by marker offset. It may
+   * also include some that start later.
    */
   readonly abortedTransactions: readonly AbortedTransaction[]
   readonly highWatermark: number
@@ -53,7 +53,7 @@ export class ReadResult implements LogOffsets {
       readonly range?: FileRange
       readonly sizeBytes?: number
       readonly hasMore?: boolean
-      /** What the chunks lie in, as far as it may be used again, with the reader as one of its holders. */
+      /** The pooled buffers behind the chunks. The result holds a reference to each. */
       readonly memory?: readonly SharedMemory[]
       readonly abortedTransactions?: readonly AbortedTransaction[]
     },
@@ -72,17 +72,17 @@ export class ReadResult implements LogOffsets {
   }
 
   /**
-   * Whole batches as they lie in the file. The first one contains the wanted offset (or is the next that
-   * there is, after compaction) and may begin before it. The bytes are shared: callers must not change them.
+   * Complete batches as stored. The first contains the requested offset, or follows it after compaction, and may start
+   * before it. The bytes are shared, so callers must not modify them.
    */
   get chunks(): readonly Uint8Array[] {
-    assert(this.#chunks !== undefined, 'records are not looked at after they were let go')
+    assert(this.#chunks !== undefined, 'the chunks of a read are not accessed after they are released')
     return this.#chunks
   }
 
-  /** The reader has no use for the chunks any more: their memory may be used again. A reader that does not care need not say so. */
+  /** Releases the chunks so that their memory can be reused. Calling it is optional. */
   letGo(): void {
-    assert(this.#chunks !== undefined, 'records are let go once')
+    assert(this.#chunks !== undefined, 'the chunks of a read are released only once')
     this.#chunks = undefined
     for (const memory of this.#memory) memory.release()
   }
@@ -95,6 +95,6 @@ const NONE_ABORTED: readonly AbortedTransaction[] = Object.freeze([])
 export interface TimestampedOffset {
   readonly offset: number
   readonly timestampMs: number
-  /** -1 where the log has no epoch for it. */
+  /** The record's leader epoch, or -1 if it is unknown. */
   readonly leaderEpoch: number
 }

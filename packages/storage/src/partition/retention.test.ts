@@ -2,7 +2,7 @@ import { expect, it } from 'vitest'
 import { DEFAULT_LOG_CONFIG } from '../config.ts'
 import { findBreach } from './retention.ts'
 
-/** Segments of 10 records and 100 bytes, the last one active; record n bears timestamp n. */
+/** Segments of 10 records and 100 bytes, of which the last is active. Record n has timestamp n. */
 function segmentsOf(count: number, activeBytes = 100) {
   return Array.from({ length: count }, (_, index) => ({
     baseOffset: index * 10,
@@ -17,7 +17,7 @@ const none = Number.POSITIVE_INFINITY
 const keepAll = { ...DEFAULT_LOG_CONFIG, retentionMs: none, retentionBytes: none }
 const at = { logStartOffset: 0, highWatermark: 1000, nowMs: 0 }
 
-it('deletes by time while the largest timestamp is older, the active segment too', async () => {
+it('deletes segments whose maximum timestamp has expired, including the active one', async () => {
   const config = { ...keepAll, retentionMs: 50 }
   const breach = (nowMs: number) => findBreach(segmentsOf(3), { ...at, config, nowMs })
   expect(await breach(59)).toBeUndefined()
@@ -35,7 +35,7 @@ it('never deletes an active segment without records', async () => {
   expect(await findBreach(segmentsOf(1, 0), { ...at, config, nowMs: 1000 })).toBeUndefined()
 })
 
-it('deletes by size what is too much as a whole', async () => {
+it('deletes by size only segments that are entirely in excess', async () => {
   const breach = (retentionBytes: number) =>
     findBreach(segmentsOf(4), { ...at, config: { ...keepAll, retentionBytes } })
   expect(await breach(400)).toBeUndefined()
@@ -51,7 +51,7 @@ it('deletes nothing at or above the high watermark', async () => {
   expect(await findBreach(segmentsOf(4), { ...at, config, highWatermark: 19 })).toMatchObject({ count: 1 })
 })
 
-it('deletes below the log start offset, and only that, where the policy is compact', async () => {
+it('deletes only below the log start offset if the policy is compact', async () => {
   const config = { ...keepAll, isDeleted: false, retentionMs: 0, retentionBytes: 0 }
   const breach = (logStartOffset: number) =>
     findBreach(segmentsOf(4), { ...at, config, logStartOffset, nowMs: 1_000_000 })
@@ -60,7 +60,7 @@ it('deletes below the log start offset, and only that, where the policy is compa
   expect(await breach(40)).toEqual({ count: 3, reason: 'log start offset' })
 })
 
-it('does not ask the disk for timestamps where time does not count', async () => {
+it('does not read timestamps if retention.ms is unlimited', async () => {
   const segments = segmentsOf(2).map((segment) => ({
     ...segment,
     largestTimestampMs: () => Promise.reject(new Error('asked')),

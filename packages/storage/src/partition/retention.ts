@@ -1,13 +1,13 @@
 import type { LogConfig } from '../config.ts'
 
-/** A segment as far as its deletion is concerned. */
+/** The view of a segment that retention needs. */
 export interface RetainedSegment {
   readonly baseOffset: number
-  /** Where the next one begins, or the log ends. */
+  /** The next segment's base offset, or the log end offset. */
   readonly endOffset: number
   readonly sizeBytes: number
   readonly isActive: boolean
-  /** The largest timestamp of its records; where they bear none, when it was last written to. */
+  /** Returns the maximum record timestamp, or the file's modification time if no record has one. */
   largestTimestampMs(): Promise<number>
 }
 
@@ -19,9 +19,9 @@ export interface Breach {
 }
 
 /**
- * How many of the oldest segments have to go, and why. Without `delete` in `cleanup.policy` only what lies below the
- * log start offset goes. Nothing goes that is not below the high watermark as a whole, and no active segment without
- * records; one with records may go, and the log begins a new one before.
+ * Returns how many of the oldest segments to delete, and why. Without `delete` in `cleanup.policy`, only segments below
+ * the log start offset qualify. A segment must be entirely below the high watermark. The active segment qualifies only
+ * if it has records, and the log then rolls first.
  */
 export async function findBreach(
   segments: readonly RetainedSegment[],
@@ -50,7 +50,7 @@ export async function findBreach(
   return count === 0 ? undefined : { count, reason }
 }
 
-/** Costs a look at the disk, so only where time counts. */
+/** Reads a segment's maximum timestamp only if `retention.ms` is limited, because it can need disk I/O. */
 function newest(segment: RetainedSegment, { retentionMs }: LogConfig): Promise<number> {
   return retentionMs === Number.POSITIVE_INFINITY ? Promise.resolve(0) : segment.largestTimestampMs()
 }

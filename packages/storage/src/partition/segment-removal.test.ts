@@ -4,7 +4,7 @@ import { fromClient, openTestLog, readAll, testBatch, testEnvironment } from '..
 
 const config = { segmentSizeBytes: 1000 }
 
-it('removes what lies wholly below the log start offset, and never the last segment', async () => {
+it('removes segments entirely below the log start offset, but never the last one', async () => {
   const world = new World(1)
   const node = world.node('a')
   await world.run(async () => {
@@ -32,7 +32,7 @@ it('removes what lies wholly below the log start offset, and never the last segm
 })
 
 it.each(Array.from({ length: 20 }, (_, index) => index))(
-  'leaves no hole when the machine goes down meanwhile (seed %i)',
+  'leaves no gap after a machine crash during removal (seed %i)',
   async (seed) => {
     const world = new World(seed)
     const node = world.node('a')
@@ -66,7 +66,7 @@ it.each(Array.from({ length: 20 }, (_, index) => index))(
 )
 
 it.each(['removeHead', 'deleteOldSegments'] as const)(
-  'takes the log offline where %s cannot take the names of a segment away',
+  'takes the log offline if %s cannot rename a segment',
   (remove) => {
     const world = new World(2)
     const node = world.node('a')
@@ -79,7 +79,7 @@ it.each(['removeHead', 'deleteOldSegments'] as const)(
       log.incrementLogStartOffset(45)
       node.disk.faults.add({ operations: ['rename'], path: /\.log$/, kind: 'io', times: 1 })
       await expect(log[remove]()).rejects.toMatchObject({ kind: 'io' })
-      // A clean stop would say that the log begins behind the segment that is still there.
+      // Otherwise a clean shutdown would record a log start after a segment that still exists.
       expect([log.failure?.kind, environment.failures.length]).toEqual(['io', 1])
     })
   },

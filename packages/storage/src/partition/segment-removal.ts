@@ -2,12 +2,12 @@ import { assert, DiskError } from '@ottla/platform'
 import { joinPath, REMOVED_SUFFIX, segmentFileName } from '../files/disk-layout.ts'
 import type { LogState } from './log-state.ts'
 
-/** The log first: indexes without it are removed at the next start. */
+/** The `.log` file is removed first, because the next startup deletes orphaned indexes. */
 const KINDS = ['log', 'index', 'timeindex', 'txnindex', 'snapshot'] as const
 
 /**
- * Removes the segments that lie wholly below the log start offset, and gives their number. The last one stays, and so
- * does one that has yet to reach the disk: its turn comes the next time. To be called in the log's lane.
+ * Removes the segments that are entirely below the log start offset, and returns how many. The active segment and
+ * unsynced segments are kept. Call it within `LogState.fileWork`.
  */
 export async function removeSegmentsBelowStart(state: LogState): Promise<number> {
   let removed = 0
@@ -23,16 +23,16 @@ function isBelowStart(state: LogState): boolean {
   return second !== undefined && second.baseOffset <= state.logStartOffset && isRemovable(state)
 }
 
-/** Whether the first segment may go: it takes no more writes and all of it is on the disk. */
+/** Whether the first segment can be removed: it must be inactive and fully synced. */
 export function isRemovable({ segments }: LogState): boolean {
   const { first } = segments
   return segments.at(1)?.isCreated === true && !first.isDirty && first.areIndexesWritten
 }
 
 /**
- * The oldest segment loses its names at once and its bytes after `file.delete.delay.ms`. One after the other: each has
- * lost its names for good before the next one does, or a crash could leave a log with a hole, whose beginning would
- * then be taken for the beginning of the log.
+ * Renames the oldest segment's files to `.deleted`, and deletes them after `file.delete.delay.ms`. Each segment's
+ * rename is made durable before the next starts. Otherwise a crash could restore an older segment and leave a gap in
+ * the log.
  */
 export async function removeFirst(state: LogState): Promise<void> {
   assert(isRemovable(state), `the first segment of ${state.path} may be removed`)
@@ -42,7 +42,7 @@ export async function removeFirst(state: LogState): Promise<void> {
   await removeFiles(state, segment.baseOffset)
 }
 
-/** Takes the names of a segment's files away, and the files after a while. */
+/** Renames a segment's files to `.deleted` and schedules their deletion. */
 export async function removeFiles(state: LogState, baseOffset: number): Promise<void> {
   const { disk, later } = state.environment
   const renamed: string[] = []

@@ -5,8 +5,8 @@ import type { LogState } from './log-state.ts'
 import type { TimestampedOffset } from './read.ts'
 
 /**
- * Looks records up by time. The time index of a segment says whether it can hold the wanted timestamp and from
- * where on; the batches from there are scanned, and the records of the one batch that matters are decoded.
+ * Timestamp lookups. A segment's time index shows whether and from where it can contain a timestamp. The batches are
+ * scanned from there, and only a matching batch is decoded.
  */
 
 /** The first record at or above the log start whose timestamp is at or after `timestampMs`. */
@@ -27,11 +27,12 @@ export async function findTimestamp(state: LogState, timestampMs: number): Promi
   return undefined
 }
 
-/** The first record that bears the largest timestamp of the log. */
+/** Finds the first record with the log's maximum timestamp. */
 export async function findMaxTimestamp(state: LogState): Promise<TimestampedOffset | undefined> {
   const found = await findMaxFrom(state, state.logStartOffset)
   if (found !== undefined) return found
-  // The youngest record stands in the batch that holds the log start, below it: its header does not show that.
+  // The maximum timestamp belongs to a deleted record in the batch that contains the log start offset, so decode that
+  // batch.
   const first = await readFirstBatch(state)
   if (first === undefined) return undefined
   let youngest: TimestampedOffset | undefined
@@ -46,7 +47,7 @@ export async function findMaxTimestamp(state: LogState): Promise<TimestampedOffs
   return later
 }
 
-/** The batch that holds the log start offset. */
+/** Reads the batch that contains the log start offset. */
 async function readFirstBatch({ segments, logStartOffset }: LogState): Promise<BatchView | undefined> {
   const segment = segments.containing(logStartOffset)
   if (segment.sizeBytes === 0) return undefined
@@ -76,7 +77,7 @@ async function findMaxFrom(state: LogState, fromOffset: number): Promise<Timesta
   return findInSegment(state, segment, Math.max(max.lastOffset, fromOffset), isIt, timestampMs)
 }
 
-/** The largest timestamp of a segment, of its batches that end at or above the offset alone. */
+/** Returns the maximum timestamp among a segment's batches that end at or after `fromOffset`. */
 async function maxFrom(segment: Segment, fromOffset: number): Promise<MaxTimestamp> {
   const max = await segment.maxTimestamp()
   if (max.lastOffset >= fromOffset) return max
@@ -104,7 +105,7 @@ async function findInSegment(
     let candidate: Uint8Array | undefined
     const { end } = await segment.scan({ from: position, to: segment.sizeBytes, chunkBytes: 65_536 }, (batch) => {
       if (batch.lastOffset < fromOffset || batch.maxTimestamp < timestampMs) return undefined
-      // The scan reads over its buffer, and decoding may take a while.
+      // Copy the batch, because the scan reuses its buffer and decoding is asynchronous.
       candidate = batch.batchBytes.slice()
       return 'stop'
     })

@@ -8,7 +8,7 @@ import type { PartitionLog } from './partition-log.ts'
 
 const config = { segmentSizeBytes: 1000, indexIntervalBytes: 200 }
 
-/** Twenty batches of ten records, a leader epoch for every five of them, two producers in turns. */
+/** Appends twenty batches of ten records from two alternating producers, with a new leader epoch every five batches. */
 async function fill(log: PartitionLog): Promise<void> {
   for (let index = 0; index < 20; index += 1) {
     const options = { producerId: index % 2, producerEpoch: 0, baseSequence: Math.floor(index / 2) * 10 }
@@ -20,7 +20,7 @@ async function endsOf(log: PartitionLog): Promise<number[]> {
   return (await readAll(log)).batches.map((batch: BatchView) => batch.lastOffset + 1)
 }
 
-/** What a log of only the first batches would hold. */
+/** Asserts that the log contains exactly the complete batches below `offset`. */
 async function expectWhole(log: PartitionLog, offset: number): Promise<void> {
   const batches = Math.floor(offset / 10)
   expect(await endsOf(log)).toEqual(Array.from({ length: batches }, (_, index) => (index + 1) * 10))
@@ -34,7 +34,7 @@ async function expectWhole(log: PartitionLog, offset: number): Promise<void> {
   expect(lastOffsets).toEqual(wanted.filter((index) => index !== undefined).map((index) => index * 10 + 9))
 }
 
-it.each([0, 1, 10, 55, 100, 143, 190, 199, 200])('cuts everything from offset %i on', async (offset) => {
+it.each([0, 1, 10, 55, 100, 143, 190, 199, 200])('removes all records from offset %i', async (offset) => {
   const world = new World(offset)
   const node = world.node('a')
   await world.run(async () => {
@@ -60,7 +60,7 @@ it.each([0, 1, 10, 55, 100, 143, 190, 199, 200])('cuts everything from offset %i
   })
 })
 
-it('counts what comes after a truncation as not flushed', async () => {
+it('treats appends after a truncation as unflushed', async () => {
   const world = new World(1)
   await world.run(async () => {
     const log = await openTestLog(testEnvironment(world.node('a').platform), {
@@ -74,7 +74,7 @@ it('counts what comes after a truncation as not flushed', async () => {
 })
 
 it.each(Array.from({ length: 60 }, (_, index) => index))(
-  'leaves no hole, and nothing of what was cut behind what came later, when the machine goes down (seed %i)',
+  'leaves no gap, and no truncated records after new ones, following a machine crash (seed %i)',
   async (seed) => {
     const world = new World(seed)
     const node = world.node('a')
@@ -109,7 +109,7 @@ it.each(Array.from({ length: 60 }, (_, index) => index))(
       let hasNew = false
       for (const batch of (await readAll(found)).batches) {
         const isNew = batch.partitionLeaderEpoch === 9
-        // Behind new records come no old ones.
+        // No old record may follow a new one.
         expect(hasNew && !isNew).toBe(false)
         if (isNew && !hasNew) expect(batch.baseOffset).toBe(offset)
         else expect(batch.baseOffset).toBe(next)
@@ -121,7 +121,7 @@ it.each(Array.from({ length: 60 }, (_, index) => index))(
   },
 )
 
-it('restarts at any offset, and goes on there when it is opened again', async () => {
+it('restarts at any offset, and continues there after reopening', async () => {
   for (const offset of [0, 70, 200, 5000]) {
     const world = new World(offset)
     const node = world.node('a')
@@ -141,7 +141,7 @@ it('restarts at any offset, and goes on there when it is opened again', async ()
 })
 
 it.each(Array.from({ length: 20 }, (_, index) => index))(
-  'is the old log or the new one when the machine goes down while it begins anew (seed %i)',
+  'has the old or the new log after a machine crash during a full truncation (seed %i)',
   async (seed) => {
     const world = new World(seed)
     const node = world.node('a')
@@ -175,7 +175,7 @@ it.each(Array.from({ length: 20 }, (_, index) => index))(
   },
 )
 
-it('holds back appends that come meanwhile, in their order', async () => {
+it('holds appends during a truncation and keeps their order', async () => {
   const world = new World(1)
   await world.run(async () => {
     const log = await openTestLog(testEnvironment(world.node('a').platform), { config })
@@ -189,7 +189,7 @@ it('holds back appends that come meanwhile, in their order', async () => {
 })
 
 it.each(['truncateTo', 'truncateFullyAndStartAt'] as const)(
-  'writes down a log start that goes back with %s before anything is appended',
+  'checkpoints a log start offset lowered by %s before any append',
   async (cut) => {
     const world = new World(7)
     const node = world.node('a')
@@ -214,36 +214,33 @@ it.each(['truncateTo', 'truncateFullyAndStartAt'] as const)(
 
 const cuts = ['truncateTo', 'truncateFullyAndStartAt'] as const
 
-it.each(cuts)(
-  'leaves the log as it was where there is no room for the new recovery point, and %s may be tried again',
-  (cut) => {
-    const world = new World(8)
-    return world.run(async () => {
-      let isFull = true
-      const environment = {
-        ...testEnvironment(world.node('a').platform),
-        onRecoveryPointMoved: async () => {
-          if (isFull) throw new StorageError('full', 'no room')
-        },
-      }
-      const log = await openTestLog(environment, { config })
-      await fill(log)
-      await log.flush()
-      log.advanceHighWatermark(200)
-      await expect(log[cut](55)).rejects.toMatchObject({ kind: 'full' })
-      expect([log.failure, environment.failures]).toEqual([undefined, []])
-      expect([log.logStartOffset, log.highWatermark, log.recoveryPoint, log.cutCount]).toEqual([0, 200, 200, 0])
-      await expectWhole(log, 200)
-      expect((await log.append(testBatch(10), { leaderEpoch: 4, origin: 'client' })).baseOffset).toBe(200)
-      isFull = false
-      await log[cut](55)
-      expect(log.logEndOffset).toBe(55)
-      await log.close()
-    })
-  },
-)
+it.each(cuts)('leaves the log unchanged if the recovery point cannot be checkpointed, so %s can be retried', (cut) => {
+  const world = new World(8)
+  return world.run(async () => {
+    let isFull = true
+    const environment = {
+      ...testEnvironment(world.node('a').platform),
+      onRecoveryPointMoved: async () => {
+        if (isFull) throw new StorageError('full', 'no room')
+      },
+    }
+    const log = await openTestLog(environment, { config })
+    await fill(log)
+    await log.flush()
+    log.advanceHighWatermark(200)
+    await expect(log[cut](55)).rejects.toMatchObject({ kind: 'full' })
+    expect([log.failure, environment.failures]).toEqual([undefined, []])
+    expect([log.logStartOffset, log.highWatermark, log.recoveryPoint, log.cutCount]).toEqual([0, 200, 200, 0])
+    await expectWhole(log, 200)
+    expect((await log.append(testBatch(10), { leaderEpoch: 4, origin: 'client' })).baseOffset).toBe(200)
+    isFull = false
+    await log[cut](55)
+    expect(log.logEndOffset).toBe(55)
+    await log.close()
+  })
+})
 
-it('takes no directory along where there is no room on the way', () => {
+it('does not take the log directory offline if the disk fills during a truncation', () => {
   const world = new World(9)
   const node = world.node('a')
   return world.run(async () => {
@@ -263,32 +260,29 @@ it.each([
   { cut: 'truncateFullyAndStartAt', offset: 500, fails: /500\.log$/, start: 500 },
   { cut: 'truncateFullyAndStartAt', offset: 20, fails: /020\.log$/, start: 40 },
   { cut: 'truncateTo', offset: 20, fails: /000\.log$/, start: 40 },
-] as const)(
-  'brings nothing back that was deleted where $cut at $offset fails on its way',
-  ({ cut, offset, fails, start }) => {
-    const world = new World(10)
-    const node = world.node('a')
-    return world.run(async () => {
-      const environment = testEnvironment(node.platform)
-      const log = await openTestLog(environment, { config })
-      await fill(log)
-      await log.flush()
-      log.advanceHighWatermark(200)
-      log.incrementLogStartOffset(40)
-      node.disk.faults.add({ operations: ['open', 'truncate'], path: fails, kind: 'io' })
-      await expect(log[cut](offset)).rejects.toMatchObject({ kind: 'io' })
-      expect(environment.failures).toHaveLength(1)
-      // The broker may write the checkpoint at any time.
-      expect(log.lastingLogStart).toBe(start)
-      node.disk.faults.clear()
-      const options = { config, wasCleanShutdown: false, logStartOffset: start }
-      const again = await openTestLog(testEnvironment(node.restart()), options)
-      expect(again.logStartOffset).toBe(start)
-    })
-  },
-)
+] as const)('does not restore deleted records if $cut at $offset fails partway', ({ cut, offset, fails, start }) => {
+  const world = new World(10)
+  const node = world.node('a')
+  return world.run(async () => {
+    const environment = testEnvironment(node.platform)
+    const log = await openTestLog(environment, { config })
+    await fill(log)
+    await log.flush()
+    log.advanceHighWatermark(200)
+    log.incrementLogStartOffset(40)
+    node.disk.faults.add({ operations: ['open', 'truncate'], path: fails, kind: 'io' })
+    await expect(log[cut](offset)).rejects.toMatchObject({ kind: 'io' })
+    expect(environment.failures).toHaveLength(1)
+    // The broker may write the checkpoint at any time.
+    expect(log.lastingLogStart).toBe(start)
+    node.disk.faults.clear()
+    const options = { config, wasCleanShutdown: false, logStartOffset: start }
+    const again = await openTestLog(testEnvironment(node.restart()), options)
+    expect(again.logStartOffset).toBe(start)
+  })
+})
 
-it.each(cuts)('says of the log start what its files do not say, once %s has come to its end', (cut) => {
+it.each(cuts)('checkpoints the log start offset after %s only if the segments do not imply it', (cut) => {
   const world = new World(11)
   return world.run(async () => {
     const log = await openTestLog(testEnvironment(world.node('a').platform), { config })
@@ -302,7 +296,7 @@ it.each(cuts)('says of the log start what its files do not say, once %s has come
   })
 })
 
-it('has its start written down while it restarts at the same offset', () => {
+it('checkpoints the log start offset while restarting at the same offset', () => {
   const world = new World(12)
   const node = world.node('a')
   return world.run(async () => {
@@ -312,12 +306,12 @@ it('has its start written down while it restarts at the same offset', () => {
     expect(log.lastingLogStart).toBeUndefined()
     node.disk.faults.add({ operations: ['open'], path: /500\.log$/, kind: 'io' })
     await expect(log.truncateFullyAndStartAt(500)).rejects.toMatchObject({ kind: 'io' })
-    // There is no file any more that would say it.
+    // No segment file is left to imply the offset.
     expect(log.lastingLogStart).toBe(500)
   })
 })
 
-it('never writes down that more is on the disk than is', () => {
+it('never checkpoints a recovery point beyond the synced data', () => {
   const world = new World(13)
   return world.run(async () => {
     let isFull = true
@@ -331,20 +325,21 @@ it('never writes down that more is on the disk than is', () => {
     }
     const log: PartitionLog = await openTestLog(environment, { config })
     await fill(log)
-    // By then all but the last segment is synced.
+    // Wait until all but the last segment are synced.
     await world.sleep(100)
     await expect(log.truncateTo(100)).rejects.toMatchObject({ kind: 'full' })
     expect([log.recoveryPoint, log.lastingRecoveryPoint]).toEqual([180, 180])
     isFull = false
     await log.truncateTo(190)
     await log.truncateTo(100)
-    // What comes next may begin a segment there, and the indexes of the one before are not written.
+    // The checkpoint is one lower, because a segment could roll at offset 100 before the previous segment's indexes are
+    // written.
     expect(written).toEqual([99, 180, 99])
     expect([log.recoveryPoint, log.lastingRecoveryPoint]).toEqual([100, 99])
   })
 })
 
-it('does not take new segments for those that were indexed before it restarted below them', () => {
+it('does not treat new segments as indexed after restarting at a lower offset', () => {
   const world = new World(21)
   return world.run(async () => {
     const log = await openTestLog(testEnvironment(world.node('a').platform), { config })
@@ -359,7 +354,7 @@ it('does not take new segments for those that were indexed before it restarted b
   })
 })
 
-it.each(cuts)('keeps what is flushed after %s when the machine goes down, and forgets older producers', (cut) => {
+it.each(cuts)('keeps records flushed after %s through a machine crash, and forgets truncated producers', (cut) => {
   const world = new World(22)
   const node = world.node('a')
   return world.run(async () => {
@@ -368,7 +363,7 @@ it.each(cuts)('keeps what is flushed after %s when the machine goes down, and fo
     await node.platform.disk.syncDirectory('/logs')
     await fill(log)
     await log[cut](10)
-    // Up to where a segment began before, and the snapshot of its producers stood.
+    // Append up to an offset that used to have a segment and a producer snapshot.
     for (const baseSequence of [0, 10]) {
       await log.append(testBatch(10, { producerId: 5, producerEpoch: 0, baseSequence }), fromClient)
     }
@@ -386,7 +381,7 @@ it.each([
   [55, true],
   [100, true],
   [100, false],
-])('does not bring back after a restart what was cut off at %i (clean: %s)', async (offset, wasCleanShutdown) => {
+])('does not restore records truncated at %i after a restart (clean: %s)', async (offset, wasCleanShutdown) => {
   const world = new World(14)
   const node = world.node('a')
   await world.run(async () => {
@@ -405,7 +400,7 @@ it.each([
   })
 })
 
-it.each(cuts)('leaves no hole where %s fails among the segments', (cut) => {
+it.each(cuts)('leaves no gap if %s fails while removing segments', (cut) => {
   const world = new World(15)
   const node = world.node('a')
   return world.run(async () => {
@@ -426,7 +421,7 @@ it.each(cuts)('leaves no hole where %s fails among the segments', (cut) => {
   })
 })
 
-it('leaves a high watermark below the truncation where it is', () => {
+it('keeps a high watermark that is below the truncation point', () => {
   const world = new World(24)
   return world.run(async () => {
     const log = await openTestLog(testEnvironment(world.node('a').platform), { config })
@@ -434,13 +429,13 @@ it('leaves a high watermark below the truncation where it is', () => {
     log.advanceHighWatermark(50)
     await log.truncateTo(100)
     expect(log.highWatermark).toBe(50)
-    // Its start is what it is from then on, too.
+    // The log start offset can still advance afterwards.
     log.incrementLogStartOffset(40)
     expect(log.lastingLogStart).toBe(40)
   })
 })
 
-it('writes down the log start only where it goes back', () => {
+it('checkpoints the log start offset only if it decreases', () => {
   const world = new World(16)
   return world.run(async () => {
     let written = 0
@@ -462,13 +457,13 @@ it('writes down the log start only where it goes back', () => {
     expect(await writtenBy(log.truncateTo(60))).toBe(0)
     expect(await writtenBy(log.truncateTo(40))).toBe(0)
     expect(await writtenBy(log.truncateTo(30))).toBe(1)
-    // Once before anything goes, too.
+    // A full truncation also checkpoints once before it removes anything.
     expect(await writtenBy(log.truncateFullyAndStartAt(30))).toBe(1)
     expect(await writtenBy(log.truncateFullyAndStartAt(20))).toBe(2)
   })
 })
 
-it('knows the producers from the batches that are left where there is no snapshot', () => {
+it('rebuilds the producer state from the remaining batches if there is no snapshot', () => {
   const world = new World(17)
   const { platform } = world.node('a')
   return world.run(async () => {
@@ -492,7 +487,7 @@ it('knows the producers from the batches that are left where there is no snapsho
   })
 })
 
-it('knows the transactions that are left', () => {
+it('rebuilds the state of the remaining transactions', () => {
   const world = new World(18)
   const node = world.node('a')
   return world.run(async () => {
@@ -513,7 +508,7 @@ it('knows the transactions that are left', () => {
     await appendMarker(log, 'ABORT', 3)
     log.advanceHighWatermark(4)
     expect([log.lastStableOffset, await aborted()]).toEqual([4, [1, 3]])
-    // Nothing was aborted below.
+    // No transaction was aborted below this offset.
     await log.truncateTo(1)
     expect([log.lastStableOffset, await aborted()]).toEqual([0, []])
     await log.close()
@@ -522,7 +517,7 @@ it('knows the transactions that are left', () => {
 })
 
 it.each(cuts)(
-  'holds committed readers back at a transaction that ends below the old high watermark, after %s',
+  'keeps the last stable offset at a transaction that ends below the old high watermark, after %s',
   (cut) => {
     const world = new World(23)
     return world.run(async () => {
@@ -541,7 +536,7 @@ it.each(cuts)(
   },
 )
 
-it.each(cuts)('answers readers while %s is at work, and only those that are left afterwards', (cut) => {
+it.each(cuts)('serves reads during %s, and only the remaining records afterwards', (cut) => {
   const world = new World(19)
   const node = world.node('a')
   return world.run(async () => {

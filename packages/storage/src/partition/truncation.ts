@@ -7,17 +7,17 @@ import type { LogState } from './log-state.ts'
 import { removeFiles } from './segment-removal.ts'
 
 /**
- * Truncates a log, as a follower does that diverged from its leader. Both forms are called in the log's lane
- * while nothing is appended. A crash at any point leaves a log without a hole: what goes, goes from its end.
+ * Log truncation, for a follower that has diverged from its leader. `truncateTo` and `restartAt` run within
+ * `LogState.fileWork` while appends are held. Segments are removed from the end, so a crash never leaves a gap.
  *
- * The recovery point moves first. What is written later at the same offsets must be looked at again after a crash. A log
- * start that goes back is written down before anything is appended: a log that ends before its start counts as empty. It is
- * not written down before the rest is done, or records that were deleted would be back after a failure on the way.
+ * The recovery point is lowered first, so that records rewritten at the same offsets are checked after a crash. A
+ * lowered log start offset is checkpointed before any append, because a log that ends below its start counts as empty.
+ * It is checkpointed only after the truncation, or a failure could restore deleted records.
  */
 
 /**
- * To be called before either of them. Where it rejects nothing has changed, and the caller may retry: a full disk has
- * no room for the new recovery point.
+ * Lowers and checkpoints the recovery point before a truncation. If it rejects, for example on a full disk, nothing has
+ * changed and the caller may retry.
  */
 export async function lowerRecoveryPoint(state: LogState, offset: number): Promise<void> {
   const { recoveryPoint, indexedOffset, segments } = state
@@ -31,7 +31,7 @@ export async function lowerRecoveryPoint(state: LogState, offset: number): Promi
   }
 }
 
-/** Removes what stands at `offset` and behind. A batch that holds it goes as a whole. */
+/** Removes the records at and after `offset`. A batch that contains `offset` is removed entirely. */
 export async function truncateTo(state: LogState, offset: number): Promise<void> {
   const { segments, producers, environment, epochs } = state
   const index = segments.indexFor(offset)
@@ -62,7 +62,7 @@ export async function truncateTo(state: LogState, offset: number): Promise<void>
   if (isStartLowered) await startIsLowered(state)
 }
 
-/** Removes everything: the log restarts at `offset`, which may be anywhere. */
+/** Removes all records and restarts the log at any `offset`. */
 export async function restartAt(state: LogState, offset: number): Promise<void> {
   const { segments, producers, environment, epochs } = state
   const old = [...segments]
@@ -70,8 +70,8 @@ export async function restartAt(state: LogState, offset: number): Promise<void> 
   const replacement = newSegment(state, offset, 0)
   await replacement.openForAppend()
   state.indexedOffset = offset
-  // Where a crash comes between, the next start finds a log that ends before its start, and finishes this.
-  // A tiered log that is cut inside its remote part keeps what lies before the cut.
+  // Checkpoint the new start first. After a crash, recovery then finds a log that ends before its start and completes
+  // the restart. A tiered log that is truncated inside its remote part keeps the earlier remote records.
   const keepsRemotePart = offset > state.retainedStartOffset && offset <= state.logStartOffset
   if (!keepsRemotePart) state.moveStart(offset)
   state.keepStart(state.logStartOffset)
@@ -110,7 +110,10 @@ async function removeSegment(state: LogState, segment: Segment): Promise<void> {
   await removeFiles(state, segment.baseOffset)
 }
 
-/** They tell of what is gone, and would do so after the next start too. Answers with the others. */
+/**
+ * Deletes the producer snapshots above `offset`, which describe truncated records. Returns the offsets of the remaining
+ * snapshots.
+ */
 async function removeSnapshotsAbove(state: LogState, offset: number): Promise<number[]> {
   const { disk } = state.environment
   const kept: number[] = []

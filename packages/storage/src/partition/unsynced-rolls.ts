@@ -2,12 +2,13 @@ import type { LogEnvironment } from '../environment.ts'
 import { joinPath, UNSYNCED_ROLLS_MARK } from '../files/disk-layout.ts'
 
 /**
- * An empty file that tells recovery that a gap between unsynced segments is a hole.
+ * An empty marker file that tells recovery to treat a gap between unsynced segments as lost data.
  *
- * A log that is not compacted creates the next segment without syncing the last, so a loss of power can take records from its middle.
- * `cleanup.policy` cannot tell recovery so: the topic may have been switched to `compact` since, even while the broker was down.
+ * A log that is not compacted rolls without syncing the previous segment, so a power loss can remove records from its
+ * middle. Recovery cannot rely on `cleanup.policy`, because the topic may have been switched to `compact` since, even
+ * while the broker was down.
  *
- * Both calls belong into the log's `fileWork` queue.
+ * Call `set` and `clear` within the log's `fileWork` queue.
  */
 export class UnsyncedRollsMark {
   readonly #environment: LogEnvironment
@@ -24,7 +25,7 @@ export class UnsyncedRollsMark {
     return this.#isSet
   }
 
-  /** Must be durable before the new segment exists. */
+  /** Creates the marker durably. It must exist before the new segment does. */
   async set(): Promise<void> {
     if (this.#isSet) return
     const { disk } = this.#environment
@@ -34,10 +35,13 @@ export class UnsyncedRollsMark {
     this.#isSet = true
   }
 
-  /** Only when every segment that has a successor is synced, and before the log gets a gap that is not a hole. */
+  /**
+   * Removes the marker. Call it only when all inactive segments are synced, and before the log gets a legitimate offset
+   * gap.
+   */
   async clear(): Promise<void> {
     if (!this.#isSet) return
-    // First, so that a roll that begins meanwhile sets it again.
+    // Clear the flag first, so that a concurrent roll sets the marker again.
     this.#isSet = false
     const { disk } = this.#environment
     await disk.remove(joinPath(this.#folder, UNSYNCED_ROLLS_MARK))

@@ -9,13 +9,16 @@ import type { ProducerEntry, ProducerState } from './producer-state.ts'
 
 export interface NotedBatch {
   readonly producerId: number
-  /** What `ProducerState.restore` takes the batch back with. */
+  /** The producer's previous entry, which `ProducerState.restore` uses for a rollback. */
   readonly previous: ProducerEntry | undefined
-  /** The transaction that the batch has aborted, for the transaction index of its segment. */
+  /** The transaction that the batch aborted, for its segment's transaction index. */
   readonly aborted: AbortedTransaction | undefined
 }
 
-/** Adds a batch that has its place in the log to the producers; gives nothing where the batch has no producer. */
+/**
+ * Applies a batch with assigned offsets to the producer state. Returns undefined if the batch does not affect that
+ * state.
+ */
 export function noteProducer(producers: ProducerState, batch: BatchView): NotedBatch | undefined {
   const { producerId } = batch
   if (producerId < 0) return undefined
@@ -26,24 +29,24 @@ export function noteProducer(producers: ProducerState, batch: BatchView): NotedB
   const { coordinatorEpoch, isAbort } = marker
   const previous = producers.addMarker({ producerId, producerEpoch, maxTimestamp, lastOffset, coordinatorEpoch })
   const firstOffset = previous?.currentTxnFirstOffset ?? -1
-  // The marker of a transaction that has nothing in this partition ends nothing here.
+  // A transaction that wrote nothing to this partition needs no index entry.
   if (!isAbort || firstOffset < 0) return { producerId, previous, aborted: undefined }
   const lastStableOffset = Math.min(producers.firstOpenOffset, lastOffset + 1)
   return { producerId, previous, aborted: { producerId, firstOffset, lastOffset, lastStableOffset } }
 }
 
-/** The end of a transaction that a control batch marks; `undefined` for a control batch of another kind. */
+/** Decodes the transaction marker in a control batch. Returns undefined for any other control batch. */
 export function markerOf(batch: BatchView): { coordinatorEpoch: number; isAbort: boolean } | undefined {
   try {
     const cursor = batch.recordCursor()
-    // What compaction has left of a marker has no record.
+    // Compaction can reduce a marker to an empty batch.
     if (!cursor.moveNext()) return undefined
     const type = controlRecordType(cursor.key)
     if (type !== 'ABORT' && type !== 'COMMIT') return undefined
     const { coordinatorEpoch } = decodeEndTransactionMarker(cursor.value)
     return { coordinatorEpoch, isAbort: type === 'ABORT' }
   } catch (error) {
-    // Such a batch stands in the log and cannot be refused any more; Kafka passes over it too.
+    // The batch is already in the log and cannot be rejected. Kafka skips it too.
     if (error instanceof CorruptBatchError) return undefined
     throw error
   }

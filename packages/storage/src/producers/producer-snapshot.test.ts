@@ -8,7 +8,7 @@ const kafkas = bytesOf(`0001 d19d04dd 00000002
   0000000000000006 0000 0000003b 000000000000008d 00000004 000001a1fbc71ca1 00000000 ffffffffffffffff
   0000000000000007 0000 0000003b 0000000000000088 00000004 000001a1fbc71cb9 00000000 ffffffffffffffff`)
 
-test("Kafka's snapshot is read and written back as it was", () => {
+test('round-trips a snapshot written by Kafka', () => {
   const producers = decodeProducerSnapshot(kafkas)!
   expect(producers[0]).toEqual({
     producerId: 6,
@@ -22,7 +22,7 @@ test("Kafka's snapshot is read and written back as it was", () => {
   expect(encodeProducerSnapshot([], 0)).toEqual(bytesOf('0001 48674bc7 00000000'))
 })
 
-test('a producer with only markers, and timestamps at the edge', () => {
+test('round-trips a producer with only markers, and extreme timestamps', () => {
   const entry = {
     producerId: 1,
     producerEpoch: 3,
@@ -36,7 +36,7 @@ test('a producer with only markers, and timestamps at the edge', () => {
   expect(decodeProducerSnapshot(encodeProducerSnapshot([late], 1))).toEqual([late])
 })
 
-test('damage of any byte is seen', () => {
+test('detects corruption of any byte', () => {
   for (let at = 0; at < kafkas.length; at += 1) {
     const damaged = kafkas.slice()
     damaged[at]! ^= 0x10

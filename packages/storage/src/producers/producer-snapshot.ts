@@ -5,9 +5,11 @@ import { joinPath, segmentFileName } from '../files/disk-layout.ts'
 import type { ProducerEntry } from './producer-state.ts'
 
 /**
- * Producers as they stood before an offset, in a `.snapshot` file (docs/formats/producer-snapshot.md).
+ * The producer state at an offset, stored in a `.snapshot` file (docs/formats/producer-snapshot.md).
  *
- *   snapshot := version: int16, crc: uint32, count: int32, producer*
+ * ```text
+ * snapshot := version: int16, crc: uint32, count: int32, producer*
+ * ```
  */
 const VERSION = 1
 const CRC_AT = 2
@@ -37,7 +39,7 @@ export function encodeProducerSnapshot(producers: Iterable<ProducerEntry>, count
   return bytes
 }
 
-/** `undefined` for bytes that are not a whole and undamaged snapshot. */
+/** Decodes a producer snapshot, or returns undefined if it is truncated or corrupt. */
 export function decodeProducerSnapshot(bytes: Uint8Array): ProducerEntry[] | undefined {
   if (bytes.length < HEADER_BYTES) return undefined
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength)
@@ -49,7 +51,10 @@ export function decodeProducerSnapshot(bytes: Uint8Array): ProducerEntry[] | und
   return producers
 }
 
-/** Not synced yet: a damaged one is known by its checksum, and then the batches after an older one are replayed. */
+/**
+ * Writes a producer snapshot without syncing. Recovery detects a damaged one by its CRC and replays from an older
+ * snapshot.
+ */
 export async function writeProducerSnapshot(
   disk: Disk,
   folder: string,
@@ -65,7 +70,7 @@ export async function writeProducerSnapshot(
   }
 }
 
-/** One that has been removed since does not matter. */
+/** Syncs a producer snapshot, unless it has been deleted. */
 export async function syncProducerSnapshot(disk: Disk, folder: string, offset: number): Promise<void> {
   const path = joinPath(folder, segmentFileName(offset, 'snapshot'))
   if ((await disk.stat(path)) === undefined) return

@@ -19,7 +19,7 @@ function batch(fields: Partial<SequencedBatch> & { count?: number }): SequencedB
   }
 }
 
-/** A producer that has written `count` batches of ten records, in one epoch. */
+/** The state after one producer has written `count` batches of ten records in one epoch. */
 function stateAfter(count: number, producerEpoch = 0): ProducerState {
   const state = new ProducerState()
   for (let index = 0; index < count; index += 1) {
@@ -50,12 +50,12 @@ describe('sequence check', () => {
     expect(verdict.kind === 'refused' ? verdict.errorName : verdict.kind).toBe(expected)
   })
 
-  test('a duplicate is answered with the batch that stands in the log', () => {
+  test('a duplicate returns the original batch', () => {
     const verdict = stateAfter(3).check(batch({ baseSequence: 10 }))
     expect(verdict).toMatchObject({ kind: 'duplicate', batch: { lastOffset: 119, offsetDelta: 9 } })
   })
 
-  test('sequences begin again at 0 after 2^31 - 1', () => {
+  test('sequences wrap around to 0 after 2^31 - 1', () => {
     const state = new ProducerState()
     state.add(batch({ baseSequence: 2 ** 31 - 4, count: 4 }))
     expect(state.check(batch({ baseSequence: 0 })).kind).toBe('accepted')
@@ -75,7 +75,7 @@ describe('sequence check', () => {
   })
 })
 
-test('what was added in any order is taken back whole', () => {
+test('rolls back any sequence of batches and markers completely', () => {
   const added = fc.record({
     producerId: fc.nat(3),
     producerEpoch: fc.nat(2),
@@ -99,7 +99,7 @@ test('what was added in any order is taken back whole', () => {
       const undo = undone.map((each) => [each.producerId, add(each)] as const)
       for (const [producerId, previous] of undo.reverse()) state.restore(producerId, previous)
       const left = [...state.entries()].filter(
-        // Who began at 0 stays known, see below.
+        // A producer that started at sequence 0 stays known without batches; see the next test.
         ({ producerId, batches }) => before.entries.has(producerId) || batches.length > 0,
       )
       expect(new Map(left.map((entry) => [entry.producerId, entry]))).toEqual(before.entries)
@@ -108,7 +108,7 @@ test('what was added in any order is taken back whole', () => {
   )
 })
 
-test('a producer whose first batch is taken back still begins at the beginning', () => {
+test('a producer whose first batch is rolled back must still start at sequence 0', () => {
   const state = new ProducerState()
   state.restore(7, state.add(batch({ baseSequence: 0, isTransactional: true })))
   expect(state.check(batch({ baseSequence: 10 })).kind).toBe('refused')
@@ -128,7 +128,7 @@ describe('transactions', () => {
     ...fields,
   })
 
-  test('the oldest one that is open, or ended above the high watermark, holds readers back', () => {
+  test('the first unstable offset is the oldest transaction that is open or ended above the high watermark', () => {
     const state = new ProducerState()
     state.add(batch({ producerId: 1, isTransactional: true, lastOffset: 19 }))
     state.add(batch({ producerId: 2, isTransactional: true, lastOffset: 29 }))
@@ -149,7 +149,7 @@ describe('transactions', () => {
     expect(state.get(1)!.batches.length).toBe(2)
   })
 
-  test('one that goes on in a newer epoch is the same, and a marker of a newer epoch ends it', () => {
+  test('a transaction continues in a newer epoch, and a marker of a newer epoch ends it', () => {
     const state = new ProducerState()
     state.add(batch({ isTransactional: true, lastOffset: 9 }))
     const later = batch({ producerEpoch: 1, isTransactional: true, lastOffset: 19 })
@@ -166,7 +166,7 @@ describe('transactions', () => {
     expect(state.check(batch({ producerEpoch: 2, baseSequence: 0 })).kind).toBe('accepted')
   })
 
-  test('nothing else is written by a producer while its transaction is open', () => {
+  test('a producer with an open transaction cannot write non-transactional batches', () => {
     const state = new ProducerState()
     state.add(batch({ isTransactional: true }))
     const plain = batch({ baseSequence: 10 })
@@ -182,10 +182,10 @@ describe('transactions', () => {
     ['of an older producer epoch', { producerEpoch: 4 }, false, 'INVALID_PRODUCER_EPOCH'],
     ['of a newer coordinator', { coordinatorEpoch: 4 }, false, 'accepted'],
     ['of an older coordinator', { coordinatorEpoch: 2 }, false, 'TRANSACTION_COORDINATOR_FENCED'],
-    ['of both, older', { producerEpoch: 4, coordinatorEpoch: 2 }, false, 'INVALID_PRODUCER_EPOCH'],
+    ['with both epochs older', { producerEpoch: 4, coordinatorEpoch: 2 }, false, 'INVALID_PRODUCER_EPOCH'],
     ['of an unknown producer', { producerId: 8, coordinatorEpoch: 0 }, false, 'accepted'],
-    ['that should bear a new epoch and does', { producerEpoch: 6 }, true, 'accepted'],
-    ['that should bear a new epoch and does not', {}, true, 'INVALID_PRODUCER_EPOCH'],
+    ['that should carry a new epoch and does', { producerEpoch: 6 }, true, 'accepted'],
+    ['that should carry a new epoch and does not', {}, true, 'INVALID_PRODUCER_EPOCH'],
   ] as const)('a marker %s', (_, fields, raisesEpoch, expected) => {
     const state = new ProducerState()
     state.addMarker(marker({ producerEpoch: 5 }))
@@ -195,7 +195,7 @@ describe('transactions', () => {
   })
 })
 
-test('a marker that is sent again has nothing to end any more, and so may bear the epoch that it has raised', () => {
+test('a retried marker may carry the epoch that it already bumped', () => {
   const state = new ProducerState()
   const marker = { producerId: 7, producerEpoch: 1, maxTimestamp: 1000, lastOffset: 20, coordinatorEpoch: 0 }
   state.add(batch({ isTransactional: true }))
@@ -204,7 +204,7 @@ test('a marker that is sent again has nothing to end any more, and so may bear t
   expect(state.checkMarker(marker, true).kind).toBe('accepted')
 })
 
-test('beyond the limit those that have been silent longest are forgotten, unless their transaction is open', () => {
+test('beyond the limit, the longest-idle producers without an open transaction are evicted', () => {
   const state = new ProducerState(20)
   state.add(batch({ producerId: 100, maxTimestamp: 1, isTransactional: true }))
   for (let producerId = 0; producerId < 40; producerId += 1) {
@@ -215,7 +215,7 @@ test('beyond the limit those that have been silent longest are forgotten, unless
   expect([state.get(10), state.get(39)]).toEqual([undefined, expect.anything()])
 })
 
-test('a silent producer expires unless its transaction is open', () => {
+test('an idle producer expires unless its transaction is open', () => {
   const state = new ProducerState()
   state.add(batch({ producerId: 1 }))
   state.add(batch({ producerId: 2, isTransactional: true }))
@@ -224,7 +224,7 @@ test('a silent producer expires unless its transaction is open', () => {
   expect([...state.entries()].map((entry) => entry.producerId)).toEqual([2, 3])
 })
 
-describe('a batch whose coordinator was asked', () => {
+describe('a verified batch', () => {
   const asked = { producerId: 7, producerEpoch: 0, baseSequence: 0 }
   const first = batch({ isTransactional: true })
   const verdictOn = (state: ProducerState, fields: Partial<SequencedBatch> & { count?: number }, guard?: number) => {
@@ -253,8 +253,8 @@ describe('a batch whose coordinator was asked', () => {
     ['a marker', (state) => state.addMarker({ ...asked, maxTimestamp: 0, lastOffset: 3, coordinatorEpoch: 0 })],
     ['another batch', (state) => state.add(batch({}))],
     ['time', (state) => state.removeExpired(1_000, 1_000)],
-    ['a cut', (state) => state.clear()],
-  ])('has lost its guard to %s', (_what, happens) => {
+    ['a truncation', (state) => state.clear()],
+  ])('loses its guard to %s', (_what, happens) => {
     const state = new ProducerState()
     const guard = state.beginVerification(asked, 0)
     state.removeExpired(999, 1_000)
@@ -264,7 +264,7 @@ describe('a batch whose coordinator was asked', () => {
     expect(verdictOn(state, next, guard)).toBe('TRANSACTION_ABORTABLE')
   })
 
-  test('may not come before one that was asked about too, where the log does not know the producer', () => {
+  test('of an unknown producer cannot overtake an earlier batch that is being verified', () => {
     const state = new ProducerState()
     state.beginVerification({ ...asked, baseSequence: 5 }, 0)
     expect([4, 5, 6].map((baseSequence) => verdictOn(state, { baseSequence }))).toEqual([
@@ -286,18 +286,18 @@ test.each([
   expect(verdict.kind === 'refused' ? verdict.errorName : verdict.kind).toBe(expected)
 })
 
-test('a producer that was known without an epoch may begin its first one anywhere', () => {
+test('a producer known without an epoch may start its first epoch at any sequence', () => {
   expect(stateAfter(1, -1).check(batch({ baseSequence: 4711 })).kind).toBe('accepted')
 })
 
-test('a batch with the last sequence of a known one and another first one is none that is known', () => {
+test('a batch that matches only the last sequence of a known batch is not a duplicate', () => {
   expect(stateAfter(2).check(batch({ baseSequence: 15, count: 5 }))).toMatchObject({
     kind: 'refused',
     errorName: 'OUT_OF_ORDER_SEQUENCE_NUMBER',
   })
 })
 
-test('a producer is remembered with its last five batches, the transaction and its coordinator', () => {
+test("the state keeps a producer's last five batches, open transaction and coordinator epoch", () => {
   const state = new ProducerState()
   state.addMarker({ producerId: 7, producerEpoch: 0, maxTimestamp: 5, lastOffset: 3, coordinatorEpoch: 2 })
   expect(state.get(7)).toEqual({
@@ -328,7 +328,7 @@ test('a producer is remembered with its last five batches, the transaction and i
   }
 })
 
-describe('what holds readers back', () => {
+describe('the first unstable offset', () => {
   const { POSITIVE_INFINITY: NONE } = Number
   const begin = (state: ProducerState, producerId: number, offset: number) =>
     state.add(batch({ producerId, count: 1, lastOffset: offset, isTransactional: true }))
@@ -336,7 +336,7 @@ describe('what holds readers back', () => {
     state.addMarker({ producerId, producerEpoch: 0, maxTimestamp: 0, lastOffset, coordinatorEpoch: 0 })
   const firsts = (state: ProducerState) => [state.firstUnstableOffset, state.firstOpenOffset]
 
-  test('is no transaction whose marker comes below the high watermark, nor a marker that ends none', () => {
+  test('ignores transactions that end below the high watermark, and markers without a transaction', () => {
     const state = new ProducerState()
     begin(state, 1, 0)
     state.advanceHighWatermark(10)
@@ -348,7 +348,7 @@ describe('what holds readers back', () => {
     expect(firsts(state)).toEqual([5, NONE])
   })
 
-  test('is a transaction from the first offset of the log on as any other', () => {
+  test('includes a transaction that starts at offset 0', () => {
     const state = new ProducerState()
     begin(state, 1, 0)
     state.add(batch({ producerId: 1, baseSequence: 1, count: 1, lastOffset: 1, isTransactional: true }))
@@ -360,14 +360,14 @@ describe('what holds readers back', () => {
     expect(firsts(state)).toEqual([0, NONE])
   })
 
-  test('is nothing that was taken back', () => {
+  test('ignores a batch that was rolled back', () => {
     const state = new ProducerState()
     const later = batch({ baseSequence: 20, lastOffset: 9, isTransactional: true })
     state.restore(7, state.add(later))
     expect([state.size, ...firsts(state)]).toEqual([0, NONE, NONE])
   })
 
-  test('goes as the high watermark passes one marker after the other', () => {
+  test('advances as the high watermark passes each marker', () => {
     const state = new ProducerState()
     for (const producerId of [1, 2, 3]) begin(state, producerId, producerId * 10)
     for (const [index, producerId] of [3, 1, 2].entries()) end(state, producerId, 41 + index)
@@ -378,7 +378,7 @@ describe('what holds readers back', () => {
     expect(seen).toEqual([10, 10, 20, NONE])
   })
 
-  test('is found in a snapshot in whatever order it names the producers', () => {
+  test('is restored from a snapshot in any producer order', () => {
     const [first, second] = [new ProducerState(), new ProducerState()]
     for (const producerId of [3, 1, 2]) begin(first, producerId, 40 - producerId * 10)
     second.load([...first.entries()].reverse())
@@ -388,7 +388,7 @@ describe('what holds readers back', () => {
     expect(firsts(second)).toEqual([20, 20])
   })
 
-  test('is forgotten with all else', () => {
+  test('is reset by clear', () => {
     const state = new ProducerState()
     begin(state, 1, 10)
     begin(state, 2, 20)
@@ -404,7 +404,7 @@ describe('what holds readers back', () => {
     expect(firsts(state)).toEqual([6, 6])
   })
 
-  test('is taken over with all else', () => {
+  test('is transferred by takeOver', () => {
     const [state, other] = [new ProducerState(), new ProducerState()]
     other.advanceHighWatermark(30)
     begin(other, 5, 5)
@@ -416,7 +416,7 @@ describe('what holds readers back', () => {
     state.takeOver(other)
     expect([state.size, ...firsts(state)]).toEqual([4, 5, 5])
     expect(state.check(batch({ producerId: 9, isTransactional: true }), guard).kind).toBe('accepted')
-    // These markers are below the high watermark already, and that of the first transaction left is not.
+    // These markers are below the high watermark, but the marker of the oldest remaining transaction is not.
     end(state, 5, 29)
     expect(firsts(state)).toEqual([10, 20])
     end(state, 2, 29)
@@ -428,10 +428,10 @@ describe('what holds readers back', () => {
   })
 })
 
-test('producers are forgotten a tenth at a time, those that were silent longest', () => {
+test('the longest-idle tenth of the producers is evicted at once', () => {
   const state = new ProducerState(20)
   const known = () => [...state.entries()].map(({ producerId }) => producerId)
-  // The youngest come first, so that order alone does not tell.
+  // Add the most recent first, so that insertion order does not give the right result.
   for (let producerId = 0; producerId < 20; producerId += 1) {
     state.add(batch({ producerId, maxTimestamp: 1_000 - producerId }))
   }
@@ -446,9 +446,9 @@ test('producers are forgotten a tenth at a time, those that were silent longest'
   ])
 })
 
-test('no more producers are forgotten than have to be, however many were silent as long', () => {
+test('no extra producers are evicted if many have the same timestamp', () => {
   const state = new ProducerState(20)
-  // Two that were silent for longer have transactions open.
+  // Two producers are older but have open transactions.
   for (const producerId of [100, 101]) {
     state.add(batch({ producerId, maxTimestamp: 1, lastOffset: producerId, count: 1, isTransactional: true }))
   }

@@ -3,22 +3,21 @@ import { sequenceAfter } from '@ottla/protocol/record'
 import { IN_OPEN_TRANSACTION, VerificationGuards, type VerifiedProducer } from './verification-guards.ts'
 
 /**
- * The producers that have written to one log: what makes a retry a duplicate and a gap an error (KIP-98).
+ * The state of one producer in a log, used to detect duplicates and sequence gaps (KIP-98).
  *
- * Batches are checked and added when their place in the log is fixed, so before they are written. An entry is
- * never changed but replaced, and `add` answers with the one that stood before: a caller that takes
- * batches back because their write failed restores these entries, newest first.
+ * Batches are checked and added when they receive their offsets, before they are written. Entries are immutable, and
+ * `add` returns the previous entry. After a failed write, the caller restores those entries, newest first.
  */
 export interface ProducerEntry {
   readonly producerId: number
   readonly producerEpoch: number
-  /** -1 before the first transaction marker. */
+  /** The coordinator epoch of the last transaction marker, or -1 if there was none. */
   readonly coordinatorEpoch: number
-  /** Of the last batch; expiry counts from it. */
+  /** The timestamp of the last batch, from which expiration is measured. */
   readonly lastTimestamp: number
-  /** -1 without an open transaction. */
+  /** The first offset of the open transaction, or -1 if there is none. */
   readonly currentTxnFirstOffset: number
-  /** The last five at most, oldest first; empty where the producer has only markers in this epoch. */
+  /** Up to five most recent batches, oldest first. Empty if the producer has only markers in this epoch. */
   readonly batches: readonly ProducerBatch[]
 }
 
@@ -29,7 +28,7 @@ export interface ProducerBatch {
   readonly timestamp: number
 }
 
-/** What the state has to know of a batch. */
+/** The batch header fields that the producer state needs. */
 export interface SequencedBatch {
   readonly producerId: number
   readonly producerEpoch: number
@@ -46,7 +45,7 @@ export type ProducerVerdict =
   | { readonly kind: 'duplicate'; readonly batch: ProducerBatch }
   | { readonly kind: 'refused'; readonly errorName: ErrorName; readonly detail: string }
 
-/** What the state has to know of a transaction marker, a batch of its own. */
+/** The fields of a transaction marker that the producer state needs. */
 export interface TransactionMarker {
   readonly producerId: number
   readonly producerEpoch: number
@@ -56,16 +55,18 @@ export interface TransactionMarker {
   readonly coordinatorEpoch: number
 }
 
-/** A transaction whose marker is not below the high watermark. */
+/** A completed transaction whose marker is not yet below the high watermark. */
 interface EndedTransaction {
   readonly firstOffset: number
   readonly lastOffset: number
 }
 
 const BATCHES_KEPT = 5
-/** What one log remembers at most; beyond it, those that have been silent longest are forgotten as if expired. */
+/**
+ * The maximum number of producers per log. Beyond it, the longest-idle producers are evicted as if they had expired.
+ */
 const PRODUCERS_MAX = 100_000
-/** How many go at once then, so that looking for them is not done for each new one. */
+/** How many producers are evicted at once, so that the scan does not run for every new producer. */
 const PRODUCERS_FORGOTTEN = PRODUCERS_MAX / 10
 const NO_BATCHES: readonly ProducerBatch[] = Object.freeze([])
 const ACCEPTED: ProducerVerdict = Object.freeze({ kind: 'accepted' })
@@ -73,10 +74,10 @@ const ACCEPTED: ProducerVerdict = Object.freeze({ kind: 'accepted' })
 export class ProducerState {
   readonly #producersMax: number
   #producers = new Map<number, ProducerEntry>()
-  /** Open transactions: first offset to producer, the oldest first. */
+  /** The producer ID of each open transaction by first offset, oldest first. */
   #open = new Map<number, number>()
   #newestOpen = -1
-  /** In the order of their markers. */
+  /** The completed transactions that are not yet replicated, in marker order. */
   #ended: EndedTransaction[] = []
   #highWatermark = 0
   #firstUnstableOffset = Number.POSITIVE_INFINITY
@@ -91,14 +92,14 @@ export class ProducerState {
   }
 
   /**
-   * First offset of the oldest transaction that is open, or whose marker is not below the high watermark: until then
-   * it may turn out that the marker was never written. Infinite without one.
+   * The first offset of the oldest transaction that is open or whose marker is not yet below the high watermark, and so
+   * could still be lost. It is infinity if there is none.
    */
   get firstUnstableOffset(): number {
     return this.#firstUnstableOffset
   }
 
-  /** First offset of the oldest open transaction; infinite without one. */
+  /** The first offset of the oldest open transaction, or infinity if there is none. */
   get firstOpenOffset(): number {
     for (const firstOffset of this.#open.keys()) return firstOffset
     return Number.POSITIVE_INFINITY
@@ -113,8 +114,8 @@ export class ProducerState {
   }
 
   /**
-   * Called before the coordinator of a transaction is asked whether a batch belongs to it. Gives the guard that `check`
-   * wants with that batch, or `IN_OPEN_TRANSACTION` where there is nothing to ask.
+   * Starts verifying a batch with its transaction coordinator. Returns the guard to pass to `check`, or
+   * `IN_OPEN_TRANSACTION` if no verification is needed.
    */
   beginVerification(producer: VerifiedProducer, nowMs: number): number {
     const isOpen = this.hasOpenTransaction(producer.producerId, producer.producerEpoch)
@@ -122,12 +123,12 @@ export class ProducerState {
   }
 
   /**
-   * Whether a producer may append this batch now. Its offsets are not looked at. With a `guard`, a batch of a transaction
-   * is accepted only while that transaction is open, or nothing has happened to the producer since the guard was given.
+   * Checks a batch's producer epoch and sequence numbers; its offsets are ignored. With a `guard`, a transactional
+   * batch is accepted only if its transaction is open or the guard is still valid.
    */
   check(batch: SequencedBatch, guard?: number): ProducerVerdict {
     const verdict = this.#checkSequence(batch)
-    // A gap comes first: the producer mends it by sending again, and a transaction that has ended it cannot mend.
+    // Report a sequence error first, because the producer can fix it by retrying, unlike an ended transaction.
     if (guard === undefined || verdict.kind !== 'accepted' || !batch.isTransactional) return verdict
     const { producerId, producerEpoch } = batch
     if (this.hasOpenTransaction(producerId, producerEpoch)) return verdict
@@ -153,14 +154,19 @@ export class ProducerState {
     return outOfOrder(`producer ${producerId}: sequence ${baseSequence} came after ${lastSequence}`)
   }
 
-  /** A producer that the log does not know may begin anywhere: its earlier batches may have been deleted. */
+  /** An unknown producer may start at any sequence, because its earlier batches may have been deleted. */
   #checkBeginning({ producerId, baseSequence }: SequencedBatch): ProducerVerdict {
     const lowestSequence = this.#guards.size === 0 ? undefined : this.#guards.lowestSequenceOf(producerId)
     if (lowestSequence === undefined || baseSequence <= lowestSequence) return ACCEPTED
-    return outOfOrder(`producer ${producerId} begins at sequence ${baseSequence}, and ${lowestSequence} is missing`)
+    return outOfOrder(
+      `producer ${producerId} begins at sequence ${baseSequence}, but sequence ${lowestSequence} is missing`,
+    )
   }
 
-  /** The part of `check` that holds for coordinators too, whose batches bear no sequences that mean anything. */
+  /**
+   * Checks only the epoch and transaction state, for a coordinator's batches, which have no meaningful sequence
+   * numbers.
+   */
   checkEpoch(batch: SequencedBatch): ProducerVerdict {
     const entry = this.#producers.get(batch.producerId)
     if (entry === undefined) return ACCEPTED
@@ -168,9 +174,9 @@ export class ProducerState {
   }
 
   /**
-   * Whether a coordinator may end a transaction now. One that has lost its place to another one must not, and neither
-   * may one that does not know the producer's newest epoch. With `raisesEpoch` the marker bears a new epoch (KIP-890):
-   * the same one could only end the transaction after the one that it was meant for.
+   * Checks a transaction marker, rejecting a stale coordinator epoch or producer epoch. With `raisesEpoch` (KIP-890),
+   * the marker must bump the epoch of an open transaction; with the same epoch, it was meant for an earlier
+   * transaction.
    */
   checkMarker(
     marker: Pick<TransactionMarker, 'producerId' | 'producerEpoch' | 'coordinatorEpoch'>,
@@ -184,27 +190,27 @@ export class ProducerState {
       return staleEpoch(marker, entry)
     }
     if (marker.coordinatorEpoch >= coordinatorEpoch) return ACCEPTED
-    const detail = `the marker for producer ${marker.producerId} is of coordinator epoch ${marker.coordinatorEpoch}, the last one was of ${coordinatorEpoch}`
+    const detail = `the marker for producer ${marker.producerId} has coordinator epoch ${marker.coordinatorEpoch}, but the current one is ${coordinatorEpoch}`
     return { kind: 'refused', errorName: 'TRANSACTION_COORDINATOR_FENCED', detail }
   }
 
   /**
-   * A marker that is known not to raise the epoch ends the guarded transaction of that epoch. A client that mixes the two protocols
-   * causes one, and its late batch would otherwise open a transaction that never ends.
+   * Invalidates the guard after a marker that does not bump the epoch, which a client that mixes both transaction
+   * protocols can cause. Otherwise its late batch could open a transaction that never ends.
    */
   noteUnraisedMarker(producerId: number, producerEpoch: number): void {
     this.#guards.noteBatch(producerId, producerEpoch)
   }
 
-  /** Whether a transaction of this producer is open in this very epoch. */
+  /** Whether the producer has an open transaction in exactly this epoch. */
   hasOpenTransaction(producerId: number, producerEpoch: number): boolean {
     const entry = this.#producers.get(producerId)
     return entry !== undefined && entry.currentTxnFirstOffset >= 0 && entry.producerEpoch === producerEpoch
   }
 
-  /** Notes a batch that stands in the log, or will. Gives what `restore` takes it back with. */
+  /** Records a batch that has its offsets. Returns the previous entry, for `restore`. */
   add(batch: SequencedBatch): ProducerEntry | undefined {
-    // Each field once: of a batch in the bytes of a request every look is a computation.
+    // Read each field once, because a `BatchView` decodes it on every access.
     const { producerId, producerEpoch, lastOffset, lastOffsetDelta: offsetDelta, maxTimestamp: timestamp } = batch
     const previous = this.#producers.get(producerId)
     const added: ProducerBatch = { lastSequence: batch.lastSequence, lastOffset, offsetDelta, timestamp }
@@ -222,11 +228,12 @@ export class ProducerState {
     return previous
   }
 
-  /** Notes a transaction marker, which ends the open transaction. */
+  /** Records a transaction marker, which ends the open transaction. Returns the previous entry, for `restore`. */
   addMarker(marker: TransactionMarker): ProducerEntry | undefined {
     this.#guards.noteMarker(marker.producerId, marker.producerEpoch)
     const previous = this.#producers.get(marker.producerId)
-    // It is unstable before it is not open any more, so that what holds readers back does not change in between.
+    // Mark the transaction as unreplicated before closing it, so that the first unstable offset does not move in
+    // between.
     if (previous !== undefined && previous.currentTxnFirstOffset >= 0 && marker.lastOffset >= this.#highWatermark) {
       this.#ended.push({ firstOffset: previous.currentTxnFirstOffset, lastOffset: marker.lastOffset })
     }
@@ -242,12 +249,12 @@ export class ProducerState {
     return previous
   }
 
-  /** Puts back what `add` or `addMarker` replaced. */
+  /** Restores the entry that `add` or `addMarker` replaced. */
   restore(producerId: number, previous: ProducerEntry | undefined): void {
     const first = this.#producers.get(producerId)
     if (previous !== undefined) this.#set(previous)
-    // The second batch may be on its way. For an unknown producer it would be accepted, and the first one,
-    // sent again, would be out of order: so it stays known that this producer begins at the beginning.
+    // Remember that this producer starts at sequence 0. Otherwise its second batch, which may be in flight, would be
+    // accepted from an unknown producer, and the retried first batch would be out of order.
     else if (first !== undefined && beginsAtZero(first)) {
       this.#set({ ...first, currentTxnFirstOffset: -1, batches: NO_BATCHES })
     } else if (first !== undefined) {
@@ -256,13 +263,16 @@ export class ProducerState {
     }
   }
 
-  /** Entries as a snapshot holds them. */
+  /** Loads the entries of a producer snapshot. */
   load(entries: readonly ProducerEntry[]): void {
     const sorted = [...entries].sort((left, right) => left.currentTxnFirstOffset - right.currentTxnFirstOffset)
     for (const entry of sorted) this.#set(entry)
   }
 
-  /** Markers below it are committed: the transactions that they ended hold no reader back any more. */
+  /**
+   * Completes the transactions whose markers are now below the high watermark, which can advance the last stable
+   * offset.
+   */
   advanceHighWatermark(highWatermark: number): void {
     this.#highWatermark = highWatermark
     if (this.#ended.length === 0) return
@@ -281,7 +291,7 @@ export class ProducerState {
     this.#guards.clear()
   }
 
-  /** Knows what another one knows, which must not be used any more. */
+  /** Takes over the state of `other`, which must not be used afterwards. */
   takeOver(other: ProducerState): void {
     this.#producers = other.#producers
     this.#open = other.#open
@@ -292,7 +302,7 @@ export class ProducerState {
     this.#guards = other.#guards
   }
 
-  /** Forgets producers that have been silent for `expirationMs`, unless a transaction of theirs is open. */
+  /** Removes producers that have been idle for `expirationMs` and have no open transaction. */
   removeExpired(nowMs: number, expirationMs: number): void {
     this.#guards.removeExpired(nowMs, expirationMs)
     for (const entry of this.#producers.values()) {
@@ -308,7 +318,7 @@ export class ProducerState {
       if (openedBefore >= 0) this.#close(openedBefore)
       if (currentTxnFirstOffset >= 0) this.#begin(currentTxnFirstOffset, producerId)
     }
-    if (replaced === undefined && this.#producers.size > this.#producersMax) this.#forgetSilent()
+    if (replaced === undefined && this.#producers.size > this.#producersMax) this.#evictIdle()
   }
 
   #begin(firstOffset: number, producerId: number): void {
@@ -316,7 +326,7 @@ export class ProducerState {
       this.#open.set(firstOffset, producerId)
       this.#newestOpen = firstOffset
     } else {
-      // One whose marker is taken back: it stands before those that were begun since.
+      // A rolled-back marker reopens an older transaction, so restore the offset order.
       this.#ended = this.#ended.filter((ended) => ended.firstOffset !== firstOffset)
       this.#open = new Map([...this.#open, [firstOffset, producerId] as const].sort(([left], [right]) => left - right))
     }
@@ -333,7 +343,7 @@ export class ProducerState {
     this.#firstUnstableOffset = first
   }
 
-  #forgetSilent(): void {
+  #evictIdle(): void {
     const times: number[] = []
     for (const entry of this.#producers.values()) if (entry.currentTxnFirstOffset < 0) times.push(entry.lastTimestamp)
     times.sort((left, right) => left - right)
@@ -352,7 +362,10 @@ export function isExpired(entry: ProducerEntry, nowMs: number, expirationMs: num
   return entry.currentTxnFirstOffset < 0 && nowMs - entry.lastTimestamp >= expirationMs
 }
 
-/** Written out, because an array that is copied and then grows is allocated twice, and this is done for each batch. */
+/**
+ * Appends to the last five batches. It is unrolled because copying and then growing an array allocates twice, and this
+ * runs for every batch.
+ */
 function withBatch(batches: readonly ProducerBatch[], added: ProducerBatch): ProducerBatch[] {
   const count = batches.length
   if (count >= BATCHES_KEPT - 1) {
@@ -367,10 +380,13 @@ function beginsAtZero({ batches }: ProducerEntry): boolean {
   return first !== undefined && first.lastSequence === first.offsetDelta
 }
 
-/** While a transaction of a producer is open, whatever else it writes would be read as part of it. */
+/**
+ * Rejects a non-transactional batch while the producer has an open transaction, because it would be read as part of
+ * that transaction.
+ */
 function checkTransaction(batch: SequencedBatch, entry: ProducerEntry): ProducerVerdict {
   if (entry.currentTxnFirstOffset < 0 || batch.isTransactional) return ACCEPTED
-  const detail = `producer ${batch.producerId} has had a transaction open since offset ${entry.currentTxnFirstOffset}, and this is no part of one`
+  const detail = `producer ${batch.producerId} has had a transaction open since offset ${entry.currentTxnFirstOffset}, but this batch is not transactional`
   return { kind: 'refused', errorName: 'INVALID_TXN_STATE', detail }
 }
 
@@ -378,11 +394,11 @@ function staleEpoch(
   { producerId, producerEpoch }: Pick<SequencedBatch, 'producerId' | 'producerEpoch'>,
   entry: ProducerEntry,
 ): ProducerVerdict {
-  const detail = `producer ${producerId} has epoch ${entry.producerEpoch}, the batch ${producerEpoch}`
+  const detail = `producer ${producerId} has epoch ${entry.producerEpoch}, but the batch has epoch ${producerEpoch}`
   return { kind: 'refused', errorName: 'INVALID_PRODUCER_EPOCH', detail }
 }
 
-/** The producer has to abort what it believes to be open (KIP-1050). */
+/** Tells the producer to abort the transaction that it believes is open (KIP-1050). */
 function unverified(producerId: number): ProducerVerdict {
   const detail = `the transaction of producer ${producerId} has ended, or was not verified`
   return { kind: 'refused', errorName: 'TRANSACTION_ABORTABLE', detail }

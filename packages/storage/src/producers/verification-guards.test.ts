@@ -26,13 +26,13 @@ async function append(log: PartitionLog, guard: number | undefined, producer = P
   return (await log.append(batch, { leaderEpoch: 0, origin: 'client', guard })).errorName
 }
 
-describe('a batch whose coordinator was asked', () => {
+describe('a verified batch', () => {
   it.each<[string, string, (subject: Subject, guard: number) => unknown]>([
     ['nothing', 'NONE', () => undefined],
     ['the marker of its transaction', 'TRANSACTION_ABORTABLE', ({ log }) => appendMarker(log, 'ABORT', 7)],
     ['the marker of another producer', 'NONE', ({ log }) => appendMarker(log, 'ABORT', 8)],
     [
-      'the marker, and another question',
+      'the marker, and another verification',
       'TRANSACTION_ABORTABLE',
       async ({ log }, guard) => {
         await appendMarker(log, 'ABORT', 7)
@@ -79,14 +79,14 @@ describe('a batch whose coordinator was asked', () => {
     }),
   )
 
-  it('is refused by a marker that came first and is not written yet', () =>
+  it('is rejected after an earlier marker that is not written yet', () =>
     withLog(async ({ log }) => {
       const guard = log.beginVerification(PRODUCER)
       const [, errorName] = await Promise.all([appendMarker(log, 'COMMIT', 7), append(log, guard)])
       expect(errorName).toBe('TRANSACTION_ABORTABLE')
     }))
 
-  it('needs no guard while its transaction is open, and one again after that', () =>
+  it('needs no guard while its transaction is open, but needs one afterwards', () =>
     withLog(async ({ log }) => {
       expect(await append(log, log.beginVerification(PRODUCER))).toBe('NONE')
       const next = { ...PRODUCER, baseSequence: 1 }
@@ -98,20 +98,20 @@ describe('a batch whose coordinator was asked', () => {
       expect(log.beginVerification(next)).toBeGreaterThan(IN_OPEN_TRANSACTION)
     }))
 
-  it('is not verified where the caller has no guard at all, or is not part of a transaction', () =>
+  it('is not checked if it has no guard or is not transactional', () =>
     withLog(async ({ log }) => {
       const plain = testBatch(1, { ...PRODUCER, producerId: 8 })
       expect(await append(log, undefined)).toBe('NONE')
       expect((await log.append(plain, { leaderEpoch: 0, origin: 'client', guard: NO_GUARD })).errorName).toBe('NONE')
     }))
 
-  it('is taken though a request with a later epoch was asked about, which its coordinator has refused', () =>
+  it('is accepted even after a verification attempt with a later epoch that the coordinator rejected', () =>
     withLog(async ({ log }) => {
       log.beginVerification({ ...PRODUCER, producerEpoch: 5 })
       expect(await append(log, log.beginVerification(PRODUCER))).toBe('NONE')
     }))
 
-  it('gets the error for a gap or a repetition first, which are not a reason to abort', () =>
+  it('is reported as a duplicate or out of order before its guard is checked', () =>
     withLog(async ({ log }) => {
       await append(log, undefined)
       await appendMarker(log, 'COMMIT', 7)
@@ -119,7 +119,7 @@ describe('a batch whose coordinator was asked', () => {
       expect(await append(log, NO_GUARD, { ...PRODUCER, baseSequence: 5 })).toBe('OUT_OF_ORDER_SEQUENCE_NUMBER')
     }))
 
-  it('may not overtake an earlier one of a producer that the log does not know', () =>
+  it('of an unknown producer cannot overtake an earlier batch that is being verified', () =>
     withLog(async ({ log }) => {
       const [first, second] = [4, 5].map((baseSequence) => ({ ...PRODUCER, baseSequence })) as [
         typeof PRODUCER,
@@ -162,21 +162,21 @@ describe('a guard of transaction version 2', () => {
     }))
 })
 
-it('a guard is in no snapshot: after a restart the producer asks again', () =>
+it('guards do not survive a restart, so the batch must be verified again', () =>
   withLog(async ({ log, environment }) => {
     const guard = log.beginVerification(PRODUCER)
     await log.append(testBatch(1), { leaderEpoch: 0, origin: 'client' })
     await log.close()
     const again = await openTestLog(environment)
     expect(again.producerCount).toBe(0)
-    // Another question in the new life does not make the old answer good.
+    // A new verification after the restart does not make the old guard valid.
     expect(again.beginVerification(PRODUCER)).not.toBe(guard)
     expect(await append(again, guard)).toBe('TRANSACTION_ABORTABLE')
     await again.close()
   }))
 
 describe('guards', () => {
-  it('are shared by all epochs of a producer id, whose sequences count within the newest', () => {
+  it('are shared by all epochs of a producer ID, and track sequences in the newest epoch', () => {
     const guards = new VerificationGuards()
     const guard = guards.begin({ ...PRODUCER, producerEpoch: 1, baseSequence: 4 }, 0)
     const lowestAfter = (producerEpoch: number, baseSequence: number) => {
@@ -187,7 +187,7 @@ describe('guards', () => {
     expect([guards.holds(7, guard), guards.holds(7, NO_GUARD), guards.holds(8, guard)]).toEqual([true, false, false])
   })
 
-  it('are limited in number: the one that was asked about longest ago goes first', () => {
+  it('are limited in number, evicting the least recently verified', () => {
     const guards = new VerificationGuards(2)
     const begin = (producerId: number) => guards.begin({ ...PRODUCER, producerId }, 0)
     const [one, two] = [begin(1), begin(2)]
@@ -197,7 +197,7 @@ describe('guards', () => {
     expect([guards.holds(1, one), guards.holds(2, two), guards.holds(3, three)]).toEqual([true, false, true])
   })
 
-  it('expire in their turn', () => {
+  it('expire oldest first', () => {
     const guards = new VerificationGuards()
     for (const [producerId, nowMs] of [
       [1, 0],

@@ -1,25 +1,25 @@
 /**
- * Guards of batches whose transaction coordinator is being asked whether they belong to a transaction (KIP-890).
+ * Verification guards close a race in verifying a batch with its transaction coordinator (KIP-890):
  *
- *   1. a producer sends the first batch of a transaction, and its coordinator is asked;
- *   2. the coordinator says yes, ends the transaction, and its marker reaches the log;
- *   3. the batch is appended, and begins a transaction that will never end.
+ * 1. A producer sends the first batch of a transaction, and the broker asks the coordinator to verify it.
+ * 2. The coordinator confirms it, then ends the transaction, and the marker reaches the log.
+ * 3. The batch is appended and opens a transaction that never ends.
  *
- * So the log gives a guard before the question and takes the batch only with the guard that it still knows. The marker
- * removes it, and so does the first batch of the transaction: from then on the log itself knows that one is open.
+ * The log therefore issues a guard before verification, and accepts the batch only while that guard is valid. A marker
+ * invalidates the guard. So does the transaction's first batch, after which the log knows that it is open.
  *
- * With transaction version 2 a producer begins its next transaction before the marker of the last one has arrived. That marker
- * carries the epoch of the next transaction, and must leave its guard alone. The marker that does end the guarded transaction has a
- * higher epoch.
+ * With transaction version 2, a producer can start its next transaction before the previous marker arrives. That marker
+ * carries the next transaction's epoch and must not invalidate its guard. The marker that ends the guarded transaction
+ * has a higher epoch.
  *
- * Guards live in memory only. After a restart, or after a truncation of the log, a producer has to ask again.
+ * Guards exist only in memory, so a batch must be verified again after a restart or a truncation.
  */
 export interface VerifiedProducer {
   readonly producerId: number
   readonly producerEpoch: number
-  /** The lowest one that this batch may follow: what it begins with, or 0 where a transaction always begins at 0. */
+  /** The lowest acceptable sequence: the batch's base sequence, or 0 if transactions always start at 0. */
   readonly baseSequence: number
-  /** The marker of its transaction will carry a higher epoch (transaction version 2). */
+  /** Whether the transaction's marker will carry a higher epoch (transaction version 2). */
   readonly raisesEpoch?: boolean
 }
 
@@ -27,17 +27,20 @@ interface Guarded {
   readonly guard: number
   readonly producerEpoch: number
   readonly lowestSequence: number
-  /** The highest epoch that was asked about whose marker may carry that same epoch; -1 if there is none. */
+  /** The highest verified epoch whose marker may carry that same epoch, or -1 if there is none. */
   readonly unraisedEpoch: number
   readonly askedMs: number
 }
 
-/** The log has this transaction open: its coordinator need not be asked. */
+/** The transaction is already open in the log, so the coordinator does not need to verify the batch. */
 export const IN_OPEN_TRANSACTION = 0
-/** Guards nothing: what is appended with it is refused unless the transaction is open. */
+/** A guard that is never valid. A transactional batch with it is rejected unless its transaction is open. */
 export const NO_GUARD = -1
 
-/** More than are asked about at the same time; the oldest go first. Any client may ask for as many as it likes. */
+/**
+ * Limits the guards, because any client can request them. It exceeds normal concurrency, and the oldest are evicted
+ * first.
+ */
 const GUARDS_MAX = 10_000
 
 /** Shared by all logs of the process, so that a log that was closed and opened again accepts none of its earlier guards. */
@@ -45,7 +48,7 @@ let lastGuard = 0
 
 export class VerificationGuards {
   readonly #guardsMax: number
-  /** In the order in which they were last asked about. */
+  /** The guards by producer ID, least recently verified first. */
   readonly #byProducer = new Map<number, Guarded>()
 
   constructor(guardsMax = GUARDS_MAX) {
@@ -57,8 +60,9 @@ export class VerificationGuards {
   }
 
   /**
-   * All requests with one producer id share a guard: the first batch that is appended begins the transaction for all. The
-   * coordinator refuses those with an epoch that is not the producer's, so these must not cost the producer its guard.
+   * Returns the producer's guard, creating it if needed. All requests with one producer ID share a guard, because the
+   * first appended batch opens the transaction for all. A request with a wrong epoch, which the coordinator rejects,
+   * must not invalidate it.
    */
   begin({ producerId, producerEpoch, baseSequence, raisesEpoch }: VerifiedProducer, nowMs: number): number {
     const known = this.#byProducer.get(producerId)
@@ -79,26 +83,32 @@ export class VerificationGuards {
     return guard
   }
 
-  /** Whether nothing has happened to this producer since the guard was given. */
+  /** Whether the guard is still valid for this producer. */
   holds(producerId: number, guard: number): boolean {
     return this.#byProducer.get(producerId)?.guard === guard
   }
 
   /**
-   * The lowest sequence that was asked about and not appended. For a producer that the log does not know it tells a gap:
-   * the first batch was refused for the moment, and the second one came through.
+   * Returns the lowest sequence that is being verified but is not appended. For an unknown producer, it detects that a
+   * second batch has overtaken a temporarily rejected first batch.
    */
   lowestSequenceOf(producerId: number): number | undefined {
     return this.#byProducer.get(producerId)?.lowestSequence
   }
 
-  /** A batch was appended, so the log itself knows that its transaction is open. A late batch of an older epoch changes nothing. */
+  /**
+   * Removes the guard after an append, because the log now knows that the transaction is open. A late batch of an older
+   * epoch has no effect.
+   */
   noteBatch(producerId: number, producerEpoch: number): void {
     const known = this.#byProducer.get(producerId)
     if (known !== undefined && producerEpoch >= known.producerEpoch) this.#byProducer.delete(producerId)
   }
 
-  /** A guard that stays cannot admit a batch of the ended transaction: the log rejects every epoch below that of the marker. */
+  /**
+   * Removes the guard unless the marker ends an earlier transaction. A remaining guard cannot admit a batch of that
+   * transaction, because the log rejects epochs below the marker's.
+   */
   noteMarker(producerId: number, markerEpoch: number): void {
     const known = this.#byProducer.get(producerId)
     if (known === undefined) return
@@ -118,7 +128,7 @@ export class VerificationGuards {
   }
 }
 
-/** A sequence counts within its epoch, and the newest epoch is the one that goes on. */
+/** Returns the newest epoch and its lowest sequence. Sequences are only comparable within an epoch. */
 function lowestOf(known: Guarded | undefined, producerEpoch: number, baseSequence: number) {
   if (known === undefined || producerEpoch > known.producerEpoch) return { producerEpoch, lowestSequence: baseSequence }
   const { producerEpoch: newest, lowestSequence } = known

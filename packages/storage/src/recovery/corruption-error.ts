@@ -1,6 +1,6 @@
 import { StorageError } from '../errors.ts'
 
-/** Damage in a `.log` file of the metadata log: where it begins, which offset should stand there, and what is wrong. */
+/** Damage in a segment of the metadata log: its position, the expected offset, and a description. */
 export interface Damage {
   readonly file: string
   readonly position: number
@@ -8,12 +8,12 @@ export interface Damage {
   readonly damage: string
 }
 
-/** Why a log is not opened with this damage in it, in words for the operator who has to mend it. */
+/** Builds the error that tells an operator why a damaged log cannot be opened and how to repair it. */
 export function corruptionError({ file, position, offset, damage }: Damage, reason: string): StorageError {
   return new StorageError(
     'corrupt',
     `${file} is damaged at position ${position}, where offset ${offset} should stand (${damage}), and ${reason}. ` +
-      'Nothing was changed. Put a copy of this folder in its place, or that of another node; ' +
+      'Nothing was changed. Replace this directory with a backup or with a copy from another node; ' +
       `"ottla dump-log --cluster-metadata-decoder --files ${file}" shows what is in it`,
   )
 }

@@ -9,7 +9,9 @@ const checkpoint = '/logs/t-0/leader-epoch-checkpoint'
 const open = (node: SimulatedNode, options: Partial<Omit<OpenLogOptions, 'config'>> = {}) =>
   openTestLog(testEnvironment(node.platform, { recentBytesMax: 0 }), { ...options, config })
 
-/** A log of forty batches of one record each, of which eight are of the same epoch, whose first records are deleted. */
+/**
+ * Runs `body` with a log of forty single-record batches, eight per epoch, whose records below `deletedTo` are deleted.
+ */
 async function withLog(deletedTo: number, body: (node: SimulatedNode, world: World) => Promise<void>): Promise<void> {
   const world = new World(4)
   const node = world.node('a')
@@ -29,7 +31,7 @@ const epochStarts = [0, 8, 16, 24, 32].map((startOffset, epoch) => ({ epoch, sta
 const warnings = (world: World) =>
   world.log.lines().flatMap(({ level, message }) => (level === 'warn' ? [message] : []))
 
-test('leader epochs that were lost are rebuilt from the batches, and written down again', () =>
+test('rebuilds lost leader epochs from the batches and checkpoints them', () =>
   withLog(0, async (node, world) => {
     await node.platform.disk.remove(checkpoint)
     const log = await open(node)
@@ -40,15 +42,15 @@ test('leader epochs that were lost are rebuilt from the batches, and written dow
     expect(warnings(world)).toHaveLength(1)
   }))
 
-test.each([5, 8, 13])('a log start of %i that was lost is told from the epochs, unless one begins there', (start) =>
+test.each([5, 8, 13])('infers a lost log start offset of %i from the epochs, unless an epoch starts there', (start) =>
   withLog(start, async (node) => {
-    // The record before it is of another epoch, as before any epoch: that one was deleted cannot be told.
+    // At an epoch boundary, the previous record has another epoch anyway, so the deletion cannot be detected.
     expect((await open(node, { isLogStartLost: true })).logStartOffset).toBe(start === 8 ? 0 : start)
     expect((await open(node)).logStartOffset).toBe(0)
   }),
 )
 
-test('a log whose epochs are lost with its start begins with what is there', () =>
+test('starts at the first segment if both the epochs and the log start offset are lost', () =>
   withLog(5, async (node) => {
     await node.platform.disk.remove(checkpoint)
     const log = await open(node, { isLogStartLost: true })

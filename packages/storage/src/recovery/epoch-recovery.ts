@@ -1,15 +1,15 @@
 import { LeaderEpochs } from '../indexes/leader-epochs.ts'
 import type { Segment } from '../segment/segment.ts'
 
-/** Where a batch begins, and in which leader epoch it was written. */
+/** The base offset and leader epoch of a batch. */
 interface EpochPlace {
   readonly epoch: number
   readonly offset: number
 }
 
 /**
- * Makes the leader epochs of a log again out of its batches. Epochs only rise, so that of a segment which begins in the
- * same one as the next no more than the first batch is read.
+ * Rebuilds a log's leader epochs from its batches. Epochs only increase, so if a segment starts in the same epoch as
+ * the next one, only its first batch is read.
  */
 export async function epochsInBatches(segments: readonly Segment[]): Promise<LeaderEpochs> {
   const epochs = new LeaderEpochs()
@@ -28,8 +28,8 @@ export async function epochsInBatches(segments: readonly Segment[]): Promise<Lea
 }
 
 /**
- * Where a log begins of which only the leader epochs say it: they are cut off at its start, so the first one seems to begin
- * behind a record that was written in it. 0 where they say nothing.
+ * Infers a lost log start offset from the leader epochs, or returns 0. Epochs are truncated at the log start, so if the
+ * record before the first entry has the same epoch, that entry is the log start offset.
  */
 export async function startInEpochs({ entries }: LeaderEpochs, segments: readonly Segment[]): Promise<number> {
   const first = entries[0]
@@ -37,7 +37,7 @@ export async function startInEpochs({ entries }: LeaderEpochs, segments: readonl
   if (first === undefined || holding === undefined || holding.sizeBytes === 0) return 0
   const before = first.startOffset - 1
   let found: number | undefined
-  // The indexes may be those of a log that was not stopped.
+  // Scan from the start, because the indexes may be stale after an unclean shutdown.
   await holding.scan({ from: 0, to: holding.sizeBytes }, (batch) => {
     if (batch.baseOffset > before) return false
     found = batch.partitionLeaderEpoch

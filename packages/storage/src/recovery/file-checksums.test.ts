@@ -3,7 +3,7 @@ import { crc32c } from '@ottla/protocol'
 import { expect, test } from 'vitest'
 import { FileChecksums } from './file-checksums.ts'
 
-test('the checksum of any part is that of its bytes', () => {
+test('computes the CRC of any byte range', () => {
   const world = new World(3)
   const { disk } = world.node('a').platform
   const random = new SeededRandom(5)

@@ -5,17 +5,16 @@ const BLOCK_BYTES = 4096
 const CHUNK_BYTES = 1024 * 1024
 
 /**
- * The CRC-32C of any parts of a file, however large and however many, for the price of reading the file once: that of
- * a part follows from those of all bytes before its end and before its beginning. So much memory is kept as one
- * thousandth of the file.
+ * Computes the CRC-32C of any number of byte ranges while reading the file only about once. The CRC of a range is
+ * derived from the CRCs of the prefixes up to its start and end. Memory use is about a thousandth of the file size.
  */
 export class FileChecksums {
   readonly #file: DiskFile
   readonly #from: number
-  /** Of the bytes from `#from` up to each whole block behind it. */
+  /** The CRC of the bytes from `#from` to each block boundary. */
   readonly #sums: number[] = [0]
 
-  /** Nothing before `from` will be asked for. */
+  /** All requested ranges must start at or after `from`. */
   constructor(file: DiskFile, from: number) {
     this.#file = file
     this.#from = from
@@ -47,8 +46,8 @@ export class FileChecksums {
 }
 
 /**
- * A checksum is a polynomial over single bits, the bit of x^0 first, and all that is done with it is done modulo this one.
- * So many zero bytes behind what it is of multiply it by x^8 each.
+ * A CRC is a polynomial over GF(2), stored with x^0 in the highest bit and reduced modulo this polynomial. Appending a
+ * zero byte to the input multiplies it by x^8.
  */
 const CASTAGNOLI = 0x82f63b78
 const X_8 = 0x00800000

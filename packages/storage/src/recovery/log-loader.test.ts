@@ -58,8 +58,8 @@ async function overwrite(node: SimulatedNode, path: string, change: (bytes: Uint
 
 const warnings = (world: World) => world.log.lines().filter((line) => line.level === 'warn')
 
-describe('after a clean stop', () => {
-  test('everything is as it was, and no batch is read again', () =>
+describe('after a clean shutdown', () => {
+  test('the log is unchanged and opens without scanning its batches', () =>
     afterCleanStop(async (node, written, world) => {
       const names = [...node.disk.volume.files()].map(({ path }) => path)
       const events = world.eventCount
@@ -73,7 +73,7 @@ describe('after a clean stop', () => {
       expect(warnings(world)).toEqual([])
     }))
 
-  test('it goes on where it stopped: offsets, sequences and the same segment', () =>
+  test('appends continue with the same offsets, sequences and segment', () =>
     afterCleanStop(async (node) => {
       const log = await open(node)
       const { segmentCount } = log
@@ -85,7 +85,7 @@ describe('after a clean stop', () => {
       expect(log.segmentCount).toBe(segmentCount)
     }))
 
-  test('an index that is gone or damaged is rebuilt', () =>
+  test('a missing or corrupt index is rebuilt', () =>
     afterCleanStop(async (node, written, world) => {
       const { volume } = node.disk
       const paths = [...volume.files()].map(({ path }) => path).filter((path) => /index$/.test(path))
@@ -108,11 +108,11 @@ describe('after a clean stop', () => {
       expect(warnings(world).every(({ message, fields }) => /index is/.test(message) && fields.path)).toBe(true)
       expect(warnings(world).length).toBeGreaterThan(2)
       const after = paths.map((path) => volume.content(path))
-      // Those of the last segment may have got an entry more.
+      // The last segment's indexes may have gained an entry.
       expect(after.slice(0, -2)).toEqual(before.slice(0, -2))
     }))
 
-  test('an index whose entry names a place without a batch is rebuilt by the first read there', () =>
+  test('an index entry that does not point to a batch triggers a rebuild on the first read', () =>
     afterCleanStop(async (node, written, world) => {
       const path = nameOf(0, 'index')
       const before = node.disk.volume.content(path)
@@ -130,7 +130,7 @@ describe('after a clean stop', () => {
     }))
 
   test.each(['first', 'last'] as const)(
-    'the last entry of the time index of the %s segment is held against its batch, once',
+    'the last time index entry of the %s segment is verified against its batch once',
     (which) =>
       afterCleanStop(async (node, _, world) => {
         const paths = [...node.disk.volume.files()].map(({ path }) => path).filter((path) => /timeindex$/.test(path))
@@ -154,29 +154,26 @@ describe('after a clean stop', () => {
   )
 
   test.each([
-    ['that was left', true],
-    ['that is written to', false],
-  ])(
-    'an emptied time index hides no timestamp of a segment %s, though its last batches bear none',
-    async (_, isLeft) => {
-      const world = new World(12)
-      const node = world.node('a')
-      await world.run(async () => {
-        const log = await openTestLog(testEnvironment(node.platform))
-        await log.append(testBatch(1, { valueBytes: 5_000 }), fromClient)
-        for (let count = 0; count < 3; count += 1)
-          await log.append(testBatch(1, { timestampMs: -1, valueBytes: 5_000 }), fromClient)
-        if (isLeft) await log.roll()
-        await log.close()
-        await overwrite(node, nameOf(0, 'timeindex'), () => new Uint8Array(0))
-        const again = await openTestLog(testEnvironment(node.platform))
-        expect(await again.offsetForMaxTimestamp()).toMatchObject({ offset: 0, timestampMs: testTimestampMs })
-        expect(await again.offsetForTimestamp(testTimestampMs)).toMatchObject({ offset: 0 })
-      })
-    },
-  )
+    ['that is inactive', true],
+    ['that is active', false],
+  ])('an emptied time index hides no timestamp of a segment %s whose last batches have none', async (_, isLeft) => {
+    const world = new World(12)
+    const node = world.node('a')
+    await world.run(async () => {
+      const log = await openTestLog(testEnvironment(node.platform))
+      await log.append(testBatch(1, { valueBytes: 5_000 }), fromClient)
+      for (let count = 0; count < 3; count += 1)
+        await log.append(testBatch(1, { timestampMs: -1, valueBytes: 5_000 }), fromClient)
+      if (isLeft) await log.roll()
+      await log.close()
+      await overwrite(node, nameOf(0, 'timeindex'), () => new Uint8Array(0))
+      const again = await openTestLog(testEnvironment(node.platform))
+      expect(await again.offsetForMaxTimestamp()).toMatchObject({ offset: 0, timestampMs: testTimestampMs })
+      expect(await again.offsetForTimestamp(testTimestampMs)).toMatchObject({ offset: 0 })
+    })
+  })
 
-  test('a time index stays where its log is damaged, which says less', () =>
+  test('a time index is not rebuilt from a damaged log', () =>
     afterCleanStop(async (node, _, world) => {
       const path = nameOf(0, 'timeindex')
       await overwrite(node, path, (bytes) => bytes.map((byte, at) => (at === bytes.length - 9 ? byte | 0x20 : byte)))
@@ -189,10 +186,10 @@ describe('after a clean stop', () => {
     }))
 
   test.each([
-    ['that is written to', 6, false],
-    ['that was left', 6, true],
+    ['that is active', 6, false],
+    ['that is inactive', 6, true],
     ['of one batch, which has none', 1, true],
-  ])('the emptied index of a large segment %s is made anew', async (_, batchCount, isLeft) => {
+  ])('the emptied index of a large segment %s is rebuilt', async (_, batchCount, isLeft) => {
     const world = new World(2)
     const node = world.node('a')
     const path = nameOf(0, 'index')
@@ -224,7 +221,7 @@ describe('after a clean stop', () => {
       expect(OffsetIndex.decode(node.disk.volume.content(path), 1e6)!.encode()).toEqual(before)
     }))
 
-  test('leftovers go: deleted files, half-written ones, indexes without a log, snapshots of no use', () =>
+  test('deleted files, temporary files, orphaned indexes and stray snapshots are removed', () =>
     afterCleanStop(async (node) => {
       const leftovers = [
         '00000000000000000000.log.deleted',
@@ -239,7 +236,7 @@ describe('after a clean stop', () => {
       for (const name of leftovers) expect(left).not.toContain(name)
     }))
 
-  test('a damaged snapshot is passed over, and the batches tell the same', () =>
+  test('a corrupt producer snapshot is skipped, and the state is rebuilt from the batches', () =>
     afterCleanStop(async (node) => {
       const newest = [...node.disk.volume.files()]
         .map(({ path }) => path)
@@ -252,7 +249,7 @@ describe('after a clean stop', () => {
       expect((await log.append(again, fromClient)).isDuplicate).toBe(true)
     }))
 
-  test('a log that does not end in a whole batch all the same is recovered', () =>
+  test('a log that still ends in a partial batch is recovered', () =>
     afterCleanStop(async (node, written, world) => {
       const path = [...node.disk.volume.files()]
         .map((each) => each.path)
@@ -266,14 +263,14 @@ describe('after a clean stop', () => {
     }))
 })
 
-describe('after an unclean stop', () => {
+describe('after an unclean shutdown', () => {
   test.each([
     ['cut short', (bytes: Uint8Array) => bytes.subarray(0, bytes.length - 5), 76],
     ['followed by zeros', (bytes: Uint8Array) => joined([bytes, new Uint8Array(5_000)]), 80],
-    ['followed by nonsense', (bytes: Uint8Array) => joined([bytes, new Uint8Array(5_000).fill(0xa5)]), 80],
+    ['followed by garbage', (bytes: Uint8Array) => joined([bytes, new Uint8Array(5_000).fill(0xa5)]), 80],
     ['with a flipped bit in its last batch', (bytes: Uint8Array) => flipped(bytes, bytes.length - 7), 76],
     ['empty', () => new Uint8Array(0), 72],
-  ])('the last segment %s: the log ends with its last good batch', (_, damage, logEndOffset) =>
+  ])('with the last segment %s, the log ends at its last valid batch', (_, damage, logEndOffset) =>
     afterCleanStop(async (node, written) => {
       await overwrite(node, nameOf(72, 'log'), damage)
       const log = await open(node, unclean)
@@ -286,7 +283,7 @@ describe('after an unclean stop', () => {
     }),
   )
 
-  test('damage in the middle: everything behind it goes', () =>
+  test('damage in the middle truncates everything after it', () =>
     afterCleanStop(async (node, written) => {
       await overwrite(node, nameOf(24, 'log'), (bytes) => flipped(bytes, 700))
       const log = await open(node, unclean)
@@ -300,7 +297,7 @@ describe('after an unclean stop', () => {
   test.each([
     ['an error where they were synced', 30, 'error'],
     ['a warning where a loss of power may have damaged what comes before them', 28, 'warn'],
-  ] as const)('whole batches that are cut off behind damage are told as %s', (_, recoveryPoint, wanted) =>
+  ] as const)('valid batches lost after damage are logged as %s', (_, recoveryPoint, wanted) =>
     afterCleanStop(async (node, written, world) => {
       await overwrite(node, nameOf(24, 'log'), (bytes) => flipped(bytes, 700))
       const log = await open(node, { ...unclean, recoveryPoint })
@@ -308,19 +305,19 @@ describe('after an unclean stop', () => {
       expect(cuts.map(({ level }) => level)).toEqual([wanted])
       const cutBytes = written.length - log.sizeBytes
       const sizes = [...batches(written)].map(({ sizeBytes }) => sizeBytes)
-      // All but the damaged batch itself.
+      // Everything that was truncated except the damaged batch.
       const wholeBytes = cutBytes - sizes[7]!
       expect(cuts.map(({ fields }) => fields)).toMatchObject([{ segment: 24, cutBytes, wholeBytes }])
     }),
   )
 
-  test('what lies below the recovery point is not looked at', () =>
+  test('segments below the recovery point are not checked', () =>
     afterCleanStop(async (node) => {
       await overwrite(node, nameOf(24, 'log'), (bytes) => flipped(bytes, 700))
       expect((await open(node, { ...unclean, recoveryPoint: 50 })).logEndOffset).toBe(80)
     }))
 
-  test('epochs and producers come back from the batches', () =>
+  test('epochs and producers are rebuilt from the batches', () =>
     afterCleanStop(async (node) => {
       for (const { path } of [...node.disk.volume.files()]) {
         if (/epoch|snapshot|index/.test(path)) await node.platform.disk.remove(path)
@@ -334,7 +331,7 @@ describe('after an unclean stop', () => {
       expect(log.producerCount).toBe(3)
     }))
 
-  test('a snapshot from before the first segment names transactions that no producer can add to', () =>
+  test('a producer snapshot from before the first segment is ignored', () =>
     afterCleanStop(async (node) => {
       for (const { path } of [...node.disk.volume.files()]) {
         if (/snapshot$/.test(path) || path.startsWith(`${folder}/00000000000000000000`))
@@ -356,7 +353,7 @@ describe('after an unclean stop', () => {
       expect(log.producers().map(({ producerId }) => producerId)).not.toContain(77)
     }))
 
-  test('epochs of a tail that was lost do not hold for what was written since', () =>
+  test('the epochs of a lost tail do not apply to records written since', () =>
     afterCleanStop(async (node) => {
       await overwrite(node, `${folder}/leader-epoch-checkpoint`, () => {
         return new TextEncoder().encode('0\n4\n0 0\n1 32\n2 60\n3 72\n')
@@ -369,7 +366,7 @@ describe('after an unclean stop', () => {
       ])
     }))
 
-  test('with nothing left above the log start, the log restarts there', () =>
+  test('the log restarts at its start offset if no later record survives', () =>
     afterCleanStop(async (node) => {
       await overwrite(node, nameOf(0, 'log'), (bytes) => flipped(bytes, 100))
       const log = await open(node, { ...unclean, logStartOffset: 40 })
@@ -377,14 +374,14 @@ describe('after an unclean stop', () => {
       expect((await log.append(testBatch(1), fromClient)).baseOffset).toBe(40)
     }))
 
-  test('segments that overlap are refused', () =>
+  test('overlapping segments are rejected', () =>
     afterCleanStop(async (node) => {
       await overwriteNew(node, nameOf(26, 'log'), node.disk.volume.content(nameOf(24, 'log')))
       await expect(open(node, unclean)).rejects.toMatchObject({ kind: 'corrupt' })
     }))
 })
 
-describe('a log that must not be truncated for rot', () => {
+describe('a log that must not be truncated at corruption', () => {
   const guarded = { ...unclean, isRotRefused: true }
   const contents = (node: SimulatedNode) =>
     [...node.disk.volume.files()].map(({ path }) => [path, node.disk.volume.content(path)])
@@ -396,7 +393,7 @@ describe('a log that must not be truncated for rot', () => {
     ['in the magic byte', 72, (bytes: Uint8Array) => flipped(bytes, 16), 72, 76],
     ['that left nothing of a segment', 24, () => new Uint8Array(0), 24, 36],
     ['that zeroed an earlier segment', 24, (bytes: Uint8Array) => new Uint8Array(bytes.length), 24, 36],
-  ])('is refused untouched after a kill, with damage %s', (_, segment, damage, offset, whole) =>
+  ])('is rejected unchanged after a kill, with damage %s', (_, segment, damage, offset, whole) =>
     afterCleanStop(async (node) => {
       await overwrite(node, nameOf(segment, 'log'), damage)
       await overwriteNew(node, `${folder}/00000000000000000004.log.deleted`)
@@ -414,10 +411,10 @@ describe('a log that must not be truncated for rot', () => {
   test.each([
     ['cut short', (bytes: Uint8Array) => bytes.subarray(0, bytes.length - 5), 76],
     ['followed by zeros', (bytes: Uint8Array) => joined([bytes, new Uint8Array(5_000)]), 80],
-    ['followed by nonsense', (bytes: Uint8Array) => joined([bytes, new Uint8Array(5_000).fill(0xa5)]), 80],
+    ['followed by garbage', (bytes: Uint8Array) => joined([bytes, new Uint8Array(5_000).fill(0xa5)]), 80],
     ['with damage in its last batch', (bytes: Uint8Array) => flipped(bytes, bytes.length - 7), 76],
     ['with a sector that was never written', (bytes: Uint8Array) => bytes.fill(0, 0, 512), 72],
-  ])('is cut after a crash where its end is %s', (_, damage, logEndOffset) =>
+  ])('is truncated after a crash if its end is %s', (_, damage, logEndOffset) =>
     afterCleanStop(async (node, written) => {
       await overwrite(node, nameOf(72, 'log'), damage)
       const log = await open(node, guarded)
@@ -426,7 +423,7 @@ describe('a log that must not be truncated for rot', () => {
     }),
   )
 
-  test('is refused after a clean stop, and where a snapshot says that there was more', () =>
+  test('is rejected after a clean shutdown, or if a snapshot extends beyond its end', () =>
     afterCleanStop(async (node) => {
       await overwrite(node, nameOf(72, 'log'), (bytes) => bytes.subarray(0, bytes.length - 5))
       await expect(open(node, { isRotRefused: true })).rejects.toThrow('its last stop was a clean one')
@@ -437,23 +434,23 @@ describe('a log that must not be truncated for rot', () => {
     }))
 })
 
-test('a disk that fails while a log is opened is reported as such', () =>
+test('an I/O error while opening a log is reported as a disk failure', () =>
   afterCleanStop(async (node) => {
     node.disk.faults.add({ operations: ['list'], kind: 'io' })
     await expect(open(node)).rejects.toMatchObject({ kind: 'io' })
   }))
 
 /**
- * Random appends, flushes, stops and crashes against a model. Whatever happens: the log holds a prefix of what was
- * appended in the order of calls, byte for byte, at least up to what was acknowledged (after a kill) or
- * flushed (after a crash of the machine), and everything that is made from batches agrees with them.
+ * Runs random appends, flushes, shutdowns and crashes against a model. The log must always be a byte-exact prefix of
+ * the appends, including everything acknowledged before a kill or flushed before a machine crash. All derived state
+ * must match the batches.
  */
-describe('whatever happens', () => {
+describe('random workloads', () => {
   test.each(Array.from({ length: 30 }, (_, index) => index))('seed %i', async (seed) => {
     const world = new World(seed)
     const node = world.node('a')
     const { random } = world
-    /** All batches that the log has at the last look, and those that were appended since. */
+    /** The batches found at the last check, plus those appended since. */
     let certain: Uint8Array[] = []
     let sequences = new Map<number, number>()
     let recoveryPoint = 0
@@ -482,7 +479,7 @@ describe('whatever happens', () => {
       const work = async () => {
         for (let step = 0; step < 40 && isRunning; step += 1) {
           if (isOutOfStep) {
-            // A write failed, and everything behind it. The producers begin again where the log stands.
+            // A write and all later ones failed, so the producers resume from the log's actual state.
             await Promise.all(outstanding)
             if (!isRunning) return
             isOutOfStep = false
@@ -571,7 +568,7 @@ describe('whatever happens', () => {
         openTestLog(testEnvironment(node.platform), { wasCleanShutdown, recoveryPoint, config: small }),
       )
       expect(next.logEndOffset).toBeGreaterThanOrEqual(atLeast)
-      // A start that does not get far: what it has done must not hurt the next one.
+      // Kill a startup partway. Its partial work must not break the next startup.
       node.kill()
       node.restart()
       wasCleanShutdown = false
@@ -579,7 +576,7 @@ describe('whatever happens', () => {
   })
 })
 
-/** Indexes, epochs and producers agree with the batches. Gives the next sequence of each producer. */
+/** Asserts that the indexes, epochs and producers match the batches. Returns each producer's next sequence. */
 async function checkLog(
   log: PartitionLog,
   batches: Awaited<ReturnType<typeof readAll>>['batches'],
@@ -622,7 +619,7 @@ async function overwriteNew(node: SimulatedNode, path: string, bytes: Uint8Array
 }
 
 test.each(Array.from({ length: 40 }, (_, index) => index))(
-  'a cut of a compacted log leaves no hole when it is ended on its way (seed %i)',
+  'an interrupted recovery of a compacted log leaves no gap (seed %i)',
   async (seed) => {
     const world = new World(seed)
     const node = world.node('a')
@@ -657,7 +654,7 @@ test.each(Array.from({ length: 40 }, (_, index) => index))(
 )
 
 test.each(Array.from({ length: 20 }, (_, index) => index))(
-  'a loss of power leaves no hole in a compacted log, which a follower would never fill (seed %i)',
+  'a power loss leaves no gap in a compacted log, where a follower would never refill it (seed %i)',
   async (seed) => {
     const world = new World(seed)
     const node = world.node('a')
@@ -679,7 +676,7 @@ test.each(Array.from({ length: 20 }, (_, index) => index))(
 )
 
 test.each(Array.from({ length: 20 }, (_, index) => index))(
-  'a loss of power leaves no hole in a log that is compacted only from the next start on (seed %i)',
+  'a power loss leaves no gap in a log that becomes compacted at the next startup (seed %i)',
   async (seed) => {
     const world = new World(seed)
     const node = world.node('a')
@@ -726,7 +723,7 @@ test.each([true, false])('a log syncs ahead of its next roll only if it is compa
   })
 })
 
-/** All that a log says of itself and its records. */
+/** Captures a log's offsets, metadata and records for comparison. */
 async function portraitOf(log: PartitionLog) {
   const { bytes } = await readAll(log)
   const times: unknown[] = [await log.offsetForMaxTimestamp()]
@@ -749,7 +746,7 @@ async function portraitOf(log: PartitionLog) {
   }
 }
 
-describe('each file beside the records', () => {
+describe('recovery from a damaged auxiliary file', () => {
   const config: Partial<LogConfig> = { segmentSizeBytes: 1_000, indexIntervalBytes: 200 }
   const reopened = (node: SimulatedNode, wasCleanShutdown: boolean) =>
     openTestLog(testEnvironment(node.platform, { recentBytesMax: 0, loadedIndexBytesMax: 0 }), {
@@ -759,7 +756,7 @@ describe('each file beside the records', () => {
       recoveryPoint: wasCleanShutdown ? 1_000 : 30,
     })
 
-  /** Twenty batches in seven segments, some of transactions that were aborted. */
+  /** Writes twenty batches in seven segments, including aborted transactions. */
   async function written(node: SimulatedNode, wasCleanShutdown: boolean): Promise<void> {
     const log = await reopened(node, true)
     for (let count = 0; count < 21; count += 1) {
@@ -798,7 +795,7 @@ describe('each file beside the records', () => {
   }
 
   const kinds = [/\.index$/, /timeindex$/, /txnindex$/, /index$/, /snapshot$/, /leader-epoch-checkpoint$/]
-  // Where the transaction index alone is gone no other file tells that there was one.
+  // If only the transaction index is missing, nothing shows that it ever existed.
   const isNoticed = (kind: RegExp, damage: FileDamage) =>
     !(kind.test('txnindex') && damage === 'missing') || kind.test('index')
   const cases = kinds.flatMap((kind) => fileDamages.map((damage) => [kind, damage] as const))

@@ -25,23 +25,23 @@ import { type BatchesAfterDamage, findNextValidBatch, hasUnwrittenSector } from 
 import { abortedInSegment, loadProducers, type ProducerSource } from './producer-recovery.ts'
 
 export interface LoadOptions {
-  /** The folder of the partition. */
+  /** The partition directory. */
   readonly path: string
   readonly config: LogConfig
   readonly wasCleanShutdown: boolean
   readonly recoveryPoint: number
-  /** From the checkpoint; 0 where it says nothing. */
+  /** The checkpointed log start offset, or 0 if there is no entry. */
   readonly logStartOffset: number
-  /** The checkpoint is lost: the leader epochs may show the start. */
+  /** Whether the log start offset checkpoint was lost. The offset is then inferred from the leader epochs. */
   readonly isLogStartLost?: boolean
-  /** Transactions whose marker is below it hold no reader back. */
+  /** The checkpointed high watermark. Transactions whose markers are below it are complete. */
   readonly highWatermark: number
   /**
-   * For the metadata log: the end is truncated only where a crash left it. The log is refused for other damage,
-   * with its files as they are.
+   * Set for the metadata log: only a torn write from a crash is truncated. For any other damage, loading fails and
+   * leaves the files unchanged.
    */
   readonly isRotRefused?: boolean
-  /** See `OpenLogOptions`. */
+  /** Makes the partition directory durable. See `OpenLogOptions`. */
   readonly syncFolder?: () => Promise<void>
 }
 
@@ -50,26 +50,26 @@ export interface LoadedLog {
   readonly producers: ProducerState
   readonly epochs: LeaderEpochs
   readonly logStartOffset: number
-  /** See `LogState`. */
+  /** The first offset that exists only in remote storage. See `LogState`. */
   readonly remoteStartOffset: number | undefined
   readonly logEndOffset: number
   readonly recoveryPoint: number
-  /** See `LogState`. */
+  /** The segments below this offset have complete indexes on disk. */
   readonly indexedOffset: number
-  /** Offset of the newest producer snapshot; -1 without one. */
+  /** The offset of the newest producer snapshot, or -1 if there is none. */
   readonly snapshotOffset: number
-  /** See `UnsyncedRollsMark`. */
+  /** Whether the `UnsyncedRollsMark` file exists. */
   readonly hasUnsyncedRolls: boolean
-  /** What must be done before the first write; `undefined` where the folder is synced. */
+  /** Makes the partition directory durable before the first write. Undefined if it already is. */
   readonly syncFolder: (() => Promise<void>) | undefined
 }
 
 /**
- * Opens the folder of a partition.
+ * Loads a partition directory, and recovers the log if necessary.
  *
- * After a clean stop the files are taken at their word: only the end of the last segment is looked at. After an
- * unclean one everything from the recovery point on is read and checked, and the log ends before the first
- * batch that is not whole. Either way the producers come from the newest snapshot and the batches after it.
+ * After a clean shutdown, the files are trusted and only the end of the last segment is checked. Otherwise all batches
+ * from the recovery point are validated, and the log is truncated at the first invalid one. The producer state is
+ * always rebuilt from the newest snapshot and the batches after it.
  */
 export async function loadLog(environment: LogEnvironment, options: LoadOptions): Promise<LoadedLog> {
   return new LogLoader(environment, options).load()
@@ -78,7 +78,7 @@ export async function loadLog(environment: LogEnvironment, options: LoadOptions)
 const SLOW_RECOVERY_MS = 1_000
 
 interface Cut {
-  /** Of the segment, up to its last good batch. */
+  /** The segment's size up to the end of its last valid batch. */
   readonly sizeBytes: number
   readonly endOffset: number
   readonly damage: string
@@ -90,16 +90,16 @@ class LogLoader {
   readonly #logger: Logger
   readonly #producers = new ProducerState()
   #epochs = new LeaderEpochs()
-  /** What the batches tell of them is not all in there. */
+  /** Whether the leader epoch checkpoint was lost, so that the epochs must be rebuilt from the batches. */
   #areEpochsLost = false
   #segments: Segment[] = []
-  /** Ascending. */
+  /** The offsets of the producer snapshots, in ascending order. */
   #snapshots: number[] = []
-  /** Names of what a stop has left half done. They go when it is clear that the log can be opened. */
+  /** The names of leftover files. They are removed only once the log is known to be loadable. */
   #leftovers: string[] = []
   #areNamesDirty = false
   #hasUnsyncedRolls = false
-  /** Segments without the file of their offset index, until their indexes are rebuilt. */
+  /** The segments whose offset index file is missing and not yet rebuilt. */
   readonly #unindexed = new Set<Segment>()
 
   constructor(environment: LogEnvironment, options: LoadOptions) {
@@ -126,7 +126,7 @@ class LogLoader {
     let logEndOffset = await this.#findEnd()
     await this.#removeLeftovers()
     if (logEndOffset < checkpointedStart) {
-      // All that is left was deleted by DeleteRecords before the tail was lost.
+      // DeleteRecords advanced the start offset, and then a crash lost the tail, so all remaining records are deleted.
       this.#logger.warn({ path, logStartOffset: checkpointedStart, logEndOffset }, 'log ends before its start offset')
       for (const segment of this.#segments) await this.#removeSegment(segment)
       this.#segments = []
@@ -135,14 +135,14 @@ class LogLoader {
     }
     if (this.#segments.length === 0) await this.#createFirst(logEndOffset)
     await this.#checkTransactionIndexes(logEndOffset)
-    if (this.#areEpochsLost) await this.#remakeEpochs()
+    if (this.#areEpochsLost) await this.#rebuildEpochs()
     const logStartOffset = Math.max(checkpointedStart, this.#segmentAt(0).baseOffset)
     this.#epochs.truncateFromEnd(logEndOffset)
     const remoteStartOffset = this.#findRemoteStart(checkpointedStart, logStartOffset)
     this.#epochs.truncateFromStart(remoteStartOffset ?? logStartOffset)
     const snapshotOffset = await this.#removeStraySnapshots(logEndOffset)
-    // A kill may have come between the making of a file and the sync of its name. If the first segment's name were lost
-    // and that of a later one not, the log would seem to begin there.
+    // A killed process may have left unsynced directory entries. If a power loss removed the first segment but not a
+    // later one, the log would appear to start there.
     const syncFolder = logEndOffset === 0 ? this.#options.syncFolder : undefined
     const areNamesUnsynced = this.#areNamesDirty || !this.#options.wasCleanShutdown
     if (areNamesUnsynced && syncFolder === undefined) await this.#environment.disk.syncDirectory(path)
@@ -233,14 +233,14 @@ class LogLoader {
     this.#epochs = new LeaderEpochs(entries)
   }
 
-  async #remakeEpochs(): Promise<void> {
+  async #rebuildEpochs(): Promise<void> {
     this.#epochs = await epochsInBatches(this.#segments)
     const { entries } = this.#epochs
     const path = joinPath(this.#options.path, LEADER_EPOCH_CHECKPOINT)
     if (entries.length > 0) this.#logger.warn({ path }, 'leader epochs are missing; rebuilt from the log')
   }
 
-  /** Where the log begins, as far as it is written down. */
+  /** Returns the checkpointed log start offset, or infers it from the leader epochs if the checkpoint was lost. */
   async #findStart(): Promise<number> {
     const { logStartOffset, isLogStartLost, path } = this.#options
     if (isLogStartLost !== true) return logStartOffset
@@ -250,7 +250,10 @@ class LogLoader {
     return found
   }
 
-  /** Kafka keeps the checkpoint and the leader epochs of a tiered log at the start of its remote part. Either may be behind. */
+  /**
+   * Finds the start of a tiered log's remote part. Kafka records it in both the checkpoint and the leader epochs, and
+   * either may lag.
+   */
   #findRemoteStart(checkpointedStart: number, logStartOffset: number): number | undefined {
     const { config, path } = this.#options
     const remoteStartOffset = Math.max(checkpointedStart, this.#epochs.entries[0]?.startOffset ?? logStartOffset)
@@ -259,7 +262,7 @@ class LogLoader {
     return remoteStartOffset
   }
 
-  /** The offset after the last batch, with everything behind it truncated and the producers up to there loaded. */
+  /** Returns the log end offset, after truncating any invalid tail and loading the producer state. */
   async #findEnd(): Promise<number> {
     const active = this.#segments.at(-1)
     if (active === undefined) return 0
@@ -283,7 +286,7 @@ class LogLoader {
   async #recover(): Promise<number> {
     const { recoveryPoint, wasCleanShutdown, path } = this.#options
     const { clock } = this.#environment
-    const isGapAHole = this.#hasUnsyncedRolls || !this.#options.config.isCompacted
+    const isGapDataLoss = this.#hasUnsyncedRolls || !this.#options.config.isCompacted
     const startedMs = clock.monotonicMs()
     const activeIndex = this.#segments.length - 1
     const holding = this.#segments.findLastIndex((segment) => segment.baseOffset <= recoveryPoint)
@@ -297,9 +300,9 @@ class LogLoader {
       if (segment.baseOffset < endOffset) {
         throw new StorageError('corrupt', `${path}: segment ${segment.baseOffset} begins before offset ${endOffset}`)
       }
-      // The end of an unsynced segment may be lost while a later one has reached the disk. Compaction leaves such gaps
-      // too, above a recovery point that may be old. So a compacted log syncs each segment before it creates the next.
-      if (index > first && segment.baseOffset > endOffset && segment.baseOffset > recoveryPoint && isGapAHole) {
+      // A gap can mean that an unsynced segment lost its tail while a later one survived. Compaction also leaves gaps,
+      // even above a stale recovery point, which is why a compacted log syncs each segment before rolling.
+      if (index > first && segment.baseOffset > endOffset && segment.baseOffset > recoveryPoint && isGapDataLoss) {
         const sizeBytes = this.#segmentAt(index - 1).sizeBytes
         await this.#cut(index - 1, { sizeBytes, endOffset, damage: `offset ${endOffset} is missing` })
         break
@@ -309,8 +312,8 @@ class LogLoader {
       const found = await segment.rebuild({
         verifyCrc: true,
         visit: (batch) => {
-          // The checkpoint may be behind the log, and where it is not it knows better where an epoch began. It may also
-          // tell of a tail that was lost: what was written since then stands where it says something else.
+          // Keep a checkpointed epoch that agrees with the batch, because it knows the epoch's exact start. Otherwise
+          // the checkpoint is stale or describes a lost tail, and the batch wins.
           const epoch = batch.partitionLeaderEpoch
           if (this.#epochs.epochAt(batch.baseOffset) !== epoch) this.#epochs.assign(epoch, batch.baseOffset)
           const noted = noteProducer(this.#producers, batch)
@@ -326,16 +329,15 @@ class LogLoader {
       break
     }
     const durationMs = Math.round(clock.monotonicMs() - startedMs)
-    // After a crash thousands of logs may recover: only a slow one, which delays the start, is worth a line.
+    // Thousands of logs may recover after a crash, so only a slow recovery is logged at info level.
     const level = durationMs >= SLOW_RECOVERY_MS ? 'info' : 'debug'
     this.#logger[level]({ path, logEndOffset: endOffset, recoveredBytes, durationMs }, 'log recovered')
     return endOffset
   }
 
   /**
-   * Cuts off zeros where nothing is missing for them: the segment was preallocated, and the log ends there or goes on in the
-   * next one. False where a loss of power or rot has left them in the place of batches, or where that is unthinkable, as
-   * in the metadata log.
+   * Trims trailing zeros that come from preallocation. Returns false if the zeros have replaced batches, or for the
+   * metadata log, which is never preallocated.
    */
   async #trimmed(index: number, { end, nextOffset }: { end: number; nextOffset: number }): Promise<boolean> {
     const { path, isRotRefused, recoveryPoint, config } = this.#options
@@ -355,13 +357,13 @@ class LogLoader {
     return true
   }
 
-  /** Removes everything behind the last good batch: later ones may build on what is lost. */
+  /** Truncates the log after its last valid batch, because later batches may depend on the lost ones. */
   async #cut(index: number, cut: Cut): Promise<void> {
     const { sizeBytes, damage } = cut
     const segment = this.#segmentAt(index)
     const { path, recoveryPoint, wasCleanShutdown } = this.#options
-    const behind = await this.#wholeBehind(index, cut)
-    if (this.#options.isRotRefused === true) await this.#refuseRot(index, cut, behind[0])
+    const behind = await this.#validBatchesAfter(index, cut)
+    if (this.#options.isRotRefused === true) await this.#rejectCorruption(index, cut, behind[0])
     const later = this.#segments.splice(index + 1)
     let cutBytes = segment.sizeBytes - sizeBytes
     for (const each of later) cutBytes += each.sizeBytes
@@ -369,13 +371,13 @@ class LogLoader {
     if (behind.length === 0) this.#logger.warn(fields, 'log truncated at its last valid batch')
     else {
       const wholeBytes = behind.reduce((sum, { bytes }) => sum + bytes, 0)
-      const message =
-        'log truncated at its last valid batch before damage, with whole batches behind it, which are lost'
-      // A loss of power takes unsynced pages in any order. What was synced is not taken by that: something has rotted.
+      const message = 'log truncated at its last valid batch before damage; the valid batches after the damage are lost'
+      // A power loss can drop unsynced pages in any order. Damage to synced data means disk corruption, so log it as an
+      // error.
       const wasSynced = wasCleanShutdown || cut.endOffset < recoveryPoint
       this.#logger[wasSynced ? 'error' : 'warn']({ ...fields, wholeBytes }, message)
     }
-    // From the end, each removal synced before the next: where offsets may be missing, a hole would go unnoticed.
+    // Remove segments from the end and sync each removal. In a compacted log, a gap left by a crash would go unnoticed.
     for (const each of later.reverse()) {
       await this.#removeSegment(each)
       await this.#environment.disk.syncDirectory(path)
@@ -383,8 +385,8 @@ class LogLoader {
     await segment.truncateTo(sizeBytes)
   }
 
-  /** Whole batches that are about to be truncated, by segment. */
-  async #wholeBehind(
+  /** Finds the valid batches after the damage that truncation will discard, by segment. */
+  async #validBatchesAfter(
     index: number,
     { sizeBytes, endOffset }: Cut,
   ): Promise<(BatchesAfterDamage & { segment: Segment })[]> {
@@ -398,20 +400,20 @@ class LogLoader {
     return found
   }
 
-  async #refuseRot(
+  async #rejectCorruption(
     index: number,
     cut: Cut,
     whole: (BatchesAfterDamage & { segment: Segment }) | undefined,
   ): Promise<void> {
     const segment = this.#segmentAt(index)
     const { sizeBytes, endOffset, damage } = cut
-    const reason = await this.#reasonAgainst(segment, cut, whole)
+    const reason = await this.#whyNotTornWrite(segment, cut, whole)
     if (reason === undefined) return
     throw corruptionError({ file: segment.log.path, position: sizeBytes, offset: endOffset, damage }, reason)
   }
 
-  /** Why this cannot be the end of a write that a crash has interrupted. */
-  async #reasonAgainst(
+  /** Returns the reason why the damage cannot be a torn write from a crash, if there is one. */
+  async #whyNotTornWrite(
     segment: Segment,
     { sizeBytes, endOffset }: Cut,
     whole: (BatchesAfterDamage & { segment: Segment }) | undefined,
@@ -421,7 +423,8 @@ class LogLoader {
     const newest = Math.max(0, ...(await listSnapshots(this.#environment.disk, path)).map(({ offset }) => offset))
     if (endOffset < newest) return `a snapshot says that there was more, up to offset ${newest}`
     if (whole === undefined) return undefined
-    // What is appended at once stands in one segment, and nothing more comes before it is synced.
+    // A torn write is confined to the last segment, because an append does not span segments and is synced before the
+    // next.
     if (whole.segment === segment && segment === this.#segments.at(-1)) {
       const range = { from: sizeBytes, to: segment.sizeBytes, nextOffset: endOffset }
       if (await segment.withLog((file) => hasUnwrittenSector(file, range, whole.position))) return undefined
@@ -440,7 +443,7 @@ class LogLoader {
   async #createFirst(baseOffset: number): Promise<void> {
     const segment = this.#segment(baseOffset, 0, this.#environment.clock.now(), false)
     const { config, syncFolder } = this.#options
-    // A start takes a file that is not empty for records, whose topic it must be able to tell.
+    // Startup assumes that a non-empty segment has records, so the topic ID must be durable before preallocation.
     if (config.isPreallocated) await syncFolder?.()
     await segment.create(preallocatedBytes(config))
     segment.startEmpty()
@@ -465,12 +468,15 @@ class LogLoader {
     if (this.#snapshots.length < known) this.#areNamesDirty = true
   }
 
-  /** Those that recovery has not rebuilt: a wrong one would show records that were aborted. */
+  /**
+   * Validates the transaction indexes that recovery did not rebuild, because a wrong one would expose aborted records.
+   */
   async #checkTransactionIndexes(logEndOffset: number): Promise<void> {
     const { path } = this.#options
     for (const [index, segment] of this.#segments.entries()) {
       const endOffset = this.#segments[index + 1]?.baseOffset ?? logEndOffset
-      // Operators remove indexes to have them rebuilt. Which transactions were aborted would be lost silently.
+      // Operators delete indexes to force a rebuild. Rebuild the transaction index too, or its entries would be
+      // silently lost.
       const isRemoved = this.#unindexed.has(segment) && segment.sizeBytes > 0 && !segment.hasTransactions
       const damage = isRemoved ? 'the other indexes are missing too' : await segment.damageOfTransactions(endOffset)
       if (damage === undefined) continue
@@ -482,7 +488,10 @@ class LogLoader {
     }
   }
 
-  /** Only those of segments and the newest one are of use; any above the end describe what is no longer there. */
+  /**
+   * Deletes producer snapshots except those at segment boundaries and the newest one within the log. Returns the newest
+   * one's offset.
+   */
   async #removeStraySnapshots(logEndOffset: number): Promise<number> {
     const bases = new Set(this.#segments.map((segment) => segment.baseOffset))
     const newest = this.#snapshots.findLast((offset) => offset <= logEndOffset) ?? -1

@@ -7,7 +7,7 @@ import { findNextValidBatch, hasUnwrittenSector } from './next-valid-batch.ts'
 
 const batchAt = (baseOffset: number, valueBytes = 100) => testBatch(2, { baseOffset, valueBytes })
 
-/** What `findNextValidBatch` makes of a file with these bytes from `from` on, and how many bytes it reads for that. */
+/** Runs `findNextValidBatch` on these bytes, and returns its result and the number of bytes that it read. */
 async function foundIn(bytes: Uint8Array, from = 0, nextOffset = 0) {
   const world = new World(1)
   const { disk } = world.node('a').platform
@@ -26,8 +26,8 @@ async function foundIn(bytes: Uint8Array, from = 0, nextOffset = 0) {
   })
 }
 
-describe('behind damage', () => {
-  test('whole batches of any size are found, and what lies between them is not counted', async () => {
+describe('the search after damage', () => {
+  test('finds valid batches of any size, and does not count the bytes between them', async () => {
     const sizes = [10, 20_000, 1_500_000, 30]
     const batches = sizes.map((valueBytes, index) => batchAt(10 + index * 2, valueBytes))
     const bytes = joined([
@@ -42,7 +42,7 @@ describe('behind damage', () => {
     expect(whole).toEqual({ position: 777, offset: 10, bytes: wholeBytes })
   })
 
-  test('nothing is found where nothing is whole, or what is does not follow', async () => {
+  test('finds nothing if no batch is valid or the offsets do not follow', async () => {
     const torn = batchAt(0).subarray(0, -1)
     expect((await foundIn(torn)).whole).toBeUndefined()
     expect((await foundIn(joined([torn, batchAt(4)]), 0, 5)).whole).toBeUndefined()
@@ -50,8 +50,8 @@ describe('behind damage', () => {
     expect((await foundIn(new Uint8Array(0))).whole).toBeUndefined()
   })
 
-  test('many places that could each begin a batch up to the end of the file cost little more than one look at it', async () => {
-    // As the values of records may be. Each of these headers says that the rest of the file is one batch.
+  test('reads the file about once even if many positions look like large batches', async () => {
+    // Record values can look like batch headers. Each of these claims that the rest of the file is one batch.
     const bytes = new Uint8Array(2_000_000)
     const header = batchAt(0).subarray(0, 61)
     const claims = 300
@@ -68,7 +68,7 @@ describe('behind damage', () => {
     expect(readBytes).toBeLessThan(2 * bytes.length + claims * 2 * 4096 + 1_000_000)
   })
 
-  test('a batch that says more than is there, or is of another magic, is passed over', async () => {
+  test('skips a batch with a flipped bit', async () => {
     const random = new SeededRandom(2)
     for (let round = 0; round < 30; round += 1) {
       const [damaged, good] = [batchAt(0), batchAt(2)]
@@ -81,8 +81,8 @@ describe('behind damage', () => {
   })
 })
 
-describe('a sector that was never written', () => {
-  /** A batch at `from`, whose beginning up to the next sector is zero, and a whole one behind it. */
+describe('an unwritten sector', () => {
+  /** Tests a batch at `from` that is zeroed up to the next sector boundary and followed by a valid batch. */
   async function isFound(from: number, nextOffset: number, damage?: (bytes: Uint8Array) => void): Promise<boolean> {
     const [missing, whole] = [batchAt(nextOffset), batchAt(nextOffset + 2)]
     const bytes = joined([new Uint8Array(from).fill(9), missing, whole])
@@ -97,13 +97,13 @@ describe('a sector that was never written', () => {
     })
   }
 
-  test('is known by its zeros, be they no more than the offset of the missing batch', async () => {
+  test("is detected by its zeros, even if they cover only the missing batch's offset", async () => {
     expect(await isFound(450, 24)).toBe(true)
     expect(await isFound(504, 24)).toBe(true)
     expect(await isFound(505, 300)).toBe(true)
   })
 
-  test('is not taken for one where an offset has these zeros anyway, or bits have flipped', async () => {
+  test("is not confused with an offset's leading zeros or with flipped bits", async () => {
     expect(await isFound(505, 24)).toBe(false)
     const flip = (bytes: Uint8Array) => {
       bytes[511]! ^= 1

@@ -10,16 +10,16 @@ import {
 } from '@ottla/protocol/record'
 import { FileChecksums } from './file-checksums.ts'
 
-/** What stands whole behind damage in a `.log` file. */
+/** The valid batches found after damage in a `.log` file. */
 export interface BatchesAfterDamage {
   readonly bytes: number
-  /** Of the first of these batches. */
+  /** The position of the first valid batch. `offset` is its base offset. */
   readonly position: number
   readonly offset: number
 }
 
 export interface DamagedRange {
-  /** Where the damage begins, and where the file ends for us. */
+  /** The position where the damage starts. The search ends at `to`. */
   readonly from: number
   readonly to: number
   /** The first offset that is missing. */
@@ -27,7 +27,7 @@ export interface DamagedRange {
 }
 
 const CHUNK_BYTES = 1024 * 1024
-/** A batch of up to this size is checked where it stands, a larger one by way of `FileChecksums`. */
+/** A batch up to this size is verified in the read buffer, and a larger one through `FileChecksums`. */
 const SMALL_BYTES = 16 * 1024
 const MAGIC_AT = 16
 const MAGIC = 2
@@ -36,11 +36,11 @@ const OFFSET_BYTES = 8
 const OFFSET_SPAN_MAX = 0x7fffffff
 
 /**
- * Looks behind damage for batches that are whole all the same: of magic 2, with the right checksum and offsets that go on
- * from what is known. `undefined` where there is none, as behind a write that a crash has interrupted.
+ * Searches after damage for valid batches: magic 2, a correct CRC and plausible offsets. Returns undefined if there are
+ * none, as after a torn write.
  *
- * The end of the damaged batch is unknown, so every byte may be the first of one that reaches as far as the file does.
- * What is done for each is bounded whatever its size, or a start beside damage would take the square of the file's size.
+ * The damaged batch's length is unknown, so any byte could start a batch that extends to the end of the file. The work
+ * per candidate is bounded, or the search would be quadratic in the file size.
  */
 export async function findNextValidBatch(
   file: DiskFile,
@@ -81,13 +81,13 @@ export async function findNextValidBatch(
   return first === undefined ? undefined : { ...first, bytes }
 }
 
-/** The next place at or behind `at` from which on the magic stands where it should; one past `last` where there is none. */
+/** Returns the next position at or after `at` whose magic byte is 2, or `last + 1` if there is none. */
 function nextMagic(bytes: Uint8Array, at: number, last: number): number {
   const found = bytes.indexOf(MAGIC, at + MAGIC_AT) - MAGIC_AT
   return found < at || found > last ? last + 1 : found
 }
 
-/** 0 where no batch that may follow begins. */
+/** Returns the batch size if the header at `at` is plausible, and otherwise 0. */
 function plausibleSize(bytes: Uint8Array, at: number, nextOffset: number, remainingBytes: number): number {
   if (bytes[at + MAGIC_AT] !== MAGIC) return 0
   const size = readInt32(bytes, at + LENGTH_AT) + BATCH_PREFIX_BYTES
@@ -98,18 +98,18 @@ function plausibleSize(bytes: Uint8Array, at: number, nextOffset: number, remain
 }
 
 /**
- * Whether a sector between the beginning of the damage and the first whole batch holds nothing but zeros. A loss of power
- * leaves such holes, with what was written at the same time behind them; none of it was synced then. Bits that flip do not.
+ * Whether any sector between the damage and the first valid batch is all zeros. A power loss leaves such holes in
+ * unsynced data, while bit rot does not.
  */
 export async function hasUnwrittenSector(file: DiskFile, range: DamagedRange, wholeAt: number): Promise<boolean> {
   const chunk = new Uint8Array(CHUNK_BYTES)
   for (let start = range.from; start < wholeAt; ) {
-    // Chunks end where sectors do.
+    // Align chunks to sector boundaries.
     const end = Math.min((Math.floor(start / CHUNK_BYTES) + 1) * CHUNK_BYTES, range.to)
     const read = await file.read(chunk.subarray(0, end - start), start)
     for (let at = 0; at < Math.min(read, wholeAt - start); ) {
       const sectorEnd = Math.min(read, (Math.floor((start + at) / SECTOR_BYTES) + 1) * SECTOR_BYTES - start)
-      // The missing batch begins with its offset, and that with zeros: those are not missing.
+      // The missing batch's offset starts with zero bytes, which are not evidence of a hole.
       const zerosMax = start + at === range.from ? leadingZeros(range.nextOffset) : OFFSET_BYTES
       if (sectorEnd - at > zerosMax && chunk.subarray(at, sectorEnd).every((byte) => byte === 0)) return true
       at = sectorEnd
@@ -120,7 +120,7 @@ export async function hasUnwrittenSector(file: DiskFile, range: DamagedRange, wh
   return false
 }
 
-/** How many bytes of an offset, as it stands in a file, are zero before the first that is not. */
+/** Counts the leading zero bytes of an offset encoded as a big-endian int64. */
 function leadingZeros(offset: number): number {
   const bytes = new Uint8Array(OFFSET_BYTES)
   writeInt64(bytes, 0, offset)

@@ -16,7 +16,7 @@ async function withLog(body: (log: PartitionLog, node: SimulatedNode) => Promise
   })
 }
 
-/** A producer of the first batches, one with a transaction that is open, and many others after them. */
+/** Writes batches from an early producer, one with an open transaction, and then other producers. */
 async function fill(log: PartitionLog): Promise<void> {
   const write = async (producerId: number, baseSequence: number, isTransactional = false) => {
     const producer = { producerId, producerEpoch: 2, baseSequence, isTransactional }
@@ -35,7 +35,7 @@ async function fill(log: PartitionLog): Promise<void> {
 const idsOf = (log: PartitionLog) => log.producers().map(({ producerId }) => producerId)
 
 describe('producers', () => {
-  test('are known after a crash of the machine though their batches are deleted', () =>
+  test('survive a machine crash even if their batches were deleted', () =>
     withLog(async (log, node) => {
       await fill(log)
       await log.flush()
@@ -53,12 +53,12 @@ describe('producers', () => {
       expect(next.lastStableOffset).toBe(next.logStartOffset)
     }))
 
-  test('that have been silent too long are not loaded, but for one with an open transaction', () =>
+  test('that have expired are not loaded, unless they have an open transaction', () =>
     withLog(async (log, node) => {
       await fill(log)
       await log.close()
       const environment = testEnvironment(node.platform)
-      // The batches are from the beginning of the world.
+      // The batches have old timestamps, so their producers expire.
       const forgetful = { ...environment, config: { ...environment.config, producerIdExpirationMs: 1 } }
       const ids: number[][] = []
       for (const wasCleanShutdown of [true, false]) {
@@ -69,7 +69,7 @@ describe('producers', () => {
       expect(ids).toEqual([[2], [2]])
     }))
 
-  test('of an epoch that only a marker bears go on with it', () =>
+  test('keep an epoch that only a marker recorded', () =>
     withLog(async (log, node) => {
       await fill(log)
       await log.close()

@@ -8,26 +8,26 @@ import { decodeProducerSnapshot } from '../producers/producer-snapshot.ts'
 import { isExpired, ProducerState } from '../producers/producer-state.ts'
 import type { Segment } from '../segment/segment.ts'
 
-/** Where the producers of a log can be made from again. */
+/** The files from which a log's producer state can be rebuilt. */
 export interface ProducerSource {
   readonly environment: LogEnvironment
-  /** The folder of the partition. */
+  /** The partition directory. */
   readonly path: string
   readonly segments: readonly Segment[]
-  /** Offsets of the snapshots in the folder, ascending. One that turns out to be damaged is removed from both. */
+  /** The offsets of the producer snapshots, ascending. A corrupt snapshot is deleted and removed from this list. */
   readonly snapshots: number[]
 }
 
 /**
- * Makes the producers what they were before `offset`: out of the newest good snapshot at or below it, and the batches
- * after that. They have to be empty.
+ * Rebuilds the producer state at `offset` from the newest valid snapshot at or below it and the batches after that.
+ * `producers` must be empty.
  */
 export async function loadProducers(source: ProducerSource, producers: ProducerState, offset: number): Promise<void> {
   const from = await loadSnapshot(source, producers, offset)
   await replay(source, producers, from, offset)
 }
 
-/** The aborted transactions whose markers stand in a segment, made from the batches. */
+/** Rebuilds a segment's transaction index entries from its batches. */
 export async function abortedInSegment(source: ProducerSource, segment: Segment): Promise<AbortedTransaction[]> {
   const producers = new ProducerState()
   await loadProducers(source, producers, segment.baseOffset)
@@ -40,7 +40,7 @@ export async function abortedInSegment(source: ProducerSource, segment: Segment)
   return found
 }
 
-/** Answers from where batches have to be replayed. */
+/** Loads the newest usable snapshot, and returns the offset from which batches must be replayed. */
 async function loadSnapshot(source: ProducerSource, producers: ProducerState, offset: number): Promise<number> {
   const { environment, path: folder, snapshots, segments } = source
   const { disk, clock, config, logger } = environment
@@ -49,7 +49,8 @@ async function loadSnapshot(source: ProducerSource, producers: ProducerState, of
   for (let index = snapshots.length - 1; index >= 0; index -= 1) {
     const snapshotOffset = snapshots[index]!
     if (snapshotOffset > offset) continue
-    // What came between it and the first segment was deleted, and with it the ends of transactions that it calls open.
+    // A snapshot before the first segment is unusable, because the markers of its open transactions may have been
+    // deleted.
     if (snapshotOffset < first.baseOffset) break
     const path = joinPath(folder, segmentFileName(snapshotOffset, 'snapshot'))
     const entries = decodeProducerSnapshot(await disk.readFile(path))

@@ -6,7 +6,7 @@ import { segmentFileName } from '../files/disk-layout.ts'
 import { snapshotFileName } from '../files/snapshot-files.ts'
 import type { PartitionLog } from '../partition/partition-log.ts'
 import { joined, openTestLog, readAll, testBatch, testEnvironment } from '../testing/test-logs.ts'
-import { startAtSnapshotBehindDamage } from './snapshot-start.ts'
+import { repairFromSnapshot } from './snapshot-start.ts'
 
 const folder = '/logs/t-0'
 const small: Partial<LogConfig> = { segmentSizeBytes: 700, indexIntervalBytes: 100 }
@@ -21,7 +21,7 @@ const control = (baseOffset: number) =>
     partitionLeaderEpoch: 0,
     timestampMs: 1,
   } as Parameters<typeof endTransactionBatch>[0]).slice()
-/** With the header and the footer of one. */
+/** A minimal metadata snapshot with a header and a footer. */
 const snapshotBytes = joined([control(0), testBatch(3, { baseOffset: 1 }), control(4)])
 
 interface Batch {
@@ -31,7 +31,7 @@ interface Batch {
   readonly bytes: Uint8Array
 }
 
-/** A log of twelve batches of two records in four segments, which was closed. */
+/** Creates and closes a log with twelve batches of two records in four segments. */
 async function stoppedLog(node: SimulatedNode): Promise<Batch[]> {
   const log = await open(node, true)
   for (let count = 0; count < 12; count += 1) {
@@ -68,7 +68,7 @@ const open = (node: SimulatedNode, wasCleanShutdown: boolean): Promise<Partition
 
 async function start(node: SimulatedNode, wasCleanShutdown: boolean): Promise<PartitionLog> {
   const { disk, logger } = node.platform
-  await startAtSnapshotBehindDamage({ disk, logger, path: folder, wasCleanShutdown })
+  await repairFromSnapshot({ disk, logger, path: folder, wasCleanShutdown })
   return open(node, wasCleanShutdown)
 }
 
@@ -99,33 +99,31 @@ describe.each([
 ])('%s', (_, wasClean) => {
   const rots = Array.from({ length: 12 }, (_, rotten) => rotten)
 
-  test.each(rots)(
-    'damage in batch %i below a snapshot is said, and nothing that the snapshot has not is lost',
-    (rotten) =>
-      afterStop(async (node, batches, world) => {
-        const { segment, position, offset } = batches[rotten]!
-        node.disk.volume.flipBit(nameOf(segment), position + 80, 2)
-        await putSnapshot(node, offset + 2)
-        if (rotten === 11 && wasClean) {
-          expect(await failureOf(start(node, wasClean))).toMatchObject({ kind: 'corrupt' })
-          return
-        }
-        const log = await start(node, wasClean)
-        expect(log.logStartOffset).toBeLessThanOrEqual(offset + 2)
-        expect(log.logEndOffset).toBe(24)
-        const left = (await readAll(log)).batches.filter(({ baseOffset }) => baseOffset >= offset + 2)
-        expect(left.map(({ batchBytes }) => batchBytes)).toEqual(batches.slice(rotten + 1).map(({ bytes }) => bytes))
-        expect(errors(world)[0]!.fields).toMatchObject({ file: nameOf(segment), position, offset })
-        // It is said once: what is left is sound, and can be appended to.
-        expect((await log.append(testBatch(1), { leaderEpoch: 2, origin: 'controller' })).baseOffset).toBe(24)
-        await log.close()
-        const count = errors(world).length
-        expect((await start(node, wasClean)).logEndOffset).toBe(25)
-        expect(errors(world)).toHaveLength(count)
-      }),
+  test.each(rots)('damage in batch %i below a snapshot is logged, and no record above the snapshot is lost', (rotten) =>
+    afterStop(async (node, batches, world) => {
+      const { segment, position, offset } = batches[rotten]!
+      node.disk.volume.flipBit(nameOf(segment), position + 80, 2)
+      await putSnapshot(node, offset + 2)
+      if (rotten === 11 && wasClean) {
+        expect(await failureOf(start(node, wasClean))).toMatchObject({ kind: 'corrupt' })
+        return
+      }
+      const log = await start(node, wasClean)
+      expect(log.logStartOffset).toBeLessThanOrEqual(offset + 2)
+      expect(log.logEndOffset).toBe(24)
+      const left = (await readAll(log)).batches.filter(({ baseOffset }) => baseOffset >= offset + 2)
+      expect(left.map(({ batchBytes }) => batchBytes)).toEqual(batches.slice(rotten + 1).map(({ bytes }) => bytes))
+      expect(errors(world)[0]!.fields).toMatchObject({ file: nameOf(segment), position, offset })
+      // The damage is logged only once, because the remaining log is valid and accepts appends.
+      expect((await log.append(testBatch(1), { leaderEpoch: 2, origin: 'controller' })).baseOffset).toBe(24)
+      await log.close()
+      const count = errors(world).length
+      expect((await start(node, wasClean)).logEndOffset).toBe(25)
+      expect(errors(world)).toHaveLength(count)
+    }),
   )
 
-  test.each(rots.slice(0, 11))('damage in batch %i above the newest snapshot is refused untouched', (rotten) =>
+  test.each(rots.slice(0, 11))('damage in batch %i above the newest snapshot is rejected without changes', (rotten) =>
     afterStop(async (node, batches) => {
       const { segment, position, offset } = batches[rotten]!
       node.disk.volume.flipBit(nameOf(segment), position + 80, 2)
@@ -139,7 +137,7 @@ describe.each([
   )
 
   test.each([0, 6, 12, 18, 24])(
-    'damage anywhere, with a snapshot at %i, loses nothing unseen',
+    'damage anywhere, with a snapshot at %i, never loses records silently',
     async (snapshotOffset) => {
       for (const rotten of rots) {
         await afterStop(async (node, batches) => {
@@ -163,7 +161,7 @@ describe.each([
     },
   )
 
-  test('damage on both sides of the end of a snapshot is refused untouched', () =>
+  test("damage on both sides of a snapshot's end is rejected without changes", () =>
     afterStop(async (node, batches) => {
       for (const rotten of [3, 4]) {
         node.disk.volume.flipBit(nameOf(batches[rotten]!.segment), batches[rotten]!.position + 80, 2)
@@ -175,7 +173,7 @@ describe.each([
       expect(contents(node)).toEqual(before)
     }))
 
-  test('a damaged snapshot does not cost what stands below it', () =>
+  test('the log below a damaged snapshot is not discarded', () =>
     afterStop(async (node, batches) => {
       node.disk.volume.flipBit(nameOf(0), batches[1]!.position + 80, 2)
       await putSnapshot(
@@ -203,7 +201,7 @@ describe.each([
       expect((await start(node, wasClean)).logEndOffset).toBe(31)
     }))
 
-  test('a log whose files are gone begins where its snapshot ends', () =>
+  test('a log without segments restarts where its snapshot ends', () =>
     afterStop(async (node, batches) => {
       for (const { segment } of batches) await node.platform.disk.remove(nameOf(segment))
       await putSnapshot(node, 24)
@@ -211,7 +209,7 @@ describe.each([
       expect([log.logStartOffset, log.logEndOffset]).toEqual([24, 24])
     }))
 
-  test('a segment that is gone below the snapshot is said, and one above it refused', () =>
+  test('a missing segment is logged if it is below the snapshot, and rejected if it is above', () =>
     afterStop(async (node, batches, world) => {
       const bases = [...new Set(batches.map(({ segment }) => segment))]
       await node.platform.disk.remove(nameOf(bases[1]!))
@@ -226,18 +224,18 @@ describe.each([
       expect(errors(world)[0]!.fields).toMatchObject({ file: nameOf(bases[2]!), position: 0, offset: bases[1] })
     }))
 
-  test('a sound log is left as it is', () =>
+  test('an intact log is unchanged', () =>
     afterStop(async (node) => {
       await putSnapshot(node, 14)
       const before = contents(node)
       const { disk, logger } = node.platform
-      await startAtSnapshotBehindDamage({ disk, logger, path: folder, wasCleanShutdown: wasClean })
+      await repairFromSnapshot({ disk, logger, path: folder, wasCleanShutdown: wasClean })
       expect(contents(node)).toEqual(before)
     }))
 })
 
 test.each(Array.from({ length: 20 }, (_, seed) => seed))(
-  'a loss of power on the way leaves what the next start makes the same of (seed %i)',
+  'the next startup completes a repair that a power loss interrupted (seed %i)',
   async (seed) => {
     const world = new World(seed)
     const node = world.node('a')
@@ -247,7 +245,7 @@ test.each(Array.from({ length: 20 }, (_, seed) => seed))(
     node.disk.volume.flipBit(nameOf(segment), position + 80, 2)
     await world.run(() => putSnapshot(node, offset + 2))
     const { disk, logger } = node.platform
-    void startAtSnapshotBehindDamage({ disk, logger, path: folder, wasCleanShutdown: false }).catch(() => undefined)
+    void repairFromSnapshot({ disk, logger, path: folder, wasCleanShutdown: false }).catch(() => undefined)
     await world.advance(world.random.between([0, 30]))
     node.crash()
     node.restart()

@@ -9,30 +9,29 @@ import { findNextValidBatch } from './next-valid-batch.ts'
 export interface MetadataFolder {
   readonly disk: Disk
   readonly logger: Logger
-  /** The folder of the metadata log, which is not open yet. */
+  /** The partition directory of the metadata log, which must not be open yet. */
   readonly path: string
   readonly wasCleanShutdown: boolean
 }
 
 /**
- * Makes the metadata log begin at its newest snapshot where the log below that is damaged or missing: all that stood there
- * is in the snapshot, so nothing is lost. What was found is said with file and position, and the damaged files go, as they
- * would have gone when the log was trimmed.
+ * Restarts the metadata log at its newest snapshot if the log below it is damaged or missing. The snapshot covers those
+ * records, so nothing is lost. The damage is logged with its file and position, and the damaged segments are deleted.
  *
- * What no snapshot holds is never given up. Damage above the snapshot is left to recovery, which knows what a crash can
- * leave; after a clean stop it is refused with a `StorageError`, and so is damage that hides whether there was more.
+ * Records that no snapshot covers are never discarded. After a crash, damage above the snapshot is left to normal
+ * recovery. After a clean shutdown it causes a `StorageError`, and so does damage that may hide later records.
  *
- * A crash on the way leaves the damaged segments with a new one behind them, of which the next start makes the same.
+ * If a crash interrupts the repair, the next startup completes it.
  */
-export async function startAtSnapshotBehindDamage(folder: MetadataFolder): Promise<void> {
+export async function repairFromSnapshot(folder: MetadataFolder): Promise<void> {
   const { disk, path } = folder
   const ids = [...(await listSnapshots(disk, path)).reverse(), undefined]
   for (const id of ids) {
     const plan = await new Check(folder, id?.offset ?? 0).run()
     if (plan === undefined) return
-    // A damaged snapshot does not help; an older one may.
+    // Skip a damaged snapshot and try an older one.
     if (id === undefined || !isWhole(await readSnapshot(disk, path, id))) continue
-    await carryOut(folder, id, plan)
+    await applyPlan(folder, id, plan)
     return
   }
 }
@@ -48,14 +47,14 @@ interface Place {
   readonly offset: number
 }
 
-/** How the log comes to begin at a snapshot. */
+/** The steps that make the log start at a snapshot. */
 interface Plan {
   readonly damages: readonly Damage[]
-  /** Where the log ended when it ended before the snapshot. */
+  /** The log end offset, if the log ended before the snapshot. */
   readonly endedAt: number | undefined
-  /** These go, the first one first. */
+  /** The segments to delete, oldest first. */
   readonly removed: readonly SegmentFile[]
-  /** Made before anything goes: without bytes, or with those of the last removed segment from a position on. */
+  /** The segment to create first: either empty, or a copy of the last removed segment from position `from`. */
   readonly made: { readonly baseOffset: number; readonly from: number | undefined } | undefined
 }
 
@@ -70,7 +69,10 @@ class Check {
     this.#snapshotOffset = snapshotOffset
   }
 
-  /** `undefined` where the log may be opened as it is. After a crash nothing above the snapshot is looked at. */
+  /**
+   * Returns a repair plan, or undefined if the log needs none. After a crash, only the log below the snapshot is
+   * checked.
+   */
   async run(): Promise<Plan | undefined> {
     this.#segments = await listSegments(this.#folder)
     const segments = this.#segments
@@ -82,7 +84,7 @@ class Check {
     let from = 0
     for (let index = 0; index < segments.length && (wasCleanShutdown || expected < end); ) {
       const segment = segments[index]!
-      // Recovery has its own word for those.
+      // Leave overlapping segments to recovery, which reports them.
       if (from === 0 && segment.baseOffset < expected) return undefined
       const damage = await this.#damageIn(segment, from, expected)
       if (typeof damage === 'number') {
@@ -104,7 +106,7 @@ class Check {
         expected = segments[holding]!.baseOffset
         continue
       }
-      tail = await this.#goesOn(index, damage)
+      tail = await this.#findContinuation(index, damage)
       if (tail === undefined) return this.#plan(segments.length, { baseOffset: end, from: undefined }, damage.offset)
       removedCount = index + 1
       from = tail.position
@@ -119,7 +121,7 @@ class Check {
     return { damages: this.#damages, endedAt, removed: this.#segments.slice(0, removedCount), made }
   }
 
-  /** The offset that comes next where there is none. */
+  /** Returns the first damage in a segment, or the next expected offset if there is none. */
   async #damageIn(segment: SegmentFile, from: number, expected: number): Promise<Damage | number> {
     const { file, sizeBytes } = segment
     if (from === 0 && segment.baseOffset > expected) {
@@ -130,7 +132,7 @@ class Check {
     const scanned = await this.#withFile(file, (opened) =>
       scanBatches(opened, { from, to: sizeBytes, verifyCrc: true }, (batch) => {
         if (batch.baseOffset !== nextOffset) {
-          disorder = `a batch of offset ${batch.baseOffset} stands there`
+          disorder = `found a batch with offset ${batch.baseOffset}`
           return false
         }
         nextOffset = batch.lastOffset + 1
@@ -142,15 +144,15 @@ class Check {
   }
 
   /**
-   * Where the batch stands, behind damage in the segment that should have it, with which the log goes on from the end of the
-   * snapshot; `undefined` where nothing whole follows. Refuses a log of which something above the snapshot is missing, or may be.
+   * Searches after the damage for the batch that continues the log from the snapshot's end. Returns undefined if no
+   * valid batch follows. Throws if records above the snapshot are or may be missing.
    */
-  async #goesOn(index: number, damage: Damage): Promise<Place | undefined> {
+  async #findContinuation(index: number, damage: Damage): Promise<Place | undefined> {
     const segment = this.#segments[index]
     assert(segment !== undefined, 'damage is found in a segment of the log')
     const { file, sizeBytes, baseOffset } = segment
     const end = this.#snapshotOffset
-    const beyond = `what stood from offset ${end} on, where its newest snapshot ends, is damaged or missing too`
+    const beyond = `the records from offset ${end} on, where its newest snapshot ends, are damaged or missing too`
     if (baseOffset > end) throw corruptionError(damage, beyond)
     let { position, offset: nextOffset } = damage
     for (;;) {
@@ -189,7 +191,7 @@ class Check {
   }
 }
 
-async function carryOut({ disk, logger, path }: MetadataFolder, id: SnapshotId, plan: Plan): Promise<void> {
+async function applyPlan({ disk, logger, path }: MetadataFolder, id: SnapshotId, plan: Plan): Promise<void> {
   const snapshot = joinPath(path, snapshotFileName(id))
   for (const damage of plan.damages) {
     logger.error({ ...damage, snapshot }, 'metadata log is damaged below its snapshot; using the snapshot')
@@ -210,7 +212,7 @@ async function carryOut({ disk, logger, path }: MetadataFolder, id: SnapshotId, 
     }
     await makeSegment(disk, path, made.baseOffset, source)
   }
-  // Each for good before the next: a hole in the middle would look like damage again.
+  // Sync each removal before the next, because a gap in the middle would look like new damage.
   for (const { baseOffset } of removed) {
     for (const kind of SEGMENT_KINDS) await disk.remove(joinPath(path, segmentFileName(baseOffset, kind)))
     await disk.syncDirectory(path)
@@ -220,7 +222,7 @@ async function carryOut({ disk, logger, path }: MetadataFolder, id: SnapshotId, 
 const SEGMENT_KINDS: readonly SegmentFileKind[] = ['log', 'index', 'timeindex', 'txnindex', 'snapshot']
 const COPY_BYTES = 1024 * 1024
 
-/** It has its name when it is whole and on the disk. One that a crash has truncated is overwritten, or stays unread. */
+/** Creates a segment atomically through a `.tmp` file. A partial file left by a crash is overwritten or ignored. */
 async function makeSegment(
   disk: Disk,
   folder: string,
@@ -265,7 +267,7 @@ async function listSegments({ disk, path }: MetadataFolder): Promise<SegmentFile
   return found.sort((left, right) => left.baseOffset - right.baseOffset)
 }
 
-/** Whether every batch bears its checksum, from the header to the footer. What the records say is for others to judge. */
+/** Whether a snapshot has a header, a footer and valid CRCs. The records themselves are not validated. */
 function isWhole(bytes: Uint8Array): boolean {
   let sizeBytes = 0
   let isFooter = false

@@ -6,18 +6,18 @@ import { type MaxTimestamp, timestampOf } from '../indexes/time-entry.ts'
 import { compareInt64, TIME_ENTRY_BYTES, TimeIndex } from '../indexes/time-index.ts'
 
 /**
- * The offset and the time index of one segment, in memory and as files. Batches are given to `plan` in the order in
- * which they stand in the `.log`; `revert` takes the last ones back. All else needs `isLoaded`.
+ * The offset and time indexes of one segment, in memory and on disk. Pass batches to `plan` in log order; `revert`
+ * rolls back the latest ones. Lookups require the indexes to be loaded.
  */
 export class SegmentIndexes {
-  /** The largest timestamp of all that has a place. */
+  /** The maximum timestamp of all batches, including those not written yet. */
   plannedMax: MaxTimestamp | undefined
   readonly #files: IndexFiles
   readonly #intervalBytes: number
   readonly #logger: Logger | undefined
   #offsetIndex: OffsetIndex | undefined
   #timeIndex: TimeIndex | undefined
-  /** The files hold what the indexes in memory hold. */
+  /** Whether the index files match the indexes in memory. */
   #areWritten = false
 
   constructor(files: IndexFiles, intervalBytes: number, logger: Logger | undefined) {
@@ -30,7 +30,7 @@ export class SegmentIndexes {
     return this.#offsetIndex !== undefined
   }
 
-  /** The files hold all that memory holds. True too where memory holds nothing. */
+  /** Whether the index files are up to date. Also true if the indexes are not loaded. */
   get areWritten(): boolean {
     return this.#offsetIndex === undefined || this.#areWritten
   }
@@ -43,7 +43,7 @@ export class SegmentIndexes {
     return (this.#offsetIndex?.heldBytes ?? 0) + (this.#timeIndex?.heldBytes ?? 0)
   }
 
-  /** Where the last batch begins that the offset index names. */
+  /** The position in the last offset index entry. */
   get lastPosition(): number {
     return this.#loadedOffsetIndex.lastPosition
   }
@@ -65,16 +65,16 @@ export class SegmentIndexes {
     this.#timeIndex = undefined
   }
 
-  /** Whether one of the files would outgrow `segment.index.bytes` with one more batch. */
+  /** Whether one more batch could make an index exceed `segment.index.bytes`. */
   areFull(sizeBytesMax: number): boolean {
     return (
       (this.#loadedOffsetIndex.count + 1) * OFFSET_ENTRY_BYTES > sizeBytesMax ||
-      // Room for one more is kept for the entry that is made when the segment is left behind.
+      // Reserve space for the final time index entry, which is added on roll.
       (this.#loadedTimeIndex.count + 2) * TIME_ENTRY_BYTES > sizeBytesMax
     )
   }
 
-  /** Notes the batch that begins at this position. */
+  /** Adds index entries, if they are due, for the batch that starts at `position`. */
   plan(view: BatchView, position: number): void {
     this.noteTimestamp(view)
     const offsetIndex = this.#loadedOffsetIndex
@@ -93,7 +93,7 @@ export class SegmentIndexes {
     if (compareInt64(high, low, max.high, max.low) > 0) this.plannedMax = { high, low, lastOffset: view.lastOffset }
   }
 
-  /** Forgets the batches from this position and this offset on. */
+  /** Removes the entries at or after this position and offset. */
   revert(sizeBytes: number, endOffset: number): void {
     this.#loadedOffsetIndex.truncate(sizeBytes)
     this.#loadedTimeIndex.truncate(endOffset - this.#files.baseOffset)
@@ -103,9 +103,9 @@ export class SegmentIndexes {
     return this.#loadedOffsetIndex.lookup(offset - this.#files.baseOffset)
   }
 
-  /** 0 where they are not loaded. */
-  placeUpTo(position: number): number {
-    return this.#offsetIndex?.placeUpTo(position) ?? 0
+  /** Returns the largest indexed position at or before `position`, or 0 if the index is not loaded. */
+  positionUpTo(position: number): number {
+    return this.#offsetIndex?.positionUpTo(position) ?? 0
   }
 
   offsetBefore(timestampHigh: number, timestampLow: number): number {
@@ -117,7 +117,7 @@ export class SegmentIndexes {
     return relativeOffset === undefined ? undefined : this.#files.baseOffset + relativeOffset
   }
 
-  /** False where a file is missing or is not what it should be beside a `.log` of this size. */
+  /** Loads both index files. Returns false if one is missing or invalid for a `.log` file of this size. */
   async read(logSizeBytes: number): Promise<boolean> {
     const [offsetBytes, timeBytes] = await Promise.all([this.#files.read('index'), this.#files.read('timeindex')])
     if (offsetBytes === undefined || timeBytes === undefined) {
@@ -134,14 +134,14 @@ export class SegmentIndexes {
     }
     this.#offsetIndex = offsetIndex
     this.#timeIndex = timeIndex
-    // Otherwise the files have zeros at their end, which are to go.
+    // Files with trailing zeros from preallocation count as unwritten, so that they are rewritten without them.
     this.#areWritten =
       offsetBytes.length === offsetIndex.count * OFFSET_ENTRY_BYTES &&
       timeBytes.length === timeIndex.count * TIME_ENTRY_BYTES
     return true
   }
 
-  /** Adds the last time entry, for nothing more comes, and replaces both files. */
+  /** Adds the final time index entry and atomically replaces both index files. */
   replaceFiles(): Promise<void>[] {
     this.#addTimeEntry()
     return [

@@ -1,9 +1,15 @@
 import { assert } from '@ottla/platform'
 import type { Segment } from './segment.ts'
 
-/** The segments of a log by base offset; the last one is the active one. Never empty once a log is open. */
+/**
+ * A log's segments, ordered by base offset. The last is the active segment. The list is never empty while the log is
+ * open.
+ */
 export class SegmentList {
-  /** Changes when segments go or others take their place: who has waited since must look again. */
+  /**
+   * Incremented when segments are removed or replaced. A reader must compare it after each await, and retry if it
+   * changed.
+   */
   version = 0
   readonly #segments: Segment[]
 
@@ -19,7 +25,7 @@ export class SegmentList {
     return this.get(this.#segments.length - 1)
   }
 
-  /** The one that is written to now: those after it wait for their turn to be made. */
+  /** The last segment whose file exists, which receives the current writes. Later segments are queued rolls. */
   get lastCreated(): Segment {
     const segment = this.#segments.findLast(({ isCreated }) => isCreated)
     assert(segment !== undefined, 'a log has at least one segment on disk')
@@ -52,12 +58,12 @@ export class SegmentList {
     return this.get(this.indexFor(offset))
   }
 
-  /** The one that follows, by offset; `undefined` after the active one. */
+  /** Returns the next segment, or undefined after the active one. */
   after(segment: Segment): Segment | undefined {
     return this.#segments[this.indexFor(segment.baseOffset) + 1]
   }
 
-  /** The one that this one follows. */
+  /** Returns the previous segment, or undefined before the first. */
   before(segment: Segment): Segment | undefined {
     return this.#segments[this.indexFor(segment.baseOffset) - 1]
   }
@@ -80,22 +86,28 @@ export class SegmentList {
     return this.#segments.shift()!
   }
 
-  /** Whether these, which stand one after the other, are still all here. */
+  /** Whether these consecutive segments are all still in the list. */
   holds(segments: readonly Segment[]): boolean {
     const first = this.#segments.indexOf(segments[0]!)
     return first >= 0 && segments.every((segment, index) => this.#segments[first + index] === segment)
   }
 
-  /** Puts one in the place of others that it `holds`. Not of the active one. */
+  /** Replaces consecutive inactive segments with one segment. */
   replace(segments: readonly Segment[], replacement: Segment): void {
     const first = this.#segments.indexOf(segments[0]!)
-    assert(this.holds(segments) && first + segments.length < this.#segments.length, 'finished segments are replaced')
-    assert(replacement.baseOffset === segments[0]!.baseOffset, 'the first one gives its name to what replaces it')
+    assert(
+      this.holds(segments) && first + segments.length < this.#segments.length,
+      'only inactive segments in the list are replaced',
+    )
+    assert(
+      replacement.baseOffset === segments[0]!.baseOffset,
+      'a replacement has the base offset of the first segment that it replaces',
+    )
     this.version += 1
     this.#segments.splice(first, segments.length, replacement)
   }
 
-  /** Takes out those from `index` on, which is not the first. */
+  /** Removes and returns the segments from `index` onwards. The first segment cannot be removed. */
   removeFrom(index: number): Segment[] {
     assert(index > 0, 'a log has at least one segment')
     this.version += 1
@@ -107,7 +119,7 @@ export class SegmentList {
     this.#segments[this.#segments.length - 1] = replacement
   }
 
-  /** The log has no other segment from now on. */
+  /** Replaces all segments with one. */
   reset(only: Segment): void {
     this.version += 1
     this.#segments.splice(0, this.#segments.length, only)
@@ -118,7 +130,7 @@ export class SegmentList {
     return this.#segments.pop()!
   }
 
-  /** Index of the segment that would hold `offset`; 0 for an offset before all of them. */
+  /** Returns the index of the segment that would contain `offset`, or 0 for an offset before all segments. */
   indexFor(offset: number): number {
     let low = 0
     let high = this.#segments.length

@@ -4,15 +4,15 @@ import type { IndexFiles } from '../indexes/index-files.ts'
 import { OFFSET_ENTRY_BYTES } from '../indexes/offset-index.ts'
 import {
   INDEX_TAIL_BYTES,
-  isEntryBorne,
+  isEmptyTimeEntry,
   isEntryLast,
   LAST_RELATIVE_OFFSET,
   type MaxTimestamp,
-  namesNothing,
+  matchesLog,
   positionInTail,
 } from '../indexes/time-entry.ts'
 
-/** What of a segment is needed to find it. */
+/** The parts of a segment that are needed to find its maximum timestamp. */
 export interface MaxSource {
   readonly segment: {
     readonly sizeBytes: number
@@ -23,77 +23,78 @@ export interface MaxSource {
   }
   readonly files: IndexFiles
   readonly areIndexesLoaded: () => boolean
-  /** Indexes that are being loaded or rebuilt. */
+  /** Returns the index load or rebuild in flight, if any. */
   readonly loading: () => Promise<void> | undefined
-  /** Its names may be those of other files by now, and what is in memory was read before. */
+  /** Whether the segment is being replaced, so that its file names may refer to other files. */
   readonly isReplaced: () => boolean
-  /** See `Segment.remakeIndexes`; afterwards the largest timestamp is sure. */
+  /** Rebuilds the indexes, which also verifies the maximum timestamp. See `Segment.rebuildIndexes`. */
   readonly remake: () => Promise<boolean>
 }
 
 /**
- * The largest timestamp of what is written in a segment. What the time index says of it is held against the log once:
- * nothing else would notice an entry that is wrong, for who looks for the age of a segment reads no further.
+ * Tracks the maximum timestamp of a segment's written batches. The time index's last entry is verified against the log
+ * once, because retention and lookups would otherwise never notice that it is wrong.
  */
 export class SegmentMaxTimestamp {
   readonly #source: MaxSource
   #max: MaxTimestamp | undefined
-  /** What the time index says of it was held against the log, or comes from there. */
-  #isSure = false
+  /** Whether the maximum was verified against the log or computed from it. */
+  #isVerified = false
   #finding: Promise<MaxTimestamp> | undefined
 
   constructor(source: MaxSource) {
     this.#source = source
   }
 
-  /** As far as it is known. */
+  /** The maximum timestamp of the written batches, if it is known. */
   get committed(): MaxTimestamp | undefined {
     return this.#max
   }
 
-  /** Of one that is written: the batches themselves told it, before. */
+  /** Updates the maximum after a write. */
   set committed(max: MaxTimestamp) {
     this.#max = max
   }
 
-  /** From the log itself. */
-  setSure(max: MaxTimestamp): void {
+  /** Sets a maximum that was computed from or verified against the log. */
+  setVerified(max: MaxTimestamp): void {
     this.#max = max
-    this.#isSure = true
+    this.#isVerified = true
   }
 
   /** Drops a maximum that may not cover all records. */
   forget(): void {
     this.#max = undefined
-    this.#isSure = false
+    this.#isVerified = false
   }
 
-  /** The last entry of a time index that was loaded; what is sure stays. */
+  /** Takes the maximum from the last entry of a loaded time index, unless a verified value exists. */
   setEntry(entry: MaxTimestamp): void {
-    if (!this.#isSure) this.#max = entry
+    if (!this.#isVerified) this.#max = entry
   }
 
   async find(): Promise<MaxTimestamp> {
-    if (this.#isSure) return this.#verifiedMax
+    if (this.#isVerified) return this.#verifiedMax
     this.#finding ??= this.#find().finally(() => {
       this.#finding = undefined
     })
     return this.#finding
   }
 
-  /** Whether the batch that an entry names, at or after this position, bears what it says. */
-  isBorne(entry: MaxTimestamp, from: number): Promise<boolean> {
+  /** Whether the entry's batch, searched from position `from`, has the entry's timestamp. */
+  matchesBatch(entry: MaxTimestamp, from: number): Promise<boolean> {
     const { segment } = this.#source
     const { sizeBytes } = segment
-    return isEntryBorne((options, visit) => segment.scan(options, visit), entry, { from, sizeBytes })
+    return matchesLog((options, visit) => segment.scan(options, visit), entry, { from, sizeBytes })
   }
 
-  /** Whether it does, and nothing at the end of the segment is younger. */
+  /** Whether the entry matches its batch, and no batch at the end of the segment has a later timestamp. */
   async #isRight(entry: MaxTimestamp): Promise<boolean> {
     const { segment, files } = this.#source
-    const isEmpty = namesNothing(entry)
-    if (!isEmpty && !(await this.isBorne(entry, await this.#positionOf(entry.lastOffset)))) return false
-    // Of an old log the last batches may bear no timestamp though others do.
+    const isEmpty = isEmptyTimeEntry(entry)
+    if (!isEmpty && !(await this.matchesBatch(entry, await this.#positionOf(entry.lastOffset)))) return false
+    // Scan the whole segment if the index is empty, because in an old log the last batches may lack timestamps that
+    // earlier ones have.
     const from = isEmpty ? 0 : await this.#positionOf(files.baseOffset + LAST_RELATIVE_OFFSET)
     const { sizeBytes } = segment
     return isEntryLast((options, visit) => segment.scan(options, visit), entry, { from, sizeBytes })
@@ -101,11 +102,11 @@ export class SegmentMaxTimestamp {
 
   async #find(): Promise<MaxTimestamp> {
     const { files, segment, loading } = this.#source
-    while (!this.#isSure) {
+    while (!this.#isVerified) {
       if (loading() === undefined) {
         const entry = this.#max ?? (await files.readLastTimeEntry())
         if (entry === undefined) await segment.loadIndexes()
-        else await this.#makeSureOf(entry)
+        else await this.#verify(entry)
       } else {
         await loading()
       }
@@ -113,15 +114,17 @@ export class SegmentMaxTimestamp {
     return this.#verifiedMax
   }
 
-  async #makeSureOf(entry: MaxTimestamp): Promise<void> {
+  async #verify(entry: MaxTimestamp): Promise<void> {
     const { loading, isReplaced, remake } = this.#source
     const isRight = isReplaced() || (await this.#isRight(entry))
     if (!isRight && (await remake())) return
-    if (this.#isSure || loading() !== undefined) return
-    this.setSure(entry)
+    if (this.#isVerified || loading() !== undefined) return
+    this.setVerified(entry)
   }
 
-  /** As `positionFor`, without the whole index in memory for the sake of one entry that is most likely its last. */
+  /**
+   * Like `positionFor`, but first tries the tail of the index file, to avoid loading the whole index for one lookup.
+   */
   async #positionOf(offset: number): Promise<number> {
     const { files, segment, areIndexesLoaded } = this.#source
     if (!areIndexesLoaded()) {

@@ -2,11 +2,11 @@ import { StorageError } from '../errors.ts'
 import type { IndexFiles } from '../indexes/index-files.ts'
 import { type AbortedTransaction, TransactionIndex } from '../indexes/transaction-index.ts'
 
-/** The transaction index of one segment, in memory and as a file, which most segments do not have. */
+/** The transaction index of one segment, in memory and on disk. Most segments have no such file. */
 export class SegmentTransactions {
   readonly #files: IndexFiles
   readonly #onLoaded: () => void
-  /** Nothing where it was not loaded, or where there is nothing to load. */
+  /** The index, or undefined if it is not loaded or the segment has none. */
   #index: TransactionIndex | undefined
   #hasFile: boolean
   #loading: Promise<void> | undefined
@@ -17,7 +17,7 @@ export class SegmentTransactions {
     this.#onLoaded = onLoaded
   }
 
-  /** Whether there is one at all; it may not be written yet. */
+  /** Whether the segment has any aborted transaction, including one that is not written yet. */
   get hasAny(): boolean {
     return this.#hasFile || (this.#index?.count ?? 0) > 0
   }
@@ -30,12 +30,12 @@ export class SegmentTransactions {
     return this.#index?.heldBytes ?? 0
   }
 
-  /** Where the last transaction ends; -1 where there is none. */
+  /** The offset of the last abort marker, or -1 if there is none. */
   get lastOffset(): number {
     return this.#index?.lastOffset ?? -1
   }
 
-  /** The index must be loaded. */
+  /** Adds an aborted transaction. The index must be loaded. */
   append(aborted: AbortedTransaction): void {
     this.#index ??= new TransactionIndex()
     this.#index.append(aborted)
@@ -50,7 +50,7 @@ export class SegmentTransactions {
     return this.#index?.collect(fromOffset, toOffset, into) ?? false
   }
 
-  /** Before they are collected again. */
+  /** Empties the index before a rebuild. */
   reset(): void {
     this.#index = new TransactionIndex()
   }
@@ -59,7 +59,7 @@ export class SegmentTransactions {
     this.#index = undefined
   }
 
-  /** Rejects where the file holds something else. */
+  /** Loads the index file. Rejects if it is corrupt. */
   load(): Promise<void> {
     this.#loading ??= this.#load().finally(() => {
       this.#loading = undefined
@@ -67,7 +67,9 @@ export class SegmentTransactions {
     return this.#loading
   }
 
-  /** The file holds what memory holds afterwards. Nothing to do where memory holds nothing. */
+  /**
+   * Writes the index to its file, or deletes the file if the index is empty. Does nothing if the index is not loaded.
+   */
   async write(): Promise<void> {
     const index = this.#index
     if (index === undefined) return
@@ -82,7 +84,7 @@ export class SegmentTransactions {
 
   async #load(): Promise<void> {
     const bytes = await this.#files.read('txnindex')
-    // One without an entry is not written: it has lost them.
+    // An empty index is never written, so an empty file has lost its entries.
     const isLost = bytes === undefined || bytes.length === 0
     const index = isLost ? undefined : TransactionIndex.decode(bytes, this.#files.baseOffset)
     if (index === undefined)

@@ -8,18 +8,21 @@ import type { SegmentFileKind } from '../files/disk-layout.ts'
 import { LazyFile, type OpenFiles } from '../files/open-files.ts'
 import { IndexFiles } from '../indexes/index-files.ts'
 import type { IndexHolder, LoadedIndexes } from '../indexes/loaded-indexes.ts'
-import { isYounger, type MaxTimestamp, namesNothing, verdictOn } from '../indexes/time-entry.ts'
+import { checkEntry, hasLaterTimestamp, isEmptyTimeEntry, type MaxTimestamp } from '../indexes/time-entry.ts'
 import type { AbortedTransaction } from '../indexes/transaction-index.ts'
 import { SegmentIndexes } from './segment-indexes.ts'
 import { SegmentMaxTimestamp } from './segment-max-timestamp.ts'
 import { SegmentTransactions } from './segment-transactions.ts'
 
 const OFFSET_SPAN_MAX = 0x7fffffff
-/** A larger segment without an entry in its offset index is one batch, or every reader would begin at its beginning. */
+/**
+ * An empty offset index on a larger segment is rebuilt unless the segment is a single batch, because every read would
+ * scan from the start.
+ */
 const UNINDEXED_BYTES_MAX = 1024 * 1024
 const WRONG_TIME_ENTRY = 'index has a timestamp that its batch does not have; rebuilt'
 
-/** How much earlier a new segment is left than `segment.ms` says. */
+/** Picks how much earlier than `segment.ms` a new segment will roll. */
 export function randomJitterMs(random: Random, { segmentMs, segmentJitterMs }: LogConfig): number {
   return segmentJitterMs === 0 ? 0 : Math.floor(random.float() * Math.min(segmentMs, segmentJitterMs))
 }
@@ -33,11 +36,11 @@ export interface SegmentOptions {
   readonly sizeBytes: number
   readonly createdMs: number
   readonly indexIntervalBytes: number
-  /** Random part of `segment.ms` that this segment rolls earlier. */
+  /** How much earlier than `segment.ms` this segment rolls. */
   readonly jitterMs: number
-  /** Told of indexes that are not what they should be. */
+  /** Receives warnings about missing or corrupt indexes. */
   readonly logger?: Logger
-  /** There is a `.txnindex` file. Most segments have none: nothing that ends in them was aborted. */
+  /** Whether a `.txnindex` file exists. Only a segment with an aborted transaction has one. */
   readonly hasTransactionIndex?: boolean
 }
 
@@ -46,29 +49,29 @@ export type { MaxTimestamp } from '../indexes/time-entry.ts'
 /**
  * One `.log` file with its indexes (docs/formats/segment.md).
  *
- * Appends come in two steps, because several are on their way to the disk at the same time. `plan` gives a batch
- * its place and its index entries; `commit` says that the bytes up to there are in the file. Readers see only
- * what is committed. After a failed write `revert` forgets what is not.
+ * An append has two steps, because several can be in flight. `plan` assigns a batch its position and index entries, and
+ * `commit` records that the bytes up to a position are written. Readers see only committed bytes. After a failed write,
+ * `revert` discards the uncommitted plans.
  *
- * The segment that is appended to keeps its indexes in memory; they are written when it is left behind. Those
- * of the others are loaded for a lookup, and may be dropped again.
+ * The active segment keeps its indexes in memory, and they are written after it rolls. The indexes of other segments
+ * are loaded on demand and can be evicted.
  */
 export class Segment implements IndexHolder {
   readonly baseOffset: number
   readonly log: LazyFile
   readonly createdMs: number
   readonly jitterMs: number
-  /** Fixed when the segment is made or opened. */
+  /** `index.interval.bytes` at the time the segment was created or opened. */
   readonly indexIntervalBytes: number
-  /** Bytes that a write call has returned for. */
+  /** The size of the batches whose writes have completed. */
   sizeBytes: number
-  /** Bytes that have their place. */
+  /** The size including batches that are queued for writing. */
   plannedBytes: number
-  /** There is a file. For a planned segment its turn in the queue has to come first. */
+  /** Whether the file exists. It is false while the roll that creates it is queued. */
   isCreated = true
-  /** Written since the last fsync. */
+  /** Whether the file has changed since the last fsync. */
   isDirty = false
-  /** From here on all batches are known to suit every consumer as they are; see `withoutLinkedBlocks`. */
+  /** The position from which all batches can be sent to any consumer unchanged. See `withoutLinkedBlocks`. */
   sendableFrom: number
 
   readonly #disk: Disk
@@ -81,12 +84,12 @@ export class Segment implements IndexHolder {
   #loading: Promise<void> | undefined
   #remaking: Promise<boolean> | undefined
   #writing: Promise<void> | undefined
-  /** Appended to, so its indexes have to stay in memory though the files may hold as much. */
+  /** Whether the segment takes appends, so that its indexes must stay in memory even if the files are up to date. */
   #isActive = false
   #isDetached = false
-  /** The file is longer than what is in it. */
+  /** Whether the file still has unused preallocated space. */
   #isPreallocated = false
-  /** No longer part of the log. Its names may be those of other files now. */
+  /** Whether the segment was removed from the log. Its file names may now belong to another segment. */
   #isGone = false
   #firstTimestampMs: number | undefined
 
@@ -111,28 +114,28 @@ export class Segment implements IndexHolder {
       areIndexesLoaded: () => this.#indexes.isLoaded,
       loading: () => this.#loading,
       isReplaced: () => this.#isDetached || this.#isGone,
-      remake: () => this.#remakeOnce('timeindex', WRONG_TIME_ENTRY),
+      remake: () => this.#rebuildOnce('timeindex', WRONG_TIME_ENTRY),
     })
     this.log = new LazyFile(options.files, files.path('log'), 'read-write')
   }
 
   // ---- append ----
 
-  /** For a segment without a batch, whose indexes are empty by definition. */
+  /** Initializes empty indexes for a segment without batches. */
   startEmpty(): void {
     this.#indexes.startEmpty()
     this.#firstTimestampMs = undefined
-    this.#max.setSure(this.plannedMax)
+    this.#max.setVerified(this.plannedMax)
   }
 
-  /** The largest timestamp of all that has a place. To be given to `commit` once it is written. */
+  /** The maximum timestamp including queued batches. Pass it to `commit` once they are written. */
   get plannedMax(): MaxTimestamp {
     const max = this.#indexes.plannedMax
     assert(max !== undefined, 'a segment that is written to knows its largest timestamp')
     return max
   }
 
-  /** Whether this batch has to go to a new segment. */
+  /** Whether the log must roll before appending this batch. */
   isFullFor(batchBytes: number, lastOffset: number, maxTimestampMs: number, nowMs: number, config: LogConfig): boolean {
     if (lastOffset - this.baseOffset > OFFSET_SPAN_MAX) return true
     if (this.plannedBytes === 0) return false
@@ -142,7 +145,7 @@ export class Segment implements IndexHolder {
     return ageMs > config.segmentMs - this.jitterMs || this.#indexes.areFull(config.indexSizeBytesMax)
   }
 
-  /** Gives the batch that `view` shows its place at the end. */
+  /** Assigns the next position and any index entries to a batch. */
   plan(view: BatchView): void {
     const position = this.plannedBytes
     if (position === 0 && view.maxTimestamp >= 0) this.#firstTimestampMs = view.maxTimestamp
@@ -152,12 +155,12 @@ export class Segment implements IndexHolder {
       this.sendableFrom = this.plannedBytes
   }
 
-  /** Notes a transaction whose ABORT marker got its place at the end. The index must be loaded. */
+  /** Adds the transaction index entry for a planned abort marker. The index must be loaded. */
   planAborted(aborted: AbortedTransaction): void {
     this.#transactions.append(aborted)
   }
 
-  /** What has a place up to `sizeBytes` is in the file now; `max` is `plannedMax` as it was at that point. */
+  /** Records that the file is written up to `sizeBytes`. `max` is the value of `plannedMax` at that position. */
   commit(sizeBytes: number, max: MaxTimestamp): void {
     this.sizeBytes = sizeBytes
     this.isDirty = true
@@ -165,7 +168,7 @@ export class Segment implements IndexHolder {
     this.#max.committed = max
   }
 
-  /** Forgets what has a place and is not written. `endOffset` is the end of what is. */
+  /** Discards the planned batches that were not written. `endOffset` is the offset after the written ones. */
   revert(endOffset: number): void {
     this.plannedBytes = this.sizeBytes
     if (this.sizeBytes === 0) this.#firstTimestampMs = undefined
@@ -176,30 +179,33 @@ export class Segment implements IndexHolder {
 
   // ---- lookup ----
 
-  /** Position of a batch at or before the one that holds `offset`. The indexes must be loaded. */
+  /** Returns the position of a batch at or before the one that contains `offset`. The indexes must be loaded. */
   positionFor(offset: number): number {
     return this.#indexes.positionFor(offset)
   }
 
-  /** The last place up to this one of which is known at once that a batch begins there; 0 where none is known. */
-  batchPlaceUpTo(position: number): number {
-    return this.#indexes.placeUpTo(position)
+  /** Returns the last batch boundary at or before `position` that is known without I/O, or 0. */
+  batchBoundaryUpTo(position: number): number {
+    return this.#indexes.positionUpTo(position)
   }
 
-  /** An offset before which nothing in this segment is as young as the timestamp. The indexes must be loaded. */
+  /**
+   * Returns an offset before which all records in this segment are older than the timestamp. The indexes must be
+   * loaded.
+   */
   offsetBefore(timestampHigh: number, timestampLow: number): number {
     return this.#indexes.offsetBefore(timestampHigh, timestampLow)
   }
 
   /**
-   * The first offset at or after this one that the index names: a reader needs to know what was aborted up to there.
-   * `undefined` behind the last one. The indexes must be loaded.
+   * Returns the first indexed offset at or after `offset`, or undefined if there is none. It bounds the search for
+   * aborted transactions. The indexes must be loaded.
    */
   indexedOffsetFrom(offset: number): number | undefined {
     return this.#indexes.indexedOffsetFrom(offset)
   }
 
-  /** Whether a transaction that ends in it was aborted; it may not be written yet. */
+  /** Whether the segment has any aborted transaction, including one that is not written yet. */
   get hasTransactions(): boolean {
     return this.#transactions.hasAny
   }
@@ -209,13 +215,15 @@ export class Segment implements IndexHolder {
     return this.#transactions.collect(fromOffset, toOffset, into)
   }
 
-  /** `undefined` where it is in memory already, or there is none. */
+  /** Loads the transaction index. Returns undefined if it is already loaded or the segment has none. */
   loadTransactions(): Promise<void> | undefined {
     if (!this.#transactions.needsLoad) return undefined
     return this.#isGone ? Promise.reject(this.#gone()) : this.#transactions.load()
   }
 
-  /** What is wrong with the transaction index of a segment that ends before `endOffset`. */
+  /**
+   * Validates the transaction index of a segment that ends before `endOffset`, and returns the problem if there is one.
+   */
   async damageOfTransactions(endOffset: number): Promise<string | undefined> {
     try {
       await this.loadTransactions()
@@ -224,15 +232,15 @@ export class Segment implements IndexHolder {
       throw error
     }
     const last = this.#transactions.lastOffset
-    return last < endOffset ? undefined : `a transaction ends at ${last}, the segment before ${endOffset}`
+    return last < endOffset ? undefined : `a transaction ends at ${last}, but the segment ends before ${endOffset}`
   }
 
-  /** Before they are collected again while the other indexes are rebuilt. */
+  /** Empties the transaction index before recovery rebuilds it. */
   resetTransactions(): void {
     this.#transactions.reset()
   }
 
-  /** Puts the index that was made from the batches in the place of a wrong one. */
+  /** Replaces a corrupt transaction index with entries rebuilt from the batches. */
   async replaceTransactions(aborted: readonly AbortedTransaction[]): Promise<void> {
     this.resetTransactions()
     for (const transaction of aborted) this.planAborted(transaction)
@@ -240,17 +248,14 @@ export class Segment implements IndexHolder {
   }
 
   /**
-   * The largest timestamp in the segment; of one that is no longer written only its last index entry is read, and, the
-   * first time, the batch that it names.
+   * Returns the segment's maximum timestamp. For an inactive segment, it reads only the last time index entry and
+   * verifies it once against the log.
    */
   maxTimestamp(): Promise<MaxTimestamp> {
     return this.#max.find()
   }
 
-  /**
-   * What `use` finds in the indexes. Between a load and the turn of the caller that waited for it, other indexes
-   * may take their room: then they are loaded again.
-   */
+  /** Calls `use` with the indexes loaded. It loads them again if they were evicted before the caller resumed. */
   async withIndexes<T>(use: () => T): Promise<T> {
     for (let loading = this.loadIndexes(); loading !== undefined; loading = this.loadIndexes()) await loading
     return use()
@@ -260,9 +265,12 @@ export class Segment implements IndexHolder {
     return this.#loading === undefined && this.#indexes.isLoaded
   }
 
-  /** `undefined` where they are in memory already: until the end of this turn, see `withIndexes`. */
+  /**
+   * Loads the indexes, or returns undefined if they are in memory. They can be evicted at the next await; see
+   * `withIndexes`.
+   */
   loadIndexes(): Promise<void> | undefined {
-    // A rebuild has the indexes in memory before they are whole. A caller that used them could cause their removal.
+    // During a rebuild, the indexes are in memory but incomplete. Using them then could also get them evicted.
     if (this.areIndexesLoaded) {
       this.#touch()
       return undefined
@@ -275,11 +283,11 @@ export class Segment implements IndexHolder {
   }
 
   /**
-   * Rebuilds the indexes after one of them named a place where no batch begins. False where it is the `.log` that is
-   * damaged: the indexes stay then, because they lead past the damage. For a segment that is no longer written.
+   * Rebuilds an inactive segment's indexes after an entry did not point to a batch. Returns false if the `.log` itself
+   * is damaged; the old indexes are then kept, because they lead past the damage.
    */
-  remakeIndexes(): Promise<boolean> {
-    return this.#remakeOnce('index', 'index names a place without a batch, and is made anew')
+  rebuildIndexes(): Promise<boolean> {
+    return this.#rebuildOnce('index', 'index entry does not point to a batch; rebuilt')
   }
 
   get indexHeldBytes(): number {
@@ -293,12 +301,12 @@ export class Segment implements IndexHolder {
 
   // ---- reading the file ----
 
-  /** Visits batches of the `.log`, see `scanBatches`. */
+  /** Visits the batches of the `.log` file. See `scanBatches`. */
   scan(options: ScanOptions, visit: Parameters<typeof scanBatches>[2]): Promise<ScanResult> {
     return this.withLog((file) => scanBatches(file, options, visit))
   }
 
-  /** The `.log` if it is open, for use within this turn. */
+  /** The `.log` file if it is open. It is valid only within the current event loop turn. */
   get openLog(): DiskFile | undefined {
     return this.#isGone ? undefined : this.log.ifOpen
   }
@@ -316,8 +324,8 @@ export class Segment implements IndexHolder {
   // ---- opening ----
 
   /**
-   * Makes a segment with batches ready for `plan`, and answers with the offset after its last batch;
-   * `undefined` where the `.log` does not end in a whole batch, which only recovery can mend.
+   * Prepares an existing segment for appends and returns the offset after its last batch. Returns undefined if the file
+   * ends in a partial batch, which needs recovery.
    */
   async openForAppend({ hasIndexFiles = true } = {}): Promise<number | undefined> {
     this.#isActive = true
@@ -337,18 +345,19 @@ export class Segment implements IndexHolder {
       if (view.maxTimestamp >= 0) this.#firstTimestampMs = view.maxTimestamp
       return false
     })
-    // The last batches may bear no timestamp though others do, and a time index that was emptied names none of them.
-    const tailFrom = namesNothing(entry) ? 0 : indexes.lastPosition
+    // Scan the whole segment if the time index is empty, because the last batches may lack timestamps that earlier ones
+    // have.
+    const tailFrom = isEmptyTimeEntry(entry) ? 0 : indexes.lastPosition
     const tail = { from: tailFrom, to: this.sizeBytes, chunkBytes: 16_384 }
     const from = this.positionFor(entry.lastOffset)
-    let verdict = namesNothing(entry) ? true : undefined
-    if (verdict === undefined && from < tail.from) verdict = await this.#max.isBorne(entry, from)
+    let verdict = isEmptyTimeEntry(entry) ? true : undefined
+    if (verdict === undefined && from < tail.from) verdict = await this.#max.matchesBatch(entry, from)
     let isLast = true
     const { end } = await this.scan(tail, (view) => {
       nextOffset = view.lastOffset + 1
       indexes.noteTimestamp(view)
-      verdict ??= verdictOn(entry, view)
-      isLast &&= !isYounger(view, entry)
+      verdict ??= checkEntry(entry, view)
+      isLast &&= !hasLaterTimestamp(view, entry)
       return undefined
     })
     if (end !== this.sizeBytes) return undefined
@@ -356,13 +365,13 @@ export class Segment implements IndexHolder {
       this.#logger?.warn({ path: this.#files.path('timeindex') }, WRONG_TIME_ENTRY)
       await this.rebuild({ verifyCrc: false })
     }
-    this.#max.setSure(this.plannedMax)
+    this.#max.setVerified(this.plannedMax)
     return nextOffset
   }
 
   /**
-   * Reads the whole `.log` and makes the indexes from it. Ends before the first batch that is damaged or whose
-   * offsets do not rise from `expectedOffset` on; the caller decides what happens to the rest.
+   * Rebuilds the indexes from the whole `.log` file. It stops at the first batch that is damaged or out of offset
+   * order, and the caller decides what to do with the rest.
    */
   async rebuild(options: {
     verifyCrc: boolean
@@ -376,7 +385,7 @@ export class Segment implements IndexHolder {
     let disorder: string | undefined
     const result = await this.scan({ from: 0, to, verifyCrc: options.verifyCrc }, (view, position) => {
       const { lastOffset } = view
-      // The base offset of a compressed batch of magic 0 and 1 is that of its last record.
+      // A compressed batch of magic 0 or 1 reports its last record's offset as its base offset.
       if (
         view.baseOffset < nextOffset ||
         lastOffset < view.baseOffset ||
@@ -390,13 +399,13 @@ export class Segment implements IndexHolder {
       options.visit?.(view)
       return undefined
     })
-    this.#max.setSure(this.plannedMax)
+    this.#max.setVerified(this.plannedMax)
     this.sizeBytes = to
     this.plannedBytes = result.end
     return { end: result.end, damage: result.damage ?? disorder, nextOffset }
   }
 
-  /** Truncates the file to what `rebuild` found whole. */
+  /** Truncates the segment to `sizeBytes` and syncs it. */
   async truncateTo(sizeBytes: number): Promise<void> {
     this.sizeBytes = sizeBytes
     this.plannedBytes = sizeBytes
@@ -407,8 +416,8 @@ export class Segment implements IndexHolder {
   // ---- files ----
 
   /**
-   * Truncates what a failed write may have left behind the committed bytes. What is planned stays planned. Synced,
-   * or a crash could bring back a batch whose producer got an error.
+   * Truncates the file to its committed size after a failed write, keeping planned batches. It also syncs, or a crash
+   * could restore a batch whose producer received an error.
    */
   async cutFile(): Promise<void> {
     await this.withLog(async (file) => {
@@ -418,11 +427,11 @@ export class Segment implements IndexHolder {
     this.#isPreallocated = false
   }
 
-  /** `preallocatedBytes` is how long the file shall be from the beginning, with zeros where no batch is yet. */
+  /** Creates the `.log` file, filled with `preallocatedBytes` of zeros. */
   async create(preallocatedBytes: number): Promise<void> {
     const file = await this.#disk.open(this.log.path, 'create')
     try {
-      // One may be left from a roll whose following steps failed.
+      // A failed roll may have left a file with this name.
       await file.truncate(0)
       if (preallocatedBytes > 0) await file.truncate(preallocatedBytes)
     } finally {
@@ -433,24 +442,23 @@ export class Segment implements IndexHolder {
     this.#isPreallocated = preallocatedBytes > 0
   }
 
-  /** Truncates preallocated space that no batch has filled. The next fsync makes it last. */
+  /** Removes unused preallocated space. The next fsync makes that durable. */
   async trim(): Promise<void> {
     if (!this.#isPreallocated) return
     await this.withLog((file) => file.truncate(this.sizeBytes))
     this.#isPreallocated = false
-    // Only now: an fsync that was under way need not have covered it.
+    // Set the flag after the truncation, because an fsync in flight may not have covered it.
     this.isDirty = true
   }
 
-  /** The index files hold all that memory holds. True too where memory holds nothing. */
+  /** Whether the index files are up to date. Also true if the indexes are not loaded. */
   get areIndexesWritten(): boolean {
     return this.#indexes.areWritten
   }
 
   /**
-   * Writes both index files where memory holds more than they do, and adds the last time entry: nothing more comes.
-   * Each file is replaced whole. One that a full disk or a loss of power truncated would look complete, and
-   * hide the records that it does not name.
+   * Adds the final time index entry and writes the index files if they are out of date. Each file is replaced
+   * atomically, because a truncated index would look complete and hide records.
    */
   async writeIndexes(): Promise<void> {
     if (this.areIndexesWritten || this.#isGone) return
@@ -465,12 +473,12 @@ export class Segment implements IndexHolder {
     for (const kind of ['index', 'timeindex'] as const) await writeUnsynced(this.#disk, this.#files.path(kind), '')
   }
 
-  /** Nothing more will be appended: it has a successor. */
+  /** Marks the segment inactive after a roll. */
   left(): void {
     this.#isActive = false
   }
 
-  /** Once nothing more is appended, its indexes may go from memory; they must be written. */
+  /** Makes an inactive segment's indexes evictable. They must already be written. */
   sealed(): void {
     this.#loadedIndexes.touch(this)
   }
@@ -487,14 +495,14 @@ export class Segment implements IndexHolder {
   }
 
   /**
-   * Lets go of the names of its files, because others are about to get them. Readers that hold it go on with the open file
-   * and the indexes in memory until `close`, or `attach` where nothing came of it. For finished segments only.
+   * Pins an inactive segment's open file and indexes before a compaction swap reuses its file names. Readers can
+   * continue until `close`. `attach` undoes this if the swap fails.
    */
   async detach(): Promise<void> {
     try {
       const opened = this.log.acquire()
       if (opened instanceof Promise) await opened
-      // They may have been dropped again by the time that this turn comes.
+      // Loop, because an index can be evicted again while the other is loading.
       while (!this.#indexes.isLoaded || this.loadTransactions() !== undefined) {
         await this.loadIndexes()
         await this.loadTransactions()
@@ -513,7 +521,7 @@ export class Segment implements IndexHolder {
     this.log.release()
   }
 
-  /** For one that is no longer part of the log: who comes from now on has to look for what is. */
+  /** Marks the segment as removed from the log, so that later reads fail and look up its replacement. */
   leave(): void {
     this.#isGone = true
   }
@@ -530,7 +538,7 @@ export class Segment implements IndexHolder {
 
   // ---- private ----
 
-  /** A caller that held it for so long has to look up the segment that replaced it. */
+  /** The error for a read of a removed segment. The caller must look up its replacement. */
   #gone(): StorageError {
     return new StorageError('offline', `${this.log.path} was replaced`)
   }
@@ -541,16 +549,16 @@ export class Segment implements IndexHolder {
 
   async #load(): Promise<void> {
     if (await this.#readIndexes()) {
-      // Those of a finished segment may be dropped as they are: they read the same again.
+      // An inactive segment's indexes can be evicted without rewriting, because they reload identically.
       this.#indexes.areWritten = true
       this.#max.setEntry(this.#indexes.lastTimeEntry)
       this.#loadedIndexes.touch(this)
     } else {
-      await this.#loadAnew()
+      await this.#rebuildAndWrite()
     }
   }
 
-  /** False where the files are not what they should be. */
+  /** Loads the index files, and returns false if they must be rebuilt. */
   async #readIndexes(): Promise<boolean> {
     if (!(await this.#indexes.read(this.sizeBytes))) return false
     if (this.#indexes.lastPosition > 0 || this.sizeBytes <= UNINDEXED_BYTES_MAX) return true
@@ -561,34 +569,37 @@ export class Segment implements IndexHolder {
     return false
   }
 
-  /** Whether the batches of the `.log` reach its end. Of one that is damaged the indexes know more than it tells. */
+  /**
+   * Whether the batches extend to the end of the `.log` file. If not, a rebuild would lose the index entries after the
+   * damage.
+   */
   async #isWhole(): Promise<boolean> {
     const { end } = await this.scan({ from: 0, to: this.sizeBytes, verifyCrc: false }, () => undefined)
     return end === this.sizeBytes
   }
 
-  #remakeOnce(kind: SegmentFileKind, warning: string): Promise<boolean> {
-    this.#remaking ??= this.#remakeIndexes(kind, warning).finally(() => {
+  #rebuildOnce(kind: SegmentFileKind, warning: string): Promise<boolean> {
+    this.#remaking ??= this.#rebuildIndexes(kind, warning).finally(() => {
       this.#remaking = undefined
     })
     return this.#remaking
   }
 
-  async #remakeIndexes(kind: SegmentFileKind, warning: string): Promise<boolean> {
+  async #rebuildIndexes(kind: SegmentFileKind, warning: string): Promise<boolean> {
     if (this.#isActive || this.#isDetached || this.#isGone) return false
     if (!(await this.#isWhole()) || this.#isDetached || this.#isGone) return false
     this.#logger?.warn({ path: this.#files.path(kind) }, warning)
-    // Readers must wait for the new indexes, which must not be dropped before they are whole.
+    // Readers must wait for the new indexes, which must not be evicted before they are complete.
     this.#loadedIndexes.forget(this)
     this.dropIndexes()
-    this.#loading ??= this.#loadAnew().finally(() => {
+    this.#loading ??= this.#rebuildAndWrite().finally(() => {
       this.#loading = undefined
     })
     await this.#loading
     return true
   }
 
-  async #loadAnew(): Promise<void> {
+  async #rebuildAndWrite(): Promise<void> {
     try {
       await this.rebuild({ verifyCrc: false })
     } catch (error) {
@@ -603,9 +614,9 @@ export class Segment implements IndexHolder {
   async #replaceIndexes(): Promise<void> {
     const { sizeBytes } = this
     const outcomes = await Promise.allSettled([...this.#indexes.replaceFiles(), this.#transactions.write()])
-    // Both have ended, or the next try would meet this one in its file.
+    // Throw only after all writes have ended, or a retry could collide with them in the temporary files.
     for (const outcome of outcomes) if (outcome.status === 'rejected') throw outcome.reason
-    // Only now: what counts as written may be dropped from memory, and a write can fail.
+    // Mark the indexes as written only after success, because they can then be evicted.
     if (this.sizeBytes === sizeBytes) this.#indexes.areWritten = true
   }
 }

@@ -1,6 +1,6 @@
 /**
- * A batch of three records, `key 0` to `key 2`, in an lz4 frame whose blocks may refer to the ones before them. Java's client
- * cannot read it, and no broker takes it; logs may hold such batches all the same.
+ * A batch of three records, `key 0` to `key 2`, in an lz4 frame with linked blocks. The Java client cannot read it and
+ * brokers reject it, but older logs may contain such batches.
  */
 export function linkedBatch(): Uint8Array {
   return Uint8Array.from(HEX.match(/../g)!, (byte) => Number.parseInt(byte, 16))

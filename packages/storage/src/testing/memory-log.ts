@@ -24,7 +24,7 @@ interface MemorySegment extends CleanableSegment {
   readonly aborted: readonly AbortedTransaction[]
 }
 
-/** A log that is nothing but bytes, for the tests of the cleaner: it knows no reader, no producer and no disk of its own. */
+/** An in-memory log for the cleaner's tests. It has no readers, producers or segment files. */
 export class MemoryLog implements CleanableLog {
   readonly topic: string
   readonly partition = 0
@@ -35,9 +35,9 @@ export class MemoryLog implements CleanableLog {
   logStartOffset = 0
   lastStableOffset = Number.POSITIVE_INFINITY
   recoveryPoint = Number.POSITIVE_INFINITY
-  /** Of the original log: what is known of producers is not told from what cleaning leaves. */
+  /** The producers' last batches in the original log. They are not recomputed after cleaning. */
   producers: LastRecord[] = []
-  /** Called before a cleaned segment is taken. */
+  /** Called before a cleaned segment replaces the old ones. */
   onReplace: () => void = () => undefined
   readonly #disk: Disk
   #segments: MemorySegment[] = []
@@ -132,7 +132,7 @@ export class MemoryLog implements CleanableLog {
   }
 }
 
-/** What a log knows of its producers after these batches. */
+/** Returns the producer state that results from these batches. */
 export function producersOf(views: Iterable<BatchView>): ProducerEntry[] {
   const state = new ProducerState()
   for (const view of views) noteProducer(state, view)
@@ -156,7 +156,9 @@ export interface PlainRecord {
   readonly producerId: number
 }
 
-/** All records but those of markers, from `fromOffset` on. With `aborted` those that a committed reader would not see are left out. */
+/**
+ * Returns the data records from `fromOffset`. If `aborted` is given, only those visible to a `read_committed` consumer.
+ */
 export function recordsIn(
   views: Iterable<BatchView>,
   fromOffset = 0,
@@ -165,7 +167,7 @@ export function recordsIn(
   const decoder = new TextDecoder()
   const text = (bytes: Uint8Array | null) => (bytes === null ? null : decoder.decode(bytes))
   const records: PlainRecord[] = []
-  // As a consumer does it: the broker names the transactions that reach into what it reads, the markers end them.
+  // Filter as a consumer does: the broker lists the overlapping aborted transactions, and their markers end them.
   const waiting = (aborted ?? []).filter(({ lastOffset }) => lastOffset >= fromOffset)
   waiting.sort((left, right) => left.firstOffset - right.firstOffset)
   const inAbort = new Set<number>()
@@ -190,7 +192,7 @@ export function recordsIn(
   return records
 }
 
-/** The value of each key that reading these records ends with; a tombstone takes its key away. */
+/** Returns the latest value of each key. A tombstone removes its key. */
 export function tableOf(records: Iterable<PlainRecord>): Map<string, string> {
   const table = new Map<string, string>()
   for (const { key, value } of records) {
@@ -201,7 +203,7 @@ export function tableOf(records: Iterable<PlainRecord>): Map<string, string> {
   return new Map([...table].sort(([left], [right]) => (left < right ? -1 : 1)))
 }
 
-/** What a control batch says; `undefined` for one without a record. */
+/** Returns a control batch's marker type, or undefined if the batch is empty. */
 export function markerOf(view: BatchView): 'ABORT' | 'COMMIT' | undefined {
   const cursor = view.recordCursor()
   if (!cursor.moveNext()) return undefined

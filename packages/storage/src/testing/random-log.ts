@@ -2,23 +2,23 @@ import type { CompressionType } from '@ottla/protocol/compression'
 import { BatchView, endTransactionBatch, RecordBatchBuilder } from '@ottla/protocol/record'
 import type { AbortedTransaction } from '../indexes/transaction-index.ts'
 
-/** What happens to a log, one after the other: the input of property tests. */
+/** One step in building a random log for property tests. */
 export type LogEvent =
   | {
       readonly kind: 'batch'
-      /** 0 writes without idempotence, the even ones idempotently, the odd ones in transactions. */
+      /** The producer ID: 0 is not idempotent, other even IDs are idempotent, and odd IDs are transactional. */
       readonly producer: number
       readonly compression: CompressionType
       readonly timestampType: 'create' | 'append'
       readonly records: readonly { readonly key: number; readonly value: number | null; readonly headers: number }[]
     }
   | { readonly kind: 'end'; readonly producer: number; readonly isCommit: boolean }
-  /** A new segment begins. */
+  /** Rolls a new segment. */
   | { readonly kind: 'roll' }
 
 const encoder = new TextEncoder()
 
-/** The first two are the keys of the markers for ABORT and COMMIT: a record may have such a key too. */
+/** Keys 0 and 1 equal the keys of ABORT and COMMIT markers, to test collisions with data records. */
 function keyOf(key: number): Uint8Array {
   return key < 2 ? new Uint8Array([0, 0, 0, key]) : encoder.encode(`key ${key}`)
 }
@@ -29,7 +29,7 @@ export interface BuiltSegment {
   readonly aborted: AbortedTransaction[]
 }
 
-/** A log as a broker would have written it. The last segment is the active one. */
+/** Builds the segments that a broker would have written for these events. The last segment is active. */
 export function buildLog(
   events: readonly LogEvent[],
   startMs: number,

@@ -11,7 +11,7 @@ import { LoadedIndexes } from '../indexes/loaded-indexes.ts'
 import { type OpenLogOptions, PartitionLog } from '../partition/partition-log.ts'
 import type { ReadOptions } from '../partition/read.ts'
 
-/** What the tests of logs have in common. */
+/** The `LogEnvironment` for tests. */
 export interface TestEnvironment extends LogEnvironment {
   /** Failures that took a log offline. */
   readonly failures: StorageError[]
@@ -58,7 +58,7 @@ export const testLogConfig: LogConfig = { ...DEFAULT_LOG_CONFIG, timestampAfterM
 
 export const testTopicId = '90IiYherR-Ssn3l5gWQwhw'
 
-/** Opens a log at `/logs/t-0`, whose folder is made where there is none. */
+/** Opens a log at `/logs/t-0`, creating the directory if necessary. */
 export async function openTestLog(
   environment: LogEnvironment,
   { config, ...options }: Partial<Omit<OpenLogOptions, 'config'>> & { config?: Partial<LogConfig> } = {},
@@ -81,7 +81,7 @@ export async function openTestLog(
 
 const encoder = new TextEncoder()
 
-/** When the records of a test were made, unless it says otherwise: at the beginning of the simulated world. */
+/** The default timestamp of test records: the start of simulated time. */
 export const testTimestampMs = Date.UTC(2026, 0, 1)
 
 /** A batch of `count` records whose values are `valueBytes` long, one millisecond apart. */
@@ -98,10 +98,10 @@ export function testBatch(
   return builder.buildSync().slice()
 }
 
-/** As a producer sends to the leader of epoch 0. */
+/** The append options for a producer's batch in leader epoch 0. */
 export const fromClient = { leaderEpoch: 0, origin: 'client' } as const
 
-/** The batches from `offset` on, in reads of `maxBytes`. */
+/** Reads all batches from `offset`, at most `maxBytes` per read. */
 export async function readAll(
   log: PartitionLog,
   options: Partial<ReadOptions> = {},

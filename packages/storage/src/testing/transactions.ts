@@ -18,9 +18,9 @@ export function appendMarker(log: PartitionLog, ...marker: Parameters<typeof tes
   return log.append(testMarker(...marker), { leaderEpoch: 0, origin: 'coordinator' })
 }
 
-/** What the batches of a whole log say of its transactions, told without any index. */
+/** A model of a log's transactions, computed from its batches without any index. */
 export interface TransactionModel {
-  /** First offsets of open transactions. */
+  /** The first offset of each open transaction, by producer ID. */
   readonly open: ReadonlyMap<number, number>
   readonly ended: readonly { producerId: number; firstOffset: number; lastOffset: number; isAborted: boolean }[]
 }
@@ -41,7 +41,7 @@ export function transactionModel(batches: readonly BatchView[]): TransactionMode
   return { open, ended }
 }
 
-/** Values of a reader of committed data, who knows nothing but what reads tell: as `producerId/offset` of each batch. */
+/** Reads like a `read_committed` consumer, and returns `producerId/offset` for each visible batch. */
 export async function readCommitted(log: PartitionLog, from: number, maxBytes: number): Promise<string[]> {
   const seen: string[] = []
   let offset = from

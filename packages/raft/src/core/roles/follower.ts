@@ -3,16 +3,19 @@ import { fetchNext } from '../fetching.ts'
 import type { Move, RaftNode, Role } from '../node.ts'
 import { isSameVoter } from '../voters.ts'
 
-/** Up to this part of the time-out is added to it. Without that all followers of a leader that died would stand at once. */
-const SPREAD = 0.1
+/**
+ * The maximum jitter, as a fraction of the fetch timeout. Without jitter, all followers of a failed leader would start
+ * elections at once.
+ */
+const JITTER = 0.1
 
-/** A voter that copies the log of its leader, and looks for another leader when it has heard nothing for too long. */
+/** A voter that replicates the leader's log, and starts a pre-vote if the fetch timeout expires. */
 export class Follower implements Role {
   readonly name = 'follower'
   readonly leader: Peer
-  countsOnLeader = false
-  /** The leader knows where this voter lives. */
-  hasToldLeader = false
+  hasLiveLeader = false
+  /** Whether the leader has received this voter's endpoints through UpdateVoter. */
+  hasUpdatedLeader = false
   #fetchDeadlineMs: number
   #updateDueMs: number
 
@@ -23,30 +26,33 @@ export class Follower implements Role {
   }
 
   act(node: RaftNode): Move | undefined {
-    if (node.canStand && node.isDue(this.#fetchDeadlineMs)) return { to: 'probe' }
-    this.#tellLeader(node)
+    if (node.canStartElection && node.isDue(this.#fetchDeadlineMs)) return { to: 'probe' }
+    this.#sendUpdateVoter(node)
     fetchNext(node, this.leader)
     return undefined
   }
 
-  /** The leader has answered a fetch. */
+  /** Resets the fetch timeout after a successful fetch from the leader. */
   heard(node: RaftNode): void {
-    this.countsOnLeader = true
+    this.hasLiveLeader = true
     this.#fetchDeadlineMs = deadlineOf(node)
   }
 
-  /** The leader has resigned: this node may look for another one after `delayMs`. */
-  leaderEnds(node: RaftNode, delayMs: number): void {
-    this.countsOnLeader = false
+  /** Handles the leader's resignation: this node may start an election after `delayMs`. */
+  onLeaderResigned(node: RaftNode, delayMs: number): void {
+    this.hasLiveLeader = false
     this.#fetchDeadlineMs = node.nowMs + delayMs
   }
 
-  /** The log says where a voter lives. As long as it does not, each new leader has to be told. */
-  #tellLeader(node: RaftNode): void {
+  /**
+   * Sends UpdateVoter if the leader lacks this voter's current endpoints. With `kraft.version` 0 they are not stored in
+   * the log, so each new leader needs them.
+   */
+  #sendUpdateVoter(node: RaftNode): void {
     if (!node.isDue(this.#updateDueMs)) return
     const { asVoter, epoch, voters, history } = node
     const isKnown =
-      history.kraftVersion === 0 ? this.hasToldLeader : voters.some((voter) => isSameVoter(voter, asVoter))
+      history.kraftVersion === 0 ? this.hasUpdatedLeader : voters.some((voter) => isSameVoter(voter, asVoter))
     if (isKnown || node.ask(this.leader, () => ({ kind: 'update-voter', epoch, voter: asVoter }))) {
       this.#updateDueMs = node.nowMs + node.config.fetchTimeoutMs
       node.isDue(this.#updateDueMs)
@@ -55,5 +61,5 @@ export class Follower implements Role {
 }
 
 function deadlineOf({ nowMs, config, options }: RaftNode): number {
-  return nowMs + config.fetchTimeoutMs * (1 + SPREAD * options.random.float())
+  return nowMs + config.fetchTimeoutMs * (1 + JITTER * options.random.float())
 }

@@ -1,16 +1,16 @@
 import { assert } from '@ottla/platform'
 import type { DescribeQuorumResponse, FetchRequest } from '../messages.ts'
 import type { Move, RaftNode, Role } from '../node.ts'
-import { type ReplicaKey, textOfReplica } from '../replica-key.ts'
+import { formatReplicaKey, type ReplicaKey } from '../replica-key.ts'
 import { ReplicaProgress } from '../replica-progress.ts'
 import { VoterChanges } from '../voter-changes.ts'
 import { findVoter, majorityOf } from '../voters.ts'
 
-/** A leader that most voters have not fetched from for one and a half fetch time-outs is cut off, and resigns. */
+/** Check quorum: the leader resigns if a majority of voters has not fetched within this many fetch timeouts. */
 const QUORUM_TIMEOUTS = 1.5
-/** No fetch waits for longer, whatever it asks for. */
+/** The upper limit for a fetch request's maximum wait. */
 const FETCH_WAIT_MAX_MS = 30_000
-/** What a fetch brings at most, but for a batch that is larger. */
+/** The size limit of a fetch response. A single larger batch is still returned. */
 const FETCH_BYTES_MAX = 8 * 1024 * 1024
 
 interface WaitingFetch {
@@ -19,11 +19,17 @@ interface WaitingFetch {
   readonly deadlineMs: number
 }
 
-/** The voter that appends to the log. The others copy it by fetching, and a fetch from an offset says: I have all before. */
+/**
+ * The voter that appends to the log. Other replicas fetch from it, and each fetch acknowledges all records below the
+ * fetch offset.
+ */
 export class Leader implements Role {
   readonly name = 'leader'
-  readonly countsOnLeader = true
-  /** -1 until a record of this epoch is committed: until then it is unknown how many of the older ones are. */
+  readonly hasLiveLeader = true
+  /**
+   * The high watermark, or -1 until a record of this epoch is committed. Before that, the leader cannot know which
+   * older records are committed.
+   */
   highWatermark = -1
   readonly changes: VoterChanges
   readonly #progress: ReplicaProgress
@@ -33,7 +39,7 @@ export class Leader implements Role {
   readonly #fetchedVoterIds = new Set<number>()
   #quorumDeadlineMs: number
   #beginDueMs: number
-  /** It needs no other voter to commit. */
+  /** Whether the leader forms a majority by itself. */
   #isAlone = false
   #mustResign = false
 
@@ -46,13 +52,13 @@ export class Leader implements Role {
     this.#quorumDeadlineMs = node.nowMs + node.config.fetchTimeoutMs * QUORUM_TIMEOUTS
   }
 
-  /** Whether the program above may append. */
+  /** Whether the leader has committed a record in its epoch, after which the application may append. */
   get isEstablished(): boolean {
     return this.highWatermark !== -1
   }
 
   act(node: RaftNode): Move | undefined {
-    if (node.isStopping || this.#mustResign || this.#isCutOff(node)) {
+    if (node.isStopping || this.#mustResign || this.#hasLostQuorum(node)) {
       return { to: 'resign', successors: this.#progress.successors() }
     }
     this.#advance(node)
@@ -67,7 +73,7 @@ export class Leader implements Role {
     for (const { id, request } of this.#fetches.values()) {
       node.reply(id, {
         kind: 'fetch',
-        ...node.standing,
+        ...node.leaderInfo,
         error: node.epoch > request.epoch ? 'FENCED_LEADER_EPOCH' : 'NOT_LEADER_OR_FOLLOWER',
         highWatermark: -1,
         logStartOffset: node.log.startOffset,
@@ -82,13 +88,13 @@ export class Leader implements Role {
 
   describe(node: RaftNode): DescribeQuorumResponse {
     const { log, nowMs, self } = node
-    // Static voters have no directories.
+    // Prefer the key from the voter set, in which a static voter has no directory ID.
     const { id, directoryId } = findVoter(node.voters, self) ?? self
     const own = { key: { id, directoryId }, endOffset: log.endOffset, lastFetchMs: nowMs, lastCaughtUpMs: nowMs }
     const observers = this.#progress.observers(nowMs)
     return {
       kind: 'describe-quorum',
-      ...node.standing,
+      ...node.leaderInfo,
       error: 'NONE',
       highWatermark: this.highWatermark,
       voters: node.isVoter ? [own, ...this.#progress.voters] : this.#progress.voters,
@@ -106,37 +112,37 @@ export class Leader implements Role {
   }
 
   /**
-   * Another voter may have a better disk. The only voter goes on from what was written: no other node has seen more of its epoch,
-   * and the next append tries the disk again.
+   * Resigns after a failed write, because another voter may have a healthy disk. A sole voter stays leader if it can:
+   * no other node has seen the lost records, and the next append retries the disk.
    */
   writeFailed(node: RaftNode): void {
     const hasBegun = node.log.endOffset > this.#epochStartOffset
     if (!node.isOnlyVoter || !hasBegun || this.changes.isPending) this.#mustResign = true
   }
 
-  /** Keeps a fetch until there is something to answer, which is at once where the replica lags behind. */
-  takeFetch(node: RaftNode, id: number, request: FetchRequest): void {
+  /** Handles a fetch request, delaying the response until there are new records, a new high watermark or a timeout. */
+  handleFetch(node: RaftNode, id: number, request: FetchRequest): void {
     const { log, nowMs } = node
     if (log.compare(request.end).kind !== 'matches') {
       this.#reply(node, { id, request })
       return
     }
     const noted = { endOffset: request.end.offset, leaderEndOffset: log.endOffset, nowMs }
-    if (this.#progress.fetched(request.replica, noted)) this.#heardOfVoter(node, request.replica.id)
-    const key = textOfReplica(request.replica)
-    // A replica has one fetch at a time: it has given up the one before.
+    if (this.#progress.fetched(request.replica, noted)) this.#noteVoterAlive(node, request.replica.id)
+    const key = formatReplicaKey(request.replica)
+    // A replica has only one fetch in flight, so it has abandoned any earlier fetch.
     const earlier = this.#fetches.get(key)
     if (earlier !== undefined) this.#reply(node, earlier)
     const deadlineMs = nowMs + Math.min(request.maxWaitMs, FETCH_WAIT_MAX_MS)
     this.#fetches.set(key, { id, request, deadlineMs })
   }
 
-  /** A replica that gets a snapshot does not fetch, and is there all the same. */
-  heardOf(node: RaftNode, replica: ReplicaKey): void {
-    if (findVoter(node.voters, replica) !== undefined) this.#heardOfVoter(node, replica.id)
+  /** Counts a request other than Fetch towards check quorum. A voter that is fetching a snapshot is still alive. */
+  noteAlive(node: RaftNode, replica: ReplicaKey): void {
+    if (findVoter(node.voters, replica) !== undefined) this.#noteVoterAlive(node, replica.id)
   }
 
-  #heardOfVoter(node: RaftNode, voterId: number): void {
+  #noteVoterAlive(node: RaftNode, voterId: number): void {
     this.#fetchedVoterIds.add(voterId)
     const fetched = node.voters.filter(({ id }) => this.#fetchedVoterIds.has(id))
     if (fetched.length < this.#neededVoterCount(node)) return
@@ -144,27 +150,27 @@ export class Leader implements Role {
     this.#quorumDeadlineMs = node.nowMs + node.config.fetchTimeoutMs * QUORUM_TIMEOUTS
   }
 
-  /** How many others make a majority together with the leader. */
+  /** The number of other voters that the leader needs for a majority. */
   #neededVoterCount(node: RaftNode): number {
     return majorityOf(node.voters.length) - (node.isVoter ? 1 : 0)
   }
 
-  #isCutOff(node: RaftNode): boolean {
+  #hasLostQuorum(node: RaftNode): boolean {
     const wasAlone = this.#isAlone
     this.#isAlone = this.#neededVoterCount(node) === 0
     if (this.#isAlone) return false
-    // Its first companion could not be heard of before.
+    // The leader was the only voter until now, so give the new voter a full timeout to fetch.
     if (wasAlone) this.#quorumDeadlineMs = node.nowMs + node.config.fetchTimeoutMs * QUORUM_TIMEOUTS
     return node.isDue(this.#quorumDeadlineMs)
   }
 
   #advance(node: RaftNode): void {
     const { log } = node
-    // The own copy counts as all others do: as far as it is synced.
+    // Like a follower's log, the leader's own log counts only up to its synced offset.
     const offset = this.#progress.majorityOffset(log.syncedOffset)
     if (offset <= this.highWatermark || offset <= this.#epochStartOffset) return
-    // Records of older epochs are committed by one of this epoch behind them, never by being counted: a voter that
-    // lacks them but has a later epoch could still be elected, and remove them.
+    // Records of older epochs are committed only by committing a later record of this epoch, never by counting
+    // replicas. Otherwise a voter that lacks them but has a later epoch could still be elected and truncate them.
     assert(
       log.epochAt(offset - 1) === node.epoch,
       `raft: the record at ${offset - 1} is of epoch ${log.epochAt(offset - 1)} and cannot be committed in ${node.epoch}`,
@@ -173,12 +179,12 @@ export class Leader implements Role {
     this.highWatermark = offset
     node.commit(offset)
     this.changes.committed(node, offset)
-    // It has been removed, and has seen to it that this is committed.
+    // A leader that was removed from the voter set resigns once its removal is committed.
     if (!node.isVoter && (node.history.votersOffset ?? 0) < offset) this.#mustResign = true
     if (!wasEstablished) node.emit({ kind: 'lead', epoch: node.epoch })
   }
 
-  /** Tells voters that do not fetch who leads: at first all of them, later those that are away. */
+  /** Sends BeginQuorumEpoch to voters that have not fetched recently. At the start of an epoch, that is all of them. */
   #announce(node: RaftNode): void {
     if (node.isOnlyVoter || !node.isDue(this.#beginDueMs)) return
     const intervalMs = node.config.fetchTimeoutMs / 2
@@ -213,13 +219,13 @@ export class Leader implements Role {
 
   #reply(node: RaftNode, { id, request }: Pick<WaitingFetch, 'id' | 'request'>): void {
     const { offset } = request.end
-    // While the fetch waited, what it wants may have gone into a snapshot.
+    // Compare again: while the fetch was waiting, a snapshot may have replaced the requested records.
     const verdict = node.log.compare(request.end)
     const hasRecords = verdict.kind === 'matches' && node.log.endOffset > offset
     const read = { offset, maxBytes: Math.min(request.maxBytes, FETCH_BYTES_MAX) }
     const response = {
       kind: 'fetch',
-      ...node.standing,
+      ...node.leaderInfo,
       error: 'NONE',
       highWatermark: this.highWatermark,
       logStartOffset: node.log.startOffset,

@@ -3,11 +3,11 @@ import { fetchNext } from '../fetching.ts'
 import type { Request } from '../messages.ts'
 import type { Move, RaftNode, Role } from '../node.ts'
 
-/** A node that is not a voter: a broker, or a controller that may become one. It follows the leader. */
+/** A replica that follows the leader without voting: a broker, or a controller that is not in the voter set. */
 export class Observer implements Role {
   readonly name = 'observer'
   readonly leader: Peer | undefined
-  countsOnLeader = false
+  hasLiveLeader = false
   #joinDueMs: number
 
   constructor(node: RaftNode, leader: Peer | undefined) {
@@ -21,12 +21,12 @@ export class Observer implements Role {
     return undefined
   }
 
-  /** The leader has answered a fetch. */
+  /** Records a successful fetch from the leader. */
   heard(): void {
-    this.countsOnLeader = true
+    this.hasLiveLeader = true
   }
 
-  /** A controller may be told to become a voter by itself (KIP-1186). */
+  /** Asks the leader to add this controller as a voter, if auto-join is enabled (KIP-1186). */
   #join(node: RaftNode): void {
     const { options, config, history, isStopping } = node
     if (this.leader === undefined || !options.canVote || !config.autoJoin || history.kraftVersion === 0) return
@@ -38,7 +38,7 @@ export class Observer implements Role {
 }
 
 function joinRequest({ voters, self, options, config }: RaftNode): Request {
-  // The voter of this id has another directory: it was this node before it lost its disk.
+  // A voter with this node ID and another directory ID is this node before it lost its disk. Remove that voter first.
   const former = voters.find(({ id }) => id === self.id)
   if (former !== undefined) {
     return { kind: 'remove-voter', voter: { id: former.id, directoryId: former.directoryId } }

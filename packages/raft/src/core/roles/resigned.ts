@@ -2,15 +2,16 @@ import type { Move, RaftNode, Role } from '../node.ts'
 import type { ReplicaKey } from '../replica-key.ts'
 
 /**
- * A leader that does not want to lead any more, or was one when its process ended. It tells the others until they know, and
- * helps them to elect another. Its own epoch is lost to it: records with the same offset and epoch could differ.
+ * A former leader that has resigned or restarted. It sends EndQuorumEpoch until each voter acknowledges, and votes in
+ * the next election. It must not lead the same epoch again, because it could write different records with the same
+ * offset and epoch.
  */
 export class Resigned implements Role {
   readonly name = 'resigned'
-  readonly countsOnLeader = false
+  readonly hasLiveLeader = false
   readonly electionDeadlineMs: number
   readonly #successors: readonly ReplicaKey[]
-  readonly #toldVoterIds = new Set<number>()
+  readonly #acknowledgedVoterIds = new Set<number>()
 
   constructor(electionDeadlineMs: number, successors: readonly ReplicaKey[]) {
     this.electionDeadlineMs = electionDeadlineMs
@@ -20,7 +21,7 @@ export class Resigned implements Role {
   act(node: RaftNode): Move | undefined {
     if (!node.isStopping && node.isDue(this.electionDeadlineMs)) return { to: 'wait', epoch: node.epoch + 1 }
     for (const { voter, peer } of node.otherVoters()) {
-      if (this.#toldVoterIds.has(voter.id)) continue
+      if (this.#acknowledgedVoterIds.has(voter.id)) continue
       node.ask(peer, () => ({
         kind: 'end-quorum-epoch',
         epoch: node.epoch,
@@ -32,8 +33,8 @@ export class Resigned implements Role {
     return undefined
   }
 
-  /** The voter knows of it. */
-  told(voterId: number): void {
-    this.#toldVoterIds.add(voterId)
+  /** Records that a voter has acknowledged EndQuorumEpoch. */
+  noteAcknowledged(voterId: number): void {
+    this.#acknowledgedVoterIds.add(voterId)
   }
 }

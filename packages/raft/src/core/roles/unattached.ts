@@ -1,10 +1,13 @@
 import { fetchNext } from '../fetching.ts'
 import type { Move, RaftNode, Role } from '../node.ts'
 
-/** A voter that does not know who leads its epoch. It asks around, and after a while stands for election itself. */
+/**
+ * A voter that does not know the leader of its epoch. It fetches from other nodes to find the leader, and starts a
+ * pre-vote after the election timeout.
+ */
 export class Unattached implements Role {
   readonly name = 'unattached'
-  readonly countsOnLeader = false
+  readonly hasLiveLeader = false
   readonly electionDeadlineMs: number
 
   constructor(electionDeadlineMs: number) {
@@ -12,7 +15,7 @@ export class Unattached implements Role {
   }
 
   act(node: RaftNode): Move | undefined {
-    if (node.canStand && node.isDue(this.electionDeadlineMs)) return { to: 'probe' }
+    if (node.canStartElection && node.isDue(this.electionDeadlineMs)) return { to: 'probe' }
     fetchNext(node, undefined)
     return undefined
   }

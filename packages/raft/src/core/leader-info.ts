@@ -1,10 +1,10 @@
 import { become } from './become.ts'
 import { NO_LEADER } from './election.ts'
-import type { Standing } from './messages.ts'
+import type { LeaderInfo } from './messages.ts'
 import type { RaftNode } from './node.ts'
 
-/** Takes over what another node knows of the quorum, if it is news. True where it was. */
-export function learn(node: RaftNode, { epoch, leaderId, leaderEndpoints }: Standing): boolean {
+/** Adopts the epoch and leader reported by another node if they are new. Returns whether this node's state changed. */
+export function learn(node: RaftNode, { epoch, leaderId, leaderEndpoints }: LeaderInfo): boolean {
   if (epoch < node.epoch) return false
   if (leaderId === node.self.id) return learnOfOwnEpoch(node, epoch)
   if (leaderId === NO_LEADER) {
@@ -13,7 +13,7 @@ export function learn(node: RaftNode, { epoch, leaderId, leaderEndpoints }: Stan
     return true
   }
   if (epoch === node.epoch && node.hasLeader) {
-    // What a second leader of one epoch says is not to be trusted, and there cannot be one.
+    // An epoch has only one leader, so ignore a different leader ID. Only the known leader's endpoints can be new.
     const isNews =
       leaderId === node.election.leaderId && node.leaderEndpoints.length === 0 && leaderEndpoints.length > 0
     if (!isNews) return false
@@ -25,7 +25,10 @@ export function learn(node: RaftNode, { epoch, leaderId, leaderEndpoints }: Stan
   return true
 }
 
-/** Others take this node for their leader. If it does not know of that epoch, it has lost what it knew, and must not vote in it. */
+/**
+ * Handles a peer that reports this node as the leader. If this node has no record of leading that epoch, it has lost
+ * state and must not vote in that epoch.
+ */
 function learnOfOwnEpoch(node: RaftNode, epoch: number): boolean {
   if (node.election.leaderId === node.self.id && epoch === node.epoch) return false
   become(node, { to: 'wait', epoch: epoch + 1 })
