@@ -1,4 +1,4 @@
-// Writes docs/reference/client-config.md; with `--check` only compares them.
+// Generates docs/reference/client-config.md. With `--check`, only verifies that the page is current.
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'

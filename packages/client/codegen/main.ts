@@ -10,7 +10,7 @@ import { shareConsumerSettings } from '../src/share/share-settings.ts'
 
 const PAGE = 'docs/reference/client-config.md'
 
-/** Writes the page, or with `--check` says whether it is current; gives the exit code. */
+/** Writes the reference page, or with `--check` reports whether it is current. Returns the exit code. */
 export function main(root: string, args: readonly string[]): number {
   const file = join(root, PAGE)
   const content = page()
@@ -27,11 +27,11 @@ export function main(root: string, args: readonly string[]): number {
 function page(): string {
   const ignored = [...withoutEffect].filter((name) => !(name in clientSettings || name in securitySettings))
   return `<!-- generated, do not edit: \`pnpm --filter @ottla/client generate\` writes it -->
-# Settings of clients
+# Client settings
 
-\`connect\`, \`client.producer\` and \`client.consumer\` take these as options, in camelCase or under the names that Kafka's own
-clients have, so that a file of properties can be shared. Names and defaults are Kafka's. What is wrong with them is told all at
-once, and an unknown name comes with the nearest known one.
+\`connect\`, \`client.producer\` and \`client.consumer\` take these as options, in camelCase or under Kafka's
+dotted names, so a properties file can be shared with other clients. Names and defaults are Kafka's. All invalid settings are reported
+in one error, which suggests the closest known name for an unknown one.
 
 \`\`\`ts
 client.producer({ lingerMs: 20, 'compression.type': 'zstd' })
@@ -43,7 +43,7 @@ ${table(clientSettings)}
 
 ## Client: encryption and logins
 
-\`sasl\` is an option beside them: \`sasl: { mechanism: 'SCRAM-SHA-512', username, password }\`, see the
+\`sasl\` is a separate option: \`sasl: { mechanism: 'SCRAM-SHA-512', username, password }\`. See the
 [README](../../packages/client/README.md#encryption-and-logins).
 
 ${table(securitySettings)}
@@ -65,7 +65,7 @@ ${table(shareConsumerSettings)}
 
 ## Settings without effect
 
-These settings of Java's clients are accepted, so that a file can be shared, and have no effect:
+These settings of the Java clients are accepted, so that a properties file can be shared, but have no effect:
 ${ignored.map((name) => `\`${name}\``).join(', ')}.
 `
 }
@@ -75,10 +75,10 @@ function table(settings: SettingTable): string {
     ([name, { text, expected, defaultValue }]) =>
       `| \`${name}\` | \`${camelCase(name)}\` | ${text.replaceAll('|', '\\|')} | ${shown(defaultValue)} | ${expected} |`,
   )
-  return ['| name | option | what it does | default | a value is |', '|---|---|---|---|---|', ...rows].join('\n')
+  return ['| Name | Option | Description | Default | Valid values |', '|---|---|---|---|---|', ...rows].join('\n')
 }
 
-/** Values as one writes them; a list of assignors goes by their names. */
+/** Formats a default value as it is written in a configuration. Assignors are shown by name. */
 function shown(value: unknown): string {
   if (value === undefined || value === '') return ''
   if (Array.isArray(value)) return value.map(shown).join(', ')

@@ -1,8 +1,8 @@
 import { abortReason } from './errors.ts'
 
 /**
- * The promise, or a rejection with the signal's reason if that comes first. What the promise stands for goes on:
- * others may wait for the same.
+ * Settles like `promise`, or rejects with the signal's reason if the signal aborts first. The underlying operation is
+ * not cancelled, because other callers may be waiting for it.
  */
 export function abortable<T>(promise: Promise<T>, signal: AbortSignal | undefined): Promise<T> {
   if (signal === undefined) return promise

@@ -1,6 +1,9 @@
-/** `host:port` entries (IPv6 in brackets) of a comma-separated text or a list; throws a `RangeError` that names the bad one. */
+/**
+ * Parses `host:port` entries from an array or a comma-separated string. IPv6 addresses go in brackets. Throws a
+ * `RangeError` that names an invalid entry.
+ */
 export function parseBootstrapServers(servers: string | readonly string[]): { host: string; port: number }[] {
-  // Plain JavaScript can leave them out, or name them as another client does.
+  // JavaScript callers may omit the option, or use another client's name for it.
   if (servers === undefined || servers === null) {
     throw new RangeError("bootstrapServers is missing: connect({ bootstrapServers: '127.0.0.1:9092' })")
   }

@@ -1,9 +1,9 @@
 import type { LogFields, Logger } from '@ottla/platform'
 
-/** Where a client tells what happens: what it is about as fields, and a message that is always the same. `console` will do. */
+/** Receives the client's log entries, each as data fields and a constant message. `console` satisfies this type. */
 export type ClientLogger = Pick<Logger, 'error' | 'warn' | 'info' | 'debug'>
 
-/** With all that code inside may ask of a logger. */
+/** Adapts a `ClientLogger` to the full `Logger` interface that internal code uses. */
 export function completeLogger(logger: ClientLogger, common: LogFields = {}): Logger {
   return {
     error: (fields, message) => logger.error({ ...common, ...fields }, message),
@@ -18,7 +18,7 @@ export function completeLogger(logger: ClientLogger, common: LogFields = {}): Lo
 
 const ignore = () => undefined
 
-/** Stands for `logger: false`, so that libraries on top of the client stay silent too. */
+/** The logger for `logger: false`. Libraries built on the client receive it and stay silent too. */
 export const silentLogger: Logger = {
   error: ignore,
   warn: ignore,

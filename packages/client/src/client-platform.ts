@@ -1,11 +1,11 @@
 import type { Clock, Disk, Logger, Network, Random } from '@ottla/platform'
 
-/** The part of the outside world that a client needs. */
+/** The clock, network and randomness that a client runs on. Tests can pass a simulated platform. */
 export interface ClientPlatform {
   readonly clock: Clock
   readonly network: Network
   readonly random: Random
   readonly logger?: Logger
-  /** For settings that name files, such as `ssl.truststore.location`. */
+  /** Reads the files that settings such as `ssl.truststore.location` name. */
   readonly disk?: Pick<Disk, 'readFile' | 'stat'>
 }

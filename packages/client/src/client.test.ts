@@ -18,7 +18,7 @@ async function play<T>(body: (client: Client, broker: ModelBroker) => Promise<T>
 }
 
 describe('Client', () => {
-  it('writes each record of `produce` once when an answer is lost', () =>
+  it('writes each record of `produce` once if a response is lost', () =>
     play(async (client, broker) => {
       const faults = ['lose-answer', 'lose-answer'] as const
       let index = 0
@@ -32,7 +32,7 @@ describe('Client', () => {
       expect(index).toBe(3)
     }))
 
-  it('rejects `produce` with what the broker said, and sends nothing where a record cannot be written', () =>
+  it("rejects `produce` with the broker's error, and sends nothing if any record is invalid", () =>
     play(async (client, broker) => {
       const tooFar = [{ value: 'good' }, { value: 'bad', partition: 2 }]
       await expect(client.produce('orders', tooFar)).rejects.toThrow(
@@ -46,7 +46,7 @@ describe('Client', () => {
       await expect(client.produce('orders', [{ value: 'a' }])).rejects.toBeInstanceOf(KafkaError)
     }))
 
-  it('sends what its producers still hold before it closes', () =>
+  it('flushes its producers before it closes', () =>
     play(async (client, broker) => {
       const sending = client.producer({ lingerMs: 10_000 }).send('orders', { value: 'a', partition: 0 })
       await client.close()
@@ -54,7 +54,7 @@ describe('Client', () => {
       expect(broker.logs[0]).toEqual(['a'])
     }))
 
-  it('knows what other clients call its options', () => {
+  it("suggests the right option for another client's option name", () => {
     const { platform } = new World(1).node('client')
     expect(() => new Client({ brokers: ['a:1'], platform } as never)).toThrow('did you mean bootstrapServers?')
   })

@@ -39,37 +39,44 @@ import { Tracing } from './tracing/tracing.ts'
 
 const settings = { ...clientSettings, ...securitySettings }
 
-/** Kafka's settings for connections, security and metadata, in camelCase or under Kafka's own names, and what is ours. */
+/**
+ * The options of `connect`: Kafka's connection, security and metadata settings, in camelCase or under their dotted
+ * names, and the options below.
+ */
 export interface ClientOptions extends OptionsOf<typeof settings> {
-  /** `host:port`, several separated by commas or as a list: any broker of the cluster. */
+  /** One or more brokers of the cluster as `host:port`, in an array or separated by commas. */
   readonly bootstrapServers?: string | readonly string[] | undefined
+  /** Kafka's name for `bootstrapServers`. */
   readonly 'bootstrap.servers'?: string | readonly string[] | undefined
-  /** The same as `socketConnectionSetupTimeoutMs`. */
+  /** An alias of `socketConnectionSetupTimeoutMs`. */
   readonly connectTimeoutMs?: number | undefined
-  /** How long an operation goes on trying while the broker answers with errors that pass. */
+  /** How long admin calls, `produce` and `read` keep retrying after retriable errors. Defaults to 30 seconds. */
   readonly retryTimeoutMs?: number | undefined
-  /** Who logs in, and how: instead of `saslMechanism` and `saslJaasConfig`. */
+  /** The SASL mechanism and credentials. An alternative to `saslMechanism` and `saslJaasConfig`. */
   readonly sasl?: SaslOptions | undefined
-  /** Makes the way to a broker, such as one through a proxy. */
+  /** Opens the stream to a broker, for example through a proxy. */
   readonly socketFactory?: StreamFactory | undefined
-  /** Runs on each new connection before anything else is sent on it, instead of a login by the settings. */
+  /**
+   * Custom authentication that replaces the SASL settings. Runs on each new connection before any caller can use it.
+   */
   readonly authenticate?: ((connection: Connection) => Promise<LoginSession> | Promise<void>) | undefined
-  /** Hears of each request and its answer. */
+  /** Is notified of every request and response. */
   readonly observer?: ExchangeObserver | undefined
   /**
-   * Receives warnings, such as a broker that cannot be reached. `false` silences them. By default, `connect` writes them to
-   * stderr; a client with a `platform` of its own uses the logger of that platform.
+   * Receives warnings, such as an unreachable broker. `false` silences them. By default `connect` writes them to
+   * stderr, and a client with a custom `platform` uses that platform's logger.
    */
   readonly logger?: ClientLogger | false | undefined
   /** How long `connect` keeps trying while no broker can be reached, for example because it is starting. 0 tries once. */
   readonly waitForBrokerMs?: number | undefined
-  /** Codecs in place of those that the client has. */
+  /** Compression codecs that replace the built-in ones. */
   readonly codecs?: OwnCodecs | undefined
   /**
-   * `@opentelemetry/api`, or `false` for no spans. Where it is left out, `connect` takes that package if the program has it.
+   * The `@opentelemetry/api` module, or `false` to disable tracing. By default `connect` loads that package if it is
+   * installed.
    */
   readonly openTelemetry?: OpenTelemetryApi | false | undefined
-  /** The outside world; the real one where it is left out. */
+  /** The clock, network and randomness to use. Defaults to Node's. */
   readonly platform?: ClientPlatform | undefined
 }
 
@@ -79,22 +86,28 @@ const ownOptions = [
 ]
 
 /**
- * A client of one cluster: owns the connections and the metadata, and makes producers, consumers and the admin.
+ * A client of one cluster. It owns the connections and metadata that its producers, consumers and admin share. Create
+ * one with {@link connect}.
  *
- *     const client = await connect({ bootstrapServers: '127.0.0.1:9092' })
- *     succeeded(await client.admin.topics.create([{ name: 'orders', partitions: 3 }]))
- *     await client.produce('orders', [{ key: 'a', value: 'b' }])
- *     for await (const record of client.read({ topic: 'orders', partition: 0, from: 'earliest' })) ...
- *     await client.close()
+ * @example
+ * ```ts
+ * import { connect, succeeded } from '@ottla/client'
+ *
+ * const client = await connect({ bootstrapServers: 'localhost:9092' })
+ * succeeded(await client.admin.topics.create([{ name: 'orders', partitions: 3 }]))
+ * await client.produce('orders', [{ key: 'a', value: 'b' }])
+ * await client.close()
+ * ```
  */
 export class Client implements Router {
+  /** The admin client. */
   readonly admin: Admin
-  /** Metadata, connections and coordinators: what producers and consumers stand on. */
+  /** The low-level access to metadata, connections and coordinators that producers and consumers use. */
   readonly cluster: Cluster
   /** Whether warnings go to stderr because the application has not chosen a logger. */
   readonly hasDefaultLogger: boolean
   readonly #retryTimeoutMs: number
-  /** Settings that producers have too, if the application has set them for the client. */
+  /** The settings that the application set on the client and that its producers inherit. */
   readonly #inherited: SharedSettings
   readonly #producers = new Set<Producer>()
   readonly #consumers = new Set<{ close(): Promise<void> }>()
@@ -118,7 +131,7 @@ export class Client implements Router {
       reconnectBackoffMs: config.reconnectBackoffMs,
       reconnectBackoffMaxMs: config.reconnectBackoffMaxMs,
       ...(logger !== undefined && { logger }),
-      // Servers and the KafkaJS API bring a platform with a logger, and report outages in their own way.
+      // Servers and the KafkaJS API pass a platform with a logger, and report outages themselves.
       ...(options.logger !== undefined && { outageLogger: logger }),
       ...(config.connectionsMaxIdleMs >= 0 && { idleMsMax: config.connectionsMaxIdleMs }),
       ...connectionSecurity(config, options, { ...options.platform, ...(logger !== undefined && { logger }) }),
@@ -153,15 +166,15 @@ export class Client implements Router {
   }
 
   /**
-   * What the client has measured of itself, under the names that Java's clients have. The first call begins the measuring, so that it
-   * tells little yet.
+   * Returns the client's metrics under the Java clients' names. Measuring starts with the first call, so most values of
+   * that call are still empty.
    */
   metrics(): ClientMetric[] {
     this.cluster.measure()
     return this.cluster.metrics.read()
   }
 
-  /** The name that brokers know the client by in its metrics; `undefined` where no broker wants any. */
+  /** The id under which the client pushes metrics (KIP-714); `undefined` if no broker collects them. */
   get clientInstanceId(): Uuid | undefined {
     return this.#telemetry?.clientInstanceId
   }
@@ -170,12 +183,15 @@ export class Client implements Router {
     return this.cluster.metadataHolder
   }
 
-  /** A connection to some broker: a known one that is open, or the first bootstrap server that answers. */
+  /**
+   * Returns a connection to any broker: an open one if possible, otherwise a new one to a known broker or bootstrap
+   * server.
+   */
   anyConnection(): Promise<Connection> {
     return this.cluster.connection('any', 'control')
   }
 
-  /** A connection to one broker; throws `BROKER_NOT_AVAILABLE` for an id that the metadata does not have. */
+  /** Returns a connection to one broker. Throws `BROKER_NOT_AVAILABLE` if the id is not in the metadata. */
   async connectionTo(brokerId: number, purpose: ConnectionPurpose = 'control'): Promise<Connection> {
     if (!this.metadata.brokers.has(brokerId)) {
       throw new KafkaError('BROKER_NOT_AVAILABLE', `broker ${brokerId} is not known`)
@@ -183,7 +199,7 @@ export class Client implements Router {
     return this.cluster.connection(brokerId, purpose)
   }
 
-  /** Sends a request that any broker can answer. */
+  /** Sends a request that any broker can serve. */
   async send<Request, Response>(
     api: ApiSpec<Request, Response>,
     request: MessageInput<Request>,
@@ -193,7 +209,7 @@ export class Client implements Router {
     return connection.send(api, request, options)
   }
 
-  /** Runs an attempt again while it fails with errors that pass, for as long as the client's settings say. */
+  /** Runs `attempt` and retries it after retriable errors for up to `retryTimeoutMs`. */
   retrying<T>(attempt: () => Promise<T>): Promise<T> {
     const isRetriable = (error: unknown) => !this.cluster.isClosed && isRetriableError(error)
     return retrying(
@@ -202,7 +218,7 @@ export class Client implements Router {
     )
   }
 
-  /** Metadata of one topic, asked for where it is not known. */
+  /** Returns a topic's metadata, and fetches it if it is not cached or `fresh` is set. */
   async topic(
     name: string,
     options: { allowAutoTopicCreation?: boolean; fresh?: boolean } = {},
@@ -214,7 +230,7 @@ export class Client implements Router {
     return topic
   }
 
-  /** A connection to the leader of a partition, from fresh metadata where the known one has none. */
+  /** Returns a connection to a partition's leader. Refreshes the metadata if no leader is cached. */
   async leaderOf(topic: string, partition: number, purpose?: ConnectionPurpose): Promise<Connection> {
     const find = (metadata: TopicMetadata) => metadata.partitions.find((one) => one.partition === partition)
     let found = find(await this.topic(topic))
@@ -224,7 +240,7 @@ export class Client implements Router {
     return this.cluster.connection(found.leader, purpose ?? 'control')
   }
 
-  /** Makes a producer. It shares metadata and connections with the rest of the client, and is closed by itself. */
+  /** Creates a producer that shares this client's metadata and connections. It can be closed separately. */
   producer(options?: ProducerOptions): Producer {
     const settings = inheritSettings(options ?? {}, this.#inherited)
     const producer = new Producer(this.cluster, settings, () => this.#producers.delete(producer))
@@ -232,22 +248,39 @@ export class Client implements Router {
     return producer
   }
 
-  /** Writes records to a topic, by key where they have one; resolves when the broker has them all. */
+  /** Writes records to a topic without an explicit producer, and resolves when all of them are acknowledged. */
   produce(topic: string, records: readonly RecordToProduce[], options?: ProduceOptions): Promise<ProducedRecord[]> {
     warnOfUnknownOptions(this.cluster.logger, 'produce', options ?? {}, ['acks', 'compression', 'timeoutMs'])
     return this.#simpleProducers.produce(topic, records, options)
   }
 
-  /** Reads one partition from an offset or a time on, without a group. */
+  /**
+   * Reads one partition from an offset or a timestamp, without a consumer group.
+   *
+   * @example
+   * ```ts
+   * import type { Client } from '@ottla/client'
+   *
+   * declare const client: Client
+   * for await (const record of client.read({ topic: 'orders', partition: 0, from: 'earliest' })) console.log(record.offset)
+   * ```
+   */
   read(options: ReadOptions): PartitionReader {
     warnOfUnknownOptions(this.cluster.logger, 'read', options, readOptionNames)
     return new PartitionReader(this, options)
   }
 
   /**
-   * Reads topics, alone or as a member of a group. The records have the types of the topics.
+   * Creates a consumer, which joins a group if `groupId` is set. Its records take their types from the topics.
    *
-   *     for await (const record of client.consumer({ groupId: 'billing', topics: [orders] })) await bill(record.value)
+   * @example
+   * ```ts
+   * import { type Client, json, topic } from '@ottla/client'
+   *
+   * declare const client: Client
+   * const orders = topic('orders', { value: json<{ total: number }>() })
+   * for await (const record of client.consumer({ groupId: 'billing', topics: [orders] })) console.log(record.value)
+   * ```
    */
   consumer<const Selection extends TopicSelection = TopicSelection, K = Uint8Array, V = Uint8Array>(
     options: ConsumerOptions<K, V> & { readonly topics?: Selection | undefined } = {},
@@ -261,9 +294,8 @@ export class Client implements Router {
   }
 
   /**
-   * Reads topics as a queue, as a member of a share group. The records have the types of the topics.
-   *
-   *     for await (const mail of client.shareConsumer({ groupId: 'mailers', topics: [mails] })) await deliver(mail.value)
+   * Creates a member of a share group, which consumes topics as a queue. Its records take their types from the topics.
+   * See {@link ShareConsumer} for an example.
    */
   shareConsumer<const Selection extends ShareTopics = ShareTopics, K = Uint8Array, V = Uint8Array>(
     options: ShareConsumerOptions<K, V> & { readonly topics?: Selection | undefined },
@@ -279,8 +311,8 @@ export class Client implements Router {
   }
 
   /**
-   * Closes the consumers, which finish the records that they are handling and commit; then the producers, which send what is
-   * left; and then all connections. A handler or a loop body may await it.
+   * Closes the client. First the consumers finish their current records and commit, then the producers flush, and then
+   * all connections close. It is safe to await this inside a record handler or a consumer loop.
    */
   async close(): Promise<void> {
     await Promise.all([...this.#consumers].map((consumer) => consumer.close()))
@@ -294,7 +326,23 @@ export class Client implements Router {
   }
 }
 
-/** A client on the real network, with the first bootstrap server that answers already connected. */
+/**
+ * Creates a client and connects it to the cluster. Rejects with a `ClientError` if an option is invalid, or with a
+ * `ConnectionError` if no bootstrap server can be reached.
+ *
+ * @example
+ * ```ts
+ * import { connect } from '@ottla/client'
+ *
+ * const client = await connect({
+ *   bootstrapServers: 'kafka-1:9093,kafka-2:9093',
+ *   securityProtocol: 'SASL_SSL',
+ *   sasl: { mechanism: 'SCRAM-SHA-512', username: 'shop', password: 'secret' },
+ * })
+ * await client.produce('greetings', [{ value: 'hello' }])
+ * await client.close()
+ * ```
+ */
 export async function connect(options: ClientOptions): Promise<Client> {
   const { waitForBrokerMs = 0 } = options
   if (typeof waitForBrokerMs !== 'number' || !(waitForBrokerMs >= 0)) {
@@ -349,7 +397,9 @@ async function defaultLogger(clock: Clock): Promise<ClientLogger> {
   return logger
 }
 
-/** The TLS and the login of these options, for a `Connection` that a program opens itself, such as one to a controller. */
+/**
+ * Resolves the TLS and SASL options for a `Connection` that the application opens itself, for example to a controller.
+ */
 export async function connectionProtection(options: ClientOptions): Promise<ConnectionProtection> {
   return connectionSecurity(configOf(options), options, options.platform ?? (await realPlatform(options)))
 }
@@ -363,7 +413,7 @@ function configOf(options: ClientOptions) {
   })
 }
 
-/** Loaded only when needed, so that a program which brings its own world does not load Node's. */
+/** Loads Node's platform lazily, so that an application with a custom platform never imports it. */
 async function realPlatform({ socketFactory }: ClientOptions): Promise<ClientPlatform> {
   const { nodeClientPlatform } = await import('./node-platform.ts')
   return nodeClientPlatform(socketFactory)

@@ -25,32 +25,35 @@ async function play<T>(
 }
 
 describe('Cluster', () => {
-  it('goes on to the next bootstrap server where one cannot be reached', () =>
+  it('tries the next bootstrap server if one is unreachable', () =>
     play({ before: 'broker:1' }, async ({ cluster }) => {
       const metadata = await cluster.refresh({ topics: ['orders'] })
       expect(metadata.partition('orders', 0)?.leader).toBe(1)
     }))
 
-  it.each(['rebootstrap', 'none'] as const)('when all known brokers are gone: %s', async (metadataRecoveryStrategy) => {
-    const world = new World(1)
-    await world.run(async () => {
-      // Each tells of itself alone, as after a move to new machines behind the same bootstrap servers.
-      const addresses: string[] = []
-      for (const host of ['old', 'new']) {
-        addresses.push(await new ModelBroker({ topic: 'orders' }).listen(world.node(host).platform.network, host))
-      }
-      const { platform } = world.node('client')
-      const client = new Client({ bootstrapServers: addresses, platform, metadataRecoveryStrategy })
-      const hostAfter = async () => (await client.cluster.refresh({ topics: [] })).brokers.get(1)?.host
-      expect(await hostAfter()).toBe('old')
-      world.node('old').kill()
-      if (metadataRecoveryStrategy === 'rebootstrap') expect(await hostAfter()).toBe('new')
-      else await expect(hostAfter()).rejects.toMatchObject({ kind: 'unreachable' })
-      await client.close()
-    })
-  })
+  it.each(['rebootstrap', 'none'] as const)(
+    'applies metadata.recovery.strategy=%s when all known brokers are gone',
+    async (metadataRecoveryStrategy) => {
+      const world = new World(1)
+      await world.run(async () => {
+        // Each broker reports only itself, as after a migration to new machines behind the same bootstrap address.
+        const addresses: string[] = []
+        for (const host of ['old', 'new']) {
+          addresses.push(await new ModelBroker({ topic: 'orders' }).listen(world.node(host).platform.network, host))
+        }
+        const { platform } = world.node('client')
+        const client = new Client({ bootstrapServers: addresses, platform, metadataRecoveryStrategy })
+        const hostAfter = async () => (await client.cluster.refresh({ topics: [] })).brokers.get(1)?.host
+        expect(await hostAfter()).toBe('old')
+        world.node('old').kill()
+        if (metadataRecoveryStrategy === 'rebootstrap') expect(await hostAfter()).toBe('new')
+        else await expect(hostAfter()).rejects.toMatchObject({ kind: 'unreachable' })
+        await client.close()
+      })
+    },
+  )
 
-  it('asks another broker for metadata once a request to the known one has timed out', async () => {
+  it('requests metadata from another broker after a request to the known one times out', async () => {
     const world = new World(1)
     await world.run(async () => {
       const bootstrapServers: string[] = []
@@ -70,7 +73,7 @@ describe('Cluster', () => {
     })
   })
 
-  it('asks once for all who want metadata at the same time', () =>
+  it('coalesces concurrent metadata refreshes', () =>
     play({}, async ({ broker, cluster }) => {
       await cluster.refresh({ topics: [] })
       const asked = broker.metadataCount
@@ -78,7 +81,7 @@ describe('Cluster', () => {
       expect(broker.metadataCount - asked).toBeLessThanOrEqual(2)
     }))
 
-  it('has a connection for each purpose, and shares it', () =>
+  it('shares one connection per broker and purpose', () =>
     play({}, async ({ cluster }) => {
       await cluster.refresh({ topics: [] })
       const [fetch, sameFetch, produce] = await Promise.all([
@@ -94,7 +97,7 @@ describe('Cluster', () => {
       expect(produce.isOpen).toBe(true)
     }))
 
-  it('closes a connection that nobody has used for long, and opens it again when it is wanted', () =>
+  it('closes an idle connection and reopens it on demand', () =>
     play({ connectionsMaxIdleMs: 10_000 }, async ({ world, cluster }) => {
       await cluster.refresh({ topics: [] })
       const first = await cluster.connection(1, 'produce')
@@ -104,7 +107,7 @@ describe('Cluster', () => {
       expect((await second.send(metadataApi, { topics: [] })).brokers).toHaveLength(1)
     }))
 
-  it('stops waiting when it is told to', () =>
+  it('stops waiting when the signal aborts', () =>
     play({}, async ({ world, cluster }) => {
       world.network.isolate('broker')
       const controller = new AbortController()
@@ -112,7 +115,7 @@ describe('Cluster', () => {
       await expect(cluster.refresh({ topics: 'all', signal: controller.signal })).rejects.toThrow('enough')
     }))
 
-  it('remembers a coordinator until it is told to forget it', () =>
+  it('caches a coordinator until forgetCoordinator is called', () =>
     play({}, async ({ broker, cluster }) => {
       const find = () => cluster.coordinator('group', 'billing')
       const found = await Promise.all([find(), find()])
@@ -124,7 +127,7 @@ describe('Cluster', () => {
       expect(broker.requests).toHaveLength(2)
     }))
 
-  it('asks again for a coordinator that cannot be reached, or is gone from the metadata', () =>
+  it('looks a coordinator up again if it is unreachable or missing from the metadata', () =>
     play({}, async ({ broker, cluster }) => {
       broker.coordinatorId = 2
       const find = () => cluster.coordinator('group', 'billing')

@@ -14,44 +14,47 @@ import type { OwnCodecs } from './own-codecs.ts'
 import { retrying } from './retry.ts'
 import type { Tracing } from './tracing/tracing.ts'
 
+/** The dependencies and settings of a `Cluster`. */
 export interface ClusterOptions {
   readonly clock: Clock
   readonly random: Random
   readonly logger: Logger | undefined
   readonly pool: ConnectionPool
   readonly bootstrap: readonly { readonly host: string; readonly port: number }[]
-  /** Whether the bootstrap servers are asked again when no known broker can be reached. */
+  /** Whether to return to the bootstrap servers when no known broker can be reached. */
   readonly isRebootstrapping: boolean
-  /** The same where known brokers connect, and have told no metadata for so long. */
+  /** Also returns to the bootstrap servers if the known brokers have supplied no metadata for this long. */
   readonly rebootstrapAfterMs?: number
   readonly requestTimeoutMs?: number
   readonly retryBackoffMs: number
   readonly retryBackoffMaxMs: number
   readonly metadataMaxAgeMs: number
   readonly codecs?: OwnCodecs | undefined
-  /** Makes spans of what producers and consumers do. */
+  /** Creates tracing spans for producers and consumers. */
   readonly tracing?: Tracing | undefined
 }
 
+/** An optional signal that aborts the wait. */
 export interface WaitOptions {
   readonly signal?: AbortSignal | undefined
 }
 
+/** The time limit and error filter of a call that retries. */
 export interface PersistOptions extends WaitOptions {
   readonly timeoutMs: number
-  /** By default whatever `isRetriableError` says of the error. */
+  /** Decides which errors to retry. Defaults to `isRetriableError`. */
   readonly isRetriable?: (error: unknown) => boolean
 }
 
 /**
- * The cluster as clients see it: its metadata, connections to its brokers, its coordinators. Producers, consumers and the
- * admin stand on this; one of them is enough for any number of them.
+ * The client's view of a cluster: metadata, broker connections and coordinators. Any number of producers, consumers and
+ * admins can share one instance.
  */
 export class Cluster {
   readonly clock: Clock
   readonly random: Random
   readonly logger: Logger | undefined
-  /** Holds the newest snapshot; `metadata` is it. */
+  /** Holds the latest snapshot, which `metadata` returns. */
   readonly metadataHolder = new ClusterMetadata()
   readonly metrics: ClientMetrics
   readonly tracing: Tracing | undefined
@@ -95,7 +98,7 @@ export class Cluster {
     })
   }
 
-  /** Immutable: keep it as long as one decision takes, and take it again after an `await`. */
+  /** The latest metadata snapshot. It is immutable, so read this property again after an `await`. */
   get metadata(): MetadataSnapshot {
     return this.metadataHolder.snapshot
   }
@@ -105,16 +108,16 @@ export class Cluster {
   }
 
   /**
-   * Asks a broker and gives the snapshot that has its answer. Calls that come while one is under way share the next, and
-   * between two there is a pause. What is wrong with a topic is in `errors` of the snapshot; rejects only where no broker
-   * answers. A topic that is not there is created where the broker may do so, if `allowAutoTopicCreation` is set.
+   * Fetches metadata and returns the updated snapshot. Calls made while a request is in flight share the next request,
+   * which is sent after a backoff. Topic errors are reported in the snapshot's `errors`; the call rejects only if no
+   * broker responds. With `allowAutoTopicCreation`, the broker may create missing topics.
    */
   async refresh(options: RefreshOptions & WaitOptions): Promise<MetadataSnapshot> {
     await abortable(this.#refresher.refresh(options), options.signal)
     return this.metadata
   }
 
-  /** Calls `listener` with each new snapshot, at once. Gives a function that ends it. */
+  /** Calls `listener` synchronously with each new snapshot. Returns a function that unsubscribes. */
   onMetadata(listener: MetadataListener): () => void {
     return this.metadataHolder.listen(listener)
   }
@@ -139,8 +142,8 @@ export class Cluster {
   }
 
   /**
-   * Metadata of one topic in which every partition can be found; asks until it is there, for at most `timeoutMs`. Rejects
-   * with the `KafkaError` of the topic.
+   * Returns a topic's metadata, and retries for up to `timeoutMs` until the topic has partitions. Rejects with the
+   * topic's `KafkaError`.
    */
   async topic(
     name: string,
@@ -157,33 +160,33 @@ export class Cluster {
     }, options)
   }
 
-  /** Takes over the leaders that an answer to Produce or Fetch has told (KIP-951), where they are newer. */
+  /** Applies the leader hints of a Produce or Fetch response (KIP-951) if they are newer than the cached metadata. */
   learnLeaders(hints: readonly LeaderHint[], endpoints: readonly NodeEndpoint[] = []): void {
     this.metadataHolder.replace(this.metadata.withLeaders(hints, endpoints))
   }
 
   /**
-   * An open connection to one broker, or to any. Rejects with `ConnectionError`, also for an id that the metadata does not have: a
-   * broker that has led or coordinated something may be gone from there, and be back later.
+   * Returns an open connection to one broker, or to any. Rejects with a `ConnectionError`, also if the id is not in the
+   * metadata, because a leader or coordinator may drop out of the metadata and return later.
    */
   connection(nodeId: number | 'any', purpose: ConnectionPurpose, { signal }: WaitOptions = {}): Promise<Connection> {
     return abortable(nodeId === 'any' ? this.#anyConnection(purpose) : this.#connectionTo(nodeId, purpose), signal)
   }
 
-  /** The connection to a broker that is open already, without a promise. */
+  /** Synchronously returns the connection to a broker if one is already open. */
   openedConnection(nodeId: number, purpose: ConnectionPurpose): Connection | undefined {
     const broker = this.metadata.brokers.get(nodeId)
     return broker === undefined ? undefined : this.#pool.opened(broker.host, broker.port, purpose)
   }
 
-  /** Closes the connections of one purpose, where it was that of one consumer alone. */
+  /** Closes all connections of a purpose that belongs to a single consumer. */
   closeConnections(purpose: ConnectionPurpose): void {
     this.#pool.closePurpose(purpose)
   }
 
   /**
-   * The broker that coordinates a group or a transactional id, asked for once and then remembered until
-   * `forgetCoordinator`. Rejects with the retriable `COORDINATOR_NOT_AVAILABLE` where there is none at the moment.
+   * Finds the coordinator of a group or transactional id, and caches it until `forgetCoordinator` is called. Rejects
+   * with the retriable `COORDINATOR_NOT_AVAILABLE` if there is currently none.
    */
   async coordinator(
     kind: CoordinatorKind,
@@ -202,18 +205,18 @@ export class Cluster {
     try {
       return { nodeId, connection: await this.connection(nodeId, purpose, { signal }) }
     } catch (error) {
-      // Another broker takes over from one that is gone.
+      // If the coordinator is down, another broker takes over, so the next call must look it up again.
       if (this.#coordinators.get(name) === finding) this.forgetCoordinator(kind, key)
       throw error
     }
   }
 
-  /** To be called when the coordinator cannot be reached or says that it is not the one. */
+  /** Drops a cached coordinator. Call this if it is unreachable or responds with NOT_COORDINATOR. */
   forgetCoordinator(kind: CoordinatorKind, key: string): void {
     this.#coordinators.delete(`${kind} ${key}`)
   }
 
-  /** Runs `attempt` again while it fails with errors that pass, with growing pauses, until the time is up. */
+  /** Runs `attempt` and retries it after retriable errors, with exponential backoff, until the timeout. */
   retrying<T>(attempt: () => Promise<T>, options: PersistOptions): Promise<T> {
     return retrying(
       {
@@ -227,14 +230,14 @@ export class Cluster {
     )
   }
 
-  /** Begins to measure, where that has not begun: until then only what costs nothing is counted. */
+  /** Starts full metrics collection. Until then, only counters that cost nothing are kept. */
   measure(): void {
     if (this.metrics.isMeasuring) return
     this.metrics.begin()
     this.#pool.observe(this.metrics)
   }
 
-  /** Closes all connections. Requests that are under way are rejected. */
+  /** Closes all connections and rejects the requests in flight. */
   async close(): Promise<void> {
     this.#isClosed = true
     this.#keeping?.cancel()
@@ -250,8 +253,8 @@ export class Cluster {
   }
 
   /**
-   * One that is open, or else a known broker, or else a bootstrap server. Brokers that have just failed come last: connections to a
-   * machine that has lost power look open, and each would cost a time-out of its own.
+   * Prefers an open connection, then a known broker, then a bootstrap server. Brokers that failed recently come last,
+   * because connections to a machine that lost power still look open and each would cost a full timeout.
    */
   async #anyConnection(purpose: ConnectionPurpose): Promise<Connection> {
     this.#throwIfClosed()
@@ -278,7 +281,7 @@ export class Cluster {
       }
     }
     if (failures.length === 1) throw failures[0]
-    // A failed TLS handshake or login says more than a broker that is down.
+    // A TLS or authentication failure is more informative than an unreachable broker.
     const cause = failures.find(({ kind }) => kind !== 'unreachable') ?? failures[0]
     const reason = cause === undefined || cause.kind === 'unreachable' ? '' : `: ${cause.message}`
     const list = [...tried].join(', ')

@@ -17,20 +17,20 @@ it.each<[ClientOptions, string]>([
   [{ 'security.protocol': 'sasl_ssl', 'sasl.mechanism': 'GSSAPI' }, 'GSSAPI'],
   [{ securityProtocol: 'SSL', sslTruststoreLocation: '/no/such/file' }, 'ssl.truststore.location=/no/such/file cannot'],
   [{ securityProtocol: 'SSL', sslKeystoreKey: 'secret' }, 'belong together'],
-])('refuses settings that do not fit together: %j', async (options, problem) => {
+])('rejects conflicting settings: %j', async (options, problem) => {
   const said = await problemOf(options)
   expect(said).toContain(problem)
   expect(said).toMatch(/^invalid-config: /)
 })
 
-it('shows no secret that is wrong', async () => {
+it('does not print an invalid secret', async () => {
   const said = await problemOf({ saslJaasConfig: ['secret'] as unknown as string })
   expect(said).toBe('invalid-config: saslJaasConfig: expected text that is not empty')
 })
 
 const mechanism = 'SCRAM-SHA-512'
 
-/** Answers a login of alice by SCRAM, whose password is `secret`. */
+/** Plays the broker's side of a SCRAM login by alice, whose password is `secret`. */
 async function letIn(broker: ScriptedBroker): Promise<void> {
   const handshake = await broker.next()
   handshake.answer(saslHandshakeApi, { mechanisms: [mechanism] })
@@ -54,7 +54,7 @@ it.each<[string, ClientOptions]>([
     "the settings of Java's clients",
     { 'sasl.mechanism': mechanism, 'sasl.jaas.config': 'x.Y required username="alice" password="secret";' },
   ],
-])('encrypts and logs in by %s', async (_title, login) => {
+])('encrypts and authenticates with %s', async (_title, login) => {
   const authority = new TestAuthority()
   const broker = new ScriptedBroker({
     versions: [

@@ -6,7 +6,7 @@ import type { ConnectionOptions } from './connection/connection.ts'
 import { saslLogin } from './connection/sasl-login.ts'
 import { ClientError } from './errors.ts'
 
-/** How connections are encrypted and logged in, by the settings or by a login that a program gives as an object. */
+/** Builds the TLS and authentication options of connections from the settings, the `sasl` option or `authenticate`. */
 export function connectionSecurity(
   config: ConfigOf<typeof securitySettings>,
   given: { readonly sasl?: SaslOptions | undefined; readonly authenticate?: ConnectionOptions['authenticate'] },

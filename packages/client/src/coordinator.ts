@@ -5,10 +5,10 @@ import type { Router } from './routing.ts'
 
 const keyTypes = { group: 0, transaction: 1 } as const
 export type CoordinatorKind = keyof typeof keyTypes
-/** From here on, many coordinators are asked for at once. */
+/** The first FindCoordinator version that takes several keys. */
 const MANY_FROM = 4
 
-/** Asks for the coordinator of a group or of a transactional id; throws the `KafkaError` of a broker that has none. */
+/** Finds the coordinator of a group or transactional id. Throws the broker's `KafkaError` if there is none. */
 export async function findCoordinator(
   connection: Connection,
   kind: CoordinatorKind,
@@ -19,7 +19,7 @@ export async function findCoordinator(
   return { nodeId: found! }
 }
 
-/** The ids of many coordinators, or why there is none, in the order of the keys: one request, where the broker knows that. */
+/** Returns the coordinator id or error of each key, in order. Uses one request if the broker supports batching. */
 export async function findCoordinators(
   connection: Connection,
   kind: CoordinatorKind,
@@ -30,14 +30,14 @@ export async function findCoordinators(
   const answers = isForMany
     ? (await connection.send(findCoordinatorApi, { coordinatorKeys: [...keys], keyType })).coordinators
     : await Promise.all(keys.map((key) => connection.send(findCoordinatorApi, { key, keyType })))
-  // In the order of the keys.
+  // The response lists the coordinators in request order.
   return keys.map((key, index) => {
     const { nodeId = -1, errorCode = -1 } = answers[index] ?? {}
     return KafkaError.fromCode(errorCode, `coordinator of ${kind} ${key}`) ?? nodeId
   })
 }
 
-/** Brokers may name one for a while that has left the cluster. */
+/** The error for a coordinator that has left the cluster. Brokers may still name it for a short time. */
 export function goneCoordinator(nodeId: number): KafkaError {
   return new KafkaError(
     'COORDINATOR_NOT_AVAILABLE',
@@ -45,7 +45,7 @@ export function goneCoordinator(nodeId: number): KafkaError {
   )
 }
 
-/** A connection to the coordinator of a group or of a transactional id; throws the `KafkaError` of a broker that has none. */
+/** Connects to the coordinator of a group or transactional id. Throws a `KafkaError` if there is none. */
 export async function coordinatorOf(
   router: Router,
   kind: CoordinatorKind,

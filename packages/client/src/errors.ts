@@ -3,31 +3,32 @@ import { type ErrorName, KafkaError } from '@ottla/protocol'
 import { ConnectionError, type ConnectionErrorKind } from './connection/connection-error.ts'
 
 /**
- * What a program can do about an error (KIP-1050):
+ * How an application can recover from an error (KIP-1050):
  *
- * - `retriable`: the same call may succeed later. The client has tried for as long as its settings allow.
- * - `abortable`: what was asked for cannot be done, the client itself goes on. A transaction must be aborted.
- * - `fatal`: this producer or consumer cannot go on. Close it and make a new one.
+ * - `retriable`: the same call may succeed later. The client has already retried as long as its settings allow.
+ * - `abortable`: the operation failed, but the client remains usable. An open transaction must be aborted.
+ * - `fatal`: this producer or consumer is unusable. Close it and create a new one.
  */
 export type Recovery = 'retriable' | 'abortable' | 'fatal'
 
+/** The category of a `ClientError`. */
 export type ClientErrorKind =
-  /** The time that the settings allow is over. */
+  /** A configured timeout expired. */
   | 'timeout'
   /** The client, producer or consumer was closed. */
   | 'closed'
-  /** A setting or an argument is wrong. */
+  /** A setting is invalid. */
   | 'invalid-config'
   | 'invalid-argument'
-  /** A call came at a time at which it cannot be made, such as `commit` without a transaction. */
+  /** The call is not allowed in the current state, such as `commit` without a transaction. */
   | 'invalid-state'
   | 'record-too-large'
   | 'serialization'
   | 'deserialization'
-  /** Another producer with the same transactional id has taken over, or another member with the same instance id. */
+  /** Another producer with the same transactional id, or another member with the same instance id, has taken over. */
   | 'fenced'
   | 'transaction-aborted'
-  /** Some of the records that were sent together are written, some are not. */
+  /** Only some of the records of one `send` were written. */
   | 'partly-sent'
 
 const recoveryOfKind: Readonly<Record<ClientErrorKind, Recovery>> = {
@@ -44,7 +45,7 @@ const recoveryOfKind: Readonly<Record<ClientErrorKind, Recovery>> = {
   'partly-sent': 'abortable',
 }
 
-/** What goes wrong on this side of the connection; `cause` holds what a broker or a library said. */
+/** An error that the client itself raises. `cause` holds the underlying broker or library error, if any. */
 export class ClientError extends Error {
   readonly kind: ClientErrorKind
   readonly recovery: Recovery
@@ -57,7 +58,7 @@ export class ClientError extends Error {
   }
 }
 
-/** Answers after which a producer or a consumer is of no more use, whatever it does next. */
+/** Broker errors after which a producer or consumer is unusable. */
 const fatalNames: ReadonlySet<ErrorName> = new Set<ErrorName>([
   'PRODUCER_FENCED',
   'INVALID_PRODUCER_EPOCH',
@@ -72,9 +73,9 @@ const fatalNames: ReadonlySet<ErrorName> = new Set<ErrorName>([
   'INVALID_TXN_STATE',
 ])
 
-const passingKinds: readonly ConnectionErrorKind[] = ['unreachable', 'closed', 'timeout', 'login']
+const retriableKinds: readonly ConnectionErrorKind[] = ['unreachable', 'closed', 'timeout', 'login']
 
-/** Sorts whatever a call of this package rejected with. An error that it does not know is abortable. */
+/** Classifies any error that this package throws. Unknown errors are `abortable`. */
 export function recoveryOf(error: unknown): Recovery {
   if (error instanceof ClientError) return error.recovery
   if (error instanceof TransientError) return 'retriable'
@@ -84,17 +85,17 @@ export function recoveryOf(error: unknown): Recovery {
   }
   if (error instanceof ConnectionError) {
     if (error.kind === 'unsupported-version' || error.kind === 'tls') return 'fatal'
-    return passingKinds.includes(error.kind) ? 'retriable' : 'abortable'
+    return retriableKinds.includes(error.kind) ? 'retriable' : 'abortable'
   }
   return 'abortable'
 }
 
-/** Whether an error may be gone at the next attempt: a broker that restarts is back after some seconds. */
+/** Whether a later attempt may succeed, for example after a broker has restarted. */
 export function isRetriableError(error: unknown): boolean {
   return recoveryOf(error) === 'retriable'
 }
 
-/** What a signal was aborted with, as an error that can be thrown. */
+/** Returns the signal's abort reason, or a default `AbortError`. */
 export function abortReason(signal: AbortSignal): unknown {
   return signal.reason ?? new DOMException('This operation was aborted', 'AbortError')
 }

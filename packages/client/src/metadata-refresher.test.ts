@@ -6,7 +6,7 @@ import { ConnectionError } from './connection/connection-error.ts'
 import { ClusterMetadata } from './metadata.ts'
 import { MetadataRefresher } from './metadata-refresher.ts'
 
-it('gives known brokers up that connect and tell nothing, once that has lasted', async () => {
+it('drops the known brokers if they keep failing to return metadata', async () => {
   const world = new World(1)
   const metadata = new ClusterMetadata()
   let isSilent = false
@@ -34,7 +34,7 @@ it('gives known brokers up that connect and tell nothing, once that has lasted',
     await ask()
     isSilent = true
     await world.sleep(900)
-    // The good answer in between counts: it has not lasted yet.
+    // The successful response in between reset the timer.
     expect([await ask(), metadata.brokers.size]).toEqual(['timeout', 1])
     await world.sleep(1_000)
     expect([await ask(), metadata.brokers.size]).toEqual(['timeout', 0])

@@ -8,10 +8,10 @@ export interface RefreshOptions {
   readonly allowAutoTopicCreation?: boolean
 }
 
-/** What the next request has to ask for, with everybody who waits for it. */
+/** The topics of the next metadata request, and the promise that its callers share. */
 interface Round {
   readonly topics: Set<string>
-  /** Apart from the others, because the permission to create counts for a whole request. */
+  /** Topics to auto-create. They need a separate request, because the flag applies to a whole request. */
   readonly toCreate: Set<string>
   isForAll: boolean
   readonly done: Promise<void>
@@ -19,18 +19,18 @@ interface Round {
   readonly reject: (error: unknown) => void
 }
 
-/** Asks for metadata: one request at a time, and all that is wanted meanwhile in the next. */
+/** Fetches metadata with one request in flight, and merges all calls made meanwhile into the next request. */
 export class MetadataRefresher {
   readonly #metadata: ClusterMetadata
   readonly #clock: Clock
   readonly #backoffMs: number
   readonly #connection: () => Promise<Connection>
   readonly #rebootstrapAfterMs: number
-  /** When the first request after the last good answer has failed. */
+  /** The time of the first failure since the last successful response. */
   #failingSinceMs: number | undefined
   #next: Round | undefined
   #isRunning = false
-  /** What the last requests asked for; asking for the same again has to wait. */
+  /** The topics of the last request. Requesting only these again waits for the backoff. */
   #lastTopics: ReadonlySet<string> = new Set()
   #lastAtMs = Number.NEGATIVE_INFINITY
 
@@ -40,7 +40,7 @@ export class MetadataRefresher {
       readonly clock: Clock
       readonly backoffMs: number
       readonly connection: () => Promise<Connection>
-      /** Without metadata for so long, the known brokers are given up for the bootstrap servers (KIP-1102). */
+      /** Returns to the bootstrap servers after this long without metadata (KIP-1102). */
       readonly rebootstrapAfterMs?: number
     },
   ) {
@@ -63,8 +63,8 @@ export class MetadataRefresher {
   async #run(): Promise<void> {
     this.#isRunning = true
     while (this.#next !== undefined) {
-      await this.#rest(this.#next)
-      // A caller that came during the rest is part of it; one that comes from here on is part of the next.
+      await this.#backOff(this.#next)
+      // Calls made during the backoff belong to this round; later calls start the next one.
       const round = this.#next
       this.#next = undefined
       try {
@@ -79,8 +79,8 @@ export class MetadataRefresher {
     this.#isRunning = false
   }
 
-  /** A topic that was not asked for just now needs no pause. */
-  async #rest({ topics, toCreate }: Round): Promise<void> {
+  /** Waits for the backoff, unless the round includes a topic that the last request did not. */
+  async #backOff({ topics, toCreate }: Round): Promise<void> {
     const delayMs = this.#lastAtMs + this.#backoffMs - this.#clock.monotonicMs()
     const isNew = (topic: string) => !this.#lastTopics.has(topic)
     if (delayMs <= 0 || [...topics].some(isNew) || [...toCreate].some(isNew)) return
@@ -98,7 +98,8 @@ export class MetadataRefresher {
       const nowMs = this.#clock.monotonicMs()
       this.#failingSinceMs ??= nowMs
       const isSilent = nowMs - this.#failingSinceMs >= this.#rebootstrapAfterMs
-      // The broker is no longer part of the cluster that it was, or it connects and tells nothing: begin at the bootstrap servers.
+      // The broker has left the cluster, or accepts connections but returns no metadata: start again from the bootstrap
+      // servers.
       if (isSilent || (error instanceof KafkaError && error.errorName === 'REBOOTSTRAP_REQUIRED')) {
         this.#failingSinceMs = undefined
         this.#metadata.replace(this.#metadata.snapshot.withoutBrokers())
@@ -115,7 +116,7 @@ function newRound(): Round {
   const done = new Promise<void>((...settle) => {
     ;[resolve, reject] = settle
   })
-  // Each caller waits for a promise of its own made from this one.
+  // Avoid an unhandled rejection: callers await their own promises derived from this one.
   done.catch(() => undefined)
   return { topics: new Set(), toCreate: new Set(), isForAll: false, done, resolve, reject }
 }

@@ -5,7 +5,7 @@ import { MetadataSnapshot } from './metadata-snapshot.ts'
 
 const idOf = (last: number) => uuidFromBytes(new Uint8Array(16).fill(last), 0)
 
-/** One topic with one partition. */
+/** Builds a response with one topic and one partition. */
 function answer(leaderId: number, leaderEpoch: number, topicId = idOf(1), errorCode = 0): MetadataResponse {
   const partitions = [{ partitionIndex: 0, leaderId, leaderEpoch }]
   return metadataResponse.create({
@@ -14,7 +14,7 @@ function answer(leaderId: number, leaderEpoch: number, topicId = idOf(1), errorC
   })
 }
 
-it('keeps the leader of the newer epoch, whichever answer comes last', () => {
+it('keeps the leader with the newer epoch, whichever response arrives last', () => {
   const newer = MetadataSnapshot.empty.with(answer(2, 5))
   const older = newer.with(answer(1, 4))
   expect(older.partition('orders', 0)).toMatchObject({ leader: 2, leaderEpoch: 5 })
@@ -22,14 +22,14 @@ it('keeps the leader of the newer epoch, whichever answer comes last', () => {
   expect(older.with(answer(3, 6)).partition('orders', 0)).toMatchObject({ leader: 3, leaderEpoch: 6 })
 })
 
-it('takes the epochs of a topic that was made anew as they are', () => {
+it('accepts lower epochs from a recreated topic', () => {
   const remade = MetadataSnapshot.empty.with(answer(2, 5)).with(answer(1, 0, idOf(2)))
   expect(remade.partition('orders', 0)).toMatchObject({ leader: 1, leaderEpoch: 0 })
   expect(remade.topicById(idOf(1))).toBeUndefined()
   expect(remade.topicById(idOf(2))?.name).toBe('orders')
 })
 
-it('says why a topic is not there, and forgets those that an answer for all does not have', () => {
+it("records a topic's error, and drops topics that are missing from a full response", () => {
   const known = MetadataSnapshot.empty.with(answer(2, 5))
   const gone = known.with(answer(-1, -1, idOf(1), 3))
   expect(gone.topic('orders')).toBeUndefined()
@@ -38,7 +38,7 @@ it('says why a topic is not there, and forgets those that an answer for all does
   expect(known.with(metadataResponse.create()).topics.size).toBe(1)
 })
 
-it('takes a hinted leader only where its epoch is newer', () => {
+it('applies a leader hint only if its epoch is newer', () => {
   const known = MetadataSnapshot.empty.with(answer(2, 5))
   const hint = { topic: 'orders', partition: 0, leaderId: 7 }
   expect(known.withLeaders([{ ...hint, leaderEpoch: 5 }])).toBe(known)

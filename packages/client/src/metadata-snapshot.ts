@@ -1,6 +1,7 @@
 import { KafkaError, type Uuid, ZERO_UUID } from '@ottla/protocol'
 import type { MetadataResponse } from '@ottla/protocol/messages'
 
+/** A broker's id, address and rack. */
 export interface Broker {
   readonly id: number
   readonly host: string
@@ -8,28 +9,30 @@ export interface Broker {
   readonly rack: string | null
 }
 
+/** A topic and its partitions. */
 export interface TopicMetadata {
   readonly name: string
-  /** Absent where the broker is too old to know topic ids. A topic that was deleted and made anew has a new one. */
+  /** The topic id; `undefined` if the broker is too old to have ids. A recreated topic has a new id. */
   readonly id: Uuid | undefined
   readonly isInternal: boolean
-  /** By partition number. */
+  /** The partitions, indexed by partition number. */
   readonly partitions: readonly PartitionMetadata[]
 }
 
+/** The leader and replicas of one partition. */
 export interface PartitionMetadata {
   readonly partition: number
-  /** -1: none at the moment. */
+  /** The leader's broker id, or -1 if the partition has no leader. */
   readonly leader: number
-  /** -1 where the broker is too old to tell. */
+  /** The leader epoch, or -1 if the broker is too old to report it. */
   readonly leaderEpoch: number
   readonly replicas: readonly number[]
   readonly isr: readonly number[]
-  /** Those whose broker is down, or whose disk has failed. */
+  /** The replicas whose broker is down or whose disk has failed. */
   readonly offlineReplicas: readonly number[]
 }
 
-/** A leader that another answer than that to Metadata has told (KIP-951). */
+/** A new leader reported in a Produce or Fetch response (KIP-951). */
 export interface LeaderHint {
   readonly topic: string
   readonly partition: number
@@ -37,7 +40,7 @@ export interface LeaderHint {
   readonly leaderEpoch: number
 }
 
-/** Where a broker is, as the answer that hinted at it has it. */
+/** The address of a broker that a leader hint refers to. */
 export interface NodeEndpoint {
   readonly nodeId: number
   readonly host: string
@@ -55,11 +58,14 @@ interface Parts {
 }
 
 /**
- * What the client knows of the cluster at one moment: brokers as of the last answer, topics as far as they were asked
- * for. It never changes; each change makes a new one with a higher version.
+ * An immutable view of the cluster: the brokers of the last response, and the topics requested so far. Each change
+ * creates a new snapshot with a higher version.
  */
 export class MetadataSnapshot {
-  /** Not a static field: tsc emits one that makes an object of its own class so that the module fails when it is loaded. */
+  /**
+   * The snapshot before any response. It is a getter because tsc compiles a static field of the class's own type to
+   * code that fails on load.
+   */
   static get empty(): MetadataSnapshot {
     const none = { brokers: new Map(), topics: new Map(), errors: new Map() }
     return new MetadataSnapshot({ version: 0, clusterId: null, controllerId: -1, ...none })
@@ -70,7 +76,7 @@ export class MetadataSnapshot {
   readonly controllerId: number
   readonly brokers: ReadonlyMap<number, Broker>
   readonly topics: ReadonlyMap<string, TopicMetadata>
-  /** Why a topic that was asked for is not in `topics`, or has no leaders yet. */
+  /** The error of each requested topic that is missing from `topics` or has no leaders yet. */
   readonly errors: ReadonlyMap<string, KafkaError>
   #byId: ReadonlyMap<Uuid, TopicMetadata> | undefined
 
@@ -83,10 +89,12 @@ export class MetadataSnapshot {
     this.errors = parts.errors
   }
 
+  /** Returns a topic by name, if it is known. */
   topic(name: string): TopicMetadata | undefined {
     return this.topics.get(name)
   }
 
+  /** Returns a topic by id, if it is known. */
   topicById(id: Uuid): TopicMetadata | undefined {
     this.#byId ??= new Map(
       [...this.topics.values()].flatMap((topic) => (topic.id === undefined ? [] : [[topic.id, topic]])),
@@ -94,11 +102,15 @@ export class MetadataSnapshot {
     return this.#byId.get(id)
   }
 
+  /** Returns a partition, if it is known. */
   partition(topic: string, partition: number): PartitionMetadata | undefined {
     return this.topics.get(topic)?.partitions[partition]
   }
 
-  /** With an answer to Metadata. `isWhole`: it was asked for all topics, so one that is missing is gone. */
+  /**
+   * Returns a snapshot with a Metadata response applied. `isWhole` marks a response for all topics, so missing ones are
+   * dropped.
+   */
   with(response: MetadataResponse, options: { readonly isWhole?: boolean } = {}): MetadataSnapshot {
     const topics = new Map(options.isWhole ? [] : this.topics)
     const errors = new Map(options.isWhole ? [] : this.errors)
@@ -110,7 +122,7 @@ export class MetadataSnapshot {
       else errors.set(name, error)
       const known = this.topics.get(name)
       if (error === undefined) topics.set(name, merged(topicOf(answer, name), known))
-      // An election is no reason to forget what was known; a deletion is.
+      // Keep the known metadata during an election, but drop it after any other error.
       else if (error.errorName !== 'LEADER_NOT_AVAILABLE' || known === undefined) topics.delete(name)
       else topics.set(name, known)
     }
@@ -121,7 +133,7 @@ export class MetadataSnapshot {
     return this.#changed({ clusterId, controllerId, brokers, topics, errors })
   }
 
-  /** With leaders that are newer than the known ones; the same snapshot where none is. */
+  /** Returns a snapshot with the hints that are newer than the known leaders, or this snapshot if there are none. */
   withLeaders(hints: readonly LeaderHint[], endpoints: readonly NodeEndpoint[] = []): MetadataSnapshot {
     let topics: Map<string, TopicMetadata> | undefined
     for (const { topic: name, partition, leaderId, leaderEpoch } of hints) {
@@ -138,7 +150,7 @@ export class MetadataSnapshot {
     return this.#changed({ topics, brokers })
   }
 
-  /** Without a topic, so that it is asked for when it is needed next. */
+  /** Returns a snapshot without a topic, so that it is fetched again on next use. */
   without(name: string): MetadataSnapshot {
     if (!this.topics.has(name) && !this.errors.has(name)) return this
     const topics = new Map(this.topics)
@@ -148,7 +160,7 @@ export class MetadataSnapshot {
     return this.#changed({ topics, errors })
   }
 
-  /** Without its brokers, so that the next connection begins at the bootstrap servers. */
+  /** Returns a snapshot without brokers, so that the next connection goes to the bootstrap servers. */
   withoutBrokers(): MetadataSnapshot {
     return this.#changed({ brokers: new Map() })
   }
@@ -182,13 +194,13 @@ function topicOf(answer: MetadataResponse['topics'][number], name: string): Topi
   }
 }
 
-/** A broker that lags behind may tell of a leader that has been replaced: of the same topic the newer epoch stays. */
-function merged(told: TopicMetadata, known: TopicMetadata | undefined): TopicMetadata {
-  if (known === undefined || known.id !== told.id) return told
+/** Keeps each partition's newer leader epoch, because a lagging broker may report a former leader. */
+function merged(received: TopicMetadata, known: TopicMetadata | undefined): TopicMetadata {
+  if (known === undefined || known.id !== received.id) return received
   const isOlder = (one: PartitionMetadata) => one.leaderEpoch < (known.partitions[one.partition]?.leaderEpoch ?? -1)
-  if (!told.partitions.some((one) => one.leaderEpoch >= 0 && isOlder(one))) return told
-  const partitions = told.partitions.map((one) =>
+  if (!received.partitions.some((one) => one.leaderEpoch >= 0 && isOlder(one))) return received
+  const partitions = received.partitions.map((one) =>
     one.leaderEpoch >= 0 && isOlder(one) ? known.partitions[one.partition]! : one,
   )
-  return { ...told, partitions }
+  return { ...received, partitions }
 }

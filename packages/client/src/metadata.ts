@@ -7,7 +7,7 @@ export type { Broker, PartitionMetadata, TopicMetadata } from './metadata-snapsh
 
 export type MetadataListener = (now: MetadataSnapshot, before: MetadataSnapshot) => void
 
-/** Holds the newest snapshot of a cluster's metadata and tells of each new one. */
+/** Holds the latest metadata snapshot of a cluster and notifies listeners of each new one. */
 export class ClusterMetadata {
   #snapshot = MetadataSnapshot.empty
   readonly #listeners = new Set<MetadataListener>()
@@ -28,15 +28,17 @@ export class ClusterMetadata {
     return this.#snapshot.controllerId
   }
 
+  /** Returns a topic from the latest snapshot, if it is known. */
   topic(name: string): TopicMetadata | undefined {
     return this.#snapshot.topic(name)
   }
 
+  /** Drops a topic, so that its metadata is fetched again on next use. */
   forget(topic: string): void {
     this.replace(this.#snapshot.without(topic))
   }
 
-  /** Makes this the newest snapshot. Listeners hear of it at once, in the order in which they came. */
+  /** Replaces the snapshot, and calls the listeners synchronously in registration order. */
   replace(snapshot: MetadataSnapshot): void {
     const before = this.#snapshot
     if (snapshot === before) return
@@ -44,13 +46,15 @@ export class ClusterMetadata {
     for (const listener of [...this.#listeners]) listener(snapshot, before)
   }
 
-  /** Gives a function that ends it. */
+  /** Adds a listener and returns a function that removes it. */
   listen(listener: MetadataListener): () => void {
     this.#listeners.add(listener)
     return () => this.#listeners.delete(listener)
   }
 
-  /** Asks for some topics, or for all, and gives the answer as it came. */
+  /**
+   * Requests metadata for the given topics, or for all with `null`. Updates the snapshot and returns the raw response.
+   */
   async ask(
     connection: Connection,
     topics: readonly string[] | null,
@@ -67,8 +71,8 @@ export class ClusterMetadata {
   }
 
   /**
-   * Asks for some topics, or for all. Gives those that are there; throws the `KafkaError` of the first
-   * named topic that has one.
+   * Requests metadata for the given topics, or for all with `null`, and returns the topics. Throws the `KafkaError` of
+   * the first named topic that has one.
    */
   async refresh(
     connection: Connection,

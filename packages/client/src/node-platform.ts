@@ -3,7 +3,7 @@ import type { ClientPlatform } from './client-platform.ts'
 
 export { createStderrLogger } from './stderr-logger.ts'
 
-/** The real clock, network, randomness and files. */
+/** Creates the platform with Node's clock, network, randomness and files. */
 export function nodeClientPlatform(openStream?: StreamFactory): ClientPlatform {
   return {
     clock: new NodeClock(),

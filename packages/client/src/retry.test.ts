@@ -4,7 +4,7 @@ import { ConnectionError } from './connection/connection-error.ts'
 import { isRetriableError, retryingAtLeader } from './retry.ts'
 import type { Router } from './routing.ts'
 
-it('takes a lost connection and what Kafka calls retriable for errors that pass', () => {
+it("treats lost connections and Kafka's retriable errors as retriable", () => {
   expect(isRetriableError(new ConnectionError('closed', 'the broker restarts'))).toBe(true)
   expect(isRetriableError(new ConnectionError('unreachable', 'it is not back yet'))).toBe(true)
   expect(isRetriableError(new KafkaError('NOT_LEADER_OR_FOLLOWER'))).toBe(true)
@@ -13,7 +13,7 @@ it('takes a lost connection and what Kafka calls retriable for errors that pass'
   expect(isRetriableError(new TypeError('a bug'))).toBe(false)
 })
 
-it('looks the leader up anew after an error that passes', async () => {
+it('looks up the leader again after a retriable error', async () => {
   const forgotten: string[] = []
   const router = {
     metadata: { forget: (topic: string) => forgotten.push(topic) },

@@ -5,17 +5,18 @@ import type { Router } from './routing.ts'
 
 export { isRetriableError } from './errors.ts'
 
+/** The backoff and time limit of `retrying`. */
 export interface RetryOptions extends BackoffOptions {
   readonly clock: Clock
-  /** From the first attempt; the last error is thrown once the next attempt would begin later. */
+  /** The time limit from the first attempt. The last error is thrown if the next attempt would start after it. */
   readonly timeoutMs: number
-  /** Whether another attempt may help; by default after what Kafka calls retriable, and after a lost connection. */
+  /** Decides which errors to retry. Defaults to `isRetriableError`. */
   readonly isRetriable?: (error: unknown) => boolean
-  /** Ends the waiting between attempts with the reason of the signal. */
+  /** Aborts the backoff between attempts with the signal's reason. */
   readonly signal?: AbortSignal | undefined
 }
 
-/** Runs `attempt` until it succeeds, fails for good, or the time is up. */
+/** Runs `attempt` with exponential backoff until it succeeds, fails with a non-retriable error, or times out. */
 export async function retrying<T>(options: RetryOptions, attempt: () => Promise<T>): Promise<T> {
   const { clock, signal, isRetriable = isRetriableError } = options
   const deadline = clock.monotonicMs() + options.timeoutMs
@@ -31,7 +32,10 @@ export async function retrying<T>(options: RetryOptions, attempt: () => Promise<
   }
 }
 
-/** The same for what only the leader of a partition answers. It may be on another broker by the next attempt. */
+/**
+ * Retries a request to a partition leader, and drops the topic's metadata after each failure, since the leader may have
+ * moved.
+ */
 export function retryingAtLeader<T>(router: Router, topic: string, attempt: () => Promise<T>): Promise<T> {
   return router.retrying(async () => {
     try {
@@ -43,6 +47,7 @@ export function retryingAtLeader<T>(router: Router, topic: string, attempt: () =
   })
 }
 
+/** Whether an error is a broker error that Kafka marks as retriable. Connection errors are not included. */
 export function isRetriableKafkaError(error: unknown): boolean {
   return error instanceof KafkaError && error.retriable
 }

@@ -3,7 +3,7 @@ import { printLine } from '@ottla/platform/node'
 import { completeLogger } from './client-logger.ts'
 import { describeFailure } from './share/retry-policy.ts'
 
-/** An outage makes every partition and every retry log the same message. */
+/** Limits repeats, because an outage makes every partition and every retry log the same message. */
 const REPEAT_INTERVAL_MS = 10_000
 
 /** The default logger of `connect`: one line on stderr for each warning or error. */

@@ -1,6 +1,6 @@
 import type { Clock } from '@ottla/platform'
 
-/** Waits for the promise, but no longer than so long. */
+/** Waits for the promise for at most `timeoutMs`, and resolves on timeout. */
 export function within(clock: Clock, timeoutMs: number, promise: Promise<unknown>): Promise<void> {
   return new Promise((resolve, reject) => {
     const timer = clock.setTimer(timeoutMs, resolve)

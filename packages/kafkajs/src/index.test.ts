@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import kafkajs, { Kafka, logLevel } from './index.ts'
 
-it('can be imported as one object and by names', () => {
+it('supports both default and named imports', () => {
   expect(kafkajs.Kafka).toBe(Kafka)
   expect(kafkajs.logLevel).toBe(logLevel)
 })

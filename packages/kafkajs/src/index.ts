@@ -1,5 +1,5 @@
 import * as kafkajs from '@ottla/client/kafkajs'
 
 export * from '@ottla/client/kafkajs'
-/** Programs of ES modules import KafkaJS, which is CommonJS, as one object. */
+/** KafkaJS is CommonJS, so ES modules may import it as one default object. */
 export default kafkajs

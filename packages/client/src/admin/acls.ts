@@ -17,7 +17,7 @@ const resourceTypes = new Codes({
 const patternTypes = new Codes({ any: 1, match: 2, literal: 3, prefixed: 4 })
 const permissions = new Codes({ deny: 2, allow: 3 })
 
-/** The words that a rule can have in each of its fields, for programs that check their input. */
+/** The valid values of each ACL field, for applications that validate user input. */
 export const aclWords = {
   resourceTypes: resourceTypes.words,
   patternTypes: ['literal', 'prefixed'],
@@ -25,37 +25,56 @@ export const aclWords = {
   permissions: ['allow', 'deny'],
 } as const
 
-/** Whatever a filter leaves out. */
+/** The protocol code that matches any value in an ACL filter. */
 const ANY = 1
 
+/** The type of resource that an ACL applies to. */
 export type AclResourceType = WordOf<typeof resourceTypes>
 
-/** One rule: who may, or may not, do what, with which resources, from where. `unknown` is what is newer than this client. */
+/**
+ * A rule that allows or denies a principal an operation on a resource. A field is `unknown` if its value is newer than
+ * this client.
+ */
 export interface Acl {
   readonly resourceType: AclResourceType | 'unknown'
-  /** `*` for all of this type; the cluster is called `kafka-cluster`. */
+  /** The resource name, or `*` for all resources of the type. The cluster resource is named `kafka-cluster`. */
   readonly resourceName: string
-  /** `prefixed`: all that begin with the name. */
+  /** `literal` matches the exact name; `prefixed` matches every name that starts with it. */
   readonly patternType: 'literal' | 'prefixed' | 'unknown'
-  /** `User:ann`; `User:*` is every user. */
+  /** A principal such as `User:ann`. `User:*` matches every user. */
   readonly principal: string
-  /** An address, or `*`. */
+  /** The client's IP address, or `*` for any host. */
   readonly host: string
   readonly operation: Operation | 'unknown'
   readonly permission: 'allow' | 'deny' | 'unknown'
 }
 
+/** An ACL to create. `patternType` defaults to `literal` and `host` to `*`. */
 export type NewAcl = Omit<Acl, 'patternType' | 'host'> & Partial<Pick<Acl, 'patternType' | 'host'>>
 
 /**
- * Rules that have all of this. `patternType` is `any` unless it is given: rules with exactly this name, literal or as a prefix.
- * `match` finds whatever applies to a resource of this name.
+ * Selects the ACLs that match all given fields. `patternType` defaults to `any`, which finds literal and prefixed ACLs
+ * with exactly this name. `match` finds every ACL that applies to a resource of this name.
  */
 export interface AclFilter extends Partial<Omit<Acl, 'patternType'>> {
   readonly patternType?: Acl['patternType'] | 'any' | 'match'
 }
 
-/** Reads, adds and removes access rules. */
+/**
+ * Lists, creates and deletes ACLs. Available as `client.admin.acls`.
+ *
+ * @example
+ * ```ts
+ * import { type Client, succeeded } from '@ottla/client'
+ *
+ * declare const client: Client
+ * succeeded(
+ *   await client.admin.acls.create([
+ *     { resourceType: 'topic', resourceName: 'orders', principal: 'User:shop', operation: 'write', permission: 'allow' },
+ *   ]),
+ * )
+ * ```
+ */
 export class AclAdmin {
   readonly #router: Router
 
@@ -63,6 +82,7 @@ export class AclAdmin {
     this.#router = router
   }
 
+  /** Lists the ACLs that match the filter, or all ACLs. */
   async list(filter: AclFilter = {}): Promise<Acl[]> {
     const [found] = await askEach<AclFilter, { acls: Acl[] }>(this.#router, [filter], {
       place: atAny,
@@ -79,6 +99,7 @@ export class AclAdmin {
     return found!.acls
   }
 
+  /** Creates ACLs and returns an outcome for each. */
   async create(acls: readonly NewAcl[]): Promise<Outcome<{ acl: Acl }>[]> {
     const whole = acls.map((acl): Acl => ({ patternType: 'literal', host: '*', ...acl }))
     const created = await askEach<Acl, object>(this.#router, whole, {
@@ -105,7 +126,7 @@ export class AclAdmin {
     )
   }
 
-  /** Removes all rules that a filter finds. A rule that two filters find is in both outcomes. */
+  /** Deletes all ACLs that match the filters. An ACL that matches two filters appears in both outcomes. */
   async delete(
     filters: readonly AclFilter[],
   ): Promise<Outcome<{ filter: AclFilter }, { deleted: readonly Outcome<{ acl: Acl }>[] }>[]> {

@@ -18,31 +18,51 @@ import { throwIfFailed } from './throw-if-failed.ts'
 import { type CheckOptions, TopicAdmin, type TopicToCreate } from './topics.ts'
 import { TransactionAdmin } from './transactions.ts'
 
-/** For `createTopic`. */
+/** The argument of the deprecated `admin.createTopic`. */
 export interface NewTopic extends TopicToCreate, CheckOptions {}
 
+/** A raw entry of a DescribeConfigs response, as the deprecated `admin.describeConfigs` returns it. */
 export type ConfigEntry = DescribeConfigsResponse['results'][number]['configs'][number]
 
 /**
- * Administers a cluster, by subject. A method that takes a list returns an outcome for each item, with its own error; `succeeded`
- * throws the first of these errors. Methods reject with a `ConnectionError` if no broker responds.
+ * The admin client, grouped by subject. A method that takes a list returns one outcome per item, each with its own
+ * error; `succeeded` throws the first of these errors. Methods reject with a `ConnectionError` if no broker responds.
  *
  * @example
+ * ```ts
+ * import { connect, succeeded } from '@ottla/client'
+ *
+ * const client = await connect({ bootstrapServers: 'localhost:9092' })
  * succeeded(await client.admin.topics.create([{ name: 'orders', partitions: 3 }]))
+ * await client.close()
+ * ```
  */
 export class Admin {
+  /** Creates, describes and deletes topics. */
   readonly topics: TopicAdmin
+  /** Looks up offsets, reassigns partitions and elects leaders. */
   readonly partitions: PartitionAdmin
+  /** Describes and alters settings. */
   readonly configs: ConfigAdmin
+  /** Manages groups and their offsets. */
   readonly groups: GroupAdmin
+  /** Inspects and aborts transactions. */
   readonly transactions: TransactionAdmin
+  /** Manages ACLs. */
   readonly acls: AclAdmin
+  /** Manages SCRAM credentials. */
   readonly scramUsers: ScramUserAdmin
+  /** Manages delegation tokens. */
   readonly delegationTokens: DelegationTokenAdmin
+  /** Manages client quotas. */
   readonly quotas: QuotaAdmin
+  /** Describes log directories and moves replicas between them. */
   readonly logDirs: LogDirAdmin
+  /** Describes the cluster and unregisters brokers. */
   readonly cluster: ClusterAdmin
+  /** Describes and changes the KRaft quorum. */
   readonly quorum: QuorumAdmin
+  /** Describes and updates feature levels. */
   readonly features: FeatureAdmin
   readonly #router: Router
 
@@ -99,7 +119,8 @@ export class Admin {
   }
 
   /**
-   * The entries of the DescribeConfigs response with their numeric codes, which `configs.describe` does not keep.
+   * Returns the raw entries of the DescribeConfigs response, including the numeric codes that `configs.describe`
+   * converts.
    *
    * @deprecated Use `admin.configs.describe([resource], { names })`.
    */

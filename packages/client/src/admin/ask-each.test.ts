@@ -9,10 +9,13 @@ import { ClusterMetadata } from '../metadata.ts'
 import type { Router } from '../routing.ts'
 import { type Asking, askEach, atController, atLeaders } from './ask-each.ts'
 
-/** A connection that knows whose it is. */
+/** A stub connection that records the id of its broker. */
 type Known = Connection & { readonly brokerId: number | 'any' }
 
-/** Three brokers; `leaders` are those of topic `a`. Attempts follow each other at once, five of them. */
+/**
+ * A stub cluster of three brokers. `leaders` are the partition leaders of topic `a`. It makes five attempts without
+ * backoff.
+ */
 function cluster({ leaders = [1, 2], controllerId = 3, down = [] as number[] } = {}) {
   const state = { leaders, controllerId }
   const metadata = new ClusterMetadata()
@@ -49,7 +52,7 @@ function cluster({ leaders = [1, 2], controllerId = 3, down = [] as number[] } =
   return { router, state }
 }
 
-/** Answers with the broker that was asked, and notes what it was asked for. */
+/** Responds to each item with the id of the broker that received it, and records the requests in `asked`. */
 function answering<Item>(place: Asking<Item, unknown>['place'], asked: string[], errors: Record<string, string> = {}) {
   const ask: Asking<Item, string>['ask'] = async (connection, items) => {
     const { brokerId } = connection as Known
@@ -62,8 +65,8 @@ function answering<Item>(place: Asking<Item, unknown>['place'], asked: string[],
   return { place, ask }
 }
 
-describe('asking for many things', () => {
-  it('asks each broker once for all that it knows, and keeps the order', async () => {
+describe('askEach', () => {
+  it('sends one request per broker and returns results in item order', async () => {
     const asked: string[] = []
     const place = async (items: readonly number[]) => items.map((item) => (item % 2) + 1)
     const answers = await askEach(cluster().router, [1, 2, 3, 4], answering(place, asked))
@@ -71,7 +74,7 @@ describe('asking for many things', () => {
     expect(asked.sort()).toEqual(['1: 2 4', '2: 1 3'])
   })
 
-  it('asks again only for what has moved, at its new place, and leaves other errors', async () => {
+  it('retries only the items whose leader moved, at the new leader, and keeps other errors', async () => {
     const { router, state } = cluster()
     const asked: string[] = []
     const [moving, staying] = [0, 1].map((partition) => ({ topic: 'a', partition }))
@@ -92,7 +95,7 @@ describe('asking for many things', () => {
     expect(asked).toHaveLength(3)
   })
 
-  it('tells of partitions that are not there, after it has looked again', async () => {
+  it('reports unknown partitions after refreshing the metadata', async () => {
     const { router } = cluster()
     const wanted = [
       { topic: 'a', partition: 9 },
@@ -102,7 +105,7 @@ describe('asking for many things', () => {
     for (const answer of answers) expect(answer).toMatchObject({ errorName: 'UNKNOWN_TOPIC_OR_PARTITION' })
   })
 
-  it('gives what is on a broker that is down an error of its own, and rejects where no broker is there', async () => {
+  it('fails only the items of a broker that is down, and rejects if no broker is reachable', async () => {
     const { router } = cluster({ down: [2] })
     const answers = await askEach(
       router,
@@ -116,14 +119,14 @@ describe('asking for many things', () => {
     await expect(askEach(none, [1], asking)).rejects.toMatchObject({ kind: 'unreachable' })
   })
 
-  it('goes to the controller itself where another broker does not hand on', async () => {
+  it('sends to the controller directly if a broker does not forward the request', async () => {
     const { router } = cluster()
     const asked: string[] = []
     const answers = await askEach(router, [1], answering(atController(router), asked, { 'any 1': 'NOT_CONTROLLER' }))
     expect([answers, asked]).toEqual([['from 3'], ['any: 1', '3: 1']])
   })
 
-  it('says so where a broker leaves something out', async () => {
+  it('reports an error for an item that is missing from the response', async () => {
     const ask = async () => []
     const place = async (items: readonly number[]) => items
     const [answer] = await askEach(cluster().router, [1], { place, ask })

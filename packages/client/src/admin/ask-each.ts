@@ -6,15 +6,18 @@ import { type CoordinatorKind, findCoordinators, goneCoordinator } from '../coor
 import { isRetriableError } from '../errors.ts'
 import type { Router } from '../routing.ts'
 
-/** A broker by its id, or any. */
+/** The target of a request: a broker id, or `any` broker. */
 export type Place = number | 'any'
 
 export interface Asking<Item, Value> {
-  /** Who has to be asked about each item, or why no broker can be; called again before each attempt, which counts from 0. */
+  /**
+   * Returns the target broker of each item, or an error if there is none. Called before every attempt; `attempt` starts
+   * at 0.
+   */
   place(items: readonly Item[], attempt: number): Promise<readonly (Place | KafkaError)[]>
   /**
-   * Asks one broker, that of `place`, about some items. Gives what it says of each, in the same order, and nothing for what it
-   * leaves out.
+   * Sends one request for `items` to the broker `place`. Returns the results in item order, with `undefined` for items
+   * that the response omits.
    */
   ask(
     connection: Connection,
@@ -24,10 +27,10 @@ export interface Asking<Item, Value> {
 }
 
 /**
- * Answers that another broker, or the same a little later, would not give. Others that Kafka calls retriable are not here: a
- * topic that is not there is a slip of the caller far more often than one that is being made.
+ * Transient errors, which a retry on the same or another broker can resolve. Other errors that Kafka marks as retriable
+ * are omitted on purpose: an unknown topic is far more often the caller's mistake than a topic that is being created.
  */
-const passingNames: ReadonlySet<ErrorName> = new Set<ErrorName>([
+const transientErrors: ReadonlySet<ErrorName> = new Set<ErrorName>([
   ...(['NOT_CONTROLLER', 'THROTTLING_QUOTA_EXCEEDED', 'NETWORK_EXCEPTION'] as const),
   ...([
     'NOT_COORDINATOR',
@@ -40,8 +43,8 @@ const passingNames: ReadonlySet<ErrorName> = new Set<ErrorName>([
 ])
 
 /**
- * Asks about many things at once, each at the broker that knows, and again about those whose errors pass. Gives a value or an
- * error for each item, in their order; rejects only where no broker answers at all.
+ * Groups items by target broker, sends the requests in parallel, and retries the items that fail with a transient
+ * error. Returns a value or an error for each item, in item order. Rejects only if no broker responds at all.
  */
 export async function askEach<Item, Value>(
   router: Router,
@@ -51,11 +54,11 @@ export async function askEach<Item, Value>(
   const results = new Map<number, Value | KafkaError>()
   let open = items.map((_item, index) => index)
   let attempt = 0
-  /** One of the errors that open items have. */
-  let passing: KafkaError | undefined
+  /** The transient error of one of the items that still need a retry. */
+  let transientError: KafkaError | undefined
 
   const tryOnce = async () => {
-    passing = undefined
+    transientError = undefined
     if (open.length === 0) return
     const itemsOf = (indexes: readonly number[]) => indexes.map((index) => items[index]!)
     const places = await place(itemsOf(open), attempt++)
@@ -69,33 +72,33 @@ export async function askEach<Item, Value>(
     const askGroup = async ([target, indexes]: [Place, number[]]) => {
       const answers = await askAt(router, target, (connection) => ask(connection, itemsOf(indexes), target))
       indexes.forEach((index, position) => {
-        results.set(index, answers instanceof KafkaError ? answers : (answers[position] ?? leftOut()))
+        results.set(index, answers instanceof KafkaError ? answers : (answers[position] ?? missingResultError()))
       })
     }
     await Promise.all([...groups].map(askGroup))
     open = open.filter((index) => {
       const result = results.get(index)
-      if (!(result instanceof KafkaError && passingNames.has(result.errorName))) return false
-      passing = result
+      if (!(result instanceof KafkaError && transientErrors.has(result.errorName))) return false
+      transientError = result
       return true
     })
-    if (passing !== undefined) throw passing
+    if (transientError !== undefined) throw transientError
   }
 
   try {
     await router.retrying(tryOnce)
   } catch (error) {
-    // The time is up for what is still open, and its errors are known.
-    if (error !== passing) throw error
+    // The retry time has run out. The remaining items keep their last errors.
+    if (error !== transientError) throw error
   }
   return items.map((_item, index) => results.get(index)!)
 }
 
-function leftOut(): KafkaError {
-  return new KafkaError('UNKNOWN_SERVER_ERROR', 'the broker has left this out of its answer')
+function missingResultError(): KafkaError {
+  return new KafkaError('UNKNOWN_SERVER_ERROR', "the broker's response has no result for this item")
 }
 
-/** What one broker answers, or the error that all who were to be asked about there have. */
+/** Returns one broker's response, or an error that applies to all items sent to that broker. */
 async function askAt<T>(
   router: Router,
   target: Place,
@@ -110,12 +113,15 @@ async function askAt<T>(
   }
 }
 
-/** For what any broker can answer. */
+/** Routes requests that any broker can serve. */
 export async function atAny(items: readonly unknown[]): Promise<Place[]> {
   return items.map(() => 'any')
 }
 
-/** Any broker hands on what is for the controller, but for those of clusters with ZooKeeper. */
+/**
+ * Routes controller requests. The first attempt goes to any broker, which forwards it. Retries go to the controller,
+ * because brokers of ZooKeeper clusters do not forward.
+ */
 export function atController(router: Router): Asking<unknown, unknown>['place'] {
   return async (items, attempt) => {
     if (attempt === 0) return atAny(items)
@@ -125,10 +131,12 @@ export function atController(router: Router): Asking<unknown, unknown>['place'] 
   }
 }
 
-/** A topic that was just made is not known to every broker at once; so many attempts later it is taken for a mistake. */
+/**
+ * A new topic takes a moment to reach every broker. After this many attempts, an unknown topic is reported as an error.
+ */
 const ATTEMPTS_UNKNOWN = 3
 
-/** For what only the leader of a partition knows. */
+/** Routes each partition to its leader. */
 export function atLeaders(router: Router): Asking<TopicPartition, unknown>['place'] {
   return async (items, attempt) => {
     const { metadata } = router
@@ -143,13 +151,14 @@ export function atLeaders(router: Router): Asking<TopicPartition, unknown>['plac
         return new KafkaError('LEADER_NOT_AVAILABLE', `${name} has no leader at the moment`)
       }
       return (
-        metadata.snapshot.errors.get(item.topic) ?? new KafkaError('UNKNOWN_TOPIC_OR_PARTITION', `there is no ${name}`)
+        metadata.snapshot.errors.get(item.topic) ??
+        new KafkaError('UNKNOWN_TOPIC_OR_PARTITION', `partition ${name} does not exist`)
       )
     })
   }
 }
 
-/** For what only the coordinator of a group, or of a transactional id, knows. */
+/** Routes each item to the coordinator of its group or transactional id. */
 export function atCoordinators<Item>(
   router: Router,
   kind: CoordinatorKind,

@@ -1,6 +1,6 @@
 import { Codes, type WordOf } from './codes.ts'
 
-/** What a user may do with a topic, a group, the cluster. */
+/** The ACL operations and their protocol codes. */
 export const operations = new Codes({
   all: 2,
   read: 3,
@@ -18,12 +18,13 @@ export const operations = new Codes({
   'two-phase-commit': 15,
 })
 
+/** An operation that an ACL allows or denies, such as `read` or `alter-configs`. */
 export type Operation = WordOf<typeof operations>
 
-/** Says that the request did not ask. */
+/** The value of an authorized-operations field if the request did not ask for it. */
 const NOT_ASKED = -2_147_483_648
 
-/** What the caller may do, of a number with one bit for each operation; `undefined` where the broker does not tell. */
+/** Decodes an authorized-operations bit field. Returns `undefined` if the broker did not report the operations. */
 export function operationsIn(bits: number): Operation[] | undefined {
   if (bits === NOT_ASKED) return undefined
   const found: Operation[] = []

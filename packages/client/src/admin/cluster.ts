@@ -3,31 +3,49 @@ import type { Router } from '../routing.ts'
 import { type Operation, operationsIn } from './authorized-operations.ts'
 import { throwIfFailed } from './throw-if-failed.ts'
 
+/** The result of `admin.cluster.describe`. */
 export interface ClusterDescription {
   readonly clusterId: string
-  /** With KRaft some broker: all of them hand on what is for the controller. -1 where there is none. */
+  /**
+   * The controller's id, or -1 if there is none. A KRaft cluster reports an arbitrary broker, since every broker
+   * forwards controller requests.
+   */
   readonly controllerId: number
   readonly brokers: readonly DescribedBroker[]
-  /** What the caller may do with the cluster, where that was asked. */
+  /** The operations that the caller may perform on the cluster, if `includeAuthorizedOperations` was set. */
   readonly authorizedOperations: readonly Operation[] | undefined
 }
 
+/** A broker in a `ClusterDescription`. */
 export interface DescribedBroker {
   readonly id: number
   readonly host: string
   readonly port: number
   readonly rack: string | null
-  /** Registered, and takes no part: it starts, stops, or is gone. */
+  /** Whether the broker is registered but not serving, because it is starting, stopping or down. */
   readonly isFenced: boolean
 }
 
+/** The options of `admin.cluster.describe`. */
 export interface DescribeClusterOptions {
+  /** Also reports the operations that the caller may perform on the cluster. */
   readonly includeAuthorizedOperations?: boolean
-  /** Brokers that are registered and not there as well; from Kafka 4.1 on. */
+  /** Also lists fenced brokers. Requires Kafka 4.1 or later. */
   readonly includeFencedBrokers?: boolean
 }
 
-/** The brokers of the cluster. */
+/**
+ * Describes the cluster and unregisters brokers. Available as `client.admin.cluster`.
+ *
+ * @example
+ * ```ts
+ * import type { Client } from '@ottla/client'
+ *
+ * declare const client: Client
+ * const { clusterId, brokers } = await client.admin.cluster.describe()
+ * console.log(clusterId, brokers.length)
+ * ```
+ */
 export class ClusterAdmin {
   readonly #router: Router
 
@@ -35,6 +53,7 @@ export class ClusterAdmin {
     this.#router = router
   }
 
+  /** Returns the cluster's id, controller and brokers. */
   describe(options: DescribeClusterOptions = {}): Promise<ClusterDescription> {
     const { includeAuthorizedOperations = false, includeFencedBrokers = false } = options
     return this.#router.retrying(async () => {
@@ -58,7 +77,10 @@ export class ClusterAdmin {
     })
   }
 
-  /** Forgets a broker that is gone for good, so that nothing waits for it. Its replicas have to be moved before. */
+  /**
+   * Removes the registration of a decommissioned broker, so that the cluster no longer waits for it. Move its replicas
+   * first.
+   */
   unregisterBroker(brokerId: number): Promise<void> {
     return this.#router.retrying(async () => {
       const response = await this.#router.send(unregisterBrokerApi, { brokerId })

@@ -1,4 +1,4 @@
-/** Words and the numbers that requests have for them, in both directions. */
+/** A two-way mapping between names and their numeric protocol codes. */
 export class Codes<Word extends string> {
   readonly #codes: Readonly<Record<Word, number>>
   readonly #words: ReadonlyMap<number, Word>
@@ -12,14 +12,14 @@ export class Codes<Word extends string> {
     return [...this.#words.values()]
   }
 
-  /** Throws a `RangeError` for a word that plain JavaScript has made up, and for `unknown`, which cannot be asked for. */
+  /** Returns the code of a name. Throws a `RangeError` for an invalid name and for `unknown`, which cannot be sent. */
   codeOf(word: Word | 'unknown'): number {
     const code = this.#codes[word as Word]
     if (code === undefined) throw new RangeError(`${word} is not one of ${Object.keys(this.#codes).join(', ')}`)
     return code
   }
 
-  /** `unknown` for a number that is newer than this client. */
+  /** Returns the name of a code, or `unknown` if the code is newer than this client. */
   wordOf(code: number): Word | 'unknown' {
     return this.#words.get(code) ?? 'unknown'
   }

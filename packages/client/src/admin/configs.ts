@@ -17,18 +17,20 @@ import { throwIfFailed } from './throw-if-failed.ts'
 import type { CheckOptions } from './topics.ts'
 import { readValidateOnly } from './validate-only.ts'
 
-/** From here on, more than client metrics can be listed. */
+/** The first ListConfigResources version that can list types other than client metrics. */
 const TYPES_FROM = 1
 const CHECK_TIMEOUT_MS = 30_000
 
 const resourceTypes = new Codes({ topic: 2, broker: 4, 'broker-logger': 8, 'client-metrics': 16, group: 32 })
 
+/** A resource that has settings, such as a topic, broker or group. */
 export interface ConfigResource {
   readonly type: WordOf<typeof resourceTypes>
-  /** A topic, a group, a broker id, or '' for the default of all brokers. */
+  /** A topic name, a group id, a broker id, or '' for the cluster-wide broker default. */
   readonly name: string
 }
 
+/** A change to one setting. `append` and `subtract` apply to list settings, and `delete` needs no value. */
 export interface ConfigChange {
   readonly name: string
   readonly operation: 'set' | 'delete' | 'append' | 'subtract'
@@ -37,7 +39,7 @@ export interface ConfigChange {
 
 const operations = new Codes({ set: 0, delete: 1, append: 2, subtract: 3 })
 
-/** Where a value comes from. */
+/** The sources of a configuration value and their protocol codes. */
 const sources = new Codes({
   topic: 1,
   'dynamic-broker': 2,
@@ -48,6 +50,7 @@ const sources = new Codes({
   'client-metrics': 7,
   group: 8,
 })
+/** Where the value of a setting is defined. */
 export type ConfigSource = WordOf<typeof sources> | 'unknown'
 
 const types = new Codes({
@@ -62,36 +65,58 @@ const types = new Codes({
   password: 9,
 })
 
+/** The effective value of one setting, and its source. */
 export interface ConfigSetting {
   readonly name: string
-  /** `null` for a secret, and for what has no value. */
+  /** `null` if the setting is sensitive or has no value. */
   readonly value: string | null
   readonly source: ConfigSource
   readonly isReadOnly: boolean
   readonly isSensitive: boolean
   readonly type: WordOf<typeof types> | 'unknown'
-  /** Where else a value is given; the first of them counts. */
+  /** All sources that define this setting, in order of precedence. Requires `includeSynonyms`. */
   readonly synonyms: readonly { readonly name: string; readonly value: string | null; readonly source: ConfigSource }[]
   readonly documentation: string | undefined
-  /** When it got its value; see `includeTimes`. Where that is not exact, the value is older than this time. */
+  /** When the value was set; requires `includeTimes`. If `isExact` is false, the value was set before this time. */
   readonly since?: { readonly timeMs: number; readonly isExact: boolean }
 }
 
+/** The options of `admin.configs.describe`. */
 export interface DescribeConfigsOptions {
-  /** Only these settings. */
+  /** The names of the settings to describe. Defaults to all. */
   readonly names?: readonly string[]
+  /** Also reports every source that defines each setting. */
   readonly includeSynonyms?: boolean
+  /** Also reports the description of each setting. */
   readonly includeDocumentation?: boolean
-  /** Ottla's brokers tell since when a dynamic setting has its value. Those of Apache Kafka do not. */
+  /** Also reports when each dynamic setting was last changed. Only Ottla's brokers support this. */
   readonly includeTimes?: boolean
 }
 
+/** The changes to the settings of one resource. */
 export interface ConfigChanges {
   readonly resource: ConfigResource
   readonly changes: readonly ConfigChange[]
 }
 
-/** Reads and changes the settings of topics, brokers, groups and clients. */
+/**
+ * Describes and alters the settings of topics, brokers, groups and client metrics. Available as `client.admin.configs`.
+ *
+ * @example
+ * ```ts
+ * import { type Client, succeeded } from '@ottla/client'
+ *
+ * declare const client: Client
+ * succeeded(
+ *   await client.admin.configs.alter([
+ *     {
+ *       resource: { type: 'topic', name: 'orders' },
+ *       changes: [{ name: 'retention.ms', operation: 'set', value: '86400000' }],
+ *     },
+ *   ]),
+ * )
+ * ```
+ */
 export class ConfigAdmin {
   readonly #router: Router
 
@@ -99,6 +124,7 @@ export class ConfigAdmin {
     this.#router = router
   }
 
+  /** Returns the settings of each resource. */
   async describe(
     resources: readonly ConfigResource[],
     { names, includeSynonyms = false, includeDocumentation = false, includeTimes = false }: DescribeConfigsOptions = {},
@@ -126,8 +152,8 @@ export class ConfigAdmin {
   }
 
   /**
-   * The settings that a new topic of this name would get. It needs the rights to create the topic and to describe its settings.
-   * Throws TOPIC_ALREADY_EXISTS for a topic that exists.
+   * Returns the settings that a new topic of this name would have. Requires permission to create the topic and to
+   * describe its settings. Throws TOPIC_ALREADY_EXISTS if the topic exists.
    */
   ofNewTopic(name: string): Promise<Omit<ConfigSetting, 'type' | 'documentation'>[]> {
     return this.#router.retrying(async () => {
@@ -145,7 +171,7 @@ export class ConfigAdmin {
     })
   }
 
-  /** Changes single settings; others stay as they are. What is changed for one resource is changed at once, or not at all. */
+  /** Changes the given settings and leaves the others unchanged. The changes to one resource are applied atomically. */
   async alter(
     changes: readonly ConfigChanges[],
     options: CheckOptions = {},
@@ -176,7 +202,10 @@ export class ConfigAdmin {
     )
   }
 
-  /** Resources that have settings of their own, of these types or of all. Brokers before Kafka 4.1 list client metrics only. */
+  /**
+   * Lists the configurable resources of the given types, or of all types. Brokers before Kafka 4.1 can list only client
+   * metrics.
+   */
   async resources(types: readonly ConfigResource['type'][] = []): Promise<ConfigResource[]> {
     return this.#router.retrying(async () => {
       const connection = await this.#router.anyConnection()
@@ -196,7 +225,7 @@ export class ConfigAdmin {
   }
 }
 
-/** A broker alone knows its own settings; the rest any broker does. */
+/** Routes a broker's own settings to that broker, and all other resources to any broker. */
 async function placesOf(resources: readonly ConfigResource[]): Promise<Place[]> {
   const isOfOne = ({ type, name }: ConfigResource) => /^broker/.test(type) && name !== ''
   return resources.map((resource) => (isOfOne(resource) ? Number(resource.name) : 'any'))
@@ -207,7 +236,7 @@ interface Named {
   readonly resourceName: string
 }
 
-/** What requests call a resource. */
+/** Converts a resource to its type code and name in a request. */
 export function configRequestOf({ type, name }: ConfigResource): Named {
   return { resourceType: resourceTypes.codeOf(type), resourceName: name }
 }

@@ -7,34 +7,42 @@ import {
 import type { Router } from '../routing.ts'
 import { throwIfFailed } from './throw-if-failed.ts'
 
-/** `User:ann` */
+/** A principal with its type, such as `User:ann`. */
 export type Principal = `${string}:${string}`
 
+/** A delegation token. Its times are in milliseconds since the Unix epoch. */
 export interface DelegationToken {
   readonly id: string
-  /** What one logs in with: `sasl: { mechanism, username: id, password: base64 of this, isToken: true }`. */
+  /**
+   * The token's secret. Authenticate with `sasl: { mechanism, username: id, password, isToken: true }`, where
+   * `password` is this value in base64.
+   */
   readonly hmac: Uint8Array
   readonly owner: Principal
-  /** Who asked for it; `undefined` where the broker is too old to tell. */
+  /** The principal that requested the token; `undefined` if the broker is too old to report it. */
   readonly requester: Principal | undefined
   readonly issuedMs: number
-  /** Ends then, unless it is renewed. */
+  /** The time at which the token expires unless it is renewed. */
   readonly expiresMs: number
-  /** Cannot be renewed beyond this. */
+  /** The time beyond which the token cannot be renewed. */
   readonly endsMs: number
   readonly renewers: readonly Principal[]
 }
 
+/** The options of `admin.delegationTokens.create`. */
 export interface NewDelegationToken {
-  /** The caller, where it is left out. */
+  /** The token's owner. Defaults to the caller. */
   readonly owner?: Principal
-  /** Who may renew it, apart from the owner. */
+  /** The principals that may renew the token, in addition to the owner. */
   readonly renewers?: readonly Principal[]
-  /** As long as the broker allows, where it is left out. */
+  /** The maximum lifetime. Defaults to the longest that the broker allows. */
   readonly lifetimeMsMax?: number
 }
 
-/** Tokens by which workers log in for a user whose password they do not have (KIP-48). */
+/**
+ * Manages delegation tokens, which let workers authenticate as a user without that user's password (KIP-48). Available
+ * as `client.admin.delegationTokens`.
+ */
 export class DelegationTokenAdmin {
   readonly #router: Router
 
@@ -42,7 +50,10 @@ export class DelegationTokenAdmin {
     this.#router = router
   }
 
-  /** Not retried: an answer that is lost would leave a token behind that no client knows. */
+  /**
+   * Creates a token. The request is not retried, because a lost response would leave a token that no client knows
+   * about.
+   */
   async create({ owner, renewers = [], lifetimeMsMax = -1 }: NewDelegationToken = {}): Promise<DelegationToken> {
     const asked = owner === undefined ? undefined : partsOf(owner)
     const response = await this.#router.send(createDelegationTokenApi, {
@@ -63,7 +74,7 @@ export class DelegationTokenAdmin {
     }
   }
 
-  /** Those of these owners, or all that the caller may see. */
+  /** Lists the tokens of the given owners, or all tokens that the caller may see. */
   async list(owners?: readonly Principal[]): Promise<DelegationToken[]> {
     return this.#router.retrying(async () => {
       const response = await this.#router.send(describeDelegationTokenApi, { owners: owners?.map(partsOf) ?? null })
@@ -81,14 +92,16 @@ export class DelegationTokenAdmin {
     })
   }
 
-  /** Has a token live so much longer from now on; gives when it ends. */
+  /**
+   * Renews a token for `periodMs` from now, by default for the broker's renewal period. Returns the new expiry time.
+   */
   async renew(hmac: Uint8Array, periodMs = -1): Promise<number> {
     const response = await this.#router.send(renewDelegationTokenApi, { hmac, renewPeriodMs: periodMs })
     throwIfFailed(response.errorCode)
     return response.expiryTimestampMs
   }
 
-  /** Has a token end after so long, or at once; gives when it ends. */
+  /** Expires a token after `periodMs`, by default immediately. Returns the new expiry time. */
   async expire(hmac: Uint8Array, periodMs = -1): Promise<number> {
     const response = await this.#router.send(expireDelegationTokenApi, { hmac, expiryTimePeriodMs: periodMs })
     throwIfFailed(response.errorCode)

@@ -3,37 +3,44 @@ import { apiVersionsApi, updateFeaturesApi } from '@ottla/protocol/messages'
 import type { Router } from '../routing.ts'
 import { readValidateOnly } from './validate-only.ts'
 
+/** A feature's supported range on one broker, and its finalized level in the cluster. */
 export interface FeatureDescription {
   readonly name: string
   readonly minSupported: number
   readonly maxSupported: number
-  /** 0: not finalised. */
+  /** The finalized level, or 0 if the feature is not finalized. */
   readonly finalized: number
 }
 
+/** The result of `admin.features.describe`. */
 export interface FeatureLevels {
-  /** Offset of the metadata that the levels are from; `undefined` where the broker tells none. */
+  /** The metadata offset at which the levels were read; `undefined` if the broker does not report it. */
   readonly epoch: number | undefined
-  /** By name. */
+  /** The features, sorted by name. */
   readonly features: readonly FeatureDescription[]
 }
 
+/** A new level for a feature. An `unsafe-downgrade` may lose metadata. */
 export interface FeatureUpdate {
   readonly feature: string
   readonly level: number
   readonly type: 'upgrade' | 'safe-downgrade' | 'unsafe-downgrade'
 }
 
+/** The result of updating one feature. */
 export interface FeatureUpdateResult {
   readonly feature: string
-  /** Why it was not changed. */
+  /** The reason that the update failed, if it did. */
   readonly error: KafkaError | undefined
 }
 
 const upgradeTypes = { upgrade: 1, 'safe-downgrade': 2, 'unsafe-downgrade': 3 } as const
 const timeoutMs = 30_000
 
-/** Levels of features: which a broker can run at, which are finalised, and changing them (KIP-584, KIP-778, KIP-1022). */
+/**
+ * Describes and updates feature levels such as `metadata.version` (KIP-584, KIP-778, KIP-1022). Available as
+ * `client.admin.features`.
+ */
 export class FeatureAdmin {
   readonly #router: Router
 
@@ -41,7 +48,7 @@ export class FeatureAdmin {
     this.#router = router
   }
 
-  /** As one broker tells of them; of any one where none is named. */
+  /** Returns the supported and finalized feature levels that one broker reports. Asks any broker by default. */
   async describe(brokerId?: number): Promise<FeatureLevels> {
     const connection =
       brokerId === undefined ? await this.#router.anyConnection() : await this.#router.connectionTo(brokerId)
@@ -64,8 +71,8 @@ export class FeatureAdmin {
   }
 
   /**
-   * Changes levels, or with `validateOnly` says whether they could be. From Kafka 4 on all of them are changed or none, and
-   * then each has the error of the one that could not be; a 3.x broker answers for each of them.
+   * Updates feature levels, or with `validateOnly` only checks the updates. Kafka 4 and later apply all updates or
+   * none, and report the same error for each. A 3.x broker reports a separate result for each feature.
    */
   async update(
     updates: readonly FeatureUpdate[],

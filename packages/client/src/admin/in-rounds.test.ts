@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import { inRounds } from './in-rounds.ts'
 
-it('names nothing twice in a request, and answers in the order of the items', async () => {
+it('never repeats a key within a request, and returns results in item order', async () => {
   const requests: string[][] = []
   const answers = await inRounds(
     ['a1', 'b1', 'a2', 'a3', 'b2'],

@@ -1,4 +1,4 @@
-/** For requests that may name a thing only once: as many of them, one after the other, as one thing is there. */
+/** Splits items into sequential requests in which each key appears at most once. Returns the results in item order. */
 export async function inRounds<Item, Answer>(
   items: readonly Item[],
   keyOf: (item: Item) => string,

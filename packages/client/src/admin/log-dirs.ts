@@ -7,33 +7,38 @@ import { type Outcome, outcomesOf } from './outcome.ts'
 import { byPartition, errorAt, nameOf } from './partition-results.ts'
 import { throwIfFailed } from './throw-if-failed.ts'
 
+/** A broker's log directory and the replicas in it. */
 export interface LogDirectory {
   readonly path: string
-  /** Why the broker cannot use it, as where its disk has failed. */
+  /** The reason that the broker cannot use this directory, such as a disk failure. */
   readonly error: KafkaError | undefined
-  /** Of its volume; `undefined` where the broker is too old to tell. */
+  /** The size of the directory's volume; `undefined` if the broker is too old to report it. */
   readonly totalBytes: number | undefined
   readonly usableBytes: number | undefined
-  /** Takes no new partitions (KIP-1066). */
+  /** Whether the directory is excluded from receiving new partitions (KIP-1066). */
   readonly isCordoned: boolean
   readonly replicas: readonly StoredReplica[]
 }
 
+/** A replica in a log directory, with its size. */
 export interface StoredReplica extends TopicPartition {
   readonly sizeBytes: number
-  /** How many records it is behind: the high watermark for the copy in use, that copy for one that will take its place. */
+  /**
+   * How far the replica lags behind the high watermark. A future replica reports its lag behind the current replica.
+   */
   readonly offsetLag: number
-  /** Is being made in this directory, and will take the place of the one in another. */
+  /** Whether this is a future replica, which is being copied here to replace the replica in another log directory. */
   readonly isFuture: boolean
 }
 
+/** A replica, and the log directory on the same broker to move it to. */
 export interface ReplicaPlace extends TopicPartition {
   readonly brokerId: number
-  /** The path as that broker has it in `log.dirs`. */
+  /** The target log directory, spelled as in the broker's `log.dirs`. */
   readonly directory: string
 }
 
-/** What brokers keep in which folder. */
+/** Describes the brokers' log directories and moves replicas between them. Available as `client.admin.logDirs`. */
 export class LogDirAdmin {
   readonly #router: Router
 
@@ -41,7 +46,10 @@ export class LogDirAdmin {
     this.#router = router
   }
 
-  /** Of these brokers, or of all; with `partitions`, only replicas of those. */
+  /**
+   * Describes the log directories of the given brokers, or of all brokers. `partitions` limits the replicas that are
+   * listed.
+   */
   async describe(
     brokerIds?: readonly number[],
     partitions?: readonly TopicPartition[],
@@ -69,7 +77,7 @@ export class LogDirAdmin {
     )
   }
 
-  /** Moves replicas to other directories of the same brokers. It goes on after this has returned, as future replicas. */
+  /** Starts moving replicas to other log directories of the same broker. The copying continues in the background. */
   async move(places: readonly ReplicaPlace[]): Promise<Outcome<TopicPartition & { brokerId: number }>[]> {
     const begun = await askEach<ReplicaPlace, object>(this.#router, places, {
       place: async (items) => items.map(({ brokerId }) => brokerId),

@@ -1,17 +1,23 @@
 import type { KafkaError } from '@ottla/protocol'
 
 /**
- * What became of one of several things: what it is called, with what was asked for, or with why there is none.
+ * The result of a batch operation for one item: the item's name together with either its value or its `error`.
  *
- *     for (const outcome of await client.admin.topics.create([{ name: 'a' }, { name: 'b' }])) {
- *       if (outcome.error !== undefined) console.log(outcome.topic, outcome.error.errorName)
- *     }
+ * @example
+ * ```ts
+ * import type { Client } from '@ottla/client'
+ *
+ * declare const client: Client
+ * for (const outcome of await client.admin.topics.create([{ name: 'a' }, { name: 'b' }])) {
+ *   if (outcome.error !== undefined) console.log(outcome.topic, outcome.error.errorName)
+ * }
+ * ```
  */
 export type Outcome<Name extends object, Value extends object = object> =
   | (Name & Value & { readonly error: undefined })
   | (Name & { readonly error: KafkaError })
 
-/** All of them, where none has failed; throws the first error otherwise. */
+/** Returns the outcomes if all of them succeeded, and otherwise throws the first error. */
 export function succeeded<Name extends object, Value extends object>(
   outcomes: readonly Outcome<Name, Value>[],
 ): (Name & Value)[] {
@@ -21,7 +27,7 @@ export function succeeded<Name extends object, Value extends object>(
   })
 }
 
-/** Names with what came for them, in the same order. */
+/** Pairs each name with the value or error at the same index. */
 export function outcomesOf<Name extends object, Value extends object>(
   names: readonly Name[],
   values: readonly (Value | KafkaError)[],
@@ -29,7 +35,7 @@ export function outcomesOf<Name extends object, Value extends object>(
   return names.map((name, index) => {
     const value = values[index]!
     if (value instanceof Error) return { ...name, error: value }
-    // Two spreads take ten times as long in Node 20, which shows with thousands of partitions.
+    // Object.assign is ten times faster than two spreads in Node 20, which matters with thousands of partitions.
     return Object.assign({}, name, value, { error: undefined })
   })
 }

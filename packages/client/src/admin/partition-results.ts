@@ -6,7 +6,7 @@ interface PartitionResult {
   readonly errorMessage?: string | null
 }
 
-/** The results of an answer that has them by topic, found by partition. */
+/** Returns a lookup by partition for a response that groups its results by topic. */
 export function byPartition<Topic, Result>(
   topics: readonly Topic[],
   partitionsOf: (topic: Topic) => readonly (readonly [TopicPartition, Result])[],
@@ -15,12 +15,12 @@ export function byPartition<Topic, Result>(
   return (one) => results.get(placeOf(one))
 }
 
-/** The error of a partition; `undefined` where it has none. */
+/** Returns the error in a partition's result, if any. */
 export function errorAt({ topic, partition }: TopicPartition, result: PartitionResult): KafkaError | undefined {
   return KafkaError.fromCode(result.errorCode, result.errorMessage ?? `${topic}-${partition}`)
 }
 
-/** Only what a partition goes by, of an object that has more. */
+/** Copies only the `topic` and `partition` fields of an object. */
 export function nameOf({ topic, partition }: TopicPartition): TopicPartition {
   return { topic, partition }
 }

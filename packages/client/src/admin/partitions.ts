@@ -24,32 +24,37 @@ const places = new Codes({
   'earliest-pending-upload': -6,
 })
 
+/** A partition, and the offset to look up in it. */
 export interface WantedPlace extends TopicPartition {
   /**
-   * The first offset, the next one, that of the record with the newest timestamp, or of the first record from a time on
-   * (milliseconds since the epoch). The others tell tiered storage apart.
+   * The offset to find: `earliest`, `latest`, the record with the `max-timestamp`, or the first record at or after a
+   * time in milliseconds since the epoch. The other names are the boundaries of tiered storage.
    */
   readonly at: WordOf<typeof places> | number
 }
 
+/** The result of an offset lookup. */
 export interface FoundPlace {
-  /** -1 where there is none. */
+  /** The offset, or -1 if no record matches. */
   readonly offset: number
-  /** Of the record, where one was looked for by time; -1 otherwise. */
+  /** The record's timestamp if the lookup was by time, otherwise -1. */
   readonly timestamp: number
   readonly leaderEpoch: number | undefined
 }
 
+/** A partition reassignment to start or cancel. */
 export interface PartitionMove extends TopicPartition {
-  /** The brokers that shall have it, the preferred leader first; `undefined` cancels a move that is under way. */
+  /** The target brokers, with the preferred leader first. `undefined` cancels a reassignment in progress. */
   readonly replicas: readonly number[] | undefined
 }
 
+/** The options of `admin.partitions.move`. */
 export interface MoveOptions {
-  /** Whether a partition may get more or fewer replicas than it has; brokers before Kafka 4.1 always let it. */
+  /** Whether the number of replicas may change. Defaults to true. Brokers before Kafka 4.1 always allow it. */
   readonly allowReplicationFactorChange?: boolean
 }
 
+/** A partition reassignment in progress, with the replicas that are being added and removed. */
 export interface OngoingMove extends TopicPartition {
   readonly replicas: readonly number[]
   readonly adding: readonly number[]
@@ -59,7 +64,7 @@ export interface OngoingMove extends TopicPartition {
 const elections = new Codes({ preferred: 0, unclean: 1 })
 const timeoutMs = 60_000
 
-/** Where partitions begin and end, who has them, and who leads them. */
+/** Looks up offsets, reassigns partitions and elects leaders. Available as `client.admin.partitions`. */
 export class PartitionAdmin {
   readonly #router: Router
 
@@ -67,6 +72,7 @@ export class PartitionAdmin {
     this.#router = router
   }
 
+  /** Looks up an offset in each partition, and returns an outcome for each. */
   async offsets(
     wanted: readonly WantedPlace[],
     { isolation }: Pick<ReadOptions, 'isolation'> = {},
@@ -78,7 +84,9 @@ export class PartitionAdmin {
     return outcomesOf(wanted.map(nameOf), found)
   }
 
-  /** Only the offsets, of many partitions at one end or time, in their order. Throws the error of the first that failed. */
+  /**
+   * Returns the offset at `at` of each partition, in input order. Throws the error of the first partition that fails.
+   */
   async offsetsAt(
     partitions: readonly TopicPartition[],
     at: WantedPlace['at'],
@@ -89,8 +97,8 @@ export class PartitionAdmin {
   }
 
   /**
-   * The same for one partition. A timestamp returns -1 if no record is that recent. With `read-committed`, `latest` is the last
-   * stable offset.
+   * Returns one partition's offset at `at`. For a timestamp, returns -1 if no record is that recent. With
+   * `read-committed`, `latest` is the last stable offset.
    */
   async offsetAt(
     { topic, partition }: TopicPartition,
@@ -102,10 +110,16 @@ export class PartitionAdmin {
   }
 
   /**
-   * The log start offset and the high watermark of one partition.
+   * Returns the log start offset and the high watermark of one partition.
    *
    * @example
+   * ```ts
+   * import type { Client } from '@ottla/client'
+   *
+   * declare const client: Client
    * const { earliest, latest } = await client.admin.partitions.bounds({ topic: 'orders', partition: 0 })
+   * console.log(latest - earliest)
+   * ```
    */
   async bounds(partition: TopicPartition): Promise<{ earliest: number; latest: number }> {
     const [earliest, latest] = await Promise.all([
@@ -115,7 +129,9 @@ export class PartitionAdmin {
     return { earliest, latest }
   }
 
-  /** Moves partitions to other brokers. It goes on after this has returned: `moves` tells what is under way. */
+  /**
+   * Starts reassigning partitions to other brokers. The reassignment continues in the background; `moves` reports it.
+   */
   async move(
     moves: readonly PartitionMove[],
     { allowReplicationFactorChange = true }: MoveOptions = {},
@@ -145,7 +161,7 @@ export class PartitionAdmin {
     return outcomesOf(moves.map(nameOf), begun)
   }
 
-  /** Moves that are under way, of these partitions or of all. */
+  /** Lists the reassignments in progress for the given partitions, or for all partitions. */
   async moves(partitions?: readonly TopicPartition[]): Promise<OngoingMove[]> {
     const topics =
       partitions === undefined
@@ -176,9 +192,9 @@ export class PartitionAdmin {
   }
 
   /**
-   * Has the controller choose leaders: the first of the replicas, where that is in sync, or whichever is alive (`unclean`), which
-   * loses what it does not have. Without partitions, for all that need it; then only those are in the answer. A partition that
-   * has its leader already fails with ELECTION_NOT_NEEDED.
+   * Triggers leader elections. `preferred` elects the first replica if it is in sync. `unclean` elects any live
+   * replica, which can lose records. Without `partitions`, elects for all partitions that need it and returns only
+   * those. A partition that needs no election fails with ELECTION_NOT_NEEDED.
    */
   async electLeaders(
     election: WordOf<typeof elections>,
@@ -211,7 +227,7 @@ export class PartitionAdmin {
   }
 }
 
-/** Where partitions that a broker leads have these places; each partition only once. */
+/** Sends one ListOffsets request to a leader. Each partition may appear only once in `wanted`. */
 async function placesAt(
   connection: Connection,
   wanted: readonly WantedPlace[],

@@ -8,39 +8,45 @@ import {
 import type { Router } from '../routing.ts'
 import { throwIfFailed } from './throw-if-failed.ts'
 
+/** The result of `admin.quorum.describe`. */
 export interface QuorumDescription {
   readonly leaderId: number
   readonly leaderEpoch: number
   readonly highWatermark: number
   readonly voters: readonly QuorumReplica[]
-  /** Follow without a vote, as brokers do. */
+  /** The nodes that replicate the metadata log without voting, such as brokers. */
   readonly observers: readonly QuorumReplica[]
-  /** Where the voters listen; empty where the broker is too old to tell. */
+  /** The voters' endpoints; empty if the broker is too old to report them. */
   readonly nodes: readonly { readonly id: number; readonly endpoints: readonly VoterEndpoint[] }[]
 }
 
+/** The replication progress of one voter or observer of the metadata log. */
 export interface QuorumReplica {
   readonly id: number
   readonly directoryId: Uuid
   readonly logEndOffset: number
-  /** Milliseconds since the epoch; `undefined` where the leader does not know. */
+  /**
+   * The time of the replica's last fetch, in milliseconds since the epoch; `undefined` if the leader does not know it.
+   */
   readonly lastFetchMs: number | undefined
   readonly lastCaughtUpMs: number | undefined
 }
 
+/** A controller listener: its name and address. */
 export interface VoterEndpoint {
   readonly name: string
   readonly host: string
   readonly port: number
 }
 
+/** Identifies a controller by node id and directory id. */
 export interface Voter {
   readonly id: number
-  /** The folder of its metadata log has it in `meta.properties`. */
+  /** The `directory.id` in the `meta.properties` file of the voter's metadata log directory. */
   readonly directoryId: Uuid
 }
 
-/** A client, or a connection to the leader of the quorum itself. */
+/** The transport of a `QuorumAdmin`: a client, or a direct connection to the quorum leader. */
 export interface QuorumRouter extends Pick<Router, 'send' | 'retrying'> {
   readonly metadata: Pick<Router['metadata'], 'clusterId'>
 }
@@ -48,7 +54,7 @@ export interface QuorumRouter extends Pick<Router, 'send' | 'retrying'> {
 const METADATA_TOPIC = '__cluster_metadata'
 const timeoutMs = 30_000
 
-/** The controllers that keep the cluster's metadata, and how far each has come. */
+/** Describes the KRaft quorum and changes its voters. Available as `client.admin.quorum`. */
 export class QuorumAdmin {
   readonly #router: QuorumRouter
 
@@ -56,6 +62,7 @@ export class QuorumAdmin {
     this.#router = router
   }
 
+  /** Returns the quorum's leader, and the replication progress of its voters and observers. */
   describe(): Promise<QuorumDescription> {
     return this.#router.retrying(async () => {
       const topics = [{ topicName: METADATA_TOPIC, partitions: [{ partitionIndex: 0 }] }]
@@ -75,7 +82,7 @@ export class QuorumAdmin {
     })
   }
 
-  /** Has a controller that follows vote from now on (KIP-853). */
+  /** Promotes a controller from observer to voter (KIP-853). */
   addVoter({ id, directoryId }: Voter, endpoints: readonly VoterEndpoint[]): Promise<void> {
     return this.#router.retrying(async () => {
       const response = await this.#router.send(addRaftVoterApi, {
@@ -89,6 +96,7 @@ export class QuorumAdmin {
     })
   }
 
+  /** Removes a controller from the voters (KIP-853). */
   removeVoter({ id, directoryId }: Voter): Promise<void> {
     return this.#router.retrying(async () => {
       const { clusterId } = this.#router.metadata

@@ -7,31 +7,35 @@ import type { CheckOptions } from './topics.ts'
 import { readValidateOnly } from './validate-only.ts'
 
 /**
- * Whom a quota is for: a user, a client id, both together, or an address. `null` stands for all that have none of their own.
- *
- *     { user: 'ann' }    { user: 'ann', 'client-id': null }    { ip: '10.0.0.1' }
+ * The entity that a quota applies to: a user, a client id, both, or an IP address. `null` selects the default quota of
+ * that entity type. Examples: `{ user: 'ann' }`, `{ user: 'ann', 'client-id': null }`, `{ ip: '10.0.0.1' }`.
  */
 export type QuotaEntity = Readonly<Partial<Record<'user' | 'client-id' | 'ip', string | null>>>
 
-/** `producer_byte_rate`, `consumer_byte_rate`, `request_percentage`, `controller_mutation_rate`, `connection_creation_rate`. */
+/**
+ * Quota values by key: `producer_byte_rate`, `consumer_byte_rate`, `request_percentage`, `controller_mutation_rate` or
+ * `connection_creation_rate`.
+ */
 export type QuotaValues = Readonly<Record<string, number>>
 
+/** The changes to the quotas of one entity. */
 export interface QuotaChange {
   readonly entity: QuotaEntity
-  /** `undefined` removes a value. Those that are not named stay. */
+  /** The values to set. `undefined` removes a value, and keys that are not listed stay unchanged. */
   readonly values: Readonly<Record<string, number | undefined>>
 }
 
+/** The filter of `admin.quotas.list`. */
 export interface QuotaFilter {
-  /** By name, `null` for the default, or `*` for whatever has one of this kind. */
+  /** For each entity type: an exact name, `null` for the default, or `*` for any. */
   readonly entity?: QuotaEntity
-  /** Leaves out quotas for which something else matters too. */
+  /** Excludes quotas whose entity has types that the filter does not list. */
   readonly isStrict?: boolean
 }
 
 const matchTypes = { exact: 0, default: 1, any: 2 } as const
 
-/** Reads and changes how much users, clients and addresses may use. */
+/** Lists and alters the quotas of users, client ids and IP addresses. Available as `client.admin.quotas`. */
 export class QuotaAdmin {
   readonly #router: Router
 
@@ -39,6 +43,7 @@ export class QuotaAdmin {
     this.#router = router
   }
 
+  /** Lists the quotas that match the filter, or all quotas. */
   async list({
     entity = {},
     isStrict = false,
@@ -67,6 +72,7 @@ export class QuotaAdmin {
     return found!.quotas
   }
 
+  /** Sets or removes quotas, and returns an outcome for each entity. */
   async alter(
     changes: readonly QuotaChange[],
     options: CheckOptions = {},
@@ -80,7 +86,7 @@ export class QuotaAdmin {
           ops: Object.entries(values).map(([key, value = 0]) => ({ key, value, remove: values[key] === undefined })),
         }))
         const response = await connection.send(alterClientQuotasApi, { entries, validateOnly })
-        // In whatever order the broker likes.
+        // The response may list the entities in any order.
         const results = new Map(response.entries.map((result) => [keyOf(entityOf(result.entity)), result]))
         return asked.map(({ entity }) => {
           const result = results.get(keyOf(entity))

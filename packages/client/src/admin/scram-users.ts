@@ -11,23 +11,29 @@ import { throwIfFailed } from './throw-if-failed.ts'
 
 const mechanisms = new Codes<ScramName>({ 'SCRAM-SHA-256': 1, 'SCRAM-SHA-512': 2 })
 
+/** The mechanism and iteration count of a stored SCRAM credential. */
 export interface ScramCredentialInfo {
   readonly mechanism: ScramName | 'unknown'
   readonly iterations: number
 }
 
+/** A SCRAM password to set for a user. */
 export interface NewScramCredential {
   readonly user: string
   readonly mechanism: ScramName
-  /** Salted and hashed here: it does not leave this process. */
+  /** The password. The client salts and hashes it, so it never leaves this process. */
   readonly password: string
+  /** The number of hash iterations. Defaults to 4096. */
   readonly iterations?: number
 }
 
 const SALT_BYTES = 24
 const ITERATIONS = 4_096
 
-/** Users that log in by SCRAM: their credentials are in the cluster's metadata (KIP-554). */
+/**
+ * Manages SCRAM credentials, which are stored in the cluster metadata (KIP-554). Available as
+ * `client.admin.scramUsers`.
+ */
 export class ScramUserAdmin {
   readonly #router: Router
 
@@ -35,7 +41,7 @@ export class ScramUserAdmin {
     this.#router = router
   }
 
-  /** What these users, or all, have; never a password, nor what one could log in with. */
+  /** Returns the mechanisms and iteration counts of the given users, or of all users. Secrets are never returned. */
   async describe(
     users?: readonly string[],
   ): Promise<Outcome<{ user: string }, { credentials: readonly ScramCredentialInfo[] }>[]> {
@@ -62,7 +68,7 @@ export class ScramUserAdmin {
     return found!.described
   }
 
-  /** Gives users passwords; a credential that there is for the same mechanism is replaced. */
+  /** Sets users' passwords, replacing any existing credential for the same mechanism. */
   async set(credentials: readonly NewScramCredential[]): Promise<Outcome<{ user: string }>[]> {
     const upsertions = await Promise.all(
       credentials.map(async ({ user: name, mechanism, password, iterations = ITERATIONS }) => {
@@ -74,6 +80,7 @@ export class ScramUserAdmin {
     return this.#alter(upsertions, (chosen) => ({ upsertions: chosen }))
   }
 
+  /** Deletes users' credentials for the given mechanisms. */
   async delete(
     credentials: readonly { readonly user: string; readonly mechanism: ScramName }[],
   ): Promise<Outcome<{ user: string }>[]> {
@@ -90,7 +97,7 @@ export class ScramUserAdmin {
   ): Promise<Outcome<{ user: string }>[]> {
     const altered = await askEach<Change, object>(this.#router, changes, {
       place: atController(this.#router),
-      // A request may name a user only once, also where the mechanisms differ.
+      // A user may appear only once in a request, even with different mechanisms.
       ask: (connection, asked) =>
         inRounds(
           asked,

@@ -4,7 +4,7 @@ import type { Connection } from '../connection/connection.ts'
 import type { Router } from '../routing.ts'
 import { describeTopics } from './topic-descriptions.ts'
 
-it('puts topics together that a broker tells in pages', async () => {
+it('merges topics that the broker returns in pages', async () => {
   const pages = [
     { from: undefined, topics: [['a', [0, 1]]], next: { topicName: 'a', partitionIndex: 2 } },
     {

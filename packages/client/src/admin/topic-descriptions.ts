@@ -6,36 +6,43 @@ import { askEach, atAny } from './ask-each.ts'
 import { type Operation, operationsIn } from './authorized-operations.ts'
 import { type Outcome, outcomesOf } from './outcome.ts'
 
+/** A topic as `admin.topics.describe` returns it. */
 export interface TopicDescription {
-  /** `undefined` where the broker is too old to know ids. */
+  /** The topic id; `undefined` if the broker is too old to have topic ids. */
   readonly id: Uuid | undefined
   readonly isInternal: boolean
-  /** What the caller may do with it, where that was asked. */
+  /** The operations that the caller may perform on the topic, if `includeAuthorizedOperations` was set. */
   readonly authorizedOperations: readonly Operation[] | undefined
   readonly partitions: readonly PartitionDescription[]
 }
 
+/** The leader and replicas of one partition. */
 export interface PartitionDescription {
   readonly partition: number
-  /** -1: none at the moment. */
+  /** The leader's broker id, or -1 if the partition has no leader. */
   readonly leader: number
   readonly leaderEpoch: number
   readonly replicas: readonly number[]
   readonly isr: readonly number[]
   readonly offlineReplicas: readonly number[]
-  /** May lead without losing records although they are not in sync (KIP-966); `undefined` where the broker does not tell. */
+  /**
+   * Replicas outside the ISR that can become leader without data loss (KIP-966); `undefined` if the broker does not
+   * report them.
+   */
   readonly eligibleLeaders: readonly number[] | undefined
   readonly lastKnownEligibleLeaders: readonly number[] | undefined
 }
 
+/** The options of `admin.topics.describe`. */
 export interface DescribeTopicsOptions {
+  /** Also reports the operations that the caller may perform on each topic. */
   readonly includeAuthorizedOperations?: boolean
 }
 
 type Description = TopicDescription | KafkaError
 type PagedTopic = DescribeTopicPartitionsResponse['topics'][number]
 
-/** From here on, a topic can be asked what the caller may do with it. */
+/** The first Metadata version that can report authorized operations. */
 const OPERATIONS_FROM = 8
 
 export async function describeTopics(
@@ -64,10 +71,13 @@ function withOperations(
   return found instanceof Error || includeAuthorizedOperations ? found : { ...found, authorizedOperations: undefined }
 }
 
-/** A page ends where it is full, within a topic too: the next one goes on there. */
+/**
+ * Describes topics with DescribeTopicPartitions. A page may end in the middle of a topic, which the next page
+ * continues.
+ */
 async function byPages(connection: Connection, names: readonly string[]): Promise<Map<string, Description>> {
   const found = new Map<string, Description>()
-  // The broker answers in this order, and leaves out what is before the cursor.
+  // The broker responds in name order and omits everything before the cursor.
   const topics = [...new Set(names)].sort().map((name) => ({ name }))
   let cursor: DescribeTopicPartitionsResponse['nextCursor'] = null
   do {

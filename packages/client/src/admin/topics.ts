@@ -15,45 +15,62 @@ import { type Outcome, outcomesOf } from './outcome.ts'
 import { type DescribeTopicsOptions, describeTopics, type TopicDescription } from './topic-descriptions.ts'
 import { readValidateOnly } from './validate-only.ts'
 
+/** A topic to create. */
 export interface TopicToCreate {
   readonly name: string
-  /** The broker's `num.partitions` where it is left out. */
+  /** The number of partitions. Defaults to the broker's `num.partitions`. */
   readonly partitions?: number
-  /** The broker's `default.replication.factor` where it is left out. */
+  /** The number of replicas. Defaults to the broker's `default.replication.factor`. */
   readonly replicationFactor?: number
-  /** Broker ids by partition, instead of the two numbers. */
+  /** The broker ids for each partition. Overrides `partitions` and `replicationFactor`. */
   readonly assignment?: readonly (readonly number[])[]
+  /** Topic settings, such as `cleanup.policy` or `retention.ms`. */
   readonly configs?: Readonly<Record<string, string>>
 }
 
+/** The id and size of a new topic. */
 export interface CreatedTopic {
-  /** `undefined` where the broker is too old to tell, or the topic was only checked. */
+  /** The topic id; `undefined` with `validateOnly`, or if the broker is too old to report it. */
   readonly id: Uuid | undefined
-  /** `undefined` where the broker is too old to tell, or the caller may not know. */
+  /** The partition count; `undefined` if the broker is too old to report it or the caller lacks permission. */
   readonly partitions: number | undefined
   readonly replicationFactor: number | undefined
 }
 
+/** A request to add partitions to a topic. */
 export interface MorePartitions {
   readonly topic: string
-  /** How many there shall be, with those that there are. */
+  /** The new total number of partitions, including the existing ones. */
   readonly count: number
-  /** Broker ids of each new partition; the controller chooses where it is left out. */
+  /** The broker ids for each new partition. By default the controller chooses. */
   readonly assignment?: readonly (readonly number[])[]
 }
 
-/** A topic by its name, or by its id, which a topic of the same name that is made later does not have. */
+/** Identifies a topic by name or by id. An id does not match a later topic with the same name. */
 export type TopicName = string | { readonly id: Uuid }
 
+/** The options of admin calls that support a dry run. */
 export interface CheckOptions {
-  /** Changes nothing, and says whether it could be done. */
+  /** Only validates the request, without changing anything. */
   readonly validateOnly?: boolean
 }
 
-/** How long the controller may take until all brokers know. */
+/** How long the controller may take to complete a topic operation. */
 const timeoutMs = 30_000
 
-/** Creates, describes and deletes topics, many at once. Each has an outcome of its own. */
+/**
+ * Creates, describes and deletes topics in batches, with one outcome per topic. Available as `client.admin.topics`.
+ *
+ * @example
+ * ```ts
+ * import { type Client, succeeded } from '@ottla/client'
+ *
+ * declare const client: Client
+ * const { topics } = client.admin
+ * succeeded(await topics.create([{ name: 'prices', partitions: 6, configs: { 'cleanup.policy': 'compact' } }]))
+ * for (const { name, partitions } of await topics.list()) console.log(name, partitions.length)
+ * ```
+ */
 export class TopicAdmin {
   readonly #router: Router
 
@@ -61,18 +78,18 @@ export class TopicAdmin {
     this.#router = router
   }
 
-  /** All topics, internal ones too, by name. */
+  /** Lists all topics, including internal ones, sorted by name. */
   async list(): Promise<TopicMetadata[]> {
     const topics = await this.#router.metadata.refresh(await this.#router.anyConnection(), null)
     return topics.sort((a, b) => (a.name < b.name ? -1 : 1))
   }
 
-  /** Fresh metadata of these topics, in the form of `list`. Throws the error of the first topic that has one. */
+  /** Fetches current metadata for the given topics. Throws the error of the first topic that fails. */
   async metadata(names: readonly string[]): Promise<TopicMetadata[]> {
     return this.#router.metadata.refresh(await this.#router.anyConnection(), names)
   }
 
-  /** Topics with all that brokers tell of their partitions. */
+  /** Describes topics in detail, including each partition's leader, ISR and eligible leader replicas. */
   async describe(
     names: readonly string[],
     options: DescribeTopicsOptions = {},
@@ -80,6 +97,7 @@ export class TopicAdmin {
     return describeTopics(this.#router, names, options)
   }
 
+  /** Creates topics and returns an outcome for each. An existing topic fails with TOPIC_ALREADY_EXISTS. */
   async create(
     topics: readonly TopicToCreate[],
     options: CheckOptions = {},
@@ -103,6 +121,7 @@ export class TopicAdmin {
     )
   }
 
+  /** Deletes topics by name or id, and returns an outcome for each. */
   async delete(topics: readonly TopicName[]): Promise<Outcome<{ topic: TopicName }>[]> {
     const deleted = await askEach<TopicName, object>(this.#router, topics, {
       place: atController(this.#router),
@@ -111,7 +130,7 @@ export class TopicAdmin {
         const response = await connection.send(deleteTopicsApi, {
           timeoutMs,
           topics: asked.map((topic) => (typeof topic === 'string' ? { name: topic } : { topicId: topic.id })),
-          // Older versions know names only, and are not used where there is an id.
+          // Older request versions support only names, so they cannot be used if a topic is given by id.
           ...(names.length === asked.length && { topicNames: names }),
         })
         const byName = indexBy(response.responses, (one) => one.name)
@@ -134,7 +153,7 @@ export class TopicAdmin {
     )
   }
 
-  /** Adds partitions. Keys may get to others from then on. */
+  /** Adds partitions to topics. Existing keys may map to different partitions afterwards. */
   async createPartitions(
     topics: readonly MorePartitions[],
     options: CheckOptions = {},
@@ -163,7 +182,9 @@ export class TopicAdmin {
     )
   }
 
-  /** Has partitions begin at an offset; -1 is the end of what is replicated. What is before may be removed from the disk. */
+  /**
+   * Deletes the records before an offset by advancing the log start offset. An offset of -1 means the high watermark.
+   */
   async deleteRecords(
     before: readonly (TopicPartition & { readonly offset: number })[],
   ): Promise<Outcome<TopicPartition, { readonly earliest: number }>[]> {

@@ -12,6 +12,7 @@ import { askEach, atCoordinators } from './ask-each.ts'
 import { type Outcome, outcomesOf } from './outcome.ts'
 import { throwIfFailed } from './throw-if-failed.ts'
 
+/** A transactional id as `admin.transactions.list` returns it. */
 export interface ListedTransaction {
   readonly transactionalId: string
   readonly coordinatorId: number
@@ -19,45 +20,51 @@ export interface ListedTransaction {
   readonly state: string
 }
 
+/** The filter of `admin.transactions.list`. */
 export interface TransactionsFilter {
+  /** Only transactions in one of these states, such as `Ongoing`. */
   readonly states?: readonly string[]
+  /** Only the transactions of these producer ids. */
   readonly producerIds?: readonly number[]
-  /** Those that have been going on for longer; needs brokers that know KIP-994. */
+  /** Only transactions that have been running for longer than this. Requires KIP-994. */
   readonly durationMs?: number
-  /** A regular expression of RE2 that the whole id matches; needs brokers that know KIP-1152. */
+  /** An RE2 regular expression that must match the entire transactional id. Requires KIP-1152. */
   readonly pattern?: string
 }
 
+/** The state of a transactional id, with the partitions of its open transaction. */
 export interface TransactionDescription extends ListedTransaction {
   readonly producerEpoch: number
   readonly timeoutMs: number
-  /** `undefined` where nothing is begun. */
+  /** The start time of the open transaction; `undefined` if there is none. */
   readonly startMs: number | undefined
   readonly partitions: readonly { readonly topic: string; readonly partition: number }[]
 }
 
-/** What the log of a partition knows of a producer. */
+/** A producer's state in one partition's log. */
 export interface PartitionProducer {
   readonly producerId: number
   readonly producerEpoch: number
-  /** -1 before the first marker. */
+  /** The coordinator epoch of the last transaction marker, or -1 before the first marker. */
   readonly coordinatorEpoch: number
   readonly lastSequence: number
   readonly lastTimestampMs: number
-  /** First offset of the transaction that is open; `undefined` without one. */
+  /** The first offset of the open transaction; `undefined` if there is none. */
   readonly transactionStartOffset: number | undefined
 }
 
+/** Identifies a partition by topic name and partition number. */
 export interface PartitionName {
   readonly topic: string
   readonly partition: number
 }
 
+/** A transaction that is open in a partition but unknown to its coordinator. */
 export interface HangingTransaction extends PartitionName, PartitionProducer {
   readonly transactionStartOffset: number
 }
 
-/** Looks at transactions, and ends those that hang (KIP-664). */
+/** Inspects transactions, and finds and aborts hanging ones (KIP-664). Available as `client.admin.transactions`. */
 export class TransactionAdmin {
   readonly #router: Router
 
@@ -65,7 +72,7 @@ export class TransactionAdmin {
     this.#router = router
   }
 
-  /** The transactional ids of all brokers. */
+  /** Lists the transactional ids of all coordinators. */
   async list(filter: TransactionsFilter = {}): Promise<ListedTransaction[]> {
     const { states = [], producerIds = [], durationMs, pattern } = filter
     await this.#router.metadata.refresh(await this.#router.anyConnection(), [])
@@ -90,7 +97,7 @@ export class TransactionAdmin {
     return (await Promise.all(asked)).flat()
   }
 
-  /** Throws TRANSACTIONAL_ID_NOT_FOUND for an id that its coordinator does not know. */
+  /** Describes a transactional id. Throws TRANSACTIONAL_ID_NOT_FOUND if it does not exist. */
   describe(transactionalId: string): Promise<TransactionDescription> {
     return this.#router.retrying(async () => {
       const { brokerId, connection } = await coordinatorOf(this.#router, 'transaction', transactionalId)
@@ -112,9 +119,9 @@ export class TransactionAdmin {
     })
   }
 
-  /** The producers that the leader of a partition, or another of its replicas, remembers. */
+  /** Returns the active producers of a partition, as its leader or the replica on `brokerId` knows them. */
   async producers({ topic, partition }: PartitionName, brokerId?: number): Promise<PartitionProducer[]> {
-    // What is not there now is not waited for: it is a mistake more often than a topic that is being made.
+    // Fail fast on an unknown partition: it is more often a mistake than a topic that is being created.
     await this.#router.leaderOf(topic, partition)
     return this.#router.retrying(async () => {
       const leader = await this.#router.leaderOf(topic, partition)
@@ -135,7 +142,7 @@ export class TransactionAdmin {
     })
   }
 
-  /** Ends a transaction in one partition, past its coordinator. For those alone that no coordinator knows. */
+  /** Aborts a transaction in one partition, bypassing the coordinator. Use this only for hanging transactions. */
   async abort(
     { topic, partition }: PartitionName,
     producer: Pick<PartitionProducer, 'producerId' | 'producerEpoch' | 'coordinatorEpoch'>,
@@ -158,8 +165,8 @@ export class TransactionAdmin {
   }
 
   /**
-   * Ends the open transactions of these ids, and has their producers stop: the next producer with one begins anew. Gives the
-   * producer's new epoch.
+   * Fences the current producers of these transactional ids and aborts their open transactions. Returns each id's new
+   * producer epoch.
    */
   async fence(
     transactionalIds: readonly string[],
@@ -172,7 +179,7 @@ export class TransactionAdmin {
         ask: (connection, asked) =>
           Promise.all(
             asked.map(async (transactionalId) => {
-              // The timeout is that of a transaction which never begins.
+              // No transaction is started, so the timeout does not matter.
               const request = { transactionalId, transactionTimeoutMs: 1 }
               const { errorCode, producerId, producerEpoch } = await connection.send(initProducerIdApi, request)
               const error = KafkaError.fromCode(errorCode, `transactional id ${transactionalId}`)
@@ -188,8 +195,8 @@ export class TransactionAdmin {
   }
 
   /**
-   * Transactions that are open in one of these partitions, whose producers have been silent for longer than
-   * `transactionTimeoutMaxMs`, and of which no coordinator knows: they would never end.
+   * Finds hanging transactions: those that are open in one of these partitions, have been idle for longer than
+   * `transactionTimeoutMaxMs`, and are unknown to every coordinator. They would never complete without `abort`.
    */
   async hanging(
     partitions: readonly PartitionName[],
@@ -222,7 +229,7 @@ export class TransactionAdmin {
       const isPartOf = found.partitions.some((one) => one.topic === topic && one.partition === partition)
       return found.producerId === producerId && isPartOf
     } catch (error) {
-      // It has been forgotten since it was listed.
+      // The transactional id expired after it was listed.
       if (error instanceof KafkaError && error.errorName === 'TRANSACTIONAL_ID_NOT_FOUND') return false
       throw error
     }

@@ -5,7 +5,7 @@ import { producerSettings } from './producer-settings.ts'
 const parse = (options: object) =>
   parseSettings(producerSettings, options, { owner: 'producer', others: ['partitioner'] })
 
-it('takes settings in camelCase and under the names of Kafka, with values and with texts', () => {
+it('accepts camelCase and dotted names, with typed or string values', () => {
   const config = parse({ lingerMs: 7, 'batch.size': '100', 'enable.idempotence': 'FALSE', acks: '1', partitioner: 'x' })
   expect(config).toMatchObject({
     lingerMs: 7,
@@ -16,7 +16,7 @@ it('takes settings in camelCase and under the names of Kafka, with values and wi
   })
 })
 
-it('tells all problems at once, with the nearest name for one that is not known', () => {
+it('reports all problems at once, and suggests the closest name for an unknown setting', () => {
   const options = { lingerMs: -1, compressionType: 'brotli', bacthSize: 1, 'linger.ms': 3 }
   expect(() => parse(options)).toThrow(
     [

@@ -4,12 +4,14 @@ import type { Setting, SettingTable } from './setting.ts'
 
 type ValueOf<One> = One extends Setting<infer Value> ? Value : never
 
-/** The frozen object that the code works with. */
+/** The parsed, frozen settings of a table, keyed by camelCase name. */
 export type ConfigOf<Table extends SettingTable> = {
   readonly [Name in keyof Table & string as CamelCase<Name>]: ValueOf<Table[Name]>
 }
 
-/** What a caller may give: each setting in camelCase, or under Kafka's own name with a value or its text. */
+/**
+ * The options that a caller may pass: each setting in camelCase, or under its dotted name with a typed or string value.
+ */
 export type OptionsOf<Table extends SettingTable> = {
   readonly [Name in keyof Table & string as CamelCase<Name>]?: ValueOf<Table[Name]> | undefined
 } & {
@@ -17,19 +19,19 @@ export type OptionsOf<Table extends SettingTable> = {
 }
 
 export interface ParseOptions {
-  /** Whose settings they are, for messages: "producer". */
+  /** The component's name for error messages, such as "producer". */
   readonly owner: string
-  /** Options beside the settings, which the caller reads itself. */
+  /** The names of additional options that the caller parses itself. */
   readonly others?: readonly string[]
-  /** What other clients call a setting, by their name for it. */
+  /** Maps other clients' option names to ours, for suggestions. */
   readonly elsewhere?: Readonly<Record<string, string>>
-  /** Settings of Kafka's own client that have nothing to act on here. They are accepted, so that a file can be shared. */
+  /** Identifies Java client settings that are accepted but ignored, so that a properties file can be shared. */
   readonly withoutEffect?: (name: string) => boolean
 }
 
 /**
- * Reads options into a config. Throws a `ClientError` that tells all problems at once; an unknown name comes with the
- * nearest known one.
+ * Parses options into a config. Throws one `ClientError` that lists all problems, and suggests the closest known name
+ * for an unknown one.
  */
 export function parseSettings<Table extends SettingTable>(
   table: Table,
@@ -67,12 +69,12 @@ export function parseSettings<Table extends SettingTable>(
   return Object.freeze(config) as ConfigOf<Table>
 }
 
-/** Kafka's name as an identifier: `linger.ms` is `lingerMs`. */
+/** Converts a dotted name to camelCase: `linger.ms` becomes `lingerMs`. */
 export function camelCase(name: string): string {
   return name.replace(/[._-]+(.)/g, (_separator, letter: string) => letter.toUpperCase())
 }
 
-/** The candidate with the fewest letters changed, where that is few enough to have been meant. */
+/** Returns the candidate with the smallest edit distance, if it is close enough to be a likely typo. */
 export function nearest(name: string, candidates: readonly string[]): string | undefined {
   let best: string | undefined
   let bestDistance = Math.floor(Math.min(name.length, 60) / 3) + 1

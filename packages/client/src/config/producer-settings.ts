@@ -1,64 +1,76 @@
 import { choice, flag, optionalText, whole } from './setting.ts'
 
-/** Names and defaults are Kafka's. */
+/** The producer's settings. Names and defaults are Kafka's. */
 export const producerSettings = {
   acks: choice(
     ['all', '-1', '0', '1'],
     'all',
-    'Wait for all replicas in sync, for the leader (1), or for no answer (0).',
+    'Wait for all in-sync replicas (all, -1), for the leader only (1), or for no acknowledgement (0).',
   ),
   'batch.size': whole(
     16_384,
     { min: 0 },
-    'Send the records for a partition once they take so many bytes; those of one call may fill a larger batch.',
+    "Send a partition's batch once it reaches this many bytes. The records of one call may form a larger batch.",
   ),
-  'linger.ms': whole(5, { min: 0 }, 'Wait so long for more records before a smaller batch is sent.'),
-  'buffer.memory': whole(33_554_432, { min: 0 }, 'Hold at most so many bytes of records that are not acknowledged.'),
-  'max.block.ms': whole(60_000, { min: 0 }, 'Let a send wait so long for memory or metadata before it fails.'),
-  'max.request.size': whole(1_048_576, { min: 0 }, 'Refuse a larger record, and send no larger requests.'),
+  'linger.ms': whole(5, { min: 0 }, 'How long to wait for more records before sending a batch that is not full.'),
+  'buffer.memory': whole(33_554_432, { min: 0 }, 'The maximum bytes of unacknowledged records to hold.'),
+  'max.block.ms': whole(60_000, { min: 0 }, 'How long a send may wait for buffer memory or metadata before it fails.'),
+  'max.request.size': whole(
+    1_048_576,
+    { min: 0 },
+    'The maximum size of a request in bytes. A larger record is rejected.',
+  ),
   'delivery.timeout.ms': whole(
     120_000,
     { min: 0 },
-    'Give up a record that is not acknowledged after so long, retries included.',
+    'Fail a record that is not acknowledged within this time, including retries.',
   ),
-  'request.timeout.ms': whole(30_000, { min: 1 }, 'Take a request for lost when it has had no answer for so long.'),
-  retries: whole(2_147_483_647, { min: 0 }, 'Send a batch again at most so often, within the delivery timeout.'),
+  'request.timeout.ms': whole(30_000, { min: 1 }, 'How long to wait for the response to a request.'),
+  retries: whole(2_147_483_647, { min: 0 }, 'The maximum number of retries of a batch, within the delivery timeout.'),
   'retry.backoff.ms': whole(
     100,
     { min: 0 },
-    'Wait so long after a first failure; the pause doubles with each further one.',
+    'The backoff after a first failure. It doubles with each further failure.',
   ),
-  'retry.backoff.max.ms': whole(1_000, { min: 0 }, 'Wait no longer than this between two attempts.'),
+  'retry.backoff.max.ms': whole(1_000, { min: 0 }, 'The maximum backoff between two attempts.'),
   'max.in.flight.requests.per.connection': whole(
     5,
     { min: 1 },
-    'Send so many requests to a broker before the first is answered.',
+    'The maximum number of requests in flight to one broker.',
   ),
-  'enable.idempotence': flag(true, 'Have the broker drop a batch that it already has and keep the order of batches.'),
+  'enable.idempotence': flag(true, 'Let the broker discard duplicate batches and preserve their order across retries.'),
   'compression.type': choice(['none', 'gzip', 'snappy', 'lz4', 'zstd'], 'none', 'Compress batches with this codec.'),
   'compression.gzip.level': whole(
     -1,
     { min: 1, max: 9, or: -1 },
-    'Compress harder (9) or faster (1); -1 is the default of the codec.',
+    'The gzip level, from fastest (1) to smallest (9); -1 uses the default of the codec.',
   ),
   'compression.lz4.level': whole(
     9,
     { min: 1, max: 17 },
     'Has no effect, because the lz4 codec has one level. Any other value logs a warning.',
   ),
-  'compression.zstd.level': whole(3, { min: -131_072, max: 22 }, 'Compress harder (22) or faster (negative).'),
+  'compression.zstd.level': whole(
+    3,
+    { min: -131_072, max: 22 },
+    'The zstd level, from fastest (negative) to smallest (22).',
+  ),
   'partitioner.adaptive.partitioning.enable': flag(
     true,
-    'Give records without a key to partitions whose brokers are quick.',
+    'Send more of the records without a key to partitions on faster brokers.',
   ),
   'partitioner.availability.timeout.ms': whole(
     0,
     { min: 0 },
-    'Leave out partitions whose broker has taken nothing for so long; 0 never.',
+    'Avoid partitions whose broker has accepted nothing for this long; 0 disables the check.',
   ),
   'partitioner.ignore.keys': flag(false, 'Choose partitions as if no record had a key.'),
-  'transactional.id': optionalText('Make the producer transactional, and fence off others with the same id.'),
-  'transaction.timeout.ms': whole(60_000, { min: 1 }, 'Have the broker abort a transaction that takes longer.'),
+  'transactional.id': optionalText('Make the producer transactional, and fence other producers with the same id.'),
+  'transaction.timeout.ms': whole(
+    60_000,
+    { min: 1 },
+    'The coordinator aborts a transaction that stays open for longer than this.',
+  ),
   'metadata.max.idle.ms': whole(
     300_000,
     { min: 5_000 },

@@ -1,16 +1,16 @@
 /**
- * Settings of clients: one table gives Kafka's names, their camelCase forms, types, limits, defaults and texts.
- * It is small on purpose: a program that only sends records loads no validation library for it.
+ * The definition of one client setting: its type, limits, default and description. This is deliberately minimal, so
+ * that an application that only produces records loads no validation library.
  */
 export interface Setting<Value> {
-  /** What a value must be, as a phrase: "a whole number of at least 0". */
+  /** A phrase that describes the valid values, such as "true or false". */
   readonly expected: string
-  /** One sentence, in the imperative: what setting it does. */
+  /** The description on the reference page. */
   readonly text: string
   readonly defaultValue: Value
-  /** No message shows what was given. */
+  /** Whether error messages must hide the value. */
   readonly isSecret?: boolean
-  /** The value that an option or a text from a file stands for; `undefined` where it is not a valid one. */
+  /** Parses a typed value or a string from a properties file. Returns `undefined` if it is invalid. */
   read(input: unknown): Value | undefined
 }
 
@@ -20,11 +20,11 @@ export type SettingTable = Readonly<Record<string, Setting<any>>>
 export interface Limits {
   readonly min?: number
   readonly max?: number
-  /** A value outside of the limits that is valid as well. */
+  /** One additional valid value outside the range. */
   readonly or?: number
 }
 
-/** A whole number, or its text. */
+/** Defines an integer setting. */
 export function whole(defaultValue: number, limits: Limits, text: string): Setting<number> {
   const { min = Number.MIN_SAFE_INTEGER, max = Number.MAX_SAFE_INTEGER, or } = limits
   return {
@@ -33,7 +33,7 @@ export function whole(defaultValue: number, limits: Limits, text: string): Setti
     defaultValue,
     read(input) {
       const value = typeof input === 'string' && /^\s*[+-]?\d+\s*$/.test(input) ? Number(input) : input
-      // Java's largest numbers stand for "no limit" in many files; nothing here waits or grows that long.
+      // Properties files often use Java's maximum long to mean "no limit". It is clamped to the largest safe integer.
       if (typeof value !== 'number' || (!Number.isInteger(value) && value !== Number.POSITIVE_INFINITY))
         return undefined
       const bounded = limits.max === undefined ? Math.min(value, max) : value
@@ -42,7 +42,7 @@ export function whole(defaultValue: number, limits: Limits, text: string): Setti
   }
 }
 
-/** `true`, `false`, or their texts. */
+/** Defines a boolean setting. */
 export function flag(defaultValue: boolean, text: string): Setting<boolean> {
   return {
     expected: 'true or false',
@@ -56,7 +56,7 @@ export function flag(defaultValue: boolean, text: string): Setting<boolean> {
   }
 }
 
-/** One of some words, whatever the case of their letters. */
+/** Defines a setting with a fixed, case-insensitive set of values. */
 export function choice<const Choice extends string>(
   choices: readonly Choice[],
   defaultValue: NoInfer<Choice>,
@@ -70,7 +70,7 @@ export function choice<const Choice extends string>(
   }
 }
 
-/** Text that is not empty, or nothing at all. */
+/** Defines an optional non-empty string setting. */
 export function optionalText(text: string): Setting<string | undefined> {
   return {
     expected: 'text that is not empty',
@@ -80,20 +80,20 @@ export function optionalText(text: string): Setting<string | undefined> {
   }
 }
 
-/** The same for what must not be readable in a log. */
+/** Defines an optional string setting whose value never appears in messages. */
 export function secretText(text: string): Setting<string | undefined> {
   return { ...optionalText(text), isSecret: true }
 }
 
-/** A whole number, or nothing at all. */
+/** Defines an optional integer setting. */
 export function optionalWhole(limits: Limits, text: string): Setting<number | undefined> {
   return { ...whole(0, limits, text), defaultValue: undefined }
 }
 
-/** Words, or their text with commas between them. */
+/** Defines a list setting, given as an array or a comma-separated string. */
 export function list(defaultValue: readonly string[], text: string): Setting<readonly string[]> {
   return {
-    expected: 'a list, or a text with commas',
+    expected: 'an array or a comma-separated string',
     text,
     defaultValue,
     read(input) {

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import { settingsByOwner } from './settings-by-owner.ts'
 
-it('gives each its settings, and names those that nobody knows', () => {
+it('assigns each setting to its component, and lists unknown names', () => {
   const sorted = settingsByOwner(
     Object.entries({
       'bootstrap.servers': 'a:1',

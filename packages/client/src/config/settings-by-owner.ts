@@ -7,8 +7,9 @@ import { securitySettings } from './security-settings.ts'
 
 const connectionSettings = { ...clientSettings, ...securitySettings }
 
+/** The entries of a properties file, split into the options of each component. */
 export interface SettingsByOwner {
-  /** For `connect`. */
+  /** The options for `connect`. */
   readonly client: OptionsOf<typeof connectionSettings> & { readonly 'bootstrap.servers'?: string }
   readonly producer: OptionsOf<typeof producerSettings>
   readonly consumer: OptionsOf<typeof consumerSettings>
@@ -17,12 +18,12 @@ export interface SettingsByOwner {
   readonly unknown: readonly { readonly name: string; readonly nearest: string | undefined }[]
 }
 
-/** Settings of Java's clients that options play the part of here, or that only other tools have. */
+/** Java client settings that an option replaces here, or that only other tools use. */
 const elsewhere = /^((key|value)\.(de)?serializer|partitioner\.class|interceptor\.classes|default\.api\.timeout\.ms)$/
 
 /**
- * Sorts the entries of a file for Java's clients by who takes them here. One file often serves many programs, so that each
- * finds settings of the others in it.
+ * Splits the entries of a Java client properties file into client, producer, consumer and share consumer options. One
+ * file often serves several applications, so it may mix all of them.
  */
 export function settingsByOwner(entries: Iterable<readonly [name: string, value: string]>): SettingsByOwner {
   const tables = {

@@ -2,7 +2,7 @@ import type { Logger } from '@ottla/platform'
 import { ClientError } from '../errors.ts'
 import { nearest } from './parse-settings.ts'
 
-/** What KafkaJS and Java call our options. */
+/** Maps KafkaJS and Java option names to ours, for suggestions. */
 const synonyms: Readonly<Record<string, string>> = {
   eachMessage: 'eachRecord',
   partitionsConsumedConcurrently: 'concurrency',
@@ -10,13 +10,15 @@ const synonyms: Readonly<Record<string, string>> = {
   timeout: 'timeoutMs',
 }
 
-/** Throws a `ClientError` that lists the options which `owner` does not have. */
+/** Throws a `ClientError` that lists the options that `owner` does not support. */
 export function rejectUnknownOptions(owner: string, options: object, known: readonly string[]): void {
   const problems = describeUnknownOptions(owner, options, known)
   if (problems !== undefined) throw new ClientError('invalid-argument', problems)
 }
 
-/** The same as a warning, for calls that often receive a larger object which holds their options. */
+/**
+ * Logs a warning about unknown options, for calls that are often passed a larger object that contains their options.
+ */
 export function warnOfUnknownOptions(
   logger: Logger | undefined,
   owner: string,

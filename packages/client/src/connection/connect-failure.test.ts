@@ -28,8 +28,8 @@ function tlsServer(options: tls.TlsOptions, hosts = ['127.0.0.1']): tls.Server {
   return tls.createServer({ cert: certificate, key, ...options }, (socket) => socket.on('error', () => undefined))
 }
 
-it('tells a client without TLS that the broker speaks it', async () => {
-  // What Kafka answers: an alert, and then it closes.
+it('reports that the broker uses TLS if the client does not', async () => {
+  // Kafka sends a TLS alert and then closes the connection.
   const broker = net.createServer((socket) =>
     socket.once('data', () => socket.end(Buffer.from('15030300020250', 'hex'))),
   )
@@ -40,11 +40,11 @@ it('tells a client without TLS that the broker speaks it', async () => {
   })
 })
 
-it('tells a client with TLS that the broker may do without', async () => {
+it('suggests that the broker may not use TLS if the handshake fails', async () => {
   const silent = await listen(net.createServer((socket) => socket.once('data', () => socket.end())))
   await expect(openConnection(platform, silent, trusting)).rejects.toMatchObject({
     kind: 'unreachable',
-    message: expect.stringContaining('does it speak TLS? Without, it is security.protocol=PLAINTEXT'),
+    message: expect.stringContaining('does it speak TLS? If not, set security.protocol=PLAINTEXT'),
   })
   const talking = await listen(net.createServer((socket) => socket.end('HTTP/1.1 400 Bad Request\r\n\r\n')))
   await expect(openConnection(platform, talking, trusting)).rejects.toMatchObject({
@@ -55,8 +55,8 @@ it('tells a client with TLS that the broker may do without', async () => {
 
 it.each([
   ['another authority', new TestAuthority('other'), ['127.0.0.1'], 'ssl.truststore.location'],
-  ['another host', authority, ['broker.example'], 'connect by a name that it has'],
-])('says what to do about a certificate of %s', async (_title, issuer, hosts, advice) => {
+  ['another host', authority, ['broker.example'], 'connect by a host name in the certificate'],
+])('explains how to fix a certificate of %s', async (_title, issuer, hosts, advice) => {
   const { certificate, key } = issuer.issue({ name: 'broker', hosts })
   const address = await listen(tlsServer({ cert: certificate, key }))
   await expect(openConnection(platform, address, trusting)).rejects.toMatchObject({
@@ -65,15 +65,15 @@ it.each([
   })
 })
 
-it('says that the broker wants a certificate', async () => {
+it('reports that the broker requires a client certificate', async () => {
   const address = await listen(tlsServer({ requestCert: true, ca: authority.certificate }))
   await expect(openConnection(platform, address, trusting)).rejects.toMatchObject({
     kind: 'tls',
-    message: expect.stringContaining('wants one: ssl.keystore.location or ssl.keystore.key give it'),
+    message: expect.stringContaining('requires one: set ssl.keystore.location or ssl.keystore.key'),
   })
 })
 
-it('says that a login may be missing where the first request ends the connection', async () => {
+it('suggests SASL if the broker closes the connection at the first request', async () => {
   const broker = new ScriptedBroker({
     versions: [
       [18, 0, 4],
@@ -87,6 +87,6 @@ it('says that a login may be missing where the first request ends the connection
   request.socket.destroy()
   await expect(answer).rejects.toMatchObject({
     kind: 'closed',
-    message: expect.stringContaining('where it wants a login, set security.protocol=SASL_PLAINTEXT'),
+    message: expect.stringContaining('if it requires authentication, set security.protocol=SASL_PLAINTEXT'),
   })
 })

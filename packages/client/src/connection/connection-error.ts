@@ -1,8 +1,8 @@
 /**
- * What can go wrong between us and a broker, apart from what the broker itself answers (`KafkaError`).
+ * The kinds of transport failure between client and broker. Errors in a broker's response are a `KafkaError` instead.
  *
- * `closed` and `timeout` say nothing about whether the broker acted on the request: the caller decides
- * whether it may be sent again.
+ * After `closed` or `timeout` it is unknown whether the broker processed the request, so the caller decides whether a
+ * retry is safe.
  */
 export type ConnectionErrorKind =
   | 'unreachable'
@@ -11,11 +11,15 @@ export type ConnectionErrorKind =
   | 'unsupported-version'
   | 'malformed-response'
   | 'response-too-large'
-  /** The two sides do not agree on TLS: one of them does without, or does not take the certificate of the other. */
+  /** Only one side uses TLS, or one side rejects the other's certificate. */
   | 'tls'
-  /** What a login needs, such as a token from elsewhere, was not to be had. Where the broker refuses one, it is a `KafkaError`. */
+  /**
+   * Credentials, such as an OAuth token, could not be obtained. Credentials that the broker rejects cause a
+   * `KafkaError`.
+   */
   | 'login'
 
+/** A transport failure between client and broker. `kind` says which one. */
 export class ConnectionError extends Error {
   readonly kind: ConnectionErrorKind
 

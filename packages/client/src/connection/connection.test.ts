@@ -32,7 +32,7 @@ const versions: [number, number, number][] = [
 ]
 
 describe('Connection', () => {
-  it('uses the newest version that both sides know, and no newer one than asked for', async () => {
+  it('uses the highest version that both sides support, up to the requested maximum', async () => {
     const { connection } = await connected({ versions })
     expect(connection.versionFor(metadataApi)).toBe(12)
     expect(connection.versionFor(metadataApi, 5)).toBe(5)
@@ -40,7 +40,7 @@ describe('Connection', () => {
     expect(connection.versionsOf(77)).toBeUndefined()
   })
 
-  it('asks again in an older form where the broker does not know the newest ApiVersions', async () => {
+  it('falls back to an older ApiVersions version if the broker does not support the newest', async () => {
     const broker = new ScriptedBroker({ answerApiVersions: false })
     brokers.push(broker)
     const opening = openConnection(platform, await broker.listen(platform.network))
@@ -56,7 +56,7 @@ describe('Connection', () => {
     expect(connection.versionsOf(18)).toEqual({ min: 0, max: 2 })
   })
 
-  it('tells an observer of each request and its answer', async () => {
+  it('notifies the observer of each request and response', async () => {
     const seen: string[] = []
     const observer = {
       onSent: ({ api, correlationId }: Exchange) => seen.push(`sent ${api.name} ${correlationId}`),
@@ -87,7 +87,7 @@ describe('Connection', () => {
     expect(connection.pendingCount).toBe(0)
   })
 
-  it('closes when a response does not belong to the oldest request', async () => {
+  it('closes if a response does not match the oldest request', async () => {
     const { broker, connection } = await connected({ versions })
     const answers = [connection.send(describeClusterApi, {}), connection.send(describeClusterApi, {})]
     await broker.next()
@@ -99,7 +99,7 @@ describe('Connection', () => {
     expect(connection.isOpen).toBe(false)
   })
 
-  it('fails what is pending when the broker closes', async () => {
+  it('rejects pending requests when the broker closes the connection', async () => {
     const { broker, connection } = await connected({ versions })
     const pending = connection.send(describeClusterApi, {})
     const request = await broker.next()
@@ -108,13 +108,13 @@ describe('Connection', () => {
     await expect(connection.send(describeClusterApi, {})).rejects.toMatchObject({ kind: 'closed' })
   })
 
-  it('ends with a request that is not answered in time', async () => {
+  it('closes when a request times out', async () => {
     const { connection } = await connected({ versions })
     await expect(connection.send(describeClusterApi, {}, { timeoutMs: 1 })).rejects.toMatchObject({ kind: 'timeout' })
     expect(connection.isOpen).toBe(false)
   })
 
-  it('refuses a response that is too long, and one that cannot be read', async () => {
+  it('rejects an oversized or malformed response', async () => {
     for (const [bytes, kind] of [
       [Uint8Array.of(0x7f, 0, 0, 0), 'response-too-large'],
       [Uint8Array.of(0, 0, 0, 2, 0, 0), 'malformed-response'],
@@ -127,7 +127,7 @@ describe('Connection', () => {
     }
   })
 
-  it('says where it could not connect', async () => {
+  it('names the address that it could not connect to', async () => {
     const broker = new ScriptedBroker({})
     const address = await broker.listen(platform.network)
     await broker.close()

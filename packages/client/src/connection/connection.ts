@@ -17,6 +17,7 @@ import { FrameReceiver } from './frame-receiver.ts'
 import { responseMemory } from './response-memory.ts'
 import { type LoginSession, Session } from './session.ts'
 
+/** The address, timeouts and security of one connection. */
 export interface ConnectionOptions {
   readonly network: Network
   readonly clock: Clock
@@ -25,28 +26,28 @@ export interface ConnectionOptions {
   readonly port: number
   readonly clientId: string
   readonly connectTimeoutMs?: number
-  /** How long a request may wait for its response, unless it says otherwise. */
+  /** The default time that a request waits for its response. */
   readonly requestTimeoutMs?: number
-  /** A longer response closes the connection. */
+  /** The maximum response size. A larger response closes the connection. */
   readonly responseBytesMax?: number
   readonly softwareName?: string
   readonly softwareVersion?: string
-  /** Encrypts the connection. Asked for each new one, so that certificates can be renewed. */
+  /** Supplies the TLS options. Called for each new connection, so that certificates can be rotated. */
   readonly tls?: () => Promise<TlsClientOptions>
   /**
-   * Runs once the versions are known and before any caller may send, and again when the session that it gives is to be
-   * renewed. Rejecting closes the connection.
+   * Authenticates the connection after version negotiation and before any caller can send. Runs again when the returned
+   * session needs renewal. A rejection closes the connection.
    */
   readonly authenticate?: (connection: Connection) => Promise<LoginSession> | Promise<void>
   readonly observer?: ExchangeObserver
-  /** Called when a request was not answered in time, before the connection closes. */
+  /** Called when a request times out, before the connection closes. */
   readonly onTimeout?: () => void
 }
 
 /** How a connection is encrypted and authenticated. */
 export type ConnectionProtection = Pick<ConnectionOptions, 'tls' | 'authenticate'>
 
-/** A request as it left. */
+/** A request that has been sent, as an `ExchangeObserver` sees it. */
 export interface Exchange {
   readonly api: ApiInfo
   readonly version: number
@@ -54,22 +55,24 @@ export interface Exchange {
   readonly host: string
   readonly port: number
   readonly clientId: string
-  /** On the monotonic clock. */
+  /** The send time on the monotonic clock. */
   readonly sentMs: number
   readonly request: unknown
 }
 
-/** Hears of all that is asked and answered, for metrics, events and tracing. It must not throw. */
+/** Observes all requests and responses, for metrics, events and tracing. Its methods must not throw. */
 export interface ExchangeObserver {
   onSent(exchange: Exchange): void
-  /** `response` is undefined for a request that has none. */
+  /** Called when a response arrives. `response` is undefined for a request that expects none. */
   onAnswered(exchange: Exchange, response: unknown, sizeBytes: number): void
   onTimedOut(exchange: Exchange): void
 }
 
+/** The options of one request. */
 export interface SendOptions {
-  /** Highest version to use, where an older form is wanted. */
+  /** The highest API version to use. */
   readonly versionMax?: number
+  /** Overrides the connection's request timeout. */
   readonly timeoutMs?: number
 }
 
@@ -81,14 +84,14 @@ interface Pending {
   readonly deadlineMs: number
   resolve(response: unknown): void
   reject(error: unknown): void
-  /** Only where an observer wants to hear of it. */
+  /** Set only if the connection has an observer. */
   readonly exchange: Exchange | undefined
 }
 
 /**
- * One connection to one broker: versions negotiated, requests pipelined, responses matched by their
- * correlation id. A broker answers in order, so a response to anything but the oldest request means
- * that the stream is broken, and the connection closes.
+ * One connection to one broker. It negotiates API versions, pipelines requests and matches responses by correlation id.
+ * A broker responds in order, so a response to anything but the oldest request means that the stream is corrupt, and
+ * the connection closes.
  */
 export class Connection {
   readonly host: string
@@ -99,24 +102,24 @@ export class Connection {
   readonly #frames: FrameReceiver
   readonly #onTimeout: (() => void) | undefined
   #observer: ExchangeObserver | undefined
-  /** In the order in which they were sent, which is that of their answers. */
+  /** The requests in flight in send order, which is also the order of their responses. */
   readonly #pending: Pending[] = []
-  /** Runs when the first of them may be overdue: one for all, because most are answered long before. */
+  /** Fires at the earliest request deadline. One timer serves all requests, because most complete long before it. */
   #overdue: Timer | undefined
   #overdueAtMs = 0
   readonly #versions = new Map<number, { readonly min: number; readonly max: number }>()
   readonly #session: Session
-  /** Whether the broker has answered more than which versions it knows. */
+  /** Whether the broker has responded to any request other than ApiVersions. */
   #isServed = false
   #socket: Socket | undefined
   #failure: Error | undefined
   #nextCorrelationId = 0
-  /** Of requests without a response that the operating system has not taken. */
+  /** The callbacks of `acks=0` requests that the operating system has not yet accepted. */
   readonly #writing = new Set<(error?: unknown) => void>()
   #lastUsedMs: number
   #features: ReadonlyMap<string, number> = new Map()
 
-  /** Connects and asks for the broker's versions; rejects with `ConnectionError`. */
+  /** Connects, negotiates API versions and authenticates. Rejects with a `ConnectionError` if the transport fails. */
   static async open(options: ConnectionOptions): Promise<Connection> {
     const connection = new Connection(options)
     await connection.#connect(options)
@@ -153,7 +156,7 @@ export class Connection {
     return this.#socket !== undefined && this.#failure === undefined
   }
 
-  /** Requests that have been sent and not been answered. */
+  /** The number of requests that are waiting for a response. */
   get pendingCount(): number {
     return this.#pending.length + this.#session.heldCount
   }
@@ -163,22 +166,25 @@ export class Connection {
     return this.#lastUsedMs
   }
 
-  /** Features of the cluster with their finalized levels, as they were when the connection was made. */
+  /** The cluster's finalized feature levels at the time of connecting. */
   get features(): ReadonlyMap<string, number> {
     return this.#features
   }
 
-  /** Has another observer hear of requests from the next one on. */
+  /** Replaces the observer, starting with the next request. */
   observeBy(observer: ExchangeObserver): void {
     this.#observer = observer
   }
 
-  /** The versions that the broker serves of an API; `undefined` where it does not serve it. */
+  /** Returns the broker's version range for an API, or `undefined` if the broker does not support it. */
   versionsOf(apiKey: number): { readonly min: number; readonly max: number } | undefined {
     return this.#versions.get(apiKey)
   }
 
-  /** The newest version that both sides know; throws `ConnectionError` 'unsupported-version' where there is none. */
+  /**
+   * Returns the highest version that both sides support. Throws an 'unsupported-version' `ConnectionError` if there is
+   * none.
+   */
   versionFor<Request, Response>(api: ApiSpec<Request, Response>, versionMax = Number.POSITIVE_INFINITY): number {
     const served = this.#versions.get(api.key)
     const version = Math.min(served?.max ?? -1, api.latestStable, versionMax)
@@ -192,7 +198,7 @@ export class Connection {
     return version
   }
 
-  /** Sends a request and resolves with its response. Errors that a response carries are the caller's to read. */
+  /** Sends a request and resolves with its response. The caller must check the error codes in the response. */
   send<Request, Response>(
     api: ApiSpec<Request, Response>,
     request: MessageInput<Request>,
@@ -205,8 +211,8 @@ export class Connection {
   }
 
   /**
-   * Sends a request that has no response (Produce with acks=0). `onDone` is called once: when the operating system has taken
-   * it, or with what went wrong before.
+   * Sends a request that has no response (Produce with `acks=0`). `onDone` is called exactly once: when the operating
+   * system accepts the bytes, or with an error.
    */
   sendWithoutResponse<Request, Response>(
     api: ApiSpec<Request, Response>,
@@ -235,12 +241,12 @@ export class Connection {
     })
   }
 
-  /** Only the versions have been answered, and something else was asked. */
+  /** Whether the first request after version negotiation is in flight. */
   get #isAtFirstRequest(): boolean {
     return !this.#isServed && this.#versions.size > 0 && this.#pending.length > 0
   }
 
-  /** Closes at once; what is pending is rejected with `ConnectionError` 'closed'. Idempotent. */
+  /** Closes immediately and rejects pending requests with a 'closed' `ConnectionError`. Idempotent. */
   close(): void {
     this.#fail(new ConnectionError('closed', `the connection to ${this.host}:${this.port} was closed`))
   }
@@ -262,7 +268,10 @@ export class Connection {
     }
   }
 
-  /** KIP-511: newest form first; a broker that does not know it answers 35 in the oldest form and says what it knows. */
+  /**
+   * Tries the newest ApiVersions first. An older broker returns UNSUPPORTED_VERSION in version 0 with its range
+   * (KIP-511).
+   */
   async #negotiate(options: ConnectionOptions): Promise<void> {
     const request = {
       clientSoftwareName: options.softwareName ?? 'ottla',
@@ -343,7 +352,7 @@ export class Connection {
     return exchange
   }
 
-  /** Looks at the time again when this deadline has come. */
+  /** Schedules the timeout check for this deadline. */
   #watch(deadlineMs: number): void {
     this.#overdue?.cancel()
     this.#overdueAtMs = deadlineMs
@@ -358,8 +367,7 @@ export class Connection {
         this.#watch(next.deadlineMs)
         return
       }
-      // A response that comes after its request was given up would be taken for the next one's, so a timeout ends the
-      // connection and not only the request.
+      // A late response would be mistaken for the next request's, so a timeout closes the whole connection.
       if (next.exchange !== undefined) this.#observer!.onTimedOut(next.exchange)
       this.#onTimeout?.()
       const where = `${this.host}:${this.port}`
@@ -388,13 +396,13 @@ export class Connection {
     const correlationId = responseCorrelationId(frame)
     const pending = this.#pending[0]
     if (pending?.correlationId !== correlationId) {
-      const text = `${this.host}:${this.port} answered request ${correlationId}, where ${pending?.correlationId} is next`
+      const text = `${this.host}:${this.port} responded to request ${correlationId}, but request ${pending?.correlationId} was next`
       this.#fail(new ConnectionError('malformed-response', text))
       return
     }
     this.#pending.shift()
     this.#isServed ||= pending.api.key !== apiVersionsApi.key
-    // A broker that does not know this version of ApiVersions answers in the oldest form.
+    // A broker that does not support this ApiVersions version responds in version 0.
     const version = pending.api.key === apiVersionsApi.key && isUnsupported(frame) ? 0 : pending.version
     try {
       const response = decodeResponse(pending.api, version, frame)
@@ -433,18 +441,18 @@ export class Connection {
   }
 }
 
-/** Its first two bytes, where a length is expected: an alert (21) of version 3.x. */
+/** The first two bytes of a TLS alert record (type 21, version 3.x), as read in place of a frame length. */
 const TLS_ALERT = 0x1503
 
 let scratch: Uint8Array | undefined
 
-/** Where small responses arrive, of all connections. */
+/** The receive buffer for small responses, shared by all connections. */
 function scratchMemory(): Uint8Array {
   scratch ??= new Uint8Array(64 * 1024)
   return scratch
 }
 
-/** The error code is the first field of every form of ApiVersionsResponse, behind the bare correlation id. */
+/** Checks for UNSUPPORTED_VERSION. In every ApiVersions version, the error code directly follows the correlation id. */
 function isUnsupported(frame: Uint8Array): boolean {
   return frame.length >= 6 && ((frame[4] as number) << 8) + (frame[5] as number) === 35
 }

@@ -2,7 +2,7 @@ import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { FrameAssembler, FrameLengthError } from './frame-assembler.ts'
 
-/** Frames with their length prefixes, one after the other. */
+/** Concatenates frames with their length prefixes. */
 function stream(frames: readonly Uint8Array[]): Uint8Array {
   return Buffer.concat(
     frames.map((frame) => {
@@ -15,7 +15,7 @@ function stream(frames: readonly Uint8Array[]): Uint8Array {
 }
 
 describe('FrameAssembler', () => {
-  it('gives the same frames however the stream is cut', () => {
+  it('returns the same frames however the stream is split', () => {
     fc.assert(
       fc.property(
         fc.array(fc.uint8Array({ maxLength: 40 }), { maxLength: 12 }),
@@ -37,14 +37,14 @@ describe('FrameAssembler', () => {
     )
   })
 
-  it('gives a view where a frame lies within one chunk', () => {
+  it('returns a view of a frame that fits in one chunk', () => {
     const chunk = stream([Uint8Array.of(1, 2, 3)])
     const assembler = new FrameAssembler(100)
     assembler.push(chunk)
     expect(assembler.next()?.buffer).toBe(chunk.buffer)
   })
 
-  it('refuses a negative length and one above the maximum', () => {
+  it('rejects a negative length and a length above the maximum', () => {
     for (const length of [-1, 101]) {
       const prefix = Buffer.alloc(4)
       prefix.writeInt32BE(length)

@@ -1,7 +1,7 @@
 /**
- * Cuts a stream of chunks into frames: `length: int32` and then that many bytes. A frame that lies
- * within one chunk is given as a view of it; one that spans chunks is joined once, when its last byte
- * has come, so that a length prefix alone reserves nothing.
+ * Splits a stream of chunks into frames, each an int32 length followed by that many bytes. A frame inside one chunk is
+ * returned as a view. A frame that spans chunks is copied once, after its last byte arrives, so a length prefix alone
+ * allocates nothing.
  */
 export class FrameAssembler {
   readonly #frameBytesMax: number
@@ -14,13 +14,17 @@ export class FrameAssembler {
     this.#frameBytesMax = frameBytesMax
   }
 
+  /** Appends a chunk of the stream. The chunk is not copied, so it must not be changed afterwards. */
   push(chunk: Uint8Array): void {
     if (chunk.length === 0) return
     this.#chunks.push(chunk)
     this.#buffered += chunk.length
   }
 
-  /** The next whole frame without its length, or `undefined`. Throws `FrameLengthError` for a length that cannot be. */
+  /**
+   * Returns the next complete frame without its prefix, or `undefined`. Throws `FrameLengthError` for an invalid
+   * length.
+   */
   next(): Uint8Array | undefined {
     if (this.#buffered < 4) return undefined
     const length = this.#peekLength()
@@ -72,7 +76,7 @@ export class FrameAssembler {
   }
 }
 
-/** A length prefix that is negative or above what this side accepts. */
+/** Thrown for a frame length that is negative or above the limit. */
 export class FrameLengthError extends Error {
   readonly length: number
 

@@ -20,7 +20,7 @@ function makeAssembler(frameBytesMax: number, scratchBytes = 64 * 1024) {
   return { assembler: new FrameReceiver({ frameBytesMax, scratch, pool }), scratch, pool }
 }
 
-/** Brings bytes to where the assembler wants them, as a socket does, and gives the frames that they make whole. */
+/** Writes bytes into the receiver's memory as a socket would, and returns the frames that they complete. */
 function framesOf(assembler: FrameReceiver, bytes: Uint8Array): Uint8Array[] {
   const frames: Uint8Array[] = []
   let position = 0
@@ -40,7 +40,7 @@ function textsOf(frames: readonly Uint8Array[]): string[] {
 }
 
 describe('FrameReceiver', () => {
-  it('gives small frames in memory of their own', () => {
+  it('copies small frames into buffers of their own', () => {
     const { assembler, scratch } = makeAssembler(100)
     const frames = framesOf(assembler, framed(Buffer.from('one'), Buffer.alloc(0), Buffer.from('three')))
     scratch.fill(0)
@@ -50,7 +50,7 @@ describe('FrameReceiver', () => {
     expect(assembler.heldBytes).toBe(0)
   })
 
-  it('has a large frame put straight to its place', () => {
+  it('receives a large frame directly into its final buffer', () => {
     const { assembler, scratch, pool } = makeAssembler(1_000_000)
     const frame = Buffer.alloc(900_000, 'x')
     const bytes = framed(frame)
@@ -65,7 +65,7 @@ describe('FrameReceiver', () => {
     expect(pool.freeBytes).toBe(0)
   })
 
-  it('puts frames together whatever the cuts between the chunks', () => {
+  it('reassembles frames however the chunks are split', () => {
     const sizes = fc.array(fc.integer({ min: 0, max: 60_000 }), { minLength: 1, maxLength: 5 })
     const cuts = fc.array(fc.oneof(fc.integer({ min: 1, max: 8 }), fc.integer({ min: 1, max: 70_000 })), {
       minLength: 1,
@@ -93,7 +93,7 @@ describe('FrameReceiver', () => {
     )
   })
 
-  it('holds the bytes that came, and room for a multiple of them, whatever length was announced', () => {
+  it('allocates in proportion to the bytes received, not to the announced length', () => {
     const { assembler } = makeAssembler(2 ** 31 - 1)
     const prefix = Buffer.alloc(4)
     prefix.writeInt32BE(2 ** 31 - 1)
@@ -107,7 +107,7 @@ describe('FrameReceiver', () => {
     }
   })
 
-  it('has room at once for as much as a peer is trusted with', () => {
+  it('allocates up to trustedBytes at once', () => {
     const { scratch, pool } = makeAssembler(1)
     const assembler = new FrameReceiver({ frameBytesMax: 2 ** 31 - 1, scratch, pool, trustedBytes: 2_000_000 })
     const [frame] = framesOf(assembler, framed(Buffer.alloc(1_900_000, 'x')))
@@ -119,7 +119,7 @@ describe('FrameReceiver', () => {
     expect(assembler.memory.buffer.byteLength).toBeLessThan(2_300_000)
   })
 
-  it('gives the room of a half-received frame back, once, when nothing more will come', () => {
+  it('returns the buffer of a partial frame to the pool once on close', () => {
     const { assembler, pool } = makeAssembler(1_000_000)
     framesOf(assembler, framed(Buffer.alloc(900_000)).subarray(0, 100_000))
     expect(pool.freeBytes).toBe(0)
@@ -129,7 +129,7 @@ describe('FrameReceiver', () => {
     assembler.close()
   })
 
-  it('refuses negative lengths and those above the limit', () => {
+  it('rejects negative lengths and lengths above the limit', () => {
     for (const length of [-1, 101, 0x7fffffff, -0x80000000]) {
       const { assembler } = makeAssembler(100)
       const prefix = Buffer.alloc(4)
@@ -140,7 +140,7 @@ describe('FrameReceiver', () => {
   })
 })
 
-it('copies a frame that came whole into memory of the pool, where the pool keeps that size', () => {
+it('copies a complete frame into pooled memory if the pool handles that size', () => {
   const pool = new MemoryPool(1_000_000, 12_000)
   const receiver = new FrameReceiver({ frameBytesMax: 100_000, scratch: new Uint8Array(65_536), pool })
   const [first] = framesOf(receiver, framed(Buffer.alloc(16_000, 'a')))

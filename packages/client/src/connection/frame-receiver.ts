@@ -2,14 +2,14 @@ import type { MemoryPool } from '@ottla/platform'
 import { FrameLengthError } from './frame-assembler.ts'
 
 /**
- * Cuts the bytes of a connection into frames: `length: int32`, then that many bytes.
+ * Splits the bytes of a connection into frames, each an int32 length followed by that many bytes.
  *
- * Bytes come into `memory`. Between frames that is the scratch that all connections share, out of which small frames
- * are copied, each into memory of its own size. Once a frame has begun that the scratch does not hold whole, the rest
- * of it comes straight to its place behind what is there already.
+ * The socket reads into `memory`. Between frames this is a scratch buffer that all connections share, and small frames
+ * are copied out of it. If a frame does not fit in the scratch buffer, the rest of it is read directly into the frame's
+ * own buffer.
  *
- * A length prefix reserves nothing: the room for a frame is a fixed multiple of the bytes that came of it. A peer that
- * sends byte by byte costs us its bytes and not an object for each of them.
+ * The length prefix alone allocates nothing: a frame's buffer is at most a fixed multiple of the bytes received so far.
+ * A peer that sends one byte at a time costs only those bytes, not an object per byte.
  */
 export class FrameReceiver {
   readonly #frameBytesMax: number
@@ -18,20 +18,20 @@ export class FrameReceiver {
   readonly #roomBytesMin: number
   #chunk: Uint8Array = NOTHING
   #position = 0
-  /** Length of the frame that has begun; -1 while its prefix is not complete. */
+  /** The length of the current frame, or -1 while its prefix is incomplete. */
   #frameBytes = -1
   #prefix = 0
   #prefixBytes = 0
-  /** Where the begun frame is put together, and how much of it is there. */
+  /** The buffer in which a partial frame is assembled. */
   #room: Uint8Array | undefined
   #roomBytes = 0
 
-  /** No other code keeps anything in `scratch`: it is written over by the next bytes of any connection. */
+  /** No other code may keep data in `scratch`, because the next read on any connection overwrites it. */
   constructor(options: {
     readonly frameBytesMax: number
     readonly scratch: Uint8Array
     readonly pool: MemoryPool
-    /** So much a peer may have reserved by its word alone, which saves copies. For the few that the program itself has chosen. */
+    /** How many bytes to allocate on the length prefix alone, which saves copies. Use it only for trusted peers. */
     readonly trustedBytes?: number
   }) {
     this.#frameBytesMax = options.frameBytesMax
@@ -40,27 +40,27 @@ export class FrameReceiver {
     this.#roomBytesMin = options.trustedBytes ?? ROOM_BYTES_MIN
   }
 
-  /** Bytes held of a frame whose end has not come, its prefix included. */
+  /** The bytes received of the current partial frame, including its prefix. */
   get heldBytes(): number {
     return this.#roomBytes + (this.#frameBytes === -1 ? this.#prefixBytes : 4)
   }
 
-  /** Whether the peer has begun a frame and not ended it. */
+  /** Whether a frame has been partly received. */
   get isInsideFrame(): boolean {
     return this.#frameBytes !== -1 || this.#prefixBytes > 0
   }
 
-  /** The length that the peer announced for the frame it is in; -1 where that is not known yet. */
+  /** The announced length of the current frame, or -1 if it is not known yet. */
   get announcedBytes(): number {
     return this.#frameBytes
   }
 
-  /** Where the next bytes go: `push` takes them from the beginning of this. */
+  /** The buffer that the socket must read into next. `push` expects the bytes at its start. */
   get memory(): Uint8Array {
     return this.#room?.subarray(this.#roomBytes, this.#frameBytes) ?? this.#scratch
   }
 
-  /** Takes the next bytes; call `next` until it has no more before `memory` is asked for again. */
+  /** Accepts the next bytes. Call `next` until it returns `undefined` before reading `memory` again. */
   push(chunk: Uint8Array): void {
     if (this.#room === undefined) {
       this.#chunk = chunk
@@ -70,7 +70,7 @@ export class FrameReceiver {
     }
   }
 
-  /** The next whole frame without its prefix. Throws `FrameLengthError` for a length that is not accepted. */
+  /** Returns the next complete frame without its prefix. Throws `FrameLengthError` for an invalid length. */
   next(): Uint8Array | undefined {
     if (this.#room !== undefined) return this.#grown(this.#room)
     if (this.#frameBytes === -1 && !this.#readPrefix()) return undefined
@@ -91,7 +91,10 @@ export class FrameReceiver {
     return frame
   }
 
-  /** Drops the frame that has begun: nothing will come any more, and the kernel may not write into `memory` now. */
+  /**
+   * Drops the partial frame. Call this only after the socket is closed, when the kernel can no longer write to
+   * `memory`.
+   */
   close(): void {
     if (this.#room !== undefined) this.#pool.give(this.#room)
     this.#room = undefined
@@ -102,7 +105,7 @@ export class FrameReceiver {
     this.#position = 0
   }
 
-  /** The frame in `room` if it is whole; where it only fills the room, a larger one is made. */
+  /** Returns the frame in `room` if it is complete. Otherwise grows the buffer if it is full. */
   #grown(room: Uint8Array): Uint8Array | undefined {
     const frameBytes = this.#frameBytes
     if (this.#roomBytes === frameBytes) {
@@ -148,6 +151,6 @@ export class FrameReceiver {
 }
 
 const NOTHING = new Uint8Array(0)
-/** The room that a frame gets at the beginning, and for each byte that came of it. Untouched memory is not resident. */
+/** A frame's initial buffer size, and the bytes allocated per byte received. Untouched memory is not resident. */
 const ROOM_BYTES_MIN = 4 * 1024
 const ROOM_FACTOR = 16

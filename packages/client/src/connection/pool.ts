@@ -2,18 +2,18 @@ import { backoffAfter, type Logger, type Random, type Timer } from '@ottla/platf
 import { Connection, type ConnectionOptions, type ExchangeObserver } from './connection.ts'
 
 /**
- * What a connection is for. A broker answers each connection in order, so a fetch that waits for records must not share
- * one with a produce or a heartbeat. Several consumers of one client add a name of their own: `fetch:2`.
+ * What a connection is used for. A broker serves each connection in order, so a long-polling fetch must not share one
+ * with produce requests or heartbeats. Each consumer of a client adds its own suffix, such as `fetch:2`.
  */
 export type ConnectionPurpose = Purpose | `${Purpose}:${string}`
 type Purpose = 'control' | 'produce' | 'fetch' | 'coordinator'
 
 export interface PoolOptions extends Omit<ConnectionOptions, 'host' | 'port' | 'onTimeout'> {
   readonly random?: Random
-  /** Before connecting again to an address that could not be reached; doubles with each failure. 0 does not wait. */
+  /** The backoff before reconnecting to an unreachable address. It doubles with each failure; 0 disables it. */
   readonly reconnectBackoffMs?: number
   readonly reconnectBackoffMaxMs?: number
-  /** Closes connections on which nothing was asked for so long. Without it they stay. */
+  /** Closes connections that are idle for this long. By default they stay open. */
   readonly idleMsMax?: number
   /** Receives a warning when a broker does not respond or cannot be reached. */
   readonly outageLogger?: Logger | undefined
@@ -23,19 +23,19 @@ export interface PoolOptions extends Omit<ConnectionOptions, 'host' | 'port' | '
 const WARN_AFTER_FAILURES = 3
 const WARN_INTERVAL_MS = 30_000
 
-/** One that has failed since the last connection to it was made. */
+/** The failure state of an address since its last successful connection. */
 interface Address {
   failureCount: number
-  /** No attempt before this time. */
+  /** The earliest time of the next connection attempt. */
   retryAtMs: number
 }
 
 /**
- * Connections by address and purpose: one each, opened when first asked for, opened again after it has closed. A
- * broker answers a connection in order, so what waits at the broker gets a connection of its own.
+ * Keeps one connection per address and purpose, opened on demand and reopened after it closes. A broker serves a
+ * connection in order, so requests that wait at the broker need a purpose of their own.
  */
 export class ConnectionPool {
-  /** How many connections were made up to now. */
+  /** The total number of connections opened so far. */
   connectedCount = 0
   readonly #options: PoolOptions
   readonly #connections = new Map<string, Promise<Connection>>()
@@ -52,21 +52,21 @@ export class ConnectionPool {
     this.#observer = options.observer
   }
 
-  /** Has `observer` hear of all requests from now on, beside the one that the options have. */
+  /** Adds an observer of all future requests, in addition to the one in the options. */
   observe(observer: ExchangeObserver): void {
     const first = this.#observer
     this.#observer = first === undefined ? observer : bothOf(first, observer)
     for (const connection of this.#open.values()) connection.observeBy(this.#observer)
   }
 
-  /** An open connection to this address; rejects with `ConnectionError`. Callers at the same time share one attempt. */
+  /** Returns an open connection, or rejects with a `ConnectionError`. Concurrent callers share one attempt. */
   async get(host: string, port: number, purpose = ''): Promise<Connection> {
     const key = `${host}:${port} ${purpose}`
     const known = this.#connections.get(key)
     if (known !== undefined) {
       const connection = await known
       if (connection.isOpen) return connection
-      // Another caller may have replaced it while we waited.
+      // Another caller may have replaced the connection during the await.
       if (this.#connections.get(key) === known) this.#forget(key)
       return this.get(host, port, purpose)
     }
@@ -85,23 +85,26 @@ export class ConnectionPool {
     }
   }
 
-  /** The connection that is open already, without a promise. */
+  /** Synchronously returns the connection if it is already open. */
   opened(host: string, port: number, purpose = ''): Connection | undefined {
     const connection = this.#open.get(`${host}:${port} ${purpose}`)
     return connection?.isOpen ? connection : undefined
   }
 
-  /** Whether `get` would wait before it connects, because the last attempts have failed. */
+  /** Whether `get` would wait for the reconnect backoff before connecting. */
   isBackingOff(host: string, port: number): boolean {
     return (this.#addresses.get(`${host}:${port}`)?.retryAtMs ?? 0) > this.#options.clock.monotonicMs()
   }
 
-  /** Whether a request has timed out, or an attempt to connect has failed, since the last connection to this address was made. */
+  /**
+   * Whether a request has timed out or a connection attempt has failed since the last successful connection to this
+   * address.
+   */
   isSuspect(host: string, port: number): boolean {
     return this.#addresses.has(`${host}:${port}`)
   }
 
-  /** Closes the connections of one purpose; others stay. */
+  /** Closes all connections of one purpose. */
   closePurpose(purpose: string): void {
     for (const [key, opening] of this.#connections) {
       if (!key.endsWith(` ${purpose}`)) continue
@@ -113,7 +116,7 @@ export class ConnectionPool {
     }
   }
 
-  /** Closes all; requests that are under way are rejected. */
+  /** Closes all connections and rejects the requests in flight. */
   async close(): Promise<void> {
     this.#isClosed = true
     this.#sweep?.cancel()

@@ -1,4 +1,4 @@
 import { MemoryPool } from '@ottla/platform'
 
-/** What large responses of all connections are put together in. A reader that is done with one may give its memory back. */
+/** The buffer pool for large responses of all connections. A reader may return a response's buffer when it is done. */
 export const responseMemory = new MemoryPool(8 * 1024 * 1024)

@@ -6,7 +6,7 @@ import { openConnection, ScriptedBroker } from '../testing/scripted-broker.ts'
 import type { Connection } from './connection.ts'
 import { type LoginOptions, saslLogin } from './sasl-login.ts'
 
-/** Time stands until a test moves it; timers are those of the machine. */
+/** A clock whose time advances only when the test sets it. Timers are real. */
 class HeldClock extends NodeClock {
   nowMs = 0
   override monotonicMs(): number {
@@ -45,7 +45,7 @@ async function begin(
   return { broker, clock, opening, where: `127.0.0.1:${address.port}` }
 }
 
-/** Answers a login, and gives what came as its token. */
+/** Accepts a login and returns the token that the client sent. */
 async function accept(broker: ScriptedBroker, sessionLifetimeMs = 0): Promise<string> {
   const handshake = await broker.next()
   expect(handshake.header.apiKey).toBe(saslHandshakeApi.key)
@@ -55,8 +55,8 @@ async function accept(broker: ScriptedBroker, sessionLifetimeMs = 0): Promise<st
   return Buffer.from(saslAuthenticateApi.request.read(token.body, token.header.apiVersion).authBytes).toString()
 }
 
-describe('a login', () => {
-  it('comes before anything else', async () => {
+describe('SASL authentication', () => {
+  it('precedes all other requests', async () => {
     const { broker, opening } = await begin()
     expect(await accept(broker)).toBe('secret')
     const answer = (await opening).send(describeClusterApi, {})
@@ -65,7 +65,7 @@ describe('a login', () => {
     expect(await answer).toMatchObject({ clusterId: 'one' })
   })
 
-  it('says what to look at where the broker refuses it', async () => {
+  it('gives advice if the broker rejects the credentials', async () => {
     const { broker, opening, where } = await begin()
     const handshake = await broker.next()
     handshake.answer(saslHandshakeApi, { mechanisms: ['PLAIN'] })
@@ -77,7 +77,7 @@ describe('a login', () => {
     })
   })
 
-  it('names the mechanisms that there are, and a listener without any', async () => {
+  it("lists the broker's mechanisms, or reports a listener without SASL", async () => {
     const other = await begin()
     const handshake = await other.broker.next()
     handshake.answer(saslHandshakeApi, { errorCode: 33, mechanisms: ['SCRAM-SHA-256', 'OAUTHBEARER'] })
@@ -88,18 +88,18 @@ describe('a login', () => {
     const plain = await begin()
     const unexpected = await plain.broker.next()
     unexpected.answer(saslHandshakeApi, { errorCode: 34 })
-    await expect(plain.opening).rejects.toThrow(`${plain.where} has no logins: set security.protocol=PLAINTEXT`)
-    await expect((await begin(secret, [])).opening).rejects.toThrow('has no logins')
+    await expect(plain.opening).rejects.toThrow(`${plain.where} does not use SASL: set security.protocol=PLAINTEXT`)
+    await expect((await begin(secret, [])).opening).rejects.toThrow('does not use SASL')
   })
 
-  it('waits for each answer as long as it is told to', async () => {
+  it('applies its own timeout to each response', async () => {
     const { broker, clock, opening } = await begin(secret, undefined, { timeoutMs: 1 })
     await broker.next()
     clock.nowMs = 2
     await expect(opening).rejects.toThrow('SaslHandshake to')
   })
 
-  it('may succeed later where what it needs was not to be had', async () => {
+  it('fails with a login error if the credentials cannot be obtained', async () => {
     const authenticate = () => Promise.reject(new Error('the vault is sealed'))
     const { broker, opening } = await begin({ mechanism: 'OWN', authenticate })
     const handshake = await broker.next()
@@ -108,7 +108,7 @@ describe('a login', () => {
   })
 })
 
-describe('a session that ends', () => {
+describe('an expiring SASL session', () => {
   async function connected() {
     const { broker, clock, opening } = await begin()
     await accept(broker, 1_000)
@@ -116,7 +116,7 @@ describe('a session that ends', () => {
   }
   const ask = (connection: Connection) => connection.send(describeClusterApi, {})
 
-  it('is renewed before the next request, which waits for it, and behind those that are under way', async () => {
+  it('is renewed after the requests in flight and before the next request', async () => {
     const { broker, clock, connection } = await connected()
     clock.nowMs = 800
     const before = ask(connection)
@@ -135,7 +135,7 @@ describe('a session that ends', () => {
     expect(broker.requests).toEqual([])
   })
 
-  it('is renewed so long before its end as it is told to', async () => {
+  it('is renewed renewBeforeMs before it expires', async () => {
     const { broker, clock, opening } = await begin(secret, undefined, { renewBeforeMs: 400 })
     await accept(broker, 1_000)
     const connection = await opening
@@ -149,7 +149,7 @@ describe('a session that ends', () => {
     expect((await broker.next()).header.apiKey).toBe(saslHandshakeApi.key)
   })
 
-  it('takes the requests with it that wait, where the user is no longer welcome', async () => {
+  it('rejects the waiting requests if reauthentication fails', async () => {
     const { broker, clock, connection } = await connected()
     clock.nowMs = 2_000
     const answers = [ask(connection), ask(connection)]

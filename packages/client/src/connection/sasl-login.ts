@@ -7,15 +7,16 @@ import { ConnectionError } from './connection-error.ts'
 import type { LoginSession } from './session.ts'
 
 export interface LoginOptions {
-  /** How long each message may wait for its answer; as long as other requests where it is left out. */
+  /** The timeout of each SASL request. Defaults to the connection's request timeout. */
   readonly timeoutMs?: number | undefined
-  /** How long before its end a session is renewed. Where it is left out, after most of it. */
+  /** How long before expiry to renew a session. By default it is renewed after 85 to 95% of its lifetime. */
   readonly renewBeforeMs?: number | undefined
 }
 
 /**
- * Logs a connection in: names the mechanism, then carries its messages. A session may end (KIP-368), and is renewed when so much
- * of it is over; not always the same, so that connections which were made together do not log in together for ever.
+ * Returns an `authenticate` function that runs the SASL handshake and then exchanges the mechanism's messages. An
+ * expiring session (KIP-368) gets a renewal time with jitter, so that connections opened together do not always
+ * reauthenticate together.
  */
 export function saslLogin(
   mechanism: SaslMechanism,
@@ -37,7 +38,7 @@ export function saslLogin(
     try {
       await mechanism.authenticate({ host, port, send })
     } catch (error) {
-      throw refusal(mechanism, `${host}:${port}`, error)
+      throw authenticationError(mechanism, `${host}:${port}`, error)
     }
     if (lifetimeMs <= 0) return { renewAfterMs: undefined }
     if (renewBeforeMs !== undefined) return { renewAfterMs: Math.max(lifetimeMs - renewBeforeMs, 0) }
@@ -58,12 +59,12 @@ async function chooseMechanism(connection: Connection, mechanism: string, option
 }
 
 function noLoginWanted(where: string): KafkaError {
-  const text = `${where} has no logins: set security.protocol=PLAINTEXT, or SSL where it speaks TLS`
+  const text = `${where} does not use SASL: set security.protocol=PLAINTEXT, or SSL if it uses TLS`
   return new KafkaError('ILLEGAL_SASL_STATE', text)
 }
 
-/** What a user can act on: who has refused what, in whose words. */
-function refusal({ mechanism, advice }: SaslMechanism, where: string, error: unknown): Error {
+/** Wraps an authentication failure with the broker's address, the mechanism and advice for the user. */
+function authenticationError({ mechanism, advice }: SaslMechanism, where: string, error: unknown): Error {
   if (error instanceof ConnectionError) return error
   const { message } = error as Error
   if (!(error instanceof KafkaError)) {

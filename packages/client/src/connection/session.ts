@@ -1,9 +1,9 @@
 import type { Clock } from '@ottla/platform'
 import { saslAuthenticateApi, saslHandshakeApi } from '@ottla/protocol/messages'
 
-/** What a login has led to. */
+/** The result of authenticating a connection. */
 export interface LoginSession {
-  /** When to log in again; `undefined` where the session never ends. */
+  /** The time until reauthentication; `undefined` if the session never expires. */
   readonly renewAfterMs: number | undefined
 }
 
@@ -13,9 +13,9 @@ interface Held {
 }
 
 /**
- * The session of a connection (KIP-368). It is renewed when a caller has a request for the broker and not by a timer: a broker
- * does not mind connections that are idle. Requests wait for the new session, because a broker refuses whatever comes in
- * between; those that are on their way already are answered first.
+ * The SASL session of a connection (KIP-368). The next request triggers renewal, not a timer, because brokers tolerate
+ * idle connections with expired sessions. New requests wait during reauthentication, since the broker rejects anything
+ * else in between. Requests already in flight complete first.
  */
 export class Session {
   readonly #clock: Clock
@@ -40,7 +40,7 @@ export class Session {
     this.#renewAtMs = this.#clock.monotonicMs() + renewAfterMs
   }
 
-  /** Whether a request has to be given to `hold`. Begins a new session where it is time for that. */
+  /** Whether the request must be passed to `hold`. Starts reauthentication if it is due. */
   isHolding(apiKey: number): boolean {
     const isRenewing = this.#held !== undefined
     if (!isRenewing && this.#renewAtMs === Number.POSITIVE_INFINITY) return false
@@ -56,7 +56,7 @@ export class Session {
     this.#held?.push(request)
   }
 
-  /** The connection has failed. */
+  /** Rejects the held requests after the connection has failed. */
   end(error: unknown): void {
     for (const { reject } of this.#held?.splice(0) ?? []) reject(error)
   }

@@ -12,7 +12,7 @@ const marker = (baseOffset: number, producerId: number, result: 'COMMIT' | 'ABOR
   return new BatchView(endTransactionBatch({ ...end, baseOffset }))
 }
 
-it('leaves out the records of aborted transactions, each from its first offset to its marker', () => {
+it('skips each aborted transaction from its first offset to its marker', () => {
   const aborted = new AbortedTransactions([
     { producerId: 7, firstOffset: 6 },
     { producerId: 7, firstOffset: 1 },
@@ -33,7 +33,7 @@ it('leaves out the records of aborted transactions, each from its first offset t
   expect(answer.map(([batch]) => aborted.hold(batch))).toEqual(answer.map(([, isHeld]) => isHeld))
 })
 
-it('begins before the answer where a transaction does', () => {
+it('handles a transaction that began before the response', () => {
   const aborted = new AbortedTransactions([{ producerId: 7, firstOffset: 1 }])
   expect([data(5, 7), marker(6, 7, 'ABORT'), data(7, 7)].map((batch) => aborted.hold(batch))).toEqual([
     true,

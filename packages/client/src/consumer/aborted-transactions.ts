@@ -1,8 +1,8 @@
 import { type BatchView, controlRecordType } from '@ottla/protocol/record'
 
 /**
- * What a reader of committed data leaves out of one answer: the broker lists the transactions that were aborted, by
- * producer and first offset, and a marker among the batches ends each of them.
+ * Identifies the batches of one fetch response that a `read_committed` consumer skips. The broker lists each aborted
+ * transaction by producer id and first offset, and an abort marker among the batches ends it.
  */
 export class AbortedTransactions {
   readonly #waiting: { readonly producerId: number; readonly firstOffset: number }[]
@@ -12,7 +12,7 @@ export class AbortedTransactions {
     this.#waiting = [...listed].sort((left, right) => left.firstOffset - right.firstOffset)
   }
 
-  /** Whether the batch is part of one of them. To be asked for each batch of the answer, in order, markers too. */
+  /** Whether the batch belongs to an aborted transaction. Call this for every batch in order, including markers. */
   hold(batch: BatchView): boolean {
     while (this.#waiting[0] !== undefined && this.#waiting[0].firstOffset <= batch.lastOffset) {
       this.#open.add(this.#waiting.shift()!.producerId)

@@ -13,15 +13,18 @@ import type { PositionFinder } from './offsets/position-finder.ts'
 import { placeOf, type TopicPartition } from './offsets/topic-partition.ts'
 import { type PauseOptions, Pauses } from './pauses.ts'
 
-/** What a program may do when partitions come and go. The group waits for each promise. */
+/** Callbacks for changes to a consumer's assignment. The rebalance waits for each returned promise. */
 export interface RebalanceHandlers {
-  /** Before the first record of them is handed over: the time to seek. */
+  /** Called before the first record of newly assigned partitions is delivered. This is the place to seek. */
   readonly onAssigned?: ((partitions: readonly TopicPartition[]) => void | Promise<void>) | undefined
-  /** As soon as they are to go. The group waits for what is being handled of them: a handler that has much left can end early. */
+  /**
+   * Called as soon as partitions are to be revoked. The rebalance waits for their running handlers, so a long handler
+   * can use this to stop early.
+   */
   readonly onLeaving?: ((partitions: readonly TopicPartition[]) => void) | undefined
-  /** Before they go to other members. What was handled is committed already; `commit` still works. */
+  /** Called before partitions move to other members. Auto-commit has already run, and `commit` still works. */
   readonly onRevoked?: ((partitions: readonly TopicPartition[]) => void | Promise<void>) | undefined
-  /** After they have gone: others may be reading them. */
+  /** Called after partitions were lost without a clean revocation. Other members may already be consuming them. */
   readonly onLost?: ((partitions: readonly TopicPartition[]) => void | Promise<void>) | undefined
 }
 
@@ -30,17 +33,17 @@ export interface AssignmentOptions {
   readonly config: ConfigOf<typeof consumerSettings>
   readonly handlers: RebalanceHandlers
   readonly fetcher: Fetcher
-  // biome-ignore lint/suspicious/noExplicitAny: it is the same for records of any type
+  // biome-ignore lint/suspicious/noExplicitAny: the record types do not matter here
   readonly source: RecordSource<any, any>
   readonly finder: PositionFinder
   readonly committer: OffsetCommitter | undefined
 }
 
-/** The partitions that a consumer reads at the moment, and how they come and go. */
+/** A consumer's current partitions, and the steps of assigning, revoking and losing them. */
 export class Assignment implements AssignmentOwner {
   readonly #options: AssignmentOptions
   readonly #partitions = new Map<string, AssignedPartition>()
-  /** Those who wait for records that are being handled. */
+  /** Callbacks that wait for records in processing to finish. */
   readonly #waiting = new Set<() => void>()
   readonly #pauses = new Pauses()
   #commits: Timer | undefined
@@ -53,7 +56,7 @@ export class Assignment implements AssignmentOwner {
     return [...this.#partitions.values()]
   }
 
-  /** Throws a `ClientError` for a partition that is not assigned. */
+  /** Returns a partition's state. Throws a `ClientError` if the partition is not assigned. */
   get(partition: TopicPartition): AssignedPartition {
     const found = this.#partitions.get(placeOf(partition))
     if (found !== undefined) return found
@@ -64,7 +67,7 @@ export class Assignment implements AssignmentOwner {
     return this.#partitions.has(placeOf(partition))
   }
 
-  /** Without partitions, pauses all. Throws for a partition that is not assigned, unless the pause is sticky. */
+  /** Pauses the given partitions, or all. Throws for an unassigned partition, unless the pause is sticky. */
   pause(partitions: readonly TopicPartition[] | undefined, options: PauseOptions): void {
     const given = options.isSticky === true ? partitions?.filter((one) => this.has(one)) : partitions
     const assigned = given?.map((one) => this.get(one)) ?? this.partitions
@@ -73,20 +76,22 @@ export class Assignment implements AssignmentOwner {
     for (const partition of assigned) partition.isPaused = true
   }
 
-  /** A partition need not be assigned: a rebalance may be in progress. */
+  /**
+   * Resumes the given partitions, or all. Unassigned partitions are allowed, because a rebalance may be in progress.
+   */
   resume(partitions: readonly TopicPartition[] | undefined): void {
     if (partitions === undefined) this.#pauses.clear()
     else this.#pauses.remove(partitions)
     for (const partition of partitions ?? this.partitions) if (this.has(partition)) this.get(partition).isPaused = false
   }
 
-  /** `isSought` leaves it to the caller to have positions found, so that a program can seek first. */
+  /** Adds partitions. With `isSought`, positions are not looked up yet, so that the application can seek first. */
   async take(partitions: readonly TopicPartition[], { isSought = false } = {}): Promise<void> {
     const { handlers, fetcher, source, finder } = this.#options
     const taken = partitions.map(({ topic, partition }) => new AssignedPartition(topic, partition))
     for (const partition of taken) this.#partitions.set(placeOf(partition), partition)
     this.#pauses.apply(this.#partitions)
-    // Nothing is fetched before the program had the time to seek.
+    // Fetching starts only after `onAssigned`, so that the application can seek first.
     await handlers.onAssigned?.(partitions)
     for (const partition of taken) {
       if (this.#partitions.get(placeOf(partition)) !== partition) continue
@@ -97,22 +102,25 @@ export class Assignment implements AssignmentOwner {
     this.#commitLater()
   }
 
-  /** `isInHaste` leaves records that are being handled to the next owner. */
-  async giveUp(partitions: readonly TopicPartition[], { isInHaste = false } = {}): Promise<void> {
+  /**
+   * Revokes partitions. With `skipsProcessing`, it does not wait for records in processing; the next owner receives them
+   * again.
+   */
+  async revoke(partitions: readonly TopicPartition[], { skipsProcessing = false } = {}): Promise<void> {
     const { handlers, config, committer, cluster } = this.#options
     const leaving = partitions.flatMap((one) => this.#partitions.get(placeOf(one)) ?? [])
     if (leaving.length === 0) return
     for (const partition of leaving) partition.isLeaving = true
     handlers.onLeaving?.(leaving.map(plain))
-    if (!isInHaste) await this.#finished(leaving)
-    // They may have been lost while their last records were handled.
+    if (!skipsProcessing) await this.#finished(leaving)
+    // The partitions may have been lost while their last records were processed.
     const left = leaving.filter((partition) => this.#partitions.get(placeOf(partition)) === partition)
     if (left.length === 0) return
     if (config.enableAutoCommit && committer !== undefined) {
       try {
         await committer.commitHandled(left)
       } catch (error) {
-        // The next owner begins at the last commit that succeeded, and handles some records again.
+        // The next owner starts at the last successful commit and processes some records again.
         cluster.logger?.warn(
           { error, partitions: left.map(String) },
           'could not commit before partitions were given up',
@@ -126,7 +134,7 @@ export class Assignment implements AssignmentOwner {
   stopAll(): void {
     for (const partition of this.#partitions.values()) {
       partition.isLeaving = true
-      // Records that are being handled are not this consumer's any more, and nothing waits for them.
+      // Records in processing no longer belong to this consumer, so nothing waits for them.
       partition.moveTo(undefined)
     }
     this.#options.handlers.onLeaving?.(this.partitions.map(plain))
@@ -139,13 +147,13 @@ export class Assignment implements AssignmentOwner {
     if (lost.length > 0) await this.#options.handlers.onLost?.(lost.map(plain))
   }
 
-  /** Something that was handed over is done. */
+  /** Marks a delivered record or batch as processed. */
   finish({ progress, offset, partition }: Taken<unknown>): void {
     progress.finish(offset)
     if (this.#waiting.size > 0 && partition.progress.activeCount === 0) this.#wake()
   }
 
-  /** Reading begins again at the first record that is not done, if the partition is still that which it was taken from. */
+  /** Rewinds to the first unprocessed record, unless the partition was moved or reassigned since the delivery. */
   giveBack({ progress, partition }: Taken<unknown>): void {
     partition.isBusy = false
     if (partition.progress === progress) partition.moveTo(partition.handledOffset)
@@ -153,18 +161,18 @@ export class Assignment implements AssignmentOwner {
     this.#wake()
   }
 
-  /** The program does not work on it any more, and it is not done. */
+  /** Records that the application stopped working on a record or batch without finishing it. */
   abandon({ progress, partition }: Taken<unknown>): void {
     progress.abandon()
     if (this.#waiting.size > 0 && partition.progress.activeCount === 0) this.#wake()
   }
 
-  /** Waits until nothing is being handled any more. */
+  /** Waits until no record is being processed. */
   settled(): Promise<void> {
     return this.#finished(this.partitions)
   }
 
-  /** Waits for what is being handled of some partitions, or until they are lost. */
+  /** Waits until no record of these partitions is being processed, or until they are lost. */
   async #finished(partitions: readonly AssignedPartition[]): Promise<void> {
     while (partitions.some(({ progress }) => progress.activeCount > 0)) {
       await new Promise<void>((resolve) => {
@@ -199,7 +207,7 @@ export class Assignment implements AssignmentOwner {
           const level = cluster.isClosed || isCausedByRebalance(error) ? 'debug' : 'warn'
           cluster.logger?.[level](
             { groupId: config.groupId, error },
-            'could not commit; the next commit covers the same',
+            'could not commit offsets; the next auto-commit will include them',
           )
         })
         .finally(() => this.#partitions.size > 0 && this.#commitLater())

@@ -34,7 +34,7 @@ const scene = () => {
   return { watch, warnings, wait, now: () => nowMs, block }
 }
 
-it('names code that lets no timer run, and once', () => {
+it('warns once about code that blocks the event loop', () => {
   const { watch, warnings, block, now } = scene()
   const sinceMs = now()
   block(5_000)
@@ -43,7 +43,7 @@ it('names code that lets no timer run, and once', () => {
   expect(warnings).toEqual([{ blockedMs: 5_000, limitMs: 1_000, offset: 7 }])
 })
 
-it('says nothing of code that waits, however long', () => {
+it('does not warn about code that awaits, however long', () => {
   const { watch, warnings, wait, now } = scene()
   const sinceMs = now()
   wait(60_000)
@@ -51,7 +51,7 @@ it('says nothing of code that waits, however long', () => {
   expect(warnings).toEqual([])
 })
 
-it('tells the lines of the program that called', () => {
+it("reports the application's stack frames", () => {
   const method = () => callerOf(method)
   const program = () => method()
   expect(program()).toMatch(/^at program .*block-watch\.test\.ts:\d+/)

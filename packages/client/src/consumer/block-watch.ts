@@ -3,18 +3,18 @@ import type { Clock, LogFields, Logger, Timer } from '@ottla/platform'
 export interface BlockWatchOptions {
   readonly clock: Clock
   readonly logger: Logger | undefined
-  /** Longer than this, and heartbeats come late. */
+  /** The longest block that does not delay heartbeats. */
   readonly limitMs: number
 }
 
 /**
- * Notices code that keeps the event loop from turning, so that no heartbeat can leave. Awaiting does no harm, however long it takes;
- * a loop over a million things does.
+ * Detects application code that blocks the event loop and so delays heartbeats. A long `await` is harmless; a long
+ * synchronous loop is not.
  */
 export class BlockWatch {
   readonly #options: BlockWatchOptions
   #timer: Timer | undefined
-  /** When the event loop was seen turning last. */
+  /** When the timer last ran. */
   #turnedMs = 0
 
   constructor(options: BlockWatchOptions) {
@@ -32,19 +32,19 @@ export class BlockWatch {
   }
 
   /**
-   * To be asked when code of the program has come to an end that began at `sinceMs`: warns where it has blocked, with what
-   * `describe` tells of it.
+   * Call this after application code that started at `sinceMs`. If that code blocked the event loop, logs a warning
+   * with the fields from `describe`.
    */
   check(sinceMs: number, nowMs: number, describe: () => LogFields): void {
     const { limitMs, logger } = this.#options
     if (this.#timer === undefined || nowMs - sinceMs <= limitMs) return
-    // The timer runs twice in the time of the limit, unless it cannot.
+    // The timer runs twice per limit unless the event loop is blocked.
     const blockedMs = Math.round(nowMs - Math.max(this.#turnedMs, sinceMs))
     if (blockedMs <= limitMs) return
     this.#turnedMs = nowMs
     logger?.warn(
       { blockedMs, limitMs, ...describe() },
-      'code blocked the event loop for longer than the heartbeat interval: the group may take the consumer for gone',
+      'code blocked the event loop for longer than the heartbeat interval: the consumer may be removed from its group',
     )
   }
 
@@ -55,7 +55,7 @@ export class BlockWatch {
   }
 }
 
-/** The lines of the program that called: what a stack trace has above the frames of this package. */
+/** Returns the top three stack frames of the code that called `method`. */
 export function callerOf(method: object): string {
   const trace: { stack?: string } = {}
   Error.captureStackTrace(trace, method as () => void)

@@ -5,8 +5,8 @@ import { OwnCaller } from './own-caller.ts'
 /** How long `close` waits by default for a handler or a loop body. */
 export const STEP_CLOSE_MS = 30_000
 /**
- * The same for the records of `poll`, which nobody may be working on. It also applies to a loop that awaits `close`, because the
- * same function may be running the loop of another consumer.
+ * How long `close` waits by default for the records of `poll`, which nobody may be processing. It also applies to a
+ * loop that awaits `close`, because the same function may be running the loop of another consumer.
  */
 export const SHORT_CLOSE_MS = 1_000
 
@@ -27,7 +27,7 @@ export class CloseWait {
     this.#activeCount = activeCount
   }
 
-  /** Call it when a handler has ended. */
+  /** Must be called whenever a handler finishes. */
   onHandlerEnded(): void {
     if (this.#blockedCount > 0 && this.#activeCount!() <= this.#blockedCount) this.#stopWaiting()
   }
@@ -45,9 +45,11 @@ export class CloseWait {
     return isInTime
   }
 
-  /** Each call of `close` returns this instead of the shared promise, so that it has a chain of callers of its own. */
+  /**
+   * Waits for `closing` in a separate promise per `close` call, so that each call has its own async stack to inspect.
+   */
   async join(closing: Promise<void>): Promise<void> {
-    // A rejection during the search is reported by the await below.
+    // A rejection while the caller is being identified is reported by the final await.
     const settled = Promise.allSettled([closing])
     const caller = await this.ownCaller.find(this.#clock)
     const timer = caller === 'loop' ? this.#clock.setTimer(SHORT_CLOSE_MS, () => this.#stopWaiting()) : undefined

@@ -20,19 +20,26 @@ interface Waiter {
   readonly reject: (error: unknown) => void
 }
 
-/** Transaction markers do not end a poll, so a caller that waits for one waits this long at most. */
+/** Transaction markers do not end a poll, so this bounds the wait for an offset that ends in a marker. */
 const POLL_MS = 250
 const RETRY_BACKOFF = { backoffMs: 1_000, backoffMaxMs: 5_000 }
-/** An end offset is never reached if the log is truncated, so a long wait asks for it again. */
+/** An end offset is never reached if the log is truncated, so a long wait fetches the end offsets again. */
 const END_CHECK_MS = 5_000
 
 /**
- * Reads a topic that holds state from its beginning, and follows it through outages until `close`. It continues at the log start
- * offset if its position has been deleted or the topic has been created again.
+ * Reads a topic that holds state from its beginning, and follows it through outages until `close`. It continues at the
+ * log start offset if its position has been deleted or the topic has been recreated.
  *
  * @example
- * const reader = new CompactedTopicReader(client, { topic, partitionCount: 1, isolationLevel: 'read_committed', apply, logger })
+ * ```ts
+ * import { type Client, CompactedTopicReader, type ConsumedRecord } from '@ottla/client'
+ *
+ * declare const client: Client
+ * declare function apply(record: ConsumedRecord): void
+ * const options = { topic: 'prices', partitionCount: 1, apply, logger: undefined }
+ * const reader = new CompactedTopicReader(client, { ...options, isolationLevel: 'read_committed' })
  * await reader.readToEnd()
+ * ```
  */
 export class CompactedTopicReader {
   readonly #client: Client
@@ -52,7 +59,7 @@ export class CompactedTopicReader {
     this.#options = options
     this.#partitions = Array.from({ length: partitionCount }, (_, partition) => ({ topic, partition }))
     const { signal } = this.#stopping
-    // A broker would create a deleted topic again without compaction.
+    // Auto-creation would recreate a deleted topic without compaction.
     this.#consumer = client.consumer({
       autoOffsetReset: 'earliest',
       allowAutoCreateTopics: false,
@@ -83,7 +90,8 @@ export class CompactedTopicReader {
   }
 
   async #readToEnd(): Promise<void> {
-    // These ends include open transactions. Committed records may follow one, so the reader waits for its outcome.
+    // These end offsets include open transactions. Committed records may follow one, so the reader waits for its
+    // outcome.
     const listEnds = () => this.#client.admin.partitions.offsetsAt(this.#partitions, 'latest')
     let ends = await listEnds()
     const isRead = () => ends.every((end, partition) => (this.#positions[partition] ?? 0) >= end)

@@ -7,37 +7,44 @@ import type { RecordDecoder, RecordOrigin } from './record-decoder.ts'
 
 export interface BatchOptions<K, V> {
   readonly partition: number
-  /** Records before it have been read before. */
+  /** The first offset to deliver. Earlier records were already consumed. */
   readonly firstOffset: number
   readonly nextOffset: number
   readonly highWatermark: number
   readonly opened: readonly OpenBatch[]
   readonly decoder: RecordDecoder<K, V>
-  /** The records, where they had to be decoded before. */
+  /** The deserialized records, if they had to be deserialized in advance. */
   readonly decoded: readonly ConsumedRecord<K, V>[] | undefined
-  /** What the bytes lie in, where no other code has any of them. */
+  /** The buffer that holds the records, if no other code references it. */
   readonly memory?: SharedMemory | undefined
 }
 
 /**
- * Records of one partition, in order, as they came in one answer of a broker. They lie in its bytes until they are read: walking over
- * them makes one object after the other, and a batch that is not looked at makes none.
+ * The records of one partition from one fetch response, in order. Records are decoded lazily during iteration, so a
+ * batch that is never iterated allocates no record objects.
  *
- *     for await (const batch of consumer.batches()) {
- *       for (const record of batch) ...
- *       batch.release()
- *     }
+ * High-throughput applications can call `release`, which reuses the batch's memory for a later response and reduces
+ * garbage collection.
  *
- * `release` is for programs that read much: the next answer comes into the same memory, and the collector of garbage has none to look for.
+ * @example
+ * ```ts
+ * import type { Consumer } from '@ottla/client'
+ *
+ * declare const consumer: Consumer
+ * for await (const batch of consumer.batches()) {
+ *   for (const record of batch) console.log(record.offset)
+ *   batch.release()
+ * }
+ * ```
  */
 export class ConsumedBatch<K = Uint8Array, V = Uint8Array> implements Iterable<ConsumedRecord<K, V>> {
   readonly topic: string
   readonly partition: number
-  /** Where the batch begins. The first record may lie behind it: compaction takes records away. */
+  /** The batch's start offset. The first record's offset may be higher, because compaction removes records. */
   readonly firstOffset: number
-  /** Where reading goes on after it. */
+  /** The offset at which consuming continues after this batch. */
   readonly nextOffset: number
-  /** The end of the partition when the batch was fetched. */
+  /** The partition's high watermark when the batch was fetched. */
   readonly highWatermark: number
   #opened: readonly OpenBatch[] | undefined
   readonly #decoder: RecordDecoder<K, V>
@@ -57,20 +64,21 @@ export class ConsumedBatch<K = Uint8Array, V = Uint8Array> implements Iterable<C
     this.#memory = options.memory
   }
 
-  /** How many records there are, those included that cannot be deserialized. */
+  /** The number of records, including those that cannot be deserialized. */
   get recordCount(): number {
     this.#recordCount ??= this.#count()
     return this.#recordCount
   }
 
-  /** All records at once. */
+  /** All records as an array. */
   get records(): ConsumedRecord<K, V>[] {
     return [...this]
   }
 
   /**
-   * Gives the memory of the batch back. Its records cannot be read any more, and bytes of those that were read, in keys, values and
-   * headers, change: copy before what is to be kept. `using` calls this at the end of a block.
+   * Returns the batch's memory for reuse. The batch can no longer be read, and the bytes of keys, values and headers
+   * that were already read will be overwritten, so copy any that you keep. A `using` declaration calls this
+   * automatically.
    */
   release(): void {
     this.#opened = undefined
@@ -83,13 +91,13 @@ export class ConsumedBatch<K = Uint8Array, V = Uint8Array> implements Iterable<C
     this.release()
   }
 
-  /** Throws a `DeserializationError` at a record that cannot be deserialized, unless such records are left out. */
+  /** Iterates over the records. Throws a `DeserializationError` at an undecodable record, unless those are skipped. */
   [Symbol.iterator](): IterableIterator<ConsumedRecord<K, V>> {
     if (this.#decoded !== undefined) return this.#decoded[Symbol.iterator]()
     return new RecordWalk(this, this.#decoder, () => this.#batches)
   }
 
-  /** Of each record, without reading anything else of it. */
+  /** Iterates over the headers of each record without deserializing keys or values. */
   *headers(): IterableIterator<readonly RecordHeader[]> {
     for (const batch of this.#batches) {
       const cursor = batch.read()
@@ -122,11 +130,11 @@ export class ConsumedBatch<K = Uint8Array, V = Uint8Array> implements Iterable<C
   }
 }
 
-/** The records of a batch, each made when it is asked for. An object, because going on with a generator costs more than the rest. */
+/** Decodes a batch's records lazily. It is a class because resuming a generator would cost more than the decoding. */
 class RecordWalk<K, V> implements IterableIterator<ConsumedRecord<K, V>> {
   readonly #place: { readonly partition: number; readonly firstOffset: number }
   readonly #decoder: RecordDecoder<K, V>
-  /** Throws once the batch was released. */
+  /** Returns the record batches, or throws if they were released. */
   readonly #batches: () => readonly OpenBatch[]
   #nextBatch = 0
   #cursor: RecordIterator | undefined

@@ -1,26 +1,28 @@
 import type { CompressionType } from '@ottla/protocol/compression'
 import type { RecordHeader } from '@ottla/protocol/record'
 
-/** A record as a program gets it. A key that is not there is `null`, and so is the value of a tombstone. */
+/** A record that a consumer delivers. A missing key is `null`, and so is the value of a tombstone. */
 export interface ConsumedRecord<K = Uint8Array, V = Uint8Array> {
   readonly topic: string
   readonly partition: number
   readonly offset: number
-  /** As the producer or the broker wrote it, rounded where it is beyond what a number holds exactly. */
+  /**
+   * The producer's or broker's timestamp in milliseconds since the epoch. Values beyond the safe integers are rounded.
+   */
   readonly timestampMs: number
   readonly timestampType: 'create' | 'append'
   readonly key: K | null
   readonly value: V | null
   readonly headers: readonly RecordHeader[]
-  /** Only `read` with `includeControl` gives such records. */
+  /** Marks a control record. Only `read` with `includeControl` returns these. */
   readonly isControl?: true
-  /** Only `read` with `includeOrigin` gives it. */
+  /** Batch and partition details. Only `read` with `includeOrigin` sets this. */
   readonly origin?: RecordOrigin
 }
 
 /** The batch that held a record, and the offsets of its partition when it was fetched. */
 export interface RecordOrigin {
-  /** These three are -1 where the batch has none. */
+  /** The batch's leader epoch. This field, `producerId` and `producerEpoch` are -1 if the batch has none. */
   readonly leaderEpoch: number
   readonly producerId: number
   readonly producerEpoch: number
@@ -31,7 +33,7 @@ export interface RecordOrigin {
   readonly highWatermark: number
 }
 
-/** Key and value as they lie in the batch. */
+/** A record's raw key and value. */
 export interface RecordBytes {
   readonly key: Uint8Array | null
   readonly value: Uint8Array | null

@@ -14,8 +14,8 @@ import { ClassicConsumer } from './group/classic-consumer.ts'
 import { ConsumerGroupMember } from './group/consumer-group-member.ts'
 import { coordinatorLink } from './group/coordinator-link.ts'
 import type { CoordinatorLink } from './group/group-protocol.ts'
-import { LoneConsumer } from './group/lone-consumer.ts'
 import type { Membership } from './group/membership.ts'
+import { StandaloneConsumer } from './group/standalone-consumer.ts'
 import { warnOfIneffectiveSettings } from './ineffective-settings.ts'
 import { OffsetCommitter } from './offsets/offset-committer.ts'
 import { type OffsetReset, type OffsetResetText, parseOffsetReset } from './offsets/offset-reset.ts'
@@ -25,24 +25,29 @@ import { Subscription } from './subscription.ts'
 import { TopicLookup } from './topic-lookup.ts'
 import { readSelection, type TopicDeserializers, type TopicSelection } from './topics.ts'
 
-/** Kafka's settings for consumers, in camelCase or under Kafka's own names, and what is ours. */
+/**
+ * The options of `client.consumer`: Kafka's consumer settings, in camelCase or under their dotted names, and the
+ * options below.
+ */
 export interface ConsumerOptions<K = Uint8Array, V = Uint8Array>
   extends OptionsOf<typeof consumerSettings>,
     RebalanceHandlers {
+  /** The topics to subscribe to: typed topics, names or a pattern. */
   readonly topics?: TopicSelection | undefined
-  /** Of topics that are subscribed to by name or pattern; bytes where it is left out. */
+  /** The key deserializer for topics given by name or pattern. Defaults to raw bytes. */
   readonly key?: Deserializer<K> | undefined
+  /** The value deserializer for topics given by name or pattern. Defaults to raw bytes. */
   readonly value?: Deserializer<V> | undefined
   /**
    * What happens to records that cannot be deserialized. By default, reading stops there. `{ deadLetterTopic }` writes them to
    * that topic unchanged, with the `failureHeaders`.
    */
   readonly undecodable?: UndecodableRecords | { readonly deadLetterTopic: string } | undefined
-  /** In place of `auto.offset.reset`, for topics that differ in it. */
+  /** Chooses the offset reset policy per topic, overriding `auto.offset.reset`. */
   readonly offsetResetOf?: ((topic: string) => OffsetResetText) | undefined
-  /** How long the others wait for this member while a classic group rebalances; `max.poll.interval.ms` where it is left out. */
+  /** How long a classic group waits for this member during a rebalance. Defaults to `max.poll.interval.ms`. */
   readonly rebalanceTimeoutMs?: number | undefined
-  /** Ends loops and `run` after the record that is being handled. */
+  /** Aborting it ends loops and `run` after the current record. */
   readonly signal?: AbortSignal | undefined
 }
 
@@ -54,18 +59,18 @@ const ownOptions = [
 export interface ConsumerParts {
   readonly config: ConfigOf<typeof consumerSettings>
   readonly assignment: Assignment
-  // biome-ignore lint/suspicious/noExplicitAny: the records of each topic have types of their own
+  // biome-ignore lint/suspicious/noExplicitAny: each topic has its own record type
   readonly source: RecordSource<any, any>
   readonly fetcher: Fetcher
   readonly finder: PositionFinder
   readonly group: { readonly link: CoordinatorLink; readonly groupId: string } | undefined
   readonly committer: OffsetCommitter | undefined
-  /** `undefined` while partitions are assigned by hand. */
+  /** Returns the membership, or `undefined` while partitions are assigned manually. */
   membership(): Membership | undefined
   subscribe(topics: TopicSelection): void
-  /** Asks for the topics that are subscribed to by name. A broker creates missing ones, where that is allowed. */
+  /** Requests metadata for the topics subscribed by name, which auto-creates missing ones if that is allowed. */
   lookUpTopics(): void
-  /** Reads retry topics as well. */
+  /** Adds retry topics to the subscription. */
   readAlso(topics: readonly string[]): void
   /** Sets or clears the dead letter topic for undecodable records. The option `undecodable` takes precedence. */
   deadLetterUndecodable(topic: string | undefined): void
@@ -77,12 +82,12 @@ export interface ConsumerParts {
 
 let consumerCount = 0
 
-/** Builds what a consumer is made of from its options. Throws a `ClientError` that tells all that is wrong with them. */
+/** Builds a consumer's components from its options. Throws one `ClientError` that lists all invalid options. */
 export function consumerParts<K, V>(
   cluster: Cluster,
   options: ConsumerOptions<K, V>,
   events: {
-    readonly onNews: () => void
+    readonly onData: () => void
     readonly onFailed: (error: unknown) => void
     readonly send: SendRecord | undefined
   },
@@ -96,7 +101,7 @@ export function consumerParts<K, V>(
   consumerCount += 1
   const name = String(consumerCount)
   const { groupId } = config
-  const { onFailed, onNews } = events
+  const { onFailed, onData } = events
   const isCommittedOnly = config.isolationLevel === 'read_committed'
   const link = groupId === undefined ? undefined : coordinatorLink(cluster, groupId, name)
   const group = link === undefined || groupId === undefined ? undefined : { link, groupId }
@@ -115,7 +120,7 @@ export function consumerParts<K, V>(
   let undecodable = chosen ?? 'stop'
   const decoders = new Map<string, RecordDecoder<unknown, unknown>>()
   const common = { key: options.key ?? bytes(), value: options.value ?? bytes() }
-  /** Topics whose records were written by this consumer's own `run`: what they hold is told by the topic that they come from. */
+  /** The retry topics of `run`. Their records are deserialized as records of their original topic. */
   const retryTopics = new Set<string>()
   const decoderOf = (topic: string): RecordDecoder<unknown, unknown> => {
     let decoder = decoders.get(topic)
@@ -147,7 +152,7 @@ export function consumerParts<K, V>(
     cluster,
     onFailed,
     purpose: `fetch:${name}`,
-    onData: onNews,
+    onData: onData,
     onLostPosition: (partition, truncatedTo) => finder.reset(partition, truncatedTo),
   })
   const source = new RecordSource<unknown, unknown>({
@@ -186,7 +191,7 @@ export function consumerParts<K, V>(
 
   const join = (): Membership => {
     const shared = { cluster, owner: assignment, onFailed, subscription: () => subscription as Subscription }
-    if (group === undefined) return new LoneConsumer(shared)
+    if (group === undefined) return new StandaloneConsumer(shared)
     const rackId = config.clientRack === '' ? null : config.clientRack
     const member = { ...shared, ...group, rackId, groupInstanceId: config.groupInstanceId, logger: cluster.logger }
     if (config.groupProtocol === 'consumer') {
@@ -238,7 +243,7 @@ export function consumerParts<K, V>(
       const isNew = topics.some((topic) => !retryTopics.has(topic))
       if (!isNew) return
       if (subscription === undefined) {
-        throw new ClientError('invalid-state', 'retryTopics are for consumers that subscribe to topics')
+        throw new ClientError('invalid-state', 'retryTopics require a consumer that subscribes to topics')
       }
       for (const topic of topics) retryTopics.add(topic)
       decoders.clear()
@@ -250,7 +255,7 @@ export function consumerParts<K, V>(
       if (next === undecodable) return
       undecodable = next
       decoders.clear()
-      // A batch that is partly read has the previous decoder.
+      // A partly read batch still uses the previous decoder, so fetch it again.
       for (const partition of assignment.partitions) if (partition.reading !== undefined) partition.rewind()
       fetcher.pump()
     },
@@ -260,7 +265,7 @@ export function consumerParts<K, V>(
       const before = membership
       membership = undefined
       if (before === undefined) return
-      await assignment.giveUp(assignment.partitions)
+      await assignment.revoke(assignment.partitions)
       await before.leave('partitions are assigned by hand from now on')
     },
     stop() {

@@ -2,68 +2,73 @@ import { choice, flag, optionalText, plainText, type Setting, whole } from '../c
 import { type Assignor, assignorOf, assignors } from './assignors/index.ts'
 import { type OffsetResetText, parseOffsetReset } from './offsets/offset-reset.ts'
 
-/** Names and defaults are Kafka's. */
+/** The consumer's settings. Names and defaults are Kafka's. */
 export const consumerSettings = {
-  'group.id': optionalText('Share the partitions of topics with the other members of this group, and commit to it.'),
-  'group.instance.id': optionalText('Keep the place in the group through a restart that is shorter than the session.'),
+  'group.id': optionalText('The consumer group to join and to commit offsets to.'),
+  'group.instance.id': optionalText(
+    'A static member id, which keeps the assignment across a restart shorter than the session timeout.',
+  ),
   'group.protocol': choice(
     ['classic', 'consumer'],
     'classic',
-    'Have a member share partitions out (classic), or the coordinator (consumer, KIP-848).',
+    'Whether a group member (classic) or the coordinator (consumer, KIP-848) assigns partitions.',
   ),
-  'group.remote.assignor': optionalText('Choose the assignor of the coordinator; with `group.protocol=consumer`.'),
+  'group.remote.assignor': optionalText('The assignor that the coordinator uses with `group.protocol=consumer`.'),
   'partition.assignment.strategy': assignorList(
     [assignors.range, assignors['cooperative-sticky']],
-    'Share partitions out by the first of these that all members have.',
+    'The assignors in order of preference. The group uses one that all members support.',
   ),
   'session.timeout.ms': whole(
     45_000,
     { min: 1 },
-    'Count a member as gone after this long without a heartbeat. With `group.protocol=consumer`, the broker has its own value.',
+    'The coordinator removes a member after this long without a heartbeat. With `group.protocol=consumer`, the broker sets it.',
   ),
-  'heartbeat.interval.ms': whole(3_000, { min: 1 }, 'Tell the coordinator this often that the member is there.'),
+  'heartbeat.interval.ms': whole(3_000, { min: 1 }, 'How often to send a heartbeat to the coordinator.'),
   'max.poll.interval.ms': whole(
     300_000,
     { min: 1 },
-    'Leave the group when records are not done after so long, so that others go on with the partitions.',
+    'Leave the group if processing takes longer than this, so that other members can take over the partitions.',
   ),
   'max.poll.records': whole(
     500,
     { min: 1 },
     'Return at most this many records from `poll`, and move on to another partition after this many. `batches` is not limited.',
   ),
-  'enable.auto.commit': flag(true, 'Commit what was handled, from time to time and before partitions are given up.'),
-  'auto.commit.interval.ms': whole(5_000, { min: 0 }, 'Commit this often.'),
+  'enable.auto.commit': flag(
+    true,
+    'Commit the offsets of processed records periodically and before partitions are revoked.',
+  ),
+  'auto.commit.interval.ms': whole(5_000, { min: 0 }, 'How often to auto-commit.'),
   'auto.offset.reset': {
-    expected: 'earliest, latest, none or by_duration: with a duration of ISO 8601',
-    text: 'Begin here where the group has no offset, or one that is not in the log any more.',
+    expected: 'earliest, latest, none or by_duration: followed by an ISO 8601 duration',
+    text: 'Where to start if the group has no committed offset or the offset is out of range.',
     defaultValue: 'latest',
     read: (input) => (parseOffsetReset(input) === undefined ? undefined : (input as OffsetResetText)),
   } as Setting<OffsetResetText>,
   'isolation.level': choice(
     ['read_uncommitted', 'read_committed'],
     'read_uncommitted',
-    'Read what transactions have written at once, or only once they are committed.',
+    'Whether to read transactional records immediately or only after they are committed.',
   ),
-  'fetch.min.bytes': whole(1, { min: 0 }, 'Let a broker wait until it has so many bytes.'),
+  'fetch.min.bytes': whole(1, { min: 0 }, 'The broker delays a fetch response until it has this many bytes.'),
   'fetch.max.bytes': whole(
     52_428_800,
     { min: 0 },
-    'Ask for no more in one request, and hold no more that waits to be read.',
+    'The maximum bytes per fetch response, and the maximum bytes buffered for reading.',
   ),
-  'fetch.max.wait.ms': whole(500, { min: 0 }, 'Let a broker wait no longer than this for the least number of bytes.'),
-  'max.partition.fetch.bytes': whole(1_048_576, { min: 0 }, 'Ask for no more of one partition in one request.'),
-  'check.crcs': flag(true, 'Check that batches came as they were written.'),
+  'fetch.max.wait.ms': whole(500, { min: 0 }, 'How long the broker may wait for `fetch.min.bytes`.'),
+  'max.partition.fetch.bytes': whole(1_048_576, { min: 0 }, 'The maximum bytes per partition in a fetch response.'),
+  'check.crcs': flag(true, 'Verify the checksum of each batch.'),
   'client.rack': plainText(
     '',
-    'Read from a replica in this rack where there is one, and get partitions that have one.',
+    'The rack of this client, for fetching from a nearby replica and for rack-aware assignment.',
   ),
-  'allow.auto.create.topics': flag(true, 'Let a broker create a topic that is subscribed to and not there.'),
+  'allow.auto.create.topics': flag(true, 'Let the broker create a subscribed topic that does not exist.'),
   'exclude.internal.topics': flag(
     true,
-    'Leave internal topics out of what a pattern matches. With `group.protocol=consumer`, the broker decides.',
+    'Exclude internal topics from pattern subscriptions. With `group.protocol=consumer`, the broker decides.',
   ),
-  'default.api.timeout.ms': whole(60_000, { min: 0 }, 'Let commits and lookups of offsets take no longer than this.'),
+  'default.api.timeout.ms': whole(60_000, { min: 0 }, 'The timeout of commits and offset lookups.'),
   'metadata.max.age.ms': whole(
     300_000,
     { min: 0 },
@@ -73,7 +78,7 @@ export const consumerSettings = {
 
 function assignorList(defaultValue: readonly Assignor[], text: string): Setting<readonly (Assignor | string)[]> {
   return {
-    expected: `a list of ${Object.keys(assignors).join(', ')} or of assignors of one's own`,
+    expected: `a list of ${Object.keys(assignors).join(', ')} or custom assignors`,
     text,
     defaultValue,
     read(input) {

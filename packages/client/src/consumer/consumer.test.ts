@@ -29,7 +29,7 @@ const consume = (options = {}) => {
   return consumer
 }
 const fill = (...values) => stub.append('t', 0, values)
-/** Reads so many records in a loop of their own. */
+/** Reads `count` values in a new loop. */
 const take = async (consumer, count) => {
   const values = []
   for await (const { value } of consumer) if (values.push(value) === count) break
@@ -37,14 +37,14 @@ const take = async (consumer, count) => {
 }
 const warnings = () => world.log.tail(50).filter((line) => line.includes('warn'))
 
-describe('a loop', () => {
-  it('has handled a record when it asks for the next one', () =>
+describe('a consumer loop', () => {
+  it('treats a record as processed when it requests the next one', () =>
     world.run(async () => {
       fill('a', 'b', 'c')
       const consumer = consume({ autoCommitIntervalMs: 100 })
       for await (const { value } of consumer) {
         await world.sleep(500)
-        // The one in hand is never committed, however long it takes.
+        // The current record is never auto-committed, however long it takes.
         expect(stub.committed.get('0 t') ?? 0).toBe('abc'.indexOf(value))
         if (value === 'c') break
       }
@@ -54,7 +54,7 @@ describe('a loop', () => {
       expect(stub.committed.get('0 t')).toBe(3)
     }))
 
-  it('leaves the record at which it failed to the next owner', () =>
+  it('leaves the record at which it threw for the next owner', () =>
     world.run(async () => {
       fill('a', 'b', 'c')
       const consumer = consume()
@@ -67,7 +67,7 @@ describe('a loop', () => {
       expect(await take(consume(), 2)).toEqual(['b', 'c'])
     }))
 
-  it('goes on where the one before was left', () =>
+  it('continues where the previous loop stopped', () =>
     world.run(async () => {
       fill('a', 'b', 'c', 'd')
       const consumer = consume()
@@ -75,7 +75,7 @@ describe('a loop', () => {
       expect(await take(consumer, 2)).toEqual(['c', 'd'])
     }))
 
-  it('ends when the consumer is closed or its signal aborted, after the record that it has', () =>
+  it('ends after the current record when the consumer is closed or its signal aborts', () =>
     world.run(async () => {
       fill('a', 'b', 'c')
       const end = new AbortController()
@@ -94,7 +94,7 @@ describe('a loop', () => {
       expect([seen, stub.committed.get('0 t')]).toEqual([['c'], 3])
     }))
 
-  it('can be closed while the cluster is away', () =>
+  it('can be closed while the cluster is unreachable', () =>
     world.run(async () => {
       fill('a', 'b')
       const consumer = consume()
@@ -106,7 +106,7 @@ describe('a loop', () => {
       expect(world.nowMs - sinceMs).toBeLessThan(12_000)
     }))
 
-  it('is the only one', () =>
+  it('rejects a second concurrent loop', () =>
     world.run(async () => {
       fill('a')
       const consumer = consume()
@@ -116,7 +116,7 @@ describe('a loop', () => {
       }
     }))
 
-  it('turns to other partitions while one has much', () =>
+  it('switches to other partitions while one has a backlog', () =>
     world.run(async () => {
       fill(...Array.from({ length: 50 }, () => 'many'))
       stub.append('t', 1, ['one'])
@@ -128,7 +128,7 @@ describe('a loop', () => {
 describe('a record that cannot be deserialized', () => {
   const bad = { value: json() }
 
-  it('stops reading at its place, and a seek goes past it', () =>
+  it('stops the consumer at its offset until a seek skips it', () =>
     world.run(async () => {
       fill('1', '{', '3')
       const consumer = consume(bad)
@@ -141,7 +141,7 @@ describe('a record that cannot be deserialized', () => {
       expect(await take(consumer, 1)).toEqual([3])
     }))
 
-  it('takes no earlier record of the same poll with it', () =>
+  it('does not discard earlier records of the same poll', () =>
     world.run(async () => {
       fill('1', '2', '{', '4')
       const consumer = consume(bad)
@@ -149,7 +149,7 @@ describe('a record that cannot be deserialized', () => {
       await expect(consumer.poll()).rejects.toThrow('t-0 at offset 2')
     }))
 
-  it('is left out, or handed over with its bytes', () =>
+  it('can be skipped or passed to a callback as bytes', () =>
     world.run(async () => {
       fill('1', '{', '3')
       expect(await take(consume({ ...bad, undecodable: 'skip' }), 2)).toEqual([1, 3])
@@ -164,7 +164,7 @@ describe('a record that cannot be deserialized', () => {
 })
 
 describe('batches', () => {
-  it('hold what came at once, from where reading goes on', () =>
+  it('contain the fetched records from the current position', () =>
     world.run(async () => {
       fill('a', 'b')
       fill('c', null)
@@ -180,7 +180,7 @@ describe('batches', () => {
       expect(stub.committed.get('0 t')).toBe(4)
     }))
 
-  it('wait for deserializers that take their time', () =>
+  it('wait for asynchronous deserializers', () =>
     world.run(async () => {
       fill('a', 'b')
       const value = { deserialize: async (bytes) => Buffer.from(bytes).toString().toUpperCase() }
@@ -192,7 +192,7 @@ describe('batches', () => {
 })
 
 describe('positions', () => {
-  it('are set by offset, end and time, and told', () =>
+  it('can be set by offset or log end, and read back', () =>
     world.run(async () => {
       fill('a', 'b', 'c')
       const consumer = consume({ enableAutoCommit: false })
@@ -211,7 +211,7 @@ describe('positions', () => {
       expect(await consumer.committed()).toEqual([expect.objectContaining({ ...place, offset: 2 })])
     }))
 
-  it('are those of partitions that a program assigns itself', () =>
+  it('work with manually assigned partitions', () =>
     world.run(async () => {
       fill('a', 'b', 'c')
       stub.append('t', 1, ['other'])
@@ -223,11 +223,11 @@ describe('positions', () => {
       expect(await take(consumer, 1)).toEqual(['c'])
       await consumer.commit()
       const commit = stub.asked.filter(({ api }) => api === 'OffsetCommit').at(-1)
-      // Whoever assigns partitions itself is no member.
+      // A consumer with a manual assignment is not a group member.
       expect(commit.request).toMatchObject({ memberId: '', generationIdOrMemberEpoch: -1 })
     }))
 
-  it('are looked for only when the program has not sought before it reads', () =>
+  it('are looked up only if the application has not called seek before reading', () =>
     world.run(async () => {
       fill('a', 'b', 'c')
       const place = { topic: 't', partition: 0 }
@@ -244,7 +244,7 @@ describe('positions', () => {
       expect(await take(consumer, 1)).toEqual(['other'])
     }))
 
-  it('stay while a partition is paused', () =>
+  it('are kept while a partition is paused', () =>
     world.run(async () => {
       fill('a', 'b')
       const consumer = consume()
@@ -256,8 +256,8 @@ describe('positions', () => {
     }))
 })
 
-describe('a member', () => {
-  it('gives partitions up once their records are handled, and commits before the program is asked', () =>
+describe('a group member', () => {
+  it('revokes partitions after their records are processed, and commits before onRevoked', () =>
     world.run(async () => {
       fill('a', 'b')
       const events = []
@@ -273,7 +273,7 @@ describe('a member', () => {
           return { errorCode: answers === 1 ? errorCodes.REBALANCE_IN_PROGRESS : 0 }
         })
         await world.sleep(1_000)
-        // Heartbeats go on while the group waits for the record that is being handled.
+        // Heartbeats continue while the rebalance waits for the current record.
         expect(answers).toBeGreaterThan(5)
         events.push('handled')
       }
@@ -282,7 +282,7 @@ describe('a member', () => {
       ])
     }))
 
-  it('leaves the group when the program asks for nothing for too long, and comes back', () =>
+  it('leaves the group after max.poll.interval.ms and rejoins later', () =>
     world.run(async () => {
       fill('a', 'b')
       const lost = []
@@ -294,11 +294,11 @@ describe('a member', () => {
       }
       expect(lost).toEqual([2])
       expect(warnings().join()).toContain('handling took longer than max.poll.interval.ms')
-      // What was in hand when the partitions went is another member's to handle, and here that is the same one.
+      // The record in processing goes to the partition's next owner, which here is the same consumer.
       expect(seen).toEqual(['a', 'a', 'b'])
     }))
 
-  it('takes part in no transaction with records of a partition that it has lost, though it has joined again', () =>
+  it('cannot use records of a lost partition in a transaction, even after rejoining', () =>
     world.run(async () => {
       fill('a')
       const events = []
@@ -319,7 +319,7 @@ describe('a member', () => {
       }
     }))
 
-  it('stays in the group as long as handlers say that they go on', () =>
+  it('stays in the group while handlers report progress', () =>
     world.run(async () => {
       fill('a')
       const lost = []
@@ -342,7 +342,7 @@ describe('a member', () => {
       await running
     }))
 
-  it('stays out for good once another has taken over its instance id', () =>
+  it('never rejoins after another member takes over its instance id', () =>
     world.run(async () => {
       const consumer = consume({ groupInstanceId: 'one', heartbeatIntervalMs: 100 })
       stub.answers.set(heartbeatApi.key, () => ({ errorCode: errorCodes.FENCED_INSTANCE_ID }))
@@ -353,7 +353,7 @@ describe('a member', () => {
       expect(stub.asked.filter(({ api }) => api === 'JoinGroup')).toHaveLength(count)
     }))
 
-  it('commits in order, and keeps what the group has not taken', () =>
+  it('commits in order, and retains offsets that the group did not accept', () =>
     world.run(async () => {
       fill('a', 'b')
       const consumer = consume({ enableAutoCommit: false })
@@ -380,14 +380,14 @@ describe('a member', () => {
     }))
 })
 
-it('tells all that is wrong with its options at once', () => {
+it('reports all invalid options at once', () => {
   const wrong = { groupID: 'g', maxPollRecords: 0, autoOffsetReset: 'newest', partitionAssignmentStrategy: ['best'] }
   expect(() => new Consumer(stub.cluster, wrong)).toThrow(
     /groupID is not a consumer setting; did you mean groupId\?\n.*maxPollRecords=0.*\n.*autoOffsetReset="newest": expected earliest/s,
   )
 })
 
-it('does not take back what the program has committed of records that are in hand', () =>
+it('does not auto-commit behind an offset that the application committed for the current record', () =>
   world.run(async () => {
     fill('a', 'b', 'c')
     const consumer = consume({ autoCommitIntervalMs: 100 })
@@ -399,9 +399,9 @@ it('does not take back what the program has committed of records that are in han
     }
   }))
 
-it('speaks to Kafka 2.1', () =>
+it('works with Kafka 2.1', () =>
   world.run(async () => {
-    // The highest versions there of Fetch, ListOffsets, OffsetCommit, OffsetFetch, and of the APIs of groups.
+    // Kafka 2.1's highest versions of Fetch, ListOffsets, OffsetCommit, OffsetFetch and the group APIs.
     for (const [key, version] of [
       [1, 10],
       [2, 4],
@@ -426,7 +426,7 @@ it('speaks to Kafka 2.1', () =>
     expect(await take(consume(), 1)).toEqual(['d'])
   }))
 
-it('begins each topic where it is told to', () =>
+it('applies a separate offset reset policy to each topic', () =>
   world.run(async () => {
     stub.createTopic('u', 1)
     stub.append('u', 0, ['early'])
@@ -437,7 +437,7 @@ it('begins each topic where it is told to', () =>
     expect(await consumer.position({ topic: 't', partition: 0 })).toBe(1)
   }))
 
-it('takes the bytes of an assignor that has its own, and leaves out topics that it does not want', () =>
+it("uses an assignor's custom encoding, and ignores assigned topics that it does not subscribe to", () =>
   world.run(async () => {
     fill('a')
     const told = []
@@ -459,7 +459,7 @@ it('takes the bytes of an assignor that has its own, and leaves out topics that 
     expect(consumer.assigned).toEqual([{ topic: 't', partition: 0 }])
   }))
 
-it('ends with the client', () =>
+it('stops when the client closes', () =>
   world.run(async () => {
     const consumer = consume()
     const waiting = take(consumer, 1)

@@ -19,95 +19,113 @@ import { placeOf, type TopicPartition } from './offsets/topic-partition.ts'
 import type { StartPosition } from './partition-reader.ts'
 import type { PauseOptions } from './pauses.ts'
 import { isPromise } from './record-decoder.ts'
+import { RecordWaiter } from './record-waiter.ts'
 import { type RunOptions, runHandlers } from './run.ts'
-import { Supply } from './supply.ts'
 import type { TopicSelection } from './topics.ts'
 import { type TracedReader, tracedHandlers, tracedIterator, tracedRecords } from './traced-reading.ts'
 
-/** The offset to go on at, which is the one after the last record that was handled; or that record itself. */
+/**
+ * An offset to commit, which is the offset after the last processed record. A consumed record can be passed instead.
+ */
 export type OffsetToCommit = TopicPartition & { readonly offset: number; readonly metadata?: string }
 
-/** What a consumer needs of the client that has made it. */
+/** The services that a consumer needs from its client. */
 export interface ConsumerOwner {
-  /** Writes records that `run` sends on after failures. */
+  /** Writes failed records to retry and dead letter topics. */
   readonly send?: SendRecord
   readonly onClosed?: () => void
 }
 
+/** The options of `consumer.poll`. */
 export interface PollOptions {
-  /** How long to wait for the first record. */
+  /** How long to wait for the first record. Defaults to one second. */
   readonly timeoutMs?: number
-  /** `max.poll.records` where it is left out. */
+  /** The maximum number of records to return. Defaults to `max.poll.records`. */
   readonly recordsMax?: number
 }
 
-/** How long `close` tries to commit. What could not be committed is handled again, and a cluster that is down must not hold up the program. */
+/**
+ * How long `close` tries to commit. An unreachable cluster must not delay shutdown; uncommitted records are
+ * redelivered.
+ */
 const LAST_COMMIT_MS = 10_000
 
 /**
- * Reads topics, alone or as a member of a group.
+ * Consumes topics, alone or as a member of a group. Create one with `client.consumer`.
  *
- *     await using consumer = client.consumer({ groupId: 'billing', topics: [orders] })
- *     for await (const record of consumer) await bill(record.value)
+ * A record counts as processed when the application requests the next one. Processed offsets are committed
+ * periodically, before partitions are revoked, and on close. An iterator cannot tell `break` from an exception, so the
+ * record at which a loop exits stays unprocessed until the application requests another record or calls `commit`. If
+ * the loop body calls `close` without awaiting it, the loop ends normally and its last record counts as processed.
  *
- * A record counts as handled when the program asks for the next one, and what is handled is committed from time to time, before
- * partitions go to other members, and at the end. JavaScript does not tell whether a loop was left by `break` or by an error, so
- * the record at which it was left is not handled, unless the program asks for another one or calls `commit`. A loop in which
- * `close` is called ends by itself, with its last record handled.
+ * @example
+ * ```ts
+ * import { type Client, json, topic } from '@ottla/client'
+ *
+ * declare const client: Client
+ * const orders = topic('orders', { value: json<{ total: number }>() })
+ * const consumer = client.consumer({ groupId: 'billing', topics: [orders], autoOffsetReset: 'earliest' })
+ * for await (const { value } of consumer) console.log(value?.total)
+ * ```
  */
 export class Consumer<R extends ConsumedRecord<unknown, unknown> = ConsumedRecord> implements AsyncIterable<R> {
   readonly #cluster: Cluster
   readonly #parts: ConsumerParts
   readonly #blocks: BlockWatch
-  readonly #supply: Supply
+  readonly #waiter: RecordWaiter
   readonly #closeWait: CloseWait
   readonly #owner: ConsumerOwner
   readonly #stopMeasuring: () => void
-  /** What was handed over last; asking for more says that it is done. */
-  #inHand: readonly Taken<unknown>[] = []
+  /** The records or batch delivered last. They count as processed when the application requests more. */
+  #delivered: readonly Taken<unknown>[] = []
   #isAbandoned = false
-  /** When the program got what it is busy with; `undefined` while it waits for more. */
-  #handedMs: number | undefined
+  /** When the current records were delivered; `undefined` while the application waits for more. */
+  #deliveredMs: number | undefined
   #handlersSince: (() => number | undefined) | undefined
-  /** What the handlers of `run` are working on. */
+  /** The records or batches that the handlers of `run` are processing, with their start times. */
   #active: ReadonlyMap<Taken<unknown>, number> | undefined
   #reader: object | undefined
   #isStarted = false
   #hasFailed = false
-  #isExpelled = false
+  #hasTimedOut = false
   #closing: Promise<void> | undefined
-  #absence: Timer | undefined
+  #pollTimer: Timer | undefined
 
   constructor(cluster: Cluster, options: ConsumerOptions<unknown, unknown>, owner: ConsumerOwner = {}) {
     this.#owner = owner
     this.#cluster = cluster
-    this.#supply = new Supply(cluster.clock)
+    this.#waiter = new RecordWaiter(cluster.clock)
     this.#closeWait = new CloseWait(cluster.clock)
     this.#parts = consumerParts(cluster, options, {
       send: owner.send,
-      onNews: () => this.#supply.wake(),
+      onData: () => this.#waiter.wake(),
       onFailed: (error) => this.#fail(error),
     })
-    this.#stopMeasuring = cluster.metrics.addConsumer(measuredConsumer(this.#parts, this.#supply))
+    this.#stopMeasuring = cluster.metrics.addConsumer(measuredConsumer(this.#parts, this.#waiter))
     const { clock, logger } = cluster
     this.#blocks = new BlockWatch({ clock, logger, limitMs: this.#parts.config.heartbeatIntervalMs })
-    options.signal?.addEventListener('abort', () => this.#supply.end(), { once: true })
-    if (options.signal?.aborted === true) this.#supply.end()
+    options.signal?.addEventListener('abort', () => this.#waiter.end(), { once: true })
+    if (options.signal?.aborted === true) this.#waiter.end()
   }
 
-  /** Records one by one. Only one loop at a time. */
+  /** Iterates over single records. Only one loop, `poll` or `run` may be active at a time. */
   [Symbol.asyncIterator](): AsyncIterator<R, undefined> {
     return this.#loop(() => this.#parts.source.takeRecord() as MaybeTaken<R>, this[Symbol.asyncIterator])
   }
 
-  /** Records as they came from the broker, many of one partition at once: the fastest way to read. A batch is handled as a whole. */
+  /**
+   * Iterates over batches of one partition as they were fetched, which is the fastest way to consume. A batch is
+   * processed as a unit.
+   */
   batches(): AsyncIterable<BatchOf<R>> {
     const iterate = (): AsyncIterator<BatchOf<R>, undefined> =>
       this.#loop(() => this.#parts.source.takeBatch() as unknown as MaybeTaken<BatchOf<R>>, iterate)
     return { [Symbol.asyncIterator]: iterate }
   }
 
-  /** The next records, or none when none came in time. Those of the last call are handled. */
+  /**
+   * Returns the next records, or an empty array after the timeout. Marks the records of the previous call as processed.
+   */
   async poll(options: PollOptions = {}): Promise<R[]> {
     const { timeoutMs = 1_000, recordsMax = this.#parts.config.maxPollRecords } = options
     warnOfUnknownOptions(this.#cluster.logger, 'poll', options, ['timeoutMs', 'recordsMax'])
@@ -116,9 +134,9 @@ export class Consumer<R extends ConsumedRecord<unknown, unknown> = ConsumedRecor
     const sinceMs = this.#cluster.clock.now()
     try {
       const { source } = this.#parts
-      this.#ask()
+      this.#requestMore()
       const take = () => source.takeRecord() as MaybeTaken<R>
-      const first = await this.#supply.next(take, this.#cluster.clock.monotonicMs() + timeoutMs)
+      const first = await this.#waiter.next(take, this.#cluster.clock.monotonicMs() + timeoutMs)
       if (first === undefined) return []
       const taken = [first]
       try {
@@ -129,23 +147,37 @@ export class Consumer<R extends ConsumedRecord<unknown, unknown> = ConsumedRecor
           taken.push(done)
         }
       } catch {
-        // The records before an unreadable one go to the program. The position stays at that one, so a later poll throws.
+        // Deliver the records before the undecodable one. The position stays at that record, so a later poll throws.
       }
-      this.#hand(taken)
+      this.#deliver(taken)
       const records = taken.map(({ item }) => item)
       const traced = this.#tracedReader
       traced?.tracing.polled(records.map(tracedRecords), sinceMs, traced.groupId)
       return records
     } finally {
-      // A program that does not poll again is away, even if it got nothing.
-      this.#handedMs ??= this.#cluster.clock.monotonicMs()
+      // `max.poll.interval.ms` also applies after an empty poll.
+      this.#deliveredMs ??= this.#cluster.clock.monotonicMs()
       if (this.#reader === reader) this.#reader = undefined
     }
   }
 
   /**
-   * Calls a function for each record or batch, several at once where `concurrency` says so, in order for each partition or key. Resolves
-   * when the consumer is closed or its signal aborted; rejects with the error of a handler, whose record is not handled then.
+   * Calls a handler for each record or batch. With `concurrency`, several handlers run at once, in order per partition
+   * or key. Resolves when the consumer is closed or its signal aborts. Rejects with a handler's error, and that record
+   * stays unprocessed, unless `onFailure` deals with it.
+   *
+   * @example
+   * ```ts
+   * import type { Client, ConsumedRecord } from '@ottla/client'
+   *
+   * declare const client: Client
+   * declare function bill(record: ConsumedRecord): Promise<void>
+   * await client.consumer({ groupId: 'billing', topics: ['orders'] }).run({
+   *   eachRecord: bill,
+   *   concurrency: 8,
+   *   onFailure: { attempts: 3, deadLetterTopic: 'orders-dead' },
+   * })
+   * ```
    */
   async run(options: RunOptions<R, BatchOf<R>>): Promise<void> {
     const { source, assignment } = this.#parts
@@ -154,21 +186,21 @@ export class Consumer<R extends ConsumedRecord<unknown, unknown> = ConsumedRecor
     try {
       const traced = options.isTraced === false ? undefined : this.#tracedReader
       await runHandlers(traced === undefined ? options : tracedHandlers(options, traced), {
-        start: () => this.#ask(),
-        takeRecord: () => (this.#supply.isEnding ? undefined : (source.takeRecord() as MaybeTaken<R>)),
+        start: () => this.#requestMore(),
+        takeRecord: () => (this.#waiter.isEnding ? undefined : (source.takeRecord() as MaybeTaken<R>)),
         takeBatch: () =>
-          this.#supply.isEnding ? undefined : (source.takeBatch() as unknown as MaybeTaken<BatchOf<R>>),
-        next: (take) => this.#supply.next(take),
+          this.#waiter.isEnding ? undefined : (source.takeBatch() as unknown as MaybeTaken<BatchOf<R>>),
+        next: (take) => this.#waiter.next(take),
         finish: (taken) => {
           assignment.finish(taken)
           this.#closeWait.onHandlerEnded()
-          if (this.#isExpelled && this.#active?.size === 0) this.#start()
-          this.#supply.wake()
+          if (this.#hasTimedOut && this.#active?.size === 0) this.#start()
+          this.#waiter.wake()
         },
         giveBack: (taken) => assignment.giveBack(taken),
         wake: () => {
           this.#closeWait.onHandlerEnded()
-          this.#supply.wake()
+          this.#waiter.wake()
         },
         busy: (active) => {
           this.#active = active
@@ -179,7 +211,7 @@ export class Consumer<R extends ConsumedRecord<unknown, unknown> = ConsumedRecor
         deadLetterUndecodable: (topic) => this.#parts.deadLetterUndecodable(topic),
         check: (sinceMs, describe) => this.#blocks.check(sinceMs, this.#cluster.clock.monotonicMs(), describe),
         clock: this.#cluster.clock,
-        turn: () => this.#supply.turn(),
+        turn: () => this.#waiter.turn(),
         send: this.#owner.send,
         readAlso: (topics) => this.#parts.readAlso(topics),
       })
@@ -191,23 +223,26 @@ export class Consumer<R extends ConsumedRecord<unknown, unknown> = ConsumedRecor
     }
   }
 
-  /** Reads these topics from now on, in place of those before. */
+  /** Replaces the subscription with these topics. */
   subscribe(topics: TopicSelection): void {
     this.#parts.subscribe(topics)
     if (this.#isStarted) this.#parts.lookUpTopics()
-    // A failure, such as a refused topic, may have left the membership running.
+    // The membership may still be running after a failure such as a topic authorization error.
     if (this.#isStarted || this.#hasFailed) this.#parts.membership()?.resubscribe()
   }
 
-  /** Reads these partitions, whatever a group does, in place of those before. What the program has in hand is handled. */
+  /**
+   * Assigns these partitions manually, replacing any subscription or earlier assignment. Delivered records count as
+   * processed.
+   */
   async assign(partitions: readonly TopicPartition[]): Promise<void> {
     const { assignment } = this.#parts
-    this.#finishInHand()
+    this.#finishDelivered()
     await this.#parts.assignByHand()
     const places = new Set(partitions.map(placeOf))
-    await assignment.giveUp(assignment.partitions.filter((one) => !places.has(placeOf(one))))
-    // The program that seeks next wants no other position, and where `auto.offset.reset` is none there may be no other. The next
-    // call for records looks for those that are still without one.
+    await assignment.revoke(assignment.partitions.filter((one) => !places.has(placeOf(one))))
+    // Defer the position lookup: the application may seek next, and with `auto.offset.reset=none` the lookup could
+    // fail. The next read looks up the positions that are still missing.
     const isSought = this.#reader === undefined
     if (isSought) this.#isStarted = false
     await assignment.take(
@@ -216,12 +251,15 @@ export class Consumer<R extends ConsumedRecord<unknown, unknown> = ConsumedRecor
     )
   }
 
-  /** The partitions that are read at the moment. */
+  /** The currently assigned partitions. */
   get assigned(): TopicPartition[] {
     return this.#parts.assignment.partitions.map(({ topic, partition }) => ({ topic, partition }))
   }
 
-  /** Goes on at an offset, an end of the partition, or the first record at or after a time. A record names its own partition. */
+  /**
+   * Moves a partition's position to an offset, to `earliest` or `latest`, or to the first record at or after a time. A
+   * consumed record can be passed as `partition`.
+   */
   async seek(partition: TopicPartition, position: StartPosition): Promise<void> {
     const { assignment, fetcher } = this.#parts
     const assigned = assignment.get(partition)
@@ -231,46 +269,57 @@ export class Consumer<R extends ConsumedRecord<unknown, unknown> = ConsumedRecor
       }
       assigned.moveTo(position)
     } else {
-      // Only another move overrides this seek. `version` also changes when a record is fetched again.
+      // Only another move overrides this seek. Compare `progress`, because `version` also changes when records are
+      // refetched.
       const { progress } = assigned
       const offset = await this.#withinApiTimeout('seek', this.#offsetAt(partition, position))
       if (assigned.progress !== progress) return
       assigned.moveTo(offset)
     }
     fetcher.pump()
-    this.#supply.wake()
+    this.#waiter.wake()
   }
 
   /**
-   * Delivers no more records of these partitions until `resume`. The consumer stays in its group, and the pause outlasts
-   * a rebalance that leaves the partitions with it. Without partitions, it pauses all, including those that are assigned later.
+   * Stops delivering records of these partitions until `resume`. The consumer stays in its group, and the pause
+   * survives a rebalance in which it keeps the partitions. Without arguments, it pauses all partitions, including those
+   * assigned later.
    *
    * @example
+   * ```ts
+   * import type { Consumer } from '@ottla/client'
+   *
+   * declare const consumer: Consumer
    * consumer.pause([{ topic: 'orders', partition: 3 }], { isSticky: true })
+   * ```
    */
   pause(partitions?: readonly TopicPartition[], options: PauseOptions = {}): void {
     warnOfUnknownOptions(this.#cluster.logger, 'pause', options, ['isSticky'])
     this.#parts.assignment.pause(partitions, options)
   }
 
+  /** Resumes the given partitions, or all partitions, after `pause`. */
   resume(partitions?: readonly TopicPartition[]): void {
     this.#parts.assignment.resume(partitions)
     this.#parts.fetcher.pump()
-    this.#supply.wake()
+    this.#waiter.wake()
   }
 
-  /** The offset of the next record that is handed over. */
+  /** Returns the offset of the next record to be delivered from a partition. */
   async position(partition: TopicPartition): Promise<number> {
     const { assignment, finder } = this.#parts
     while (assignment.get(partition).position === undefined) {
       await this.#withinApiTimeout('position', finder.find())
-      this.#supply.throwIfFailed()
-      if (this.#supply.isEnding) throw new ClientError('closed', 'the consumer was closed')
+      this.#waiter.throwIfFailed()
+      if (this.#waiter.isEnding) throw new ClientError('closed', 'the consumer was closed')
     }
     return assignment.get(partition).position!
   }
 
-  /** What the group has committed for these partitions, or for those that are assigned. Partitions without an offset are left out. */
+  /**
+   * Returns the group's committed offsets for the given partitions, by default the assigned ones. Omits partitions
+   * without a commit.
+   */
   async committed(partitions: readonly TopicPartition[] = this.assigned): Promise<CommittedOffset[]> {
     const { group, config } = this.#parts
     if (group === undefined)
@@ -288,7 +337,9 @@ export class Consumer<R extends ConsumedRecord<unknown, unknown> = ConsumedRecor
     })
   }
 
-  /** How many offsets there are between the position and the end, of one partition or of all that are assigned. */
+  /**
+   * Returns the number of offsets between the position and the end, for one partition or summed over all assigned ones.
+   */
   async lag(partition?: TopicPartition): Promise<number> {
     const { config } = this.#parts
     const lags = this.#chosen(partition === undefined ? undefined : [partition]).map(async (one) => {
@@ -303,17 +354,18 @@ export class Consumer<R extends ConsumedRecord<unknown, unknown> = ConsumedRecor
   }
 
   /**
-   * Who this consumer is in its group: what a transaction names when it commits what was read. Throws while it is not in the
-   * group, because its partitions may be read by another member.
+   * The consumer's identity in its group, which a transaction needs to commit consumed offsets. Throws while the
+   * consumer is not a member, because another member may own its partitions.
    */
   get groupMember(): { readonly groupId: string } & Committer {
     const { group, membership, assignment } = this.#parts
-    // It may have joined again meanwhile, and reads these records once more. The broker would take their offsets from the new member.
-    const lost = this.#inHand.find(
+    // After a rejoin the broker would accept these offsets from the new membership, although the records will be
+    // delivered again.
+    const lost = this.#delivered.find(
       ({ partition }) => !assignment.has(partition) || assignment.get(partition) !== partition,
     )
     if (lost !== undefined) {
-      const reason = `it has lost ${lost.partition} since it gave out the records`
+      const reason = `it has lost ${lost.partition} since it delivered the records`
       throw new ClientError('invalid-state', `the consumer cannot take part in a transaction: ${reason}`)
     }
     const committer = membership()?.committer
@@ -323,14 +375,14 @@ export class Consumer<R extends ConsumedRecord<unknown, unknown> = ConsumedRecor
   }
 
   /**
-   * Commits everything that was handed over, what the program has in hand included; or the given offsets. Resolves when the group
-   * has them, and rejects with the `KafkaError` of the first partition that has one.
+   * Commits the given offsets, or by default everything delivered so far, including the current record. Rejects with
+   * the `KafkaError` of the first partition that fails.
    */
   async commit(offsets?: OffsetToCommit | readonly OffsetToCommit[]): Promise<void> {
     const { committer, assignment } = this.#parts
     if (committer === undefined) throw new ClientError('invalid-state', 'a consumer without group.id cannot commit')
     if (offsets === undefined) {
-      this.#finishInHand()
+      this.#finishDelivered()
       await this.#withinApiTimeout('commit', committer.commitHandled(assignment.partitions))
       return
     }
@@ -345,9 +397,9 @@ export class Consumer<R extends ConsumedRecord<unknown, unknown> = ConsumedRecor
   }
 
   /**
-   * Ends loops and `run` after the records that are being handled, commits, and leaves the group. Waits for those records for
-   * `timeoutMs` at most, by default 30 seconds, or one second after `poll`. The next owner of the partition handles again a
-   * record that takes longer, and one whose handler or loop body awaits `close`.
+   * Ends loops and `run` after their current records, commits, and leaves the group. Waits up to `timeoutMs` for those
+   * records: by default 30 seconds, or one second after `poll`. A record that takes longer, or whose handler or loop
+   * body awaits `close`, is delivered again to the partition's next owner.
    */
   close({ timeoutMs }: { readonly timeoutMs?: number } = {}): Promise<void> {
     const isHandling = this.#reader !== undefined
@@ -362,19 +414,19 @@ export class Consumer<R extends ConsumedRecord<unknown, unknown> = ConsumedRecor
   async #close(timeoutMs: number): Promise<void> {
     const { assignment, committer, config, fetcher, finder, group, stop } = this.#parts
     const { clock } = this.#cluster
-    this.#supply.end()
-    this.#absence?.cancel()
+    this.#waiter.end()
+    this.#pollTimer?.cancel()
     const isHandling = this.#reader !== undefined
     if (!(await this.#closeWait.wait(assignment.settled(), timeoutMs)) && isHandling && timeoutMs > 0) {
-      const fields = { groupId: group?.groupId, timeoutMs, ...this.#inHandFields() }
+      const fields = { groupId: group?.groupId, timeoutMs, ...this.#deliveredFields() }
       this.#cluster.logger?.warn(fields, 'closing while a record is still being handled; it will be delivered again')
     }
-    this.#abandonInHand()
-    const membership = this.#isExpelled ? undefined : this.#parts.membership()
+    this.#abandonDelivered()
+    const membership = this.#hasTimedOut ? undefined : this.#parts.membership()
     const leaving =
       membership === undefined && config.enableAutoCommit && committer !== undefined
         ? committer.commitHandled(assignment.partitions)
-        : assignment.giveUp(assignment.partitions, { isInHaste: true })
+        : assignment.revoke(assignment.partitions, { skipsProcessing: true })
     try {
       await within(clock, Math.min(config.defaultApiTimeoutMs, LAST_COMMIT_MS), leaving)
     } catch (error) {
@@ -389,20 +441,20 @@ export class Consumer<R extends ConsumedRecord<unknown, unknown> = ConsumedRecor
     this.#owner.onClosed?.()
   }
 
-  /** Where the program has OpenTelemetry, and has it at work. */
+  /** The tracing context, if OpenTelemetry is loaded and active. */
   get #tracedReader(): TracedReader | undefined {
     const { tracing, clock } = this.#cluster
     return tracing?.isOn === true ? { tracing, clock, groupId: this.#parts.config.groupId } : undefined
   }
 
-  /** `default.api.timeout.ms` also ends a call whose request a broker never answers. */
+  /** Applies `default.api.timeout.ms` to a call, even if the broker never responds. */
   async #withinApiTimeout<T>(call: string, work: Promise<T>): Promise<T> {
     const { defaultApiTimeoutMs: timeoutMs } = this.#parts.config
     if (timeoutMs === 0 || (await endsWithin(this.#cluster.clock, timeoutMs, work))) return work
     throw new ClientError('timeout', `${call} did not complete within ${timeoutMs} ms (default.api.timeout.ms)`)
   }
 
-  /** `method` is the one that the application's loop has called. */
+  /** Starts a loop. `method` is the function that the application called, which locates the loop in stack traces. */
   #loop<Item>(take: () => MaybeTaken<Item>, method: object): AsyncIterator<Item, undefined> {
     const iterator = this.#iterator(take)
     this.#closeWait.ownCaller.beginLoop(method)
@@ -415,12 +467,12 @@ export class Consumer<R extends ConsumedRecord<unknown, unknown> = ConsumedRecor
     this.#beginReading(reader)
     const next = (): Promise<IteratorResult<Item, undefined>> => {
       if (this.#reader !== reader) return Promise.resolve(ended)
-      const now = this.#ask(next)
-      if (this.#supply.isFlowing(now)) {
+      const now = this.#requestMore(next)
+      if (this.#waiter.isFlowing(now)) {
         try {
           const taken = take()
           if (taken !== undefined && !isPromise(taken)) {
-            this.#hand([taken], now)
+            this.#deliver([taken], now)
             return Promise.resolve({ done: false, value: taken.item })
           }
           return this.#iterate(reader, taken, take)
@@ -429,12 +481,12 @@ export class Consumer<R extends ConsumedRecord<unknown, unknown> = ConsumedRecor
           return Promise.reject(error)
         }
       }
-      return this.#iterate(reader, this.#supply.turn(), take)
+      return this.#iterate(reader, this.#waiter.turn(), take)
     }
     return {
       next,
       return: () => {
-        this.#abandonInHand()
+        this.#abandonDelivered()
         if (this.#reader === reader) this.#reader = undefined
         return Promise.resolve(ended)
       },
@@ -447,9 +499,9 @@ export class Consumer<R extends ConsumedRecord<unknown, unknown> = ConsumedRecor
     take: () => MaybeTaken<Item>,
   ): Promise<IteratorResult<Item, undefined>> {
     try {
-      const taken = (await first) ?? (await this.#supply.next(take))
+      const taken = (await first) ?? (await this.#waiter.next(take))
       if (taken !== undefined) {
-        this.#hand([taken])
+        this.#deliver([taken])
         return { done: false, value: taken.item }
       }
       this.#reader = undefined
@@ -474,93 +526,99 @@ export class Consumer<R extends ConsumedRecord<unknown, unknown> = ConsumedRecor
     this.#reader = reader
   }
 
-  /** The program wants more: what it had is done. Gives the time. */
-  #ask(method: object = this.#ask): number {
+  /**
+   * Called when the application requests more records. Marks the previous ones as processed and returns the current
+   * time.
+   */
+  #requestMore(method: object = this.#requestMore): number {
     const now = this.#cluster.clock.monotonicMs()
-    const [first] = this.#inHand
+    const [first] = this.#delivered
     if (first !== undefined) {
-      if (this.#handedMs !== undefined && !this.#isAbandoned) {
-        this.#blocks.check(this.#handedMs, now, () => ({ ...placeFields(first), code: callerOf(method) }))
+      if (this.#deliveredMs !== undefined && !this.#isAbandoned) {
+        this.#blocks.check(this.#deliveredMs, now, () => ({ ...placeFields(first), code: callerOf(method) }))
       }
-      this.#finishInHand()
+      this.#finishDelivered()
     }
-    this.#handedMs = undefined
-    if (!this.#isStarted || this.#isExpelled) this.#start()
+    this.#deliveredMs = undefined
+    if (!this.#isStarted || this.#hasTimedOut) this.#start()
     return now
   }
 
-  #hand(taken: readonly Taken<unknown>[], nowMs = this.#cluster.clock.monotonicMs()): void {
-    this.#inHand = taken
+  #deliver(taken: readonly Taken<unknown>[], nowMs = this.#cluster.clock.monotonicMs()): void {
+    this.#delivered = taken
     this.#isAbandoned = false
-    this.#handedMs = nowMs
+    this.#deliveredMs = nowMs
   }
 
-  #finishInHand(): void {
-    for (const taken of this.#inHand) {
+  #finishDelivered(): void {
+    for (const taken of this.#delivered) {
       if (this.#isAbandoned) taken.progress.readopt()
       this.#parts.assignment.finish(taken)
     }
-    this.#inHand = []
+    this.#delivered = []
   }
 
-  /** The program does not work on it any more, so nothing has to wait for it. */
-  #abandonInHand(): void {
+  /** Stops waiting for the delivered records, because the application is no longer processing them. */
+  #abandonDelivered(): void {
     if (this.#isAbandoned) return
     this.#isAbandoned = true
-    for (const taken of this.#inHand) this.#parts.assignment.abandon(taken)
+    for (const taken of this.#delivered) this.#parts.assignment.abandon(taken)
   }
 
   #start(): void {
-    if (this.#supply.isOver) return
+    if (this.#waiter.isOver) return
     this.#isStarted = true
-    this.#isExpelled = false
+    this.#hasTimedOut = false
     this.#blocks.start()
     this.#parts.lookUpTopics()
     const membership = this.#parts.membership()
     if (membership === undefined) void this.#parts.finder.find()
     else membership.start()
-    this.#watchAbsence()
+    this.#enforcePollInterval()
   }
 
-  /** A member that reads no more must not keep others from its partitions (`max.poll.interval.ms`). */
-  #watchAbsence(): void {
+  /**
+   * Enforces `max.poll.interval.ms`: a member that stops polling leaves the group, so that others can take over its
+   * partitions.
+   */
+  #enforcePollInterval(): void {
     const { clock } = this.#cluster
     const { maxPollIntervalMs } = this.#parts.config
-    const sinceMs = this.#handlersSince === undefined ? this.#handedMs : this.#handlersSince()
+    const sinceMs = this.#handlersSince === undefined ? this.#deliveredMs : this.#handlersSince()
     const leftMs = (sinceMs ?? clock.monotonicMs()) + maxPollIntervalMs - clock.monotonicMs()
-    this.#absence?.cancel()
+    this.#pollTimer?.cancel()
     if (leftMs > 0) {
-      this.#absence = clock.setTimer(leftMs, () => this.#watchAbsence())
+      this.#pollTimer = clock.setTimer(leftMs, () => this.#enforcePollInterval())
       return
     }
-    this.#expel().catch((error: unknown) => this.#fail(error))
+    this.#leaveAfterPollTimeout().catch((error: unknown) => this.#fail(error))
   }
 
-  async #expel(): Promise<void> {
+  async #leaveAfterPollTimeout(): Promise<void> {
     const membership = this.#parts.membership()
     if (membership === undefined || this.#parts.group === undefined) return
     const { assignment, config, group } = this.#parts
-    const fields = { groupId: group.groupId, maxPollIntervalMs: config.maxPollIntervalMs, ...this.#inHandFields() }
+    const fields = { groupId: group.groupId, maxPollIntervalMs: config.maxPollIntervalMs, ...this.#deliveredFields() }
     this.#cluster.logger?.warn(
       fields,
       'left the group: handling took longer than max.poll.interval.ms, so the records will be delivered again',
     )
-    this.#isExpelled = true
+    this.#hasTimedOut = true
     assignment.stopAll()
-    await membership.leave('the program has asked for no more records for too long', { isForGood: false })
+    await membership.leave('the application exceeded max.poll.interval.ms', { isForGood: false })
     await assignment.loseAll()
   }
 
-  #inHandFields(): LogFields {
-    const [first] = this.#active?.keys() ?? this.#inHand
+  #deliveredFields(): LogFields {
+    const [first] = this.#active?.keys() ?? this.#delivered
     return first === undefined ? {} : placeFields(first)
   }
 
-  /** What has stopped begins again when the program asks for more, where it can. */
+  /** Reports a failure to the reader. The consumer restarts, if it can, when the application next requests records. */
   #fail(error: unknown): void {
     this.#isStarted = false
     this.#hasFailed = true
-    this.#supply.fail(error)
+    this.#waiter.fail(error)
   }
 
   #chosen(partitions: readonly TopicPartition[] | undefined) {
@@ -577,12 +635,12 @@ export class Consumer<R extends ConsumedRecord<unknown, unknown> = ConsumedRecor
       isCommittedOnly: config.isolationLevel === 'read_committed',
     })
     const { offset } = found.get(placeOf(partition))!
-    // No record is that young: whatever comes next is.
+    // No record is that recent, so seek to the end.
     return offset < 0 ? this.#offsetAt(partition, 'latest') : offset
   }
 }
 
-/** Batches with records of the same types. */
+/** The batch type that corresponds to a record type. */
 export type BatchOf<R> = R extends ConsumedRecord<infer K, infer V> ? ConsumedBatch<K, V> : never
 
 const ended = { done: true, value: undefined } as const

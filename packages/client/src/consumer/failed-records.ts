@@ -5,34 +5,41 @@ import { ClientError } from '../errors.ts'
 import type { ConsumedRecord, RecordBytes } from './consumed-record.ts'
 import { headerAsString } from './record-strings.ts'
 
-/** What becomes of a record whose handler fails. */
+/** What `run` does with a record whose handler throws. */
 export interface FailurePolicy {
-  /** How often the handler is called for it before it goes on to another topic; 1 where it is left out. */
+  /** How many times to call the handler before moving the record to another topic. Defaults to 1. */
   readonly attempts?: number | undefined
-  /** Before the second of these calls; doubles with each further one. 100 where it is left out. */
+  /** The backoff before the second attempt, doubled for each further one. Defaults to 100. */
   readonly backoffMs?: number | undefined
   /**
-   * Topics through which it comes again, so that others are not held up. Each failure takes it to the next of them, and `run` reads
-   * them too.
+   * Topics through which a failed record is retried without blocking its partition. Each failure moves it to the next
+   * topic. `run` consumes these topics too.
    */
   readonly retryTopics?: readonly RetryTopic[] | undefined
-  /** Where it ends after the last of them. Without one, `run` ends with the error, and the record is not handled. */
+  /**
+   * The topic that receives a record after all retries fail. Without it, `run` rejects and the record stays
+   * unprocessed.
+   */
   readonly deadLetterTopic?: string | undefined
 }
 
+/** A topic in which failed records wait for a retry. */
 export interface RetryTopic {
   readonly topic: string
-  /** How long it waits there. */
+  /** How long a record waits in this topic before it is retried. */
   readonly delayMs: number
 }
 
-/** Writes a record as it is; resolves when the broker has it. */
+/** Writes a raw record and resolves when it is acknowledged. */
 export type SendRecord = (
   topic: string,
   record: RecordBytes & { readonly headers: readonly RecordHeader[] },
 ) => Promise<unknown>
 
-/** Headers of a record that has failed: where it came from, why it failed last, how often, and when it is due again. */
+/**
+ * The header names of records in retry and dead letter topics: the record's origin, its last error, its failure count
+ * and the time of its next attempt.
+ */
 export const failureHeaders = {
   topic: 'x-original-topic',
   partition: 'x-original-partition',
@@ -42,21 +49,21 @@ export const failureHeaders = {
   due: 'x-due-ms',
 } as const
 
-/** How far the clock of the member that has written a record may be ahead. */
+/** How far ahead the clock of the member that wrote a retry record may be. */
 const CLOCK_SKEW_MS = 60_000
 
-/** What is told of an error in a header. */
+/** The maximum length of the error header. */
 const ERROR_CHARACTERS_MAX = 1_000
 const BACKOFF_MS = 100
 const encoder = new TextEncoder()
 
-/** Calls handlers again, and sends on what they cannot handle. */
+/** Retries failed handlers, and forwards records that still fail to retry or dead letter topics. */
 export class FailedRecords {
   readonly #policy: FailurePolicy
   readonly #clock: Clock
   readonly #send: SendRecord
 
-  /** Throws a `ClientError` for a policy that makes no sense. */
+  /** Throws a `ClientError` if the policy is invalid. */
   constructor(policy: FailurePolicy, options: { readonly clock: Clock; readonly send: SendRecord | undefined }) {
     const { attempts = 1, retryTopics = [], deadLetterTopic } = policy
     rejectUnknownOptions('onFailure', policy, ['attempts', 'backoffMs', 'retryTopics', 'deadLetterTopic'])
@@ -73,7 +80,10 @@ export class FailedRecords {
       throw new ClientError('invalid-argument', 'a retry topic is named twice: records would never leave it')
     }
     if (retryTopics.length > 0 && deadLetterTopic === undefined) {
-      throw new ClientError('invalid-argument', 'retryTopics need a deadLetterTopic for what fails in the last of them')
+      throw new ClientError(
+        'invalid-argument',
+        'retryTopics need a deadLetterTopic for records that fail in the last retry topic',
+      )
     }
     this.#policy = policy
     this.#clock = options.clock
@@ -88,7 +98,10 @@ export class FailedRecords {
     return (this.#policy.retryTopics ?? []).map(({ topic }) => topic)
   }
 
-  /** How long a record from a retry topic has to wait before it is due. Any producer can write the header, so it is not trusted further. */
+  /**
+   * Returns the time until a retry record is due. Any producer can write the header, so an implausible delay is
+   * ignored.
+   */
   delayOf({ topic, headers }: ConsumedRecord<unknown, unknown>): number {
     const retry = this.#policy.retryTopics?.find((each) => each.topic === topic)
     if (retry === undefined) return 0
@@ -96,7 +109,10 @@ export class FailedRecords {
     return delayMs > 0 && delayMs <= retry.delayMs + CLOCK_SKEW_MS ? delayMs : 0
   }
 
-  /** Resolves when the record is handled or has a place elsewhere; rejects with the error of the handler where it has none. */
+  /**
+   * Resolves when the record is processed or forwarded. Rejects with the handler's error if there is no topic to
+   * forward it to.
+   */
   async handle(
     record: ConsumedRecord<unknown, unknown>,
     bytes: RecordBytes,
@@ -152,7 +168,7 @@ export class FailedRecords {
   }
 }
 
-/** Where a record that failed was read first. */
+/** Returns the topic from which a failed record was first consumed. */
 export function originalTopicOf(headers: readonly RecordHeader[]): string | undefined {
   return headerAsString({ headers }, failureHeaders.topic) ?? undefined
 }

@@ -1,9 +1,9 @@
 import type { MeasuredConsumer } from '../metrics/client-metrics.ts'
 import type { ConsumerParts } from './consumer-parts.ts'
-import type { Supply } from './supply.ts'
+import type { RecordWaiter } from './record-waiter.ts'
 
-/** What metrics tell of a consumer, read when they are. */
-export function measuredConsumer(parts: ConsumerParts, supply: Supply): MeasuredConsumer {
+/** Exposes a consumer's state to the metrics. Values are computed when they are read. */
+export function measuredConsumer(parts: ConsumerParts, waiter: RecordWaiter): MeasuredConsumer {
   const { config, assignment, source, fetcher } = parts
   return {
     get labels() {
@@ -18,7 +18,7 @@ export function measuredConsumer(parts: ConsumerParts, supply: Supply): Measured
       return assignment.partitions.length
     },
     get idleMs() {
-      return supply.idleMs
+      return waiter.idleMs
     },
     get recordCount() {
       return source.recordCount

@@ -15,7 +15,7 @@ let instanceCount = 0
  * engine or a hand-made promise hides the chain, `close` falls back to its timeout.
  */
 export class OwnCaller {
-  /** Awaits the result of a handler in a frame with a name that no other consumer has. */
+  /** Awaits a handler's result inside a stack frame whose name is unique to this consumer. */
   readonly awaitHandler: (result: unknown, onDone: () => void, onFailed: (error: unknown) => unknown) => Promise<void>
   readonly #handlerFrame = `consumerHandler${++instanceCount}`
   #loopFunction: string | undefined
@@ -39,9 +39,9 @@ export class OwnCaller {
     this.#loopFunction = site === undefined ? undefined : identifyFunction(site)
   }
 
-  /** Returns which of the two is awaiting the caller, if any. The caller must await the result directly. */
+  /** Returns whether a handler or the loop is awaiting the caller. The caller must await the result directly. */
   async find(clock: Clock): Promise<'handler' | 'loop' | undefined> {
-    // The callers have attached themselves to their promises by the next turn.
+    // Wait one turn, until the callers are awaiting their promises and so appear in the async stack.
     await nextTurn(clock)
     const sites = captureCallSites(captureCallSites, FRAMES_MAX)
     if (sites.some((site) => site.getFunctionName() === this.#handlerFrame)) return 'handler'

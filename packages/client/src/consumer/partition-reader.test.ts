@@ -6,7 +6,7 @@ import type { Router } from '../routing.ts'
 import { PartitionReader } from './partition-reader.ts'
 
 describe('PartitionReader', () => {
-  it('goes on behind the last record that it gave when the connection is lost', async () => {
+  it('continues after the last delivered record if the connection is lost', async () => {
     const asked: number[] = []
     const answers = [batchAt(5), new ConnectionError('closed', 'the broker restarts'), batchAt(6)]
     const connection = {
@@ -38,14 +38,14 @@ describe('PartitionReader', () => {
     ['the topic is created again', [topicOf('old', 7, 10), topicOf('new', 0, 1)], [0]],
     ['an unclean election truncates the log', [topicOf('one', 1, 10), topicOf('one', 2, 1)], [0]],
     ['a replaced leader is behind', [topicOf('one', 2, 2), topicOf('one', 1, 1), topicOf('one', 2, 5)], [0, 1]],
-  ])('reads until the end that is left when %s', async (_, states, expected) => {
+  ])('reads up to the remaining end if %s', async (_, states, expected) => {
     const reader = new PartitionReader(routerThrough(states), { topic: 'orders', partition: 0, from: 0, until: 'end' })
     const offsets: number[] = []
     for await (const { offset } of reader) offsets.push(offset)
     expect(offsets).toEqual(expected)
   })
 
-  it('says what is missing where plain JavaScript leaves it out', () => {
+  it('names a missing topic or partition option', () => {
     const read = (options: object) => () =>
       new PartitionReader({} as Router, options as ConstructorParameters<typeof PartitionReader>[1])
     expect(read({ topic: 'orders', from: 0 })).toThrow('partition of orders is undefined')
@@ -57,7 +57,7 @@ function topicOf(id: string, leaderEpoch: number, endOffset: number) {
   return { id, partitions: [{ leaderEpoch }], endOffset }
 }
 
-/** A cluster that goes on to its next state after each ListOffsets, and stays in the last one. */
+/** A stub cluster that advances to its next state after each ListOffsets, and stays in the last one. */
 function routerThrough(states: readonly ReturnType<typeof topicOf>[]): Router {
   let at = 0
   let fetchCount = 0

@@ -8,27 +8,31 @@ import type { Router } from '../routing.ts'
 import { AbortedTransactions } from './aborted-transactions.ts'
 import type { ConsumedRecord, RecordOrigin } from './consumed-record.ts'
 
-/** Where to begin: an offset, an end of the log, or the first record at or after a time. */
+/** Where to start reading: an offset, `earliest`, `latest`, or the first record at or after a time. */
 export type StartPosition = number | 'earliest' | 'latest' | { readonly timestampMs: number }
 
+/** The options of `client.read`. */
 export interface ReadOptions {
   readonly topic: string
   readonly partition: number
+  /** Where to start reading. */
   readonly from: StartPosition
   /**
-   * Ends before this offset; 'end' is the high watermark when reading began, or the new end of a log that has become shorter
-   * since. Without it reading goes on for ever.
+   * Stops before this offset. 'end' is the high watermark when reading began, or the new end if the log has shrunk
+   * since. By default, reading never ends.
    */
   readonly until?: number | 'end'
+  /** `read-committed` skips aborted transactions and stops at open ones. Defaults to `read-uncommitted`. */
   readonly isolation?: 'read-uncommitted' | 'read-committed'
-  /** Gives control records too, such as the markers that end transactions. They have `isControl`. */
+  /** Also returns control records such as transaction markers, with `isControl` set. */
   readonly includeControl?: boolean
-  /** Gives each record an `origin`: the producer and the codec of its batch, and the watermarks. */
+  /** Adds an `origin` to each record, with the producer and codec of its batch and the partition's watermarks. */
   readonly includeOrigin?: boolean
-  /** How long the broker may wait for new records before it answers with none. */
+  /** How long the broker may wait for new records in each fetch. Defaults to 500. */
   readonly maxWaitMs?: number
+  /** The maximum bytes per fetch. Defaults to 1 MiB. */
   readonly maxBytes?: number
-  /** Ends the iteration after the request that is under way. */
+  /** Aborting it ends the iteration after the request in flight. */
   readonly signal?: AbortSignal
 }
 
@@ -45,7 +49,7 @@ export const readOptionNames: readonly (keyof ReadOptions)[] = [
   'signal',
 ]
 
-/** The end of a log, with the topic and the leader that the client knew when it asked. */
+/** A log's end offset, with the topic id and leader epoch that were known at the lookup. */
 interface LogEnd {
   readonly offset: number
   readonly topicId: string | undefined
@@ -54,17 +58,19 @@ interface LogEnd {
 
 const timestampLatest = -1
 const timestampEarliest = -2
-/** More than any batch that a broker takes by default inflates to; a larger one is refused before it is inflated. */
+/** The limit on a batch's decompressed size. It is above what any batch within a broker's default limits needs. */
 const batchBytesMax = 256 * 1024 * 1024
 
-/** Reads one partition in order. Iterating gives records; `batches` gives them as many as one answer held. */
+/**
+ * Reads one partition in order, as `client.read` returns it. Iterate over it for single records, or over `batches()`.
+ */
 export class PartitionReader implements AsyncIterable<ConsumedRecord> {
   readonly #router: Router
   readonly #options: ReadOptions
 
   constructor(router: Router, options: ReadOptions) {
     const { topic, partition } = options
-    // Plain JavaScript can leave them out, and would wait for a partition `undefined` for ever.
+    // JavaScript callers may omit these, and would otherwise wait forever for partition `undefined`.
     if (typeof topic !== 'string') throw new TypeError(`read: topic is ${topic}, not the name of one`)
     if (!Number.isInteger(partition) || partition < 0) {
       throw new TypeError(`read: partition of ${topic} is ${partition}, not a number from 0 on; each is read by itself`)
@@ -78,8 +84,8 @@ export class PartitionReader implements AsyncIterable<ConsumedRecord> {
   }
 
   /**
-   * Goes on where it was when a broker restarts. Rejects with a `KafkaError` (`OFFSET_OUT_OF_RANGE` among them), or with a
-   * `ConnectionError` where no broker came back in time.
+   * Yields the records of each fetch response, and resumes after a broker restart. Rejects with a `KafkaError` such as
+   * `OFFSET_OUT_OF_RANGE`, or with a `ConnectionError` if no broker returns in time.
    */
   async *batches(): AsyncGenerator<ConsumedRecord[]> {
     const { until, signal } = this.#options
@@ -104,7 +110,9 @@ export class PartitionReader implements AsyncIterable<ConsumedRecord> {
     }
   }
 
-  /** A start that was looked up may be gone at the first fetch: retention took it, or it was that of a deleted topic. */
+  /**
+   * Looks up the start offset again if the first fetch finds it out of range, because of retention or a deleted topic.
+   */
   async #startAfter(error: unknown, refusedOffset: number): Promise<number> {
     if (!(error instanceof KafkaError && error.errorName === 'OFFSET_OUT_OF_RANGE')) throw error
     const offset = await this.#offsetOf(this.#options.from)
@@ -123,8 +131,8 @@ export class PartitionReader implements AsyncIterable<ConsumedRecord> {
   }
 
   /**
-   * The first end may never come: an unclean election truncated the log, or the topic was created again. ListOffsets names no topic id,
-   * so a broker that is behind answers it for the deleted topic.
+   * Checks the end offset again. The original one may never be reached if an unclean election truncated the log or the
+   * topic was recreated. ListOffsets has no topic id, so a lagging broker may have responded for the deleted topic.
    */
   async #endStillThere(first: LogEnd): Promise<number> {
     const now = await this.#logEnd()
@@ -140,7 +148,7 @@ export class PartitionReader implements AsyncIterable<ConsumedRecord> {
     const offset = await this.#atLeader(async () =>
       this.#listOffset(await this.#router.leaderOf(topic, partition, 'fetch'), timestamp),
     )
-    // No record is that young: whatever comes next is.
+    // No record is that recent, so start at the end.
     return offset < 0 && typeof position === 'object' ? this.#offsetOf('latest') : offset
   }
 
@@ -162,7 +170,7 @@ export class PartitionReader implements AsyncIterable<ConsumedRecord> {
 
   async #fetch(offset: number, end: number): Promise<{ records: ConsumedRecord[]; nextOffset: number }> {
     const { topic, partition, isolation, signal } = this.#options
-    // The attempts before may all have failed, and the next one would too.
+    // Check the signal on every retry, because the attempts may keep failing.
     if (signal?.aborted) return { records: [], nextOffset: offset }
     const maxBytes = this.#options.maxBytes ?? 1024 * 1024
     const connection = await this.#router.leaderOf(topic, partition, 'fetch')
@@ -205,7 +213,7 @@ export class PartitionReader implements AsyncIterable<ConsumedRecord> {
       const decoded = await batch.decodedRecords(batchBytesMax)
       const origin = this.#options.includeOrigin ? originOf(batch, marks) : undefined
       for (const record of decoded) {
-        // A broker answers with the whole batch that holds the offset that was asked for.
+        // The broker returns the whole batch that contains the requested offset.
         if (record.offset < offset || record.offset >= end) continue
         const read = {
           topic,
@@ -233,7 +241,7 @@ export class PartitionReader implements AsyncIterable<ConsumedRecord> {
 
 type Watermarks = Pick<RecordOrigin, 'logStartOffset' | 'lastStableOffset' | 'highWatermark'>
 
-/** Of a batch that was decoded, so its codec is a known one. */
+/** Builds a record's `origin`. The batch has been decoded, so its codec is known. */
 function originOf(batch: BatchView, { logStartOffset, lastStableOffset, highWatermark }: Watermarks): RecordOrigin {
   const { partitionLeaderEpoch: leaderEpoch, producerId, producerEpoch, isTransactional } = batch
   const ofBatch = { leaderEpoch, producerId, producerEpoch, isTransactional, compression: batch.compression! }

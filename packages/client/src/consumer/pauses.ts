@@ -1,6 +1,7 @@
 import type { AssignedPartition } from './fetch/assigned-partition.ts'
 import { placeOf, type TopicPartition } from './offsets/topic-partition.ts'
 
+/** The options of `consumer.pause`. */
 export interface PauseOptions {
   /**
    * Keeps the pause until `resume` even if the partitions move to another member and return later. They need not be assigned
@@ -36,7 +37,10 @@ export class Pauses {
     this.#places.clear()
   }
 
-  /** Call it with the whole assignment after a rebalance. The pause of a partition that has moved away ends, unless it is sticky. */
+  /**
+   * Applies the pauses to the full assignment after a rebalance. A non-sticky pause ends if its partition has moved
+   * away.
+   */
   apply(assigned: ReadonlyMap<string, AssignedPartition>): void {
     for (const [place, { isSticky }] of this.#places) if (!isSticky && !assigned.has(place)) this.#places.delete(place)
     if (this.#isAll) this.add([...assigned.values()], {})

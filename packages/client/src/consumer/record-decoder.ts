@@ -6,16 +6,18 @@ import type { ConsumedRecord } from './consumed-record.ts'
 import { originalTopicOf } from './failed-records.ts'
 
 /**
- * What becomes of a record whose key or value cannot be deserialized: reading stops there with an error, the record is left out,
- * or a function gets it with its bytes, and reading goes on when that is done. A transient failure, such as an outage of the schema
- * registry, is never treated this way.
+ * What to do with a record whose key or value cannot be deserialized: `stop` throws a `DeserializationError` at that
+ * record, `skip` ignores it, and a function receives the raw record before consuming continues. Transient failures,
+ * such as a schema registry outage, are always retried instead.
  */
 export type UndecodableRecords =
   | 'stop'
   | 'skip'
   | ((record: ConsumedRecord, error: DeserializationError) => void | Promise<void>)
 
-/** Names the record, so that a program can go on behind it: `consumer.seek({ topic, partition, offset: offset + 1 })`. */
+/**
+ * Thrown for a record that cannot be deserialized. To skip it, call `consumer.seek({ topic, partition }, offset + 1)`.
+ */
 export class DeserializationError extends ClientError {
   readonly topic: string
   readonly partition: number
@@ -42,16 +44,16 @@ export class DeserializerUnavailableError extends TransientError {
   }
 }
 
-/** Where the records that are decoded come from. */
+/** The partition and timestamp type of the batch being decoded. */
 export interface RecordOrigin {
   readonly partition: number
   readonly timestampType: 'create' | 'append'
 }
 
-/** Makes records of one topic out of bytes. */
+/** Deserializes the records of one topic. */
 export class RecordDecoder<K, V> {
   readonly topic: string
-  /** Whether `decode` never answers with a promise, so that records need not be decoded before they are read. */
+  /** Whether `decode` is always synchronous, so that records can be decoded lazily. */
   readonly isImmediate: boolean
   readonly #key: Deserializer<K>
   readonly #value: Deserializer<V>
@@ -63,7 +65,7 @@ export class RecordDecoder<K, V> {
   constructor(
     topic: string,
     options: {
-      /** Of records that come from other topics and say so in their headers. */
+      /** Returns the decoder for retry records, whose headers name their original topic. */
       readonly decoderOf?: (topic: string) => RecordDecoder<K, V>
       readonly key: Deserializer<K>
       readonly value: Deserializer<V>
@@ -81,7 +83,7 @@ export class RecordDecoder<K, V> {
       options.key.isImmediate === true && options.value.isImmediate === true && typeof options.undecodable === 'string'
   }
 
-  /** The record at which the cursor stands; `undefined` for one that is to be left out. */
+  /** Decodes the record at the cursor. Returns `undefined` for a skipped record. */
   decode(
     cursor: RecordIterator,
     { partition, timestampType }: RecordOrigin,

@@ -9,7 +9,14 @@ const decoder = new TextDecoder('utf-8', { ignoreBOM: true })
  * Returns the key of a record as a UTF-8 string, or `null` if the record has no key.
  *
  * @example
- * for await (const record of consumer) console.log(keyAsString(record), valueAsString(record))
+ * ```ts
+ * import { type Consumer, headerAsString, keyAsString, valueAsString } from '@ottla/client'
+ *
+ * declare const consumer: Consumer
+ * for await (const record of consumer) {
+ *   console.log(keyAsString(record), valueAsString(record), headerAsString(record, 'trace-id'))
+ * }
+ * ```
  */
 export function keyAsString({ key }: { readonly key: Field }): string | null {
   return decode(key)
@@ -21,10 +28,8 @@ export function valueAsString({ value }: { readonly value: Field }): string | nu
 }
 
 /**
- * Returns the last header with this name as a UTF-8 string: `null` if it has no value, `undefined` if there is no such header.
- *
- * @example
- * const traceId = headerAsString(record, 'trace-id')
+ * Returns the last header with this name as a UTF-8 string: `null` if it has no value, `undefined` if there is no such
+ * header.
  */
 export function headerAsString(
   { headers }: { readonly headers: readonly RecordHeader[] },

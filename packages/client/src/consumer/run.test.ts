@@ -21,7 +21,7 @@ const consume = (options = {}, send = undefined) =>
   )
 const letters = (text) => [...text]
 
-/** Runs until `count` records were handled; gives what was under way at most, and the order in which they ended. */
+/** Runs until `count` records are processed. Returns the peak concurrency and the order of completion. */
 const handle = async (count, options) => {
   const consumer = consume()
   const ended = []
@@ -41,7 +41,7 @@ const handle = async (count, options) => {
   return { ended, most }
 }
 
-it('keeps each partition in order while several are at work', () =>
+it('keeps each partition in order with concurrent handlers', () =>
   world.run(async () => {
     for (const partition of [0, 1]) stub.append('t', partition, letters('abcdef'))
     const { ended, most } = await handle(12, { concurrency: 5 })
@@ -56,7 +56,7 @@ it('keeps each partition in order while several are at work', () =>
     expect([...stub.committed.values()]).toEqual([6, 6])
   }))
 
-it('works on records without a key, or with others, at the same time', () =>
+it('processes records with different or missing keys concurrently', () =>
   world.run(async () => {
     stub.append('t', 0, letters('abcdefghij'))
     const { ended, most } = await handle(10, { concurrency: 4, by: 'key' })
@@ -65,7 +65,7 @@ it('works on records without a key, or with others, at the same time', () =>
     expect(stub.committed.get('0 t')).toBe(10)
   }))
 
-it('ends with the error of a handler, commits what comes before it, and begins there the next time', () =>
+it("rejects with a handler's error, commits the earlier records, and resumes at the failed one", () =>
   world.run(async () => {
     stub.append('t', 0, letters('abcd'))
     const consumer = consume({ autoCommitIntervalMs: 50 })
@@ -85,7 +85,7 @@ it('ends with the error of a handler, commits what comes before it, and begins t
     expect(stub.committed.get('0 t')).toBe(4)
   }))
 
-it('hands over batches', () =>
+it('delivers batches', () =>
   world.run(async () => {
     stub.append('t', 1, letters('abc'))
     const consumer = consume()
@@ -104,12 +104,12 @@ it.each([
   [{ eachRecord: () => 0, concurrency: 0 }, 'concurrency=0'],
   [{ eachBatch: () => 0, by: 'key' }, 'a batch has many keys'],
   [{ eachRecord: () => 0, onFailure: { retryTopics: [{ topic: 'r', delayMs: 1 }] } }, 'need a deadLetterTopic'],
-])('refuses %o', async (options, message) => {
+])('rejects %o', async (options, message) => {
   await expect(consume().run(options)).rejects.toThrow(message)
 })
 
 describe('a record that fails', () => {
-  it('waits only in a retry topic and for its delay, whatever its header says (CVE-2026-41727)', () => {
+  it('is delayed only in a retry topic and at most by its delay, whatever its header says (CVE-2026-41727)', () => {
     const { clock } = world.node('clock').platform
     const policy = { retryTopics: [{ topic: 'later', delayMs: 1_000 }], deadLetterTopic: 'dead' }
     const delayOf = (topic, afterMs) => {
@@ -119,7 +119,7 @@ describe('a record that fails', () => {
     expect([delayOf('later', 900), delayOf('t', 900), delayOf('later', 1e12)]).toEqual([900, 0, 0])
   })
 
-  it('is tried again, comes back later by a retry topic, and ends in the dead letter topic', () =>
+  it('is retried in place, then through a retry topic, and ends in the dead letter topic', () =>
     world.run(async () => {
       stub.createTopic('later')
       stub.append('t', 0, ['good', 'bad', 'fine'])

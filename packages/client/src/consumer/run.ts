@@ -7,21 +7,23 @@ import type { MaybeTaken, Taken } from './fetch/record-source.ts'
 import type { OwnCaller } from './own-caller.ts'
 import { isPromise } from './record-decoder.ts'
 
+/** The handler and options of `consumer.run`. */
 export interface RunOptions<R, B> {
-  /** One of the two: for each record, */
+  /** The handler for single records. Set either this or `eachBatch`. */
   readonly eachRecord?: ((record: R) => unknown) | undefined
-  /** or for as many records of a partition as came at once. */
+  /** The handler for the records of one partition from one fetch. Set either this or `eachRecord`. */
   readonly eachBatch?: ((batch: B) => unknown) | undefined
-  /** How many calls may be under way at once; 1 where it is left out. */
+  /** The maximum number of concurrent handler calls. Defaults to 1. */
   readonly concurrency?: number | undefined
-  /** What stays in order while several calls are under way: each partition, or only the records with the same key. */
+  /** The unit of ordering with `concurrency`: each `partition` (the default), or only records with the same `key`. */
   readonly by?: 'partition' | 'key' | undefined
   /**
-   * Since when no call has shown that it goes on, on the monotonic clock; `undefined` while none is under way. For handlers that may
-   * take longer than `max.poll.interval.ms` and say so. Where it is left out, a call shows nothing until it is done.
+   * Lets long-running handlers report progress. Returns the monotonic time since which a handler has made no progress,
+   * or `undefined` if none is running; `max.poll.interval.ms` counts from that time. Defaults to the start of the
+   * oldest running call.
    */
   readonly busySince?: (() => number | undefined) | undefined
-  /** `false` makes no OpenTelemetry span for each call, where the handler makes its own. */
+  /** Set to `false` to skip the OpenTelemetry span for each call, if the handler creates its own. */
   readonly isTraced?: boolean | undefined
   /**
    * What happens to a record whose handler fails. Without it, `run` ends with the error. Its `deadLetterTopic` also takes the
@@ -30,30 +32,30 @@ export interface RunOptions<R, B> {
   readonly onFailure?: FailurePolicy | undefined
 }
 
-/** What running handlers needs of its consumer. */
+/** The consumer operations that `runHandlers` needs. */
 export interface RunReader<R, B> {
   readonly clock: Clock
-  /** Joins the group, where that has not been done. */
+  /** Joins the group if the consumer has not started yet. */
   start(): void
   takeRecord(): MaybeTaken<R>
   takeBatch(): MaybeTaken<B>
-  /** Waits until `take` gives something; `undefined` when the consumer ends. */
+  /** Waits until `take` returns an item. Resolves with `undefined` when the consumer ends. */
   next<Item>(take: () => MaybeTaken<Item>): Promise<Taken<Item> | undefined>
   finish(taken: Taken<unknown>): void
-  /** Nothing of it was handled: reading begins there again. */
+  /** Rewinds to an unprocessed item, so that it is delivered again. */
   giveBack(taken: Taken<unknown>): void
-  /** Has `next` look again. */
+  /** Makes a pending `next` call `take` again. */
   wake(): void
-  /** Passes a live view of what is being handled and since when, oldest first. */
+  /** Registers a live map of the items in processing and their start times, oldest first. */
   busy(active: ReadonlyMap<Taken<unknown>, number>): void
   readonly awaitHandler: OwnCaller['awaitHandler']
   check(sinceMs: number, describe: () => LogFields): void
-  /** A turn of the event loop. */
+  /** Yields to the event loop. */
   turn(): Promise<unknown>
   readonly send: SendRecord | undefined
-  /** Records of these topics are read as well, and come with their bytes. */
+  /** Adds retry topics to the subscription, and makes records carry their raw bytes. */
   readAlso(topics: readonly string[]): void
-  /** Records that cannot be deserialized go to this topic until the run ends. */
+  /** Sends undecodable records to this topic until the run ends. */
   deadLetterUndecodable(topic: string): void
 }
 
@@ -67,11 +69,13 @@ const optionNames: readonly (keyof RunOptions<unknown, unknown>)[] = [
   'onFailure',
 ]
 
-/** How many records may wait for others with the same key, for each call that may be under way. */
+/** The limit on records queued behind an equal key, per unit of concurrency. */
 const WAITING_PER_CALL = 32
 const TURN_MS = 10
 
-/** Calls the handler until the consumer ends; rejects with the first error of a handler once the other calls are done. */
+/**
+ * Calls the handler until the consumer ends. Rejects with the first handler error after the other calls have finished.
+ */
 export async function runHandlers<R, B>(options: RunOptions<R, B>, reader: RunReader<R, B>): Promise<void> {
   const { eachRecord, eachBatch, concurrency = 1, by = 'partition', onFailure } = options
   rejectUnknownOptions('run', options, optionNames)
@@ -93,26 +97,29 @@ export async function runHandlers<R, B>(options: RunOptions<R, B>, reader: RunRe
     await new Run(eachBatch, () => reader.takeBatch(), { concurrency, reader }).run()
     return
   }
-  const laneOf = by === 'key' && concurrency > 1 ? laneOfKey : undefined
+  const orderingKeyOf = by === 'key' && concurrency > 1 ? orderingKeyOfRecord : undefined
   const failed = onFailure && new FailedRecords(onFailure, { clock: reader.clock, send: reader.send })
   if (failed !== undefined) reader.readAlso(failed.retryTopics)
   if (onFailure?.deadLetterTopic !== undefined) reader.deadLetterUndecodable(onFailure.deadLetterTopic)
-  await new Run(eachRecord!, () => reader.takeRecord(), { concurrency, laneOf, failed, reader }).run()
+  await new Run(eachRecord!, () => reader.takeRecord(), { concurrency, orderingKeyOf, failed, reader }).run()
 }
 
 class Run<Item> {
   readonly #handler: (item: Item) => unknown
   readonly #take: () => MaybeTaken<Item>
   readonly #concurrency: number
-  /** Items of the same lane are handled one after the other. Without lanes a partition is not read while it is at work. */
-  readonly #laneOf: ((item: Item) => string | undefined) | undefined
+  /**
+   * Returns an item's ordering key; items with equal keys run sequentially. Without it, each partition runs
+   * sequentially.
+   */
+  readonly #orderingKeyOf: ((item: Item) => string | undefined) | undefined
   readonly #policy: FailedRecords | undefined
-  // biome-ignore lint/suspicious/noExplicitAny: only what does not depend on the types is used
+  // biome-ignore lint/suspicious/noExplicitAny: only members that do not depend on the record types are used
   readonly #reader: RunReader<any, any>
-  readonly #lanes = new Map<string, Taken<Item>[]>()
-  /** What is being handled, and since when. In the order in which it began. */
+  readonly #queues = new Map<string, Taken<Item>[]>()
+  /** The items in processing and their start times, oldest first. */
   readonly #active = new Map<Taken<Item>, number>()
-  /** Records that came back too early, and those whose time has come. */
+  /** The timers of retry records that are not due yet. They move to `#due` when they fire. */
   readonly #postponed = new Map<Taken<Item>, Timer>()
   readonly #due: Taken<Item>[] = []
   #waitingCount = 0
@@ -125,7 +132,7 @@ class Run<Item> {
     take: () => MaybeTaken<Item>,
     options: {
       readonly concurrency: number
-      readonly laneOf?: ((item: never) => string | undefined) | undefined
+      readonly orderingKeyOf?: ((item: never) => string | undefined) | undefined
       readonly failed?: FailedRecords | undefined
       // biome-ignore lint/suspicious/noExplicitAny: see above
       readonly reader: RunReader<any, any>
@@ -134,7 +141,7 @@ class Run<Item> {
     this.#handler = handler
     this.#take = take
     this.#concurrency = options.concurrency
-    this.#laneOf = options.laneOf as ((item: Item) => string | undefined) | undefined
+    this.#orderingKeyOf = options.orderingKeyOf as ((item: Item) => string | undefined) | undefined
     this.#policy = options.failed
     this.#reader = options.reader
   }
@@ -182,7 +189,10 @@ class Run<Item> {
     else this.#begin(taken)
   }
 
-  /** Those behind it in the partition are due later still. If the partition goes meanwhile, its next owner waits instead. */
+  /**
+   * Blocks the partition until a retry record is due; later records are due even later. A rebalance does not wait for
+   * it.
+   */
   #postpone(taken: Taken<Item>, delayMs: number): void {
     const { partition, progress } = taken
     partition.isBusy = true
@@ -200,24 +210,24 @@ class Run<Item> {
   }
 
   #begin(taken: Taken<Item>): void {
-    const lane = this.#laneOf?.(taken.item)
-    if (this.#laneOf === undefined) taken.partition.isBusy = true
-    else if (lane !== undefined) {
-      const key = `${taken.partition} ${lane}`
-      const waiting = this.#lanes.get(key)
+    const orderingKey = this.#orderingKeyOf?.(taken.item)
+    if (this.#orderingKeyOf === undefined) taken.partition.isBusy = true
+    else if (orderingKey !== undefined) {
+      const key = `${taken.partition} ${orderingKey}`
+      const waiting = this.#queues.get(key)
       if (waiting !== undefined) {
         waiting.push(taken)
         this.#waitingCount += 1
         return
       }
-      this.#lanes.set(key, [])
+      this.#queues.set(key, [])
       this.#start(taken, key)
       return
     }
     this.#start(taken, undefined)
   }
 
-  #start(taken: Taken<Item>, lane: string | undefined): void {
+  #start(taken: Taken<Item>, orderingKey: string | undefined): void {
     const { clock } = this.#reader
     const sinceMs = clock.monotonicMs()
     this.#active.set(taken, sinceMs)
@@ -233,11 +243,11 @@ class Run<Item> {
     try {
       const result = this.#policy === undefined ? this.#handler(taken.item) : this.#handle(taken, this.#policy)
       this.#reader.check(sinceMs, describe)
-      if (!isPromise(result)) this.#done(taken, lane)
+      if (!isPromise(result)) this.#done(taken, orderingKey)
       else {
         void this.#reader.awaitHandler(
           result,
-          () => this.#done(taken, lane),
+          () => this.#done(taken, orderingKey),
           (error: unknown) => this.#failed(taken, error),
         )
       }
@@ -252,15 +262,15 @@ class Run<Item> {
     return failed.handle(record, taken.bytes!, () => this.#handler(taken.item), isOver)
   }
 
-  #done(taken: Taken<Item>, lane: string | undefined): void {
+  #done(taken: Taken<Item>, orderingKey: string | undefined): void {
     this.#active.delete(taken)
     taken.partition.isBusy = false
     this.#reader.finish(taken)
-    const next = lane === undefined ? undefined : this.#lanes.get(lane)!.shift()
+    const next = orderingKey === undefined ? undefined : this.#queues.get(orderingKey)!.shift()
     if (next !== undefined && this.#failure === undefined) {
       this.#waitingCount -= 1
-      this.#start(next, lane)
-    } else if (lane !== undefined) this.#lanes.delete(lane)
+      this.#start(next, orderingKey)
+    } else if (orderingKey !== undefined) this.#queues.delete(orderingKey)
     this.#wake()
   }
 
@@ -272,9 +282,9 @@ class Run<Item> {
     this.#reader.wake()
   }
 
-  /** What has begun comes to its end; what has not, or has failed, goes back to its partition. */
+  /** Waits for running handlers, and rewinds to the items that failed or never started. */
   async #finishAll(): Promise<void> {
-    for (const lane of this.#lanes.values()) this.#unhandled.push(...lane.splice(0))
+    for (const queue of this.#queues.values()) this.#unhandled.push(...queue.splice(0))
     for (const [taken, timer] of this.#postponed) {
       timer.cancel()
       this.#unhandled.push(taken)
@@ -289,7 +299,7 @@ class Run<Item> {
   }
 }
 
-function laneOfKey({ key }: ConsumedRecord<unknown, unknown>): string | undefined {
+function orderingKeyOfRecord({ key }: ConsumedRecord<unknown, unknown>): string | undefined {
   if (key === null) return undefined
   if (key instanceof Uint8Array) return Buffer.from(key.buffer, key.byteOffset, key.length).toString('latin1')
   return typeof key === 'object' ? JSON.stringify(key) : String(key)

@@ -1,6 +1,6 @@
 import type { MetadataSnapshot } from '../metadata-snapshot.ts'
 
-/** The topics that a consumer wants: by their names, or all that a pattern matches. */
+/** A consumer's subscription: a list of topic names, or a pattern. */
 export class Subscription {
   readonly names: readonly string[]
   readonly pattern: RegExp | undefined
@@ -8,12 +8,12 @@ export class Subscription {
 
   constructor(wanted: readonly string[] | RegExp, options: { readonly excludesInternal: boolean }) {
     this.names = wanted instanceof RegExp ? [] : [...new Set(wanted)]
-    // A pattern with the flag `g` or `y` remembers where it matched last.
+    // The flags `g` and `y` would make `test` stateful.
     this.pattern = wanted instanceof RegExp ? new RegExp(wanted.source, wanted.flags.replace(/[gy]/g, '')) : undefined
     this.#excludesInternal = options.excludesInternal
   }
 
-  /** With some topics more. */
+  /** Returns a subscription that also includes these topics. */
   with(names: readonly string[]): Subscription {
     const { pattern } = this
     const options = { excludesInternal: this.#excludesInternal }
@@ -22,12 +22,12 @@ export class Subscription {
     return new Subscription(new RegExp(`${pattern.source}|^(?:${quoted})$`, pattern.flags), options)
   }
 
-  /** What has to be asked for to know the topics. */
+  /** The topics whose metadata is needed to resolve the subscription. */
   get wantedMetadata(): readonly string[] | 'all' {
     return this.pattern === undefined ? this.names : 'all'
   }
 
-  /** Names are given whether or not the topics are there. */
+  /** Resolves the subscription to topic names. Explicit names are returned even if the topics do not exist. */
   topicsIn(metadata: MetadataSnapshot): readonly string[] {
     const { pattern } = this
     if (pattern === undefined) return this.names

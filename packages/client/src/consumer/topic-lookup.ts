@@ -4,16 +4,18 @@ import type { MetadataSnapshot } from '../metadata-snapshot.ts'
 
 export interface TopicLookupOptions {
   readonly cluster: Cluster
-  /** The topics that the program has named. A pattern never matches a topic that the user may not describe. */
+  /**
+   * The topics that the application named explicitly. A pattern never matches a topic that the user may not describe.
+   */
   readonly topics: () => Iterable<string>
   readonly allowAutoTopicCreation: boolean
   readonly onRefused: (error: unknown) => void
 }
 
-/** Waiting does not help against these, as it does for a topic that is not there yet. */
+/** Metadata errors that waiting does not resolve, unlike a topic that does not exist yet. */
 const refusals: ReadonlySet<ErrorName> = new Set(['TOPIC_AUTHORIZATION_FAILED', 'INVALID_TOPIC_EXCEPTION'])
 
-/** Asks for the metadata of a consumer's topics, and reports each answer that refuses one of them. */
+/** Requests metadata for a consumer's topics, and reports authorization errors and invalid topic names. */
 export class TopicLookup {
   readonly #options: TopicLookupOptions
   #stopListening: (() => void) | undefined
@@ -23,7 +25,7 @@ export class TopicLookup {
     this.#options = options
   }
 
-  /** Asks for those of `names` that are not known, and watches all later answers. */
+  /** Requests metadata for the unknown topics in `names`, and checks all later metadata updates. */
   start(names: readonly string[]): void {
     const { cluster } = this.#options
     this.#stopListening ??= cluster.onMetadata((now, before) => this.#check(now, before))
@@ -36,7 +38,7 @@ export class TopicLookup {
     this.#stopListening = undefined
   }
 
-  /** Returns whether a broker has answered. */
+  /** Returns whether a broker responded. */
   async #lookUp(topics: readonly string[]): Promise<boolean> {
     const { cluster, allowAutoTopicCreation } = this.#options
     try {
@@ -50,7 +52,7 @@ export class TopicLookup {
 
   #check(now: MetadataSnapshot, before: MetadataSnapshot): void {
     if (now.errors.size === 0 || this.#isConfirming) return
-    // The same object is an old answer, and the right may have been granted since.
+    // An unchanged error object comes from an old response, and the permission may have been granted since.
     const refused = [...this.#options.topics()].filter(
       (topic) => isRefusal(now.errors.get(topic)) && now.errors.get(topic) !== before.errors.get(topic),
     )
@@ -59,7 +61,10 @@ export class TopicLookup {
     else void this.#confirm([...new Set(refused)])
   }
 
-  /** A producer of the same client may have been refused the creation of a topic that this consumer only waits for. */
+  /**
+   * Repeats the lookup without auto-creation. The error may come from a producer of this client that may not create the
+   * topic.
+   */
   async #confirm(topics: readonly string[]): Promise<void> {
     this.#isConfirming = true
     const isAnswered = await this.#lookUp(topics)
@@ -75,7 +80,7 @@ function isRefusal(error: KafkaError | undefined): boolean {
   return error !== undefined && refusals.has(error.errorName)
 }
 
-/** The error for a heartbeat that was refused because of its subscription. A coordinator does not say which topic it was. */
+/** The error for a heartbeat whose subscription is not authorized. The coordinator does not say which topic it was. */
 export function refusedSubscription(topics: readonly string[]): KafkaError {
   const subject = `${topics.length === 1 ? 'topic' : 'one of the topics'} ${topics.join(', ')}`
   return new KafkaError('TOPIC_AUTHORIZATION_FAILED', `${subject}: ${errorText('TOPIC_AUTHORIZATION_FAILED')}`)

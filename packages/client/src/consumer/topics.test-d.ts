@@ -6,7 +6,7 @@ interface Order {
   readonly total: number
 }
 
-/** What a program sees of the types of its topics. Nothing here runs: it compiles or does not. */
+/** Checks at compile time the record types that topics give a consumer. This function is never called. */
 export async function typesOfRecords(client: Client): Promise<void> {
   const orders = topic('orders', { key: string(), value: json<Order>() })
   const audits = topic('audits', { value: string() })
@@ -33,6 +33,6 @@ export async function typesOfRecords(client: Client): Promise<void> {
   await client.consumer({ topics: orders }).run({
     eachRecord: ({ value }) => expectTypeOf(value).toEqualTypeOf<Order | null>(),
   })
-  // @ts-expect-error: an offset reset that there is not
+  // @ts-expect-error: not a valid offset reset policy
   client.consumer({ topics: orders, autoOffsetReset: 'newest' })
 }

@@ -1,16 +1,18 @@
 import type { Deserializer, Topic } from '../serde/index.ts'
 import type { ConsumedRecord } from './consumed-record.ts'
 
-// biome-ignore lint/suspicious/noExplicitAny: topics of any types, which are taken from them
+// biome-ignore lint/suspicious/noExplicitAny: the key and value types are inferred from each topic
 type AnyTopic = Topic<any, any>
 
-/** What a consumer subscribes to: topics with their types, names, or all topics that a pattern matches. */
+/** What a consumer subscribes to: typed topics, topic names, or a pattern. */
 export type TopicSelection = string | AnyTopic | RegExp | readonly (string | AnyTopic)[]
 
 type RecordOfOne<One, K, V> =
   One extends Topic<infer TopicKey, infer TopicValue> ? ConsumedRecord<TopicKey, TopicValue> : ConsumedRecord<K, V>
 
-/** The records of what is selected; those of topics that are only named are of the types of the options `key` and `value`. */
+/**
+ * The record type of a selection. Topics given by name or pattern take their types from the `key` and `value` options.
+ */
 export type RecordOf<Selection, K, V> = Selection extends readonly (infer One)[]
   ? RecordOfOne<One, K, V>
   : RecordOfOne<Selection, K, V>
@@ -20,7 +22,7 @@ export interface TopicDeserializers {
   readonly value: Deserializer<unknown>
 }
 
-/** The names or the pattern, and the deserializers of the topics that bring their own. */
+/** Splits a selection into its names or pattern, and the deserializers of its typed topics. */
 export function readSelection(selection: TopicSelection): {
   readonly wanted: readonly string[] | RegExp
   readonly deserializers: ReadonlyMap<string, TopicDeserializers>

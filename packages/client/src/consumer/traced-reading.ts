@@ -12,7 +12,7 @@ export interface TracedReader {
 
 type Item = ConsumedRecord<unknown, unknown> | ConsumedBatch<unknown, unknown>
 
-/** What a span tells of a record or of a batch. */
+/** Extracts the span data of a record or batch. */
 export function tracedRecords(item: Item): TracedRecords {
   const { topic, partition } = item
   if (!(item instanceof ConsumedBatch)) {
@@ -21,7 +21,7 @@ export function tracedRecords(item: Item): TracedRecords {
   return { topic, partition, recordCount: item.recordCount, headers: item.headers() }
 }
 
-/** An iterator with a span for each item that the program has asked for. */
+/** Wraps an iterator so that each delivered item gets a span. */
 export function tracedIterator<R>(
   iterator: AsyncIterator<R, undefined>,
   reader: TracedReader,
@@ -38,12 +38,12 @@ export function tracedIterator<R>(
   }
 }
 
-/** The same handlers, each call in a span of its own. */
+/** Wraps the handlers so that each call runs in its own span. */
 export function tracedHandlers<R, B>(options: RunOptions<R, B>, { tracing, groupId }: TracedReader): RunOptions<R, B> {
   const traced = <One>(handler: ((item: One) => unknown) | undefined) => {
     if (handler === undefined) return undefined
     const handle = (item: One) => tracing.process(tracedRecords(item as Item), groupId, () => handler(item))
-    // Warnings name the handler.
+    // Keep the handler's name, which the blocked-event-loop warning reports.
     return Object.defineProperty(handle, 'name', { value: handler.name })
   }
   return { ...options, eachRecord: traced(options.eachRecord), eachBatch: traced(options.eachBatch) }

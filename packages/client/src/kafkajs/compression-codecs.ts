@@ -15,10 +15,13 @@ interface Codec {
 
 const DECOMPRESSED_BYTES_MAX = 256 * 1024 * 1024
 
-/** KafkaJS brings gzip, and programs that use other codecs set them here. All of them are there already; what is set takes their place. */
+/**
+ * The compression codecs by type. Unlike in KafkaJS, all four are built in; a codec that the application sets replaces
+ * ours.
+ */
 export const CompressionCodecs: Record<
   CompressionTypes.GZIP | CompressionTypes.Snappy | CompressionTypes.LZ4 | CompressionTypes.ZSTD,
-  // biome-ignore lint/suspicious/noExplicitAny: so that codecs of any make can be set
+  // biome-ignore lint/suspicious/noExplicitAny: third-party codecs have their own types
   () => any
 > = {
   [CompressionTypes.GZIP]: codecOf(CompressionTypes.GZIP),
@@ -29,7 +32,7 @@ export const CompressionCodecs: Record<
 
 const own = { ...CompressionCodecs }
 
-/** What a program has set, for producers and consumers. */
+/** Adapts the codecs that the application has replaced for the core client. */
 export const setCodecs: OwnCodecs = {
   compress(type, bytes) {
     const codec = setCodec(type)

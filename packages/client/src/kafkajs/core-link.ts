@@ -8,7 +8,7 @@ import { loadOpenTelemetry } from '../tracing/open-telemetry.ts'
 import { setCodecs } from './compression-codecs.ts'
 import { KafkaJSConnectionError, KafkaJSError, KafkaJSNonRetriableError } from './errors.ts'
 import { coreLogger } from './logger.ts'
-import { patienceMs, type RetrySettings, retrying, TIMER_MS_MAX } from './retry.ts'
+import { type RetrySettings, retrying, TIMER_MS_MAX, totalBackoffMs } from './retry.ts'
 import { loginError, saslOptions } from './security.ts'
 import { clampSetting } from './setting-ranges.ts'
 import { SilenceWatch } from './silence-watch.ts'
@@ -29,8 +29,8 @@ export interface CoreLinkOptions {
 const METADATA_AGE_MS_MIN = 100
 
 /**
- * The client's core under one producer, consumer or admin. Each has its own, with its own connections, because each is connected
- * and disconnected by itself and tells of its own requests.
+ * Owns the core `Client` behind one KafkaJS producer, consumer or admin. Each has its own client and connections,
+ * because each connects and disconnects separately and emits events for its own requests.
  */
 export class CoreLink {
   readonly #options: CoreLinkOptions
@@ -47,39 +47,39 @@ export class CoreLink {
     return this.#client !== undefined
   }
 
-  /** Throws where `connect` has not been called, or has not succeeded. */
+  /** The connected client. Throws if `connect` has not succeeded. */
   get client(): Client {
     if (this.#client !== undefined) return this.#client
     throw new KafkaJSError('There is no connection: call connect() first')
   }
 
-  /** Runs an attempt as often as the settings allow, connected first where it is not. */
-  retrying<T>(attempt: (client: Client) => Promise<T>, isPassing?: (error: Error) => boolean): Promise<T> {
+  /** Runs an attempt with KafkaJS's retry settings, and connects first if necessary. */
+  retrying<T>(attempt: (client: Client) => Promise<T>, isTransient?: (error: Error) => boolean): Promise<T> {
     const { retry, platform } = this.#options
-    const world = { clock: platform.clock, random: platform.random, isPassing }
+    const world = { clock: platform.clock, random: platform.random, isTransient }
     return retrying(retry, world, async () => attempt(await this.connect()))
   }
 
-  /** Has `onSilent` called when no broker has answered for as long as the settings for retries allow; from `start` on. */
+  /** Creates a watch that, once started, calls `onSilent` if no broker responds within the total retry time. */
   watchSilence(onSilent: (error: Error) => void): SilenceWatch {
     const { platform, retry } = this.#options
     return new SilenceWatch({
       clock: platform.clock,
-      limitMs: patienceMs(retry),
+      limitMs: totalBackoffMs(retry),
       onSilent,
       lastAnswerMs: () => this.#lastAnswerMs,
       ask: async () => this.#client?.cluster.refresh({ topics: [] }),
     })
   }
 
-  /** Resolves when any broker answers anything; of several calls only the last. */
+  /** Resolves at the next response from any broker. Only the latest call is resolved. */
   nextAnswer(): Promise<void> {
     return new Promise((resolve) => {
       this.#onNextAnswer = resolve
     })
   }
 
-  /** Resolves once a broker has answered. Calls at the same time share one attempt. */
+  /** Resolves once a broker has responded. Concurrent calls share one attempt. */
   connect(): Promise<Client> {
     if (this.#client !== undefined) return Promise.resolve(this.#client)
     this.#connecting ??= this.#connect().finally(() => {
@@ -88,7 +88,7 @@ export class CoreLink {
     return this.#connecting
   }
 
-  /** Waits for what is under way: producers send what is left. */
+  /** Closes the client after any pending connect. Producers flush first. */
   async disconnect(): Promise<void> {
     await this.#connecting?.catch(() => undefined)
     const client = this.#client
@@ -139,7 +139,7 @@ export class CoreLink {
       platform: { ...platform, logger: completeLogger(coreLogger(logger.namespace('Client'))) },
       metadataMaxAgeMs: clampSetting(metadataMaxAgeMs, METADATA_AGE_MS_MIN),
       observer: this.#observer,
-      // KafkaJS sends none, and its events would tell of these requests.
+      // KafkaJS pushes no metrics, and these requests would appear in its request events.
       enableMetricsPush: false,
       openTelemetry: this.#options.isInstrumented === true ? undefined : loadOpenTelemetry(),
       bootstrapServers: await bootstrapServers(config),
@@ -156,7 +156,7 @@ export function requestTimeoutMs({ requestTimeout = 30_000, enforceRequestTimeou
   return enforceRequestTimeout ? clampSetting(requestTimeout ?? 30_000, 1) : TIMER_MS_MAX
 }
 
-/** The list, or what a function gives each time. */
+/** Resolves and validates `config.brokers`. A function is called again for every connect. */
 async function bootstrapServers({ brokers }: KafkaConfig): Promise<string[]> {
   let list: unknown = brokers
   if (typeof brokers === 'function') {

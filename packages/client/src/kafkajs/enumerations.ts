@@ -1,9 +1,6 @@
 import type * as declared from './types/enumerations.ts'
 
-/**
- * KafkaJS has enumerations, which exist in TypeScript alone. Here each is an object for the program, a type for its values, and names for
- * the types of single ones, so that a program may use them as it did.
- */
+/** The compression codecs that `send` accepts. */
 export const CompressionTypes = {
   None: 0,
   GZIP: 1,
@@ -20,6 +17,7 @@ export declare namespace CompressionTypes {
   type ZSTD = declared.CompressionTypes.ZSTD
 }
 
+/** The log levels, from `NOTHING` to `DEBUG`. */
 export const logLevel = { NOTHING: 0, ERROR: 1, WARN: 2, INFO: 4, DEBUG: 5 } as unknown as typeof declared.logLevel
 export type logLevel = declared.logLevel
 export declare namespace logLevel {
@@ -30,6 +28,7 @@ export declare namespace logLevel {
   type DEBUG = declared.logLevel.DEBUG
 }
 
+/** The types of resource that an ACL applies to. */
 export const AclResourceTypes = {
   UNKNOWN: 0,
   ANY: 1,
@@ -50,6 +49,7 @@ export declare namespace AclResourceTypes {
   type DELEGATION_TOKEN = declared.AclResourceTypes.DELEGATION_TOKEN
 }
 
+/** The operations that an ACL allows or denies. */
 export const AclOperationTypes = {
   UNKNOWN: 0,
   ANY: 1,
@@ -82,6 +82,7 @@ export declare namespace AclOperationTypes {
   type IDEMPOTENT_WRITE = declared.AclOperationTypes.IDEMPOTENT_WRITE
 }
 
+/** Whether an ACL allows or denies its operation. */
 export const AclPermissionTypes = {
   UNKNOWN: 0,
   ANY: 1,
@@ -96,6 +97,7 @@ export declare namespace AclPermissionTypes {
   type ALLOW = declared.AclPermissionTypes.ALLOW
 }
 
+/** How an ACL matches resource names. */
 export const ResourcePatternTypes = {
   UNKNOWN: 0,
   ANY: 1,
@@ -112,6 +114,7 @@ export declare namespace ResourcePatternTypes {
   type PREFIXED = declared.ResourcePatternTypes.PREFIXED
 }
 
+/** The types of resource that have settings. */
 export const ConfigResourceTypes = {
   UNKNOWN: 0,
   TOPIC: 2,
@@ -126,6 +129,7 @@ export declare namespace ConfigResourceTypes {
   type BROKER_LOGGER = declared.ConfigResourceTypes.BROKER_LOGGER
 }
 
+/** Where the value of a setting is defined. */
 export const ConfigSource = {
   UNKNOWN: 0,
   TOPIC_CONFIG: 1,

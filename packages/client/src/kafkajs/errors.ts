@@ -5,6 +5,7 @@ interface Described {
   readonly helpUrl?: string
 }
 
+/** The optional details of a `KafkaJSError`. */
 export interface KafkaJSErrorMetadata {
   retriable?: boolean
   topic?: string
@@ -13,7 +14,7 @@ export interface KafkaJSErrorMetadata {
   cause?: unknown
 }
 
-/** All errors of this API. `retriable` says whether the same call may succeed later. */
+/** The base class of this API's errors. `retriable` says whether the same call may succeed later. */
 export class KafkaJSError extends Error {
   override readonly name: string = 'KafkaJSError'
   readonly retriable: boolean
@@ -21,7 +22,7 @@ export class KafkaJSError extends Error {
   override readonly cause?: Error
 
   constructor(error: Error | string, { retriable = true, cause }: KafkaJSErrorMetadata = {}) {
-    super(textOf(error))
+    super(messageOf(error))
     this.retriable = retriable
     const { helpUrl } = error as Partial<Described>
     if (helpUrl !== undefined) this.helpUrl = helpUrl
@@ -29,6 +30,7 @@ export class KafkaJSError extends Error {
   }
 }
 
+/** An error that a retry would only repeat, such as an invalid argument. */
 export class KafkaJSNonRetriableError extends KafkaJSError {
   override readonly name: string = 'KafkaJSNonRetriableError'
 
@@ -37,13 +39,13 @@ export class KafkaJSNonRetriableError extends KafkaJSError {
   }
 }
 
-/** What a broker has answered. */
+/** An error code in a broker's response. */
 export class KafkaJSProtocolError extends KafkaJSError {
   override readonly name: string = 'KafkaJSProtocolError'
-  /** Kafka's name of the error. */
+  /** The name of the error code, such as `UNKNOWN_TOPIC_OR_PARTITION`. */
   readonly type: string
   readonly code: number
-  /** The explanation of the broker or the client, which KafkaJS does not keep. */
+  /** The broker's or client's own explanation. KafkaJS does not have this field. */
   readonly detail?: string
 
   constructor(error: Error | string, { retriable, cause }: KafkaJSErrorMetadata = {}) {
@@ -60,6 +62,7 @@ export class KafkaJSProtocolError extends KafkaJSError {
   }
 }
 
+/** KafkaJS's error for a fetch offset outside a partition's log. */
 export class KafkaJSOffsetOutOfRange extends KafkaJSProtocolError {
   override readonly name: string = 'KafkaJSOffsetOutOfRange'
   readonly topic: string
@@ -72,6 +75,7 @@ export class KafkaJSOffsetOutOfRange extends KafkaJSProtocolError {
   }
 }
 
+/** KafkaJS's error for a first join, which must be repeated with the assigned member id. */
 export class KafkaJSMemberIdRequired extends KafkaJSProtocolError {
   override readonly name: string = 'KafkaJSMemberIdRequired'
   readonly memberId: string
@@ -82,7 +86,7 @@ export class KafkaJSMemberIdRequired extends KafkaJSProtocolError {
   }
 }
 
-/** The settings for retries allow no further attempt; `cause` is what the last one failed with. */
+/** Thrown when the retries are exhausted. `cause` is the error of the last attempt. */
 export class KafkaJSNumberOfRetriesExceeded extends KafkaJSNonRetriableError {
   override readonly name: string = 'KafkaJSNumberOfRetriesExceeded'
   override readonly stack: string
@@ -98,10 +102,11 @@ export class KafkaJSNumberOfRetriesExceeded extends KafkaJSNonRetriableError {
   }
 }
 
+/** A broker could not be reached. */
 export class KafkaJSConnectionError extends KafkaJSError {
   override readonly name: string = 'KafkaJSConnectionError'
   readonly broker: string
-  /** Of the operating system, such as ECONNREFUSED. */
+  /** The operating system's error code, such as ECONNREFUSED. */
   readonly code?: string
 
   constructor(error: Error | string, { broker, code, cause }: KafkaJSConnectionErrorMetadata = {}) {
@@ -111,6 +116,7 @@ export class KafkaJSConnectionError extends KafkaJSError {
   }
 }
 
+/** A connection closed while a request was in flight. */
 export class KafkaJSConnectionClosedError extends KafkaJSConnectionError {
   override readonly name: string = 'KafkaJSConnectionClosedError'
   readonly host: string
@@ -126,6 +132,7 @@ export class KafkaJSConnectionClosedError extends KafkaJSConnectionError {
   }
 }
 
+/** A request got no response within `requestTimeout`. */
 export class KafkaJSRequestTimeoutError extends KafkaJSError {
   override readonly name: string = 'KafkaJSRequestTimeoutError'
   readonly broker: string
@@ -144,10 +151,12 @@ export class KafkaJSRequestTimeoutError extends KafkaJSError {
   }
 }
 
+/** KafkaJS's error for missing cluster metadata. */
 export class KafkaJSMetadataNotLoaded extends KafkaJSError {
   override readonly name: string = 'KafkaJSMetadataNotLoaded'
 }
 
+/** KafkaJS's error for missing metadata of one topic. */
 export class KafkaJSTopicMetadataNotLoaded extends KafkaJSMetadataNotLoaded {
   override readonly name: string = 'KafkaJSTopicMetadataNotLoaded'
   readonly topic: string
@@ -158,6 +167,7 @@ export class KafkaJSTopicMetadataNotLoaded extends KafkaJSMetadataNotLoaded {
   }
 }
 
+/** KafkaJS's error for an assignment with partitions that are not in the metadata. */
 export class KafkaJSStaleTopicMetadataAssignment extends KafkaJSError {
   override readonly name: string = 'KafkaJSStaleTopicMetadataAssignment'
   readonly topic: string
@@ -166,11 +176,12 @@ export class KafkaJSStaleTopicMetadataAssignment extends KafkaJSError {
   constructor(error: Error | string, metadata: Partial<KafkaJSStaleTopicMetadataAssignmentMetadata> = {}) {
     super(error)
     this.topic = metadata.topic as string
-    // KafkaJS declares a number and gives the partitions.
+    // KafkaJS declares a number but stores the array of partitions.
     this.unknownPartitions = metadata.unknownPartitions as unknown as number
   }
 }
 
+/** `deleteGroups` failed for the groups in `groups`. */
 export class KafkaJSDeleteGroupsError extends KafkaJSError {
   override readonly name: string = 'KafkaJSDeleteGroupsError'
   readonly groups: KafkaJSDeleteGroupsErrorGroups[]
@@ -181,7 +192,7 @@ export class KafkaJSDeleteGroupsError extends KafkaJSError {
   }
 }
 
-/** Retriable where all that failed may succeed later. */
+/** Thrown if `deleteTopicRecords` fails for some partitions. It is retriable if all their errors are. */
 export class KafkaJSDeleteTopicRecordsError extends KafkaJSError {
   override readonly name: string = 'KafkaJSDeleteTopicRecordsError'
   readonly partitions: KafkaJSDeleteTopicRecordsErrorPartition[]
@@ -192,6 +203,7 @@ export class KafkaJSDeleteTopicRecordsError extends KafkaJSError {
   }
 }
 
+/** The broker does not support a required API or version. */
 export class KafkaJSServerDoesNotSupportApiKey extends KafkaJSNonRetriableError {
   override readonly name: string = 'KafkaJSServerDoesNotSupportApiKey'
   readonly apiKey: number
@@ -204,50 +216,62 @@ export class KafkaJSServerDoesNotSupportApiKey extends KafkaJSNonRetriableError 
   }
 }
 
+/** A broker or partition leader is not in the metadata. */
 export class KafkaJSBrokerNotFound extends KafkaJSError {
   override readonly name: string = 'KafkaJSBrokerNotFound'
 }
 
+/** KafkaJS's error for a truncated message in a fetch response. */
 export class KafkaJSPartialMessageError extends KafkaJSNonRetriableError {
   override readonly name: string = 'KafkaJSPartialMessageError'
 }
 
+/** SASL authentication failed, or its options are incomplete. */
 export class KafkaJSSASLAuthenticationError extends KafkaJSNonRetriableError {
   override readonly name: string = 'KafkaJSSASLAuthenticationError'
 }
 
+/** KafkaJS's error for a group without a coordinator. */
 export class KafkaJSGroupCoordinatorNotFound extends KafkaJSNonRetriableError {
   override readonly name: string = 'KafkaJSGroupCoordinatorNotFound'
 }
 
+/** The requested feature is not supported. */
 export class KafkaJSNotImplemented extends KafkaJSNonRetriableError {
   override readonly name: string = 'KafkaJSNotImplemented'
 }
 
+/** KafkaJS's base class for internal timeouts. */
 export class KafkaJSTimeout extends KafkaJSNonRetriableError {
   override readonly name: string = 'KafkaJSTimeout'
 }
 
+/** KafkaJS's error for a timeout on an internal lock. */
 export class KafkaJSLockTimeout extends KafkaJSTimeout {
   override readonly name: string = 'KafkaJSLockTimeout'
 }
 
+/** KafkaJS's error for an unexpected record format in a message set. */
 export class KafkaJSUnsupportedMagicByteInMessageSet extends KafkaJSNonRetriableError {
   override readonly name: string = 'KafkaJSUnsupportedMagicByteInMessageSet'
 }
 
+/** KafkaJS's error for a failed internal assertion. */
 export class KafkaJSInvariantViolation extends KafkaJSNonRetriableError {
   override readonly name: string = 'KafkaJSInvariantViolation'
 
   constructor(error: Error | string, options?: { readonly cause?: unknown }) {
-    super(`Invariant violated: ${textOf(error)}. This is likely a bug and should be reported.`, options)
+    super(`Invariant violated: ${messageOf(error)}. This is likely a bug and should be reported.`, options)
   }
 }
 
+/** KafkaJS's error for a malformed varint. */
 export class KafkaJSInvalidVarIntError extends KafkaJSNonRetriableError {}
 
+/** KafkaJS's error for a malformed varlong. */
 export class KafkaJSInvalidLongError extends KafkaJSNonRetriableError {}
 
+/** The creation of one topic failed. */
 export class KafkaJSCreateTopicError extends KafkaJSProtocolError {
   override readonly name: string = 'KafkaJSCreateTopicError'
   readonly topic: string
@@ -258,6 +282,7 @@ export class KafkaJSCreateTopicError extends KafkaJSProtocolError {
   }
 }
 
+/** A partition reassignment was rejected. */
 export class KafkaJSAlterPartitionReassignmentsError extends KafkaJSProtocolError {
   override readonly name: string = 'KafkaJSAlterPartitionReassignmentsError'
   readonly topic?: string
@@ -270,7 +295,7 @@ export class KafkaJSAlterPartitionReassignmentsError extends KafkaJSProtocolErro
   }
 }
 
-/** What went wrong with several parts of one call. */
+/** Collects the errors of several items of one call, such as the topics of `createTopics`. */
 export class KafkaJSAggregateError extends Error {
   override readonly name: string = 'KafkaJSAggregateError'
   readonly errors: (Error | string)[]
@@ -281,8 +306,10 @@ export class KafkaJSAggregateError extends Error {
   }
 }
 
+/** KafkaJS's internal signal to redistribute its fetchers. */
 export class KafkaJSFetcherRebalanceError extends Error {}
 
+/** KafkaJS's error for a cluster without available brokers. */
 export class KafkaJSNoBrokerAvailableError extends KafkaJSError {
   override readonly name: string = 'KafkaJSNoBrokerAvailableError'
 
@@ -291,43 +318,50 @@ export class KafkaJSNoBrokerAvailableError extends KafkaJSError {
   }
 }
 
-function textOf(error: Error | string): string {
+function messageOf(error: Error | string): string {
   return (error as Error | undefined)?.message ?? String(error)
 }
 
+/** One group that `deleteGroups` could not delete. */
 export interface KafkaJSDeleteGroupsErrorGroups {
   groupId: string
   errorCode: number
   error: KafkaJSError
 }
 
+/** The partitions of a topic for which `deleteTopicRecords` failed. */
 export interface KafkaJSDeleteTopicRecordsErrorTopic {
   topic: string
   partitions: KafkaJSDeleteTopicRecordsErrorPartition[]
 }
 
+/** One partition for which `deleteTopicRecords` failed. */
 export interface KafkaJSDeleteTopicRecordsErrorPartition {
   partition: number
   offset: string
   error: KafkaJSError
 }
 
+/** The details of a `KafkaJSOffsetOutOfRange`. */
 export interface KafkaJSOffsetOutOfRangeMetadata {
   topic: string
   partition: number
 }
 
+/** The details of a `KafkaJSNumberOfRetriesExceeded`. */
 export interface KafkaJSNumberOfRetriesExceededMetadata {
   retryCount: number
   retryTime: number
 }
 
+/** The details of a `KafkaJSConnectionError`. */
 export interface KafkaJSConnectionErrorMetadata {
   broker?: string
   code?: string
   cause?: unknown
 }
 
+/** The details of a `KafkaJSRequestTimeoutError`. */
 export interface KafkaJSRequestTimeoutErrorMetadata {
   broker: string
   clientId: string
@@ -337,15 +371,18 @@ export interface KafkaJSRequestTimeoutErrorMetadata {
   pendingDuration: number
 }
 
+/** The details of a `KafkaJSTopicMetadataNotLoaded`. */
 export interface KafkaJSTopicMetadataNotLoadedMetadata {
   topic: string
 }
 
+/** The details of a `KafkaJSStaleTopicMetadataAssignment`. */
 export interface KafkaJSStaleTopicMetadataAssignmentMetadata {
   topic: string
   unknownPartitions: PartitionMetadata[]
 }
 
+/** The details of a `KafkaJSServerDoesNotSupportApiKey`. */
 export interface KafkaJSServerDoesNotSupportApiKeyMetadata {
   apiKey: number
   apiName: string

@@ -5,10 +5,10 @@ import type { InstrumentationEvent } from './types/events.ts'
 
 type Listener = (event: InstrumentationEvent<unknown>) => unknown
 
-/** Events are numbered over the whole process. */
+/** Event ids are unique within the process. */
 let nextId = 0
 
-/** Tells listeners what a producer, consumer or admin does. What a listener throws ends up in the log. */
+/** Emits the instrumentation events of a producer, consumer or admin. Exceptions from listeners are logged. */
 export class EventEmitter {
   readonly #names: Readonly<Record<string, string>>
   readonly #owner: string
@@ -28,7 +28,7 @@ export class EventEmitter {
     this.#logger = options.logger
   }
 
-  /** Gives a function that removes the listener. */
+  /** Adds a listener and returns a function that removes it. */
   on(name: string, listener: Listener): () => void {
     if (!Object.values(this.#names).includes(name)) {
       const known = Object.keys(this.#names).map((key) => `${this.#owner}.events.${key}`)
@@ -36,13 +36,13 @@ export class EventEmitter {
     }
     const listeners = this.#listeners.get(name) ?? new Set()
     this.#listeners.set(name, listeners)
-    // The same function may be given twice.
+    // Wrap the listener, so that the same function can be registered twice.
     const own: Listener = (event) => listener(event)
     listeners.add(own)
     return () => listeners.delete(own)
   }
 
-  /** Whether an event is worth its payload. */
+  /** Whether an event has listeners, so that callers can skip building its payload. */
   has(name: string): boolean {
     return (this.#listeners.get(name)?.size ?? 0) > 0
   }

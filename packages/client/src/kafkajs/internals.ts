@@ -16,6 +16,7 @@ export const errorCodes = [...protocolMessages].map(([code, message]) => {
   return { type: protocolTypeOf(error), code, retriable: error.retriable, message }
 })
 
+/** Creates the `KafkaJSProtocolError` for a Kafka error code. */
 export function createErrorFromCode(code: number): KafkaJSProtocolError {
   const unknown = {
     type: 'KAFKAJS_UNKNOWN_ERROR_CODE',
@@ -26,6 +27,7 @@ export function createErrorFromCode(code: number): KafkaJSProtocolError {
   return new KafkaJSProtocolError((errorCodes.find((one) => one.code === code) ?? unknown) as unknown as Error)
 }
 
+/** Creates a logger from a level, by default INFO, and a log creator. */
 export function createLogger(options: { readonly level?: logLevel; readonly logCreator: logCreator }): Logger {
   return createClockedLogger({
     clock: new NodeClock(),

@@ -11,7 +11,20 @@ import type { KafkaConfig, Logger } from './types/config.ts'
 import type { Consumer, ConsumerConfig } from './types/consumer.ts'
 import type { Producer, ProducerConfig } from './types/producer.ts'
 
-/** KafkaJS's entry: makes producers, consumers and admins of one cluster. */
+/**
+ * The entry point of the KafkaJS-compatible API. It creates the producers, consumers and admins of one cluster.
+ *
+ * @example
+ * ```ts
+ * import { Kafka } from '@ottla/client/kafkajs'
+ *
+ * const kafka = new Kafka({ clientId: 'shop', brokers: ['localhost:9092'] })
+ * const producer = kafka.producer()
+ * await producer.connect()
+ * await producer.send({ topic: 'orders', messages: [{ key: 'a', value: 'hello' }] })
+ * await producer.disconnect()
+ * ```
+ */
 export class Kafka {
   readonly #context: ProducerContext & ConsumerContext
 
@@ -26,24 +39,54 @@ export class Kafka {
     this.#context = { config, platform, logger, readers }
   }
 
+  /** Creates a producer. Call `connect` on it before sending. */
   producer(config?: ProducerConfig): Producer {
     return createProducer({ ...this.#context, isInstrumented: isWrapped(this.producer) }, config)
   }
 
+  /**
+   * Creates a consumer. Throws if `groupId` is missing or `heartbeatInterval` is not below `sessionTimeout`.
+   *
+   * @example
+   * ```ts
+   * import { Kafka } from '@ottla/client/kafkajs'
+   *
+   * const consumer = new Kafka({ brokers: ['localhost:9092'] }).consumer({ groupId: 'billing' })
+   * await consumer.connect()
+   * await consumer.subscribe({ topics: ['orders'], fromBeginning: true })
+   * await consumer.run({
+   *   eachMessage: async ({ message }) => console.log(message.offset, message.value?.toString()),
+   * })
+   * ```
+   */
   consumer(config: ConsumerConfig): Consumer {
     return createConsumer({ ...this.#context, isInstrumented: isWrapped(this.consumer) }, config)
   }
 
+  /**
+   * Creates an admin client.
+   *
+   * @example
+   * ```ts
+   * import { Kafka } from '@ottla/client/kafkajs'
+   *
+   * const admin = new Kafka({ brokers: ['localhost:9092'] }).admin()
+   * await admin.connect()
+   * await admin.createTopics({ topics: [{ topic: 'orders', numPartitions: 3 }] })
+   * await admin.disconnect()
+   * ```
+   */
   admin(config?: AdminConfig): Admin {
     return createAdmin(this.#context, config)
   }
 
+  /** Returns the root logger. */
   logger(): Logger {
     return this.#context.logger
   }
 }
 
-/** OpenTelemetry's instrumentation marks the methods that it has replaced. */
+/** Detects a method that OpenTelemetry's instrumentation has wrapped. */
 function isWrapped(method: object): boolean {
   return '__wrapped' in method && method.__wrapped === true
 }

@@ -18,7 +18,7 @@ export interface LoggerOptions {
   readonly logCreator: logCreator
 }
 
-/** One line of JSON for each entry, on the console. */
+/** Writes each log entry to the console as one line of JSON. */
 export const consoleLogCreator: logCreator = () => (entry) => {
   const { namespace, label, log } = entry
   const message = namespace ? `[${namespace}] ${log.message}` : log.message
@@ -26,7 +26,7 @@ export const consoleLogCreator: logCreator = () => (entry) => {
   if (name !== undefined) printLine(name, JSON.stringify({ level: label, ...log, message }))
 }
 
-/** The variable KAFKAJS_LOG_LEVEL of the environment has the last word about levels. */
+/** Creates a KafkaJS logger. The environment variable KAFKAJS_LOG_LEVEL overrides the configured level. */
 export function createLogger({ clock, level, logCreator }: LoggerOptions): Logger {
   let common = levelInForce(level)
   const write = logCreator(common)
@@ -58,13 +58,13 @@ function levelInForce(level: logLevel): logLevel {
   return forced ?? level
 }
 
-/** What the client's core tells, in the log of this API. */
+/** Forwards the core client's log entries to a KafkaJS logger. */
 export function coreLogger(logger: Logger): Pick<PlatformLogger, Level> {
   const at = (level: Level) => (fields: LogFields, message: string) => logger[level](message, withErrorText(fields))
   return { error: at('error'), warn: at('warn'), info: at('info'), debug: at('debug') }
 }
 
-/** An error as JSON is an empty object. */
+/** Replaces an `Error` field with its message, because it would serialize to `{}`. */
 function withErrorText(fields: LogFields): LogFields {
   const { error } = fields
   return error instanceof Error ? { ...fields, error: error.message } : fields

@@ -4,7 +4,7 @@ import type { PartitionMetadata } from './types/messages.ts'
 
 const known = new WeakMap<TopicMetadata, PartitionMetadata[]>()
 
-/** The partitions of a topic as KafkaJS describes them. The same list as long as nothing has changed. */
+/** Converts a topic's partitions to KafkaJS's format. The result is cached until the metadata changes. */
 export function partitionMetadataOf(topic: TopicMetadata): PartitionMetadata[] {
   let partitions = known.get(topic)
   if (partitions === undefined) {

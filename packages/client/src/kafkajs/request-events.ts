@@ -8,7 +8,7 @@ export interface RequestEventNames {
   readonly REQUEST_TIMEOUT: string
 }
 
-/** Tells listeners of each request: what it was, to whom, and how long the answer took. */
+/** Emits the REQUEST and REQUEST_TIMEOUT events for a client's requests. */
 export function requestEvents(emitter: EventEmitter, names: RequestEventNames, clock: Clock): ExchangeObserver {
   const payloadOf = ({ api, version, correlationId, host, port, clientId, sentMs }: Exchange) => {
     const duration = Math.round(clock.monotonicMs() - sentMs)

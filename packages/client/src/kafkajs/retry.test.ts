@@ -1,11 +1,11 @@
 import { World } from '@ottla/platform/simulated'
 import { expect, it } from 'vitest'
 import { KafkaJSNonRetriableError } from './errors.ts'
-import { patienceMs, retrying, retrySettings } from './retry.ts'
+import { retrying, retrySettings, totalBackoffMs } from './retry.ts'
 
 const settings = retrySettings({ initialRetryTime: 100, factor: 0 }, { retries: 3 })
 
-it('tries as often as the settings say, with pauses that grow', async () => {
+it('retries the configured number of times with growing backoff', async () => {
   const world = new World(1)
   await world.run(async () => {
     const { platform } = world.node('program')
@@ -15,13 +15,13 @@ it('tries as often as the settings say, with pauses that grow', async () => {
       throw new Error('not yet')
     })
     await expect(failing).rejects.toMatchObject({ name: 'KafkaJSNumberOfRetriesExceeded', retryCount: 3 })
-    const pauses = times.slice(1).map((time, index) => Math.round(time - times[index]!))
-    expect(pauses).toEqual([100, 200, 400])
-    expect(patienceMs(settings)).toBe(700)
+    const backoff = times.slice(1).map((time, index) => Math.round(time - times[index]!))
+    expect(backoff).toEqual([100, 200, 400])
+    expect(totalBackoffMs(settings)).toBe(700)
   })
 })
 
-it('does not try again what cannot succeed', async () => {
+it('does not retry a non-retriable error', async () => {
   const world = new World(1)
   await world.run(async () => {
     for (const error of [new KafkaJSNonRetriableError('never'), new TypeError('a mistake')]) {
@@ -36,7 +36,7 @@ it('does not try again what cannot succeed', async () => {
   })
 })
 
-it('knows the patience of settings without end', () => {
-  expect(patienceMs(retrySettings({ retries: Number.MAX_SAFE_INTEGER }))).toBe(2 ** 31 - 1)
-  expect(patienceMs(retrySettings({ retries: 4, initialRetryTime: 50, multiplier: 1 }))).toBe(200)
+it('computes the total backoff, even for unlimited retries', () => {
+  expect(totalBackoffMs(retrySettings({ retries: Number.MAX_SAFE_INTEGER }))).toBe(2 ** 31 - 1)
+  expect(totalBackoffMs(retrySettings({ retries: 4, initialRetryTime: 50, multiplier: 1 }))).toBe(200)
 })

@@ -17,12 +17,12 @@ const defaults: RetrySettings = {
   multiplier: 2,
   retries: 5,
 }
-/** What a timer can wait for. */
+/** The longest delay that a timer supports. */
 export const TIMER_MS_MAX = 2 ** 31 - 1
-/** Mistakes in the program: the next attempt would fail like the last one. */
+/** Programming errors, which a retry would only repeat. */
 const programErrors = new Set(['RangeError', 'ReferenceError', 'SyntaxError', 'TypeError'])
 
-/** Later options win; what none of them says is as KafkaJS has it. */
+/** Merges retry options over KafkaJS's defaults. Later arguments win. */
 export function retrySettings(...options: readonly (RetryOptions | undefined)[]): RetrySettings {
   const settings = { ...defaults }
   for (const given of options) {
@@ -37,12 +37,12 @@ export function mayRetry(error: unknown): boolean {
   return retriable !== false && !programErrors.has(name ?? '')
 }
 
-/** The pauses between the attempts of one call, one after the other. */
-export class Pauses {
+/** Generates the backoff delays between the attempts of one call. */
+export class Backoff {
   readonly #settings: RetrySettings
   readonly #random: Random
   #nextMs: number
-  /** How many pauses there were. */
+  /** The number of delays so far. */
   count = 0
 
   constructor(settings: RetrySettings, random: Random) {
@@ -51,7 +51,7 @@ export class Pauses {
     this.#nextMs = this.#spread(settings.initialRetryTime)
   }
 
-  /** The next pause, which grows with each. */
+  /** Returns the next delay, which grows exponentially with jitter. */
   next(): number {
     const { multiplier, maxRetryTime } = this.#settings
     const pauseMs = this.#nextMs
@@ -64,7 +64,7 @@ export class Pauses {
     return this.count >= this.#settings.retries
   }
 
-  /** What a caller gets when no attempt is left. */
+  /** Builds the error for exhausted retries. */
   exceeded(error: Error): KafkaJSNumberOfRetriesExceeded {
     return new KafkaJSNumberOfRetriesExceeded(error, { retryCount: this.count, retryTime: Math.ceil(this.#nextMs) })
   }
@@ -78,48 +78,48 @@ export class Pauses {
 export interface RetryingWorld {
   readonly clock: Clock
   readonly random: Random
-  /** Whether another attempt may help. */
-  readonly isPassing?: ((error: Error) => boolean) | undefined
+  /** Decides which errors to retry. */
+  readonly isTransient?: ((error: Error) => boolean) | undefined
 }
 
-/** Runs `attempt` until it succeeds, fails for good, or was tried as often as the settings allow. */
+/** Runs `attempt` until it succeeds, fails with a non-retriable error, or exhausts the retries. */
 export async function retrying<T>(
   settings: RetrySettings,
-  { clock, random, isPassing = mayRetry }: RetryingWorld,
+  { clock, random, isTransient = mayRetry }: RetryingWorld,
   attempt: () => Promise<T>,
 ): Promise<T> {
-  const pauses = new Pauses(settings, random)
+  const backoff = new Backoff(settings, random)
   for (;;) {
     try {
       return await attempt()
     } catch (cause) {
       const error = kafkaJSErrorOf(cause)
-      if (!isPassing(error)) throw asFinal(error)
-      if (pauses.isOver) throw pauses.exceeded(error)
-      await clock.sleep(pauses.next())
+      if (!isTransient(error)) throw asFinal(error)
+      if (backoff.isOver) throw backoff.exceeded(error)
+      await clock.sleep(backoff.next())
     }
   }
 }
 
-/** As it is where it is one of this API's own. */
+/** Wraps an error as non-retriable, unless it is already a KafkaJS error. */
 export function asFinal(error: Error): Error {
   const isOwn = error instanceof KafkaJSError || error instanceof KafkaJSAggregateError
   return isOwn ? error : new KafkaJSNonRetriableError(error, { cause: error })
 }
 
-/** What a caller gets where the client's core has tried for as long as the settings allow. */
+/** Builds the error for retries that the core client has exhausted. */
 export function exceeded(error: Error, { initialRetryTime, multiplier, maxRetryTime, retries }: RetrySettings): Error {
   const retryTime = backoffAfter(retries + 1, { backoffMs: initialRetryTime, backoffMaxMs: maxRetryTime, multiplier })
   return new KafkaJSNumberOfRetriesExceeded(error, { retryCount: retries, retryTime })
 }
 
-/** How long all pauses of one call take together, as a limit for what the client's core tries by itself. */
-export function patienceMs({ initialRetryTime, multiplier, maxRetryTime, retries }: RetrySettings): number {
+/** Returns the sum of all backoff delays, which serves as the time limit for the core client's own retries. */
+export function totalBackoffMs({ initialRetryTime, multiplier, maxRetryTime, retries }: RetrySettings): number {
   let sum = 0
   let pauseMs = initialRetryTime
   for (let count = 0; count < retries; count += 1) {
     const nextMs = Math.min(pauseMs * multiplier, maxRetryTime)
-    // From here on they are all the same.
+    // The delay has reached its maximum, so all remaining delays are equal.
     if (nextMs <= pauseMs) return Math.min(sum + (retries - count) * pauseMs, TIMER_MS_MAX)
     sum += pauseMs
     pauseMs = nextMs

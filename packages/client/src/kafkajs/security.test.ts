@@ -7,7 +7,7 @@ import type { Logger, Mechanism, SASLOptions } from './types/config.ts'
 const world = { clock: new NodeClock(), random: new NodeRandom(), fetch }
 const logger = { namespace: () => logger } as unknown as Logger
 
-/** Logs in, and gives the name of the mechanism and what the broker gets to see. */
+/** Authenticates, and returns the mechanism's name and the messages that the broker receives. */
 async function logIn(sasl: SASLOptions | Mechanism, answer = ''): Promise<string[]> {
   const mechanism = saslMechanism(saslOptions(sasl, logger), world)
   const seen = [mechanism.mechanism]
@@ -19,7 +19,7 @@ async function logIn(sasl: SASLOptions | Mechanism, answer = ''): Promise<string
   return seen
 }
 
-it('logs in by the mechanisms that KafkaJS has', async () => {
+it("authenticates with KafkaJS's built-in mechanisms", async () => {
   const login = { username: 'ann', password: 'secret' }
   expect(await logIn({ mechanism: 'plain', ...login })).toEqual(['PLAIN', '\0ann\0secret'])
   const token = { mechanism: 'oauthbearer', oauthBearerProvider: async () => ({ value: 'abc' }) } as const
@@ -29,7 +29,7 @@ it('logs in by the mechanisms that KafkaJS has', async () => {
   expect(saslOptions({ mechanism: 'scram-sha-256', ...login }, logger)).toMatchObject({ mechanism: 'SCRAM-SHA-256' })
 })
 
-it('logs in by a mechanism that was written for KafkaJS', async () => {
+it('authenticates with a custom KafkaJS mechanism', async () => {
   const framed = (text: string) => Buffer.concat([Buffer.from([0, 0, 0, text.length]), Buffer.from(text)])
   const answers: unknown[] = []
   const mechanism = (encoded: Buffer): Mechanism => ({

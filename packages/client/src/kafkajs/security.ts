@@ -4,20 +4,20 @@ import type { SaslExchange, SaslMechanism, SaslOptions } from '@ottla/security'
 import { KafkaJSNonRetriableError, KafkaJSSASLAuthenticationError } from './errors.ts'
 import type { KafkaConfig, Logger, Mechanism, SASLOptions, SaslAuthenticateArgs } from './types/config.ts'
 
-/** How connections are made: by the program's own function, encrypted, or plainly. */
+/** Returns the factory for the `socketFactory` or `ssl` option, or `undefined` for plain TCP. */
 export function streamFactory({ ssl, socketFactory }: KafkaConfig): StreamFactory | undefined {
   if (socketFactory === undefined) return ssl ? openTls(ssl === true ? {} : ssl) : undefined
   return ({ host, port, signal }) =>
     new Promise((resolve, reject) => {
       const onConnect = () => queueMicrotask(() => resolve(socket))
-      // KafkaJS hands the option on as it is, whatever its type says.
+      // KafkaJS passes `ssl` on unchanged, even if it is a boolean.
       const socket = socketFactory({ host, port, ssl: ssl as object, onConnect })
       socket.on('error', reject)
       signal.addEventListener('abort', () => socket.destroy(), { once: true })
     })
 }
 
-/** Logins in the form of the client's core. */
+/** Converts KafkaJS's SASL options to the core client's. */
 export function saslOptions(sasl: SASLOptions | Mechanism, logger: Logger): SaslOptions {
   const name = sasl.mechanism.toUpperCase()
   const { authenticationProvider } = sasl as Partial<Mechanism>
@@ -32,7 +32,7 @@ export function saslOptions(sasl: SASLOptions | Mechanism, logger: Logger): Sasl
   return { ...sasl, mechanism: name } as SaslOptions
 }
 
-/** Words a rejected login as KafkaJS does. Returns other errors unchanged. */
+/** Converts an authentication failure to KafkaJS's error and message. Returns other errors unchanged. */
 export function loginError(sasl: KafkaConfig['sasl'], error: unknown): unknown {
   if (!sasl || !(error instanceof KafkaError) || error.errorName !== 'SASL_AUTHENTICATION_FAILED') return error
   const { message } = error.cause instanceof KafkaError ? error.cause : error
@@ -54,7 +54,9 @@ function oauthBearer(sasl: Extract<SASLOptions, { mechanism: 'oauthbearer' }>): 
   return { mechanism: 'OAUTHBEARER', token }
 }
 
-/** What a program has written for KafkaJS: there every message begins with its length, which Kafka adds by itself. */
+/**
+ * Adapts a custom KafkaJS mechanism. Its messages carry a length prefix, which the core client adds and removes itself.
+ */
 function ownMechanism(name: string, provider: Mechanism['authenticationProvider'], logger: Logger): SaslMechanism {
   return {
     mechanism: name,
@@ -81,7 +83,7 @@ const LENGTH_BYTES = 4
 
 type AwsLogin = Extract<SASLOptions, { mechanism: 'aws' }>
 
-/** The mechanism AWS, which some brokers have a plugin for: identity and keys as text, with a zero between them. */
+/** The AWS mechanism, which needs a broker plug-in. It sends the identity and keys separated by NUL bytes. */
 function awsMechanism({ authorizationIdentity, accessKeyId, secretAccessKey, sessionToken = '' }: AwsLogin) {
   for (const [name, value] of Object.entries({ authorizationIdentity, accessKeyId, secretAccessKey })) {
     if (!value) throw new KafkaJSSASLAuthenticationError(`SASL AWS-IAM: Missing ${name}`)

@@ -3,7 +3,7 @@ import { expect, it } from 'vitest'
 import { ConnectionError } from '../connection/connection-error.ts'
 import { SilenceWatch } from './silence-watch.ts'
 
-it('tells once that nobody answers any more, and not as long as somebody does', async () => {
+it('reports an unreachable cluster once, and not while a broker responds', async () => {
   const world = new World(1)
   await world.run(async () => {
     const { clock } = world.node('program').platform
@@ -27,7 +27,7 @@ it('tells once that nobody answers any more, and not as long as somebody does', 
       lastAnswerMs = clock.monotonicMs()
     }
     expect(askedCount).toBe(0)
-    // Nothing was asked for a while, which is no silence.
+    // An idle period without requests is not an outage.
     await world.sleep(2_500)
     expect([askedCount, errors]).toEqual([2, []])
     isThere = false

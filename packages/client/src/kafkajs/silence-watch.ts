@@ -3,18 +3,18 @@ import { ConnectionError } from '../connection/connection-error.ts'
 
 export interface SilenceWatchOptions {
   readonly clock: Clock
-  /** How long the settings for retries would have KafkaJS try. */
+  /** The total time for which KafkaJS would retry. */
   readonly limitMs: number
-  /** When a broker has answered last, whatever it was asked. */
+  /** Returns the time of the last response from any broker. */
   readonly lastAnswerMs: () => number
-  /** Has some broker answer. */
+  /** Sends a probe request to any broker. */
   readonly ask: () => Promise<unknown>
   readonly onSilent: (error: ConnectionError) => void
 }
 
 /**
- * Notices that no broker can be reached any more. The client's core would wait until one is back; a program that was written for KafkaJS
- * expects an error after a while.
+ * Detects that no broker is reachable. The core client would wait for one to return, but a KafkaJS application expects
+ * an error after its retries.
  */
 export class SilenceWatch {
   readonly #options: SilenceWatchOptions
@@ -25,7 +25,7 @@ export class SilenceWatch {
     this.#options = options
   }
 
-  /** From now on answers are expected. */
+  /** Starts watching for responses. */
   start(): void {
     if (this.#timer !== undefined) return
     this.#sinceMs = this.#options.clock.monotonicMs()

@@ -5,7 +5,7 @@ import { ConnectionError } from '../connection/connection-error.ts'
 import { ClientError } from '../errors.ts'
 import { kafkaJSErrorOf } from './translate-error.ts'
 
-it('gives errors the classes, names and codes that KafkaJS has for them', () => {
+it("converts errors to KafkaJS's classes, names and codes", () => {
   const notLeader = new KafkaError('NOT_LEADER_OR_FOLLOWER')
   const refused = Object.assign(new Error('no'), { host: 'h', port: 1, cause: { code: 'ECONNREFUSED' } })
   expect(kafkaJSErrorOf(notLeader)).toMatchObject({
@@ -20,7 +20,7 @@ it('gives errors the classes, names and codes that KafkaJS has for them', () => 
     broker: 'h:1',
     retriable: true,
   })
-  // What a broker said about a call says more than that the call has failed.
+  // The broker's error is more specific than the client error that wraps it.
   const fenced = new ClientError('fenced', 'taken over', { cause: new KafkaError('PRODUCER_FENCED') })
   expect(kafkaJSErrorOf(fenced)).toMatchObject({ type: 'PRODUCER_FENCED', retriable: false })
   expect(kafkaJSErrorOf(new ClientError('invalid-argument', 'no'))).toMatchObject({ name: 'KafkaJSNonRetriableError' })

@@ -14,7 +14,7 @@ import {
 } from './errors.ts'
 import { protocolMessages } from './protocol-messages.ts'
 
-/** KafkaJS keeps names that Kafka had before groups and transactions shared them. */
+/** The former names of error codes, which KafkaJS still uses. */
 const oldNames: Partial<Record<ErrorName, string>> = {
   UNKNOWN_SERVER_ERROR: 'UNKNOWN',
   NOT_LEADER_OR_FOLLOWER: 'NOT_LEADER_FOR_PARTITION',
@@ -24,8 +24,8 @@ const oldNames: Partial<Record<ErrorName, string>> = {
 }
 
 /**
- * Whatever the client's core threw, as users of KafkaJS know it. Errors of brokers and connections have no cause: programs look for the
- * last one, and expect `type` and `code` there.
+ * Converts an error of the core client to its KafkaJS equivalent. Broker and connection errors get no `cause`, because
+ * applications look for `type` and `code` on the root cause.
  */
 export function kafkaJSErrorOf(error: unknown): Error {
   if (error instanceof KafkaJSError) return error
@@ -34,7 +34,7 @@ export function kafkaJSErrorOf(error: unknown): Error {
   if (error instanceof SecurityConfigError) return new KafkaJSNonRetriableError(error, { cause: error })
   if (error instanceof ClientError) {
     const { cause } = error
-    // It says what was being done; what a broker said about that decides.
+    // The wrapper only describes the operation; the underlying error determines the class.
     if (cause instanceof KafkaError || cause instanceof ConnectionError) return kafkaJSErrorOf(cause)
     if (error.recovery === 'retriable') return new KafkaJSError(error, { cause: error })
     return new KafkaJSNonRetriableError(error, { cause: error })
@@ -42,7 +42,7 @@ export function kafkaJSErrorOf(error: unknown): Error {
   return error instanceof Error ? error : new KafkaJSError(String(error))
 }
 
-/** The error that a response carries; `undefined` for 0. */
+/** Converts a response's error code. Returns `undefined` for 0. */
 export function protocolErrorOf(code: number, detail?: string): KafkaJSProtocolError | undefined {
   const error = KafkaError.fromCode(code, detail)
   return error === undefined ? undefined : (protocolError(error) as KafkaJSProtocolError)
@@ -76,7 +76,7 @@ function connectionError(error: ConnectionError): KafkaJSError {
   return makers[error.kind](error)
 }
 
-/** What the operating system and the network know of a connection that was not made. */
+/** Extracts the broker address and the system error code from the causes of a connection failure. */
 function placeOf(error: Error): { broker?: string; code?: string } {
   const place: { broker?: string; code?: string } = {}
   for (let one: unknown = error; one instanceof Error; one = one.cause) {

@@ -5,7 +5,7 @@ import { Client } from '../client.ts'
 import { ModelBroker } from '../testing/model-broker.ts'
 import { ClientMetrics } from './client-metrics.ts'
 
-it('measures what a producer sends from the first call on, failures and retries apart', async () => {
+it('measures sends from the first call on, and counts failures and retries separately', async () => {
   const world = new World(1)
   const broker = new ModelBroker({ topic: 'orders' })
   await world.run(async () => {
@@ -29,7 +29,7 @@ it('measures what a producer sends from the first call on, failures and retries 
   })
 })
 
-it('takes the time of a rebalance from the question to the assignment, and labels that all consumers share', () => {
+it('measures a rebalance from join to assignment, and reports the labels that all consumers share', () => {
   const { clock } = new World(1).node('client').platform
   let nowMs = 0
   const metrics = new ClientMetrics({
@@ -45,7 +45,7 @@ it('takes the time of a rebalance from the question to the assignment, and label
   metrics.onAnswered({ ...exchange, api: syncGroupApi, sentMs: 110, request: { memberId: 'm' } }, { errorCode: 0 }, 1)
   const found = metrics.read().filter(({ name }) => /^(rebalance-latency-max|sync-time-max)$/.test(name))
   expect(found.map(({ value }) => value)).toEqual([40, 130])
-  // A request without an answer has no latency.
+  // A request without a response has no latency.
   metrics.onAnswered({ ...exchange, api: produceApi, sentMs: 0, request: {} }, undefined, 0)
   expect(metrics.read().filter(({ group }) => group.startsWith('producer'))).toEqual([])
 

@@ -15,25 +15,25 @@ import {
 import type { Exchange, ExchangeObserver } from '../connection/connection.ts'
 import { Measure } from './measure.ts'
 
-/** One number under the names that Kafka's own clients have for it. */
+/** One metric value, named as in the Java clients. */
 export interface ClientMetric {
-  /** `producer-metrics`, `consumer-fetch-manager-metrics` and the like. */
+  /** The metric group, such as `producer-metrics` or `consumer-fetch-manager-metrics`. */
   readonly group: string
-  /** `request-latency-avg` and the like; what ends in `-total` only grows. */
+  /** The metric name, such as `request-latency-avg`. Names that end in `-total` are cumulative. */
   readonly name: string
   readonly tags: Readonly<Record<string, string>>
   readonly value: number
 }
 
-/** What metrics are asked of a consumer when they are read. */
+/** The values that a consumer supplies when metrics are read. */
 export interface MeasuredConsumer {
   readonly labels: Readonly<Record<string, string | undefined>>
   readonly assignedCount: number
-  /** How long the program has waited for records, up to now. */
+  /** The total time that the application has waited for records. */
   readonly idleMs: number
   readonly recordCount: number
   readonly byteCount: number
-  /** The largest of its partitions; `undefined` where it is not known yet. */
+  /** The largest lag among its partitions; `undefined` if none is known yet. */
   readonly lagMax: number | undefined
 }
 
@@ -50,9 +50,9 @@ export interface SentBatch {
 
 export interface MetricsWorld {
   readonly clock: Clock
-  /** The id of the broker at an address, where it is known. */
+  /** Returns the id of the broker at an address, if known. */
   readonly nodeIdOf: (host: string, port: number) => number | undefined
-  /** Connections that were made, up to now. */
+  /** Returns the total number of connections opened. */
   readonly connectedCount: () => number
 }
 
@@ -65,11 +65,11 @@ const consumerApis: ReadonlySet<number> = new Set(
   ),
 )
 
-/** How many members are remembered that join groups. */
+/** The maximum number of joins in progress to track. */
 const JOINING_MAX = 100
 
-/** Group and name of what is told, the measure, and which parts of it. */
-const told: readonly (readonly [group: string, name: string, measure: string, ...parts: Part[]])[] = [
+/** The reported metrics: group, name, the underlying measure, and the statistics to derive from it. */
+const reported: readonly (readonly [group: string, name: string, measure: string, ...parts: Part[]])[] = [
   ['producer', 'record-send', 'record-send', 'sum-rate', 'sum-total'],
   ['producer', 'record-retry', 'record-retry', 'sum-rate', 'sum-total'],
   ['producer', 'record-error', 'record-error', 'sum-rate', 'sum-total'],
@@ -96,18 +96,18 @@ const told: readonly (readonly [group: string, name: string, measure: string, ..
 ]
 
 /**
- * What a client measures of itself. Until the program or a broker wants to know, nothing is: `begin` is called then. What producers and consumers
- * count anyway is read from them, the rest comes from their requests.
+ * Collects a client's metrics. Nothing is measured until the application or a broker asks for them, which calls
+ * `begin`. Existing counters are read from producers and consumers; the rest is derived from their requests.
  */
 export class ClientMetrics implements ExchangeObserver {
   readonly #world: MetricsWorld
   readonly #producers = new Set<MeasuredProducer>()
   readonly #consumers = new Set<MeasuredConsumer>()
   readonly #labels: Record<Role, Readonly<Record<string, string | undefined>>> = { producer: {}, consumer: {} }
-  /** Of consumers that are closed. */
+  /** The accumulated counters of closed consumers. */
   readonly #closed = { idleMs: 0, recordCount: 0, byteCount: 0 }
   readonly #measures = new Map<string, Measure>()
-  /** When members of groups began to join, by their ids. */
+  /** The start time of each join in progress, by member id. */
   readonly #joining = new Map<string, number>()
   #isMeasuring = false
 
@@ -122,17 +122,17 @@ export class ClientMetrics implements ExchangeObserver {
   begin(): void {
     if (this.#isMeasuring) return
     this.#isMeasuring = true
-    // What is counted anyway has its beginning here, so that its first rate is right.
+    // Take a baseline of the existing counters, so that their first rates are correct.
     this.read()
   }
 
-  /** Gives a function that ends it. */
+  /** Registers a producer and returns a function that unregisters it. */
   addProducer(producer: MeasuredProducer): () => void {
     this.#producers.add(producer)
     this.#labels.producer = commonLabels(this.#producers)
     return () => {
       this.#producers.delete(producer)
-      // The last word of a client still says whose it is.
+      // Keep the last producer's labels for the final metrics push.
       if (this.#producers.size > 0) this.#labels.producer = commonLabels(this.#producers)
     }
   }
@@ -148,7 +148,7 @@ export class ClientMetrics implements ExchangeObserver {
     }
   }
 
-  /** What tells producers, or consumers, from others: what several of one client do not have in common is left out. */
+  /** Returns the labels that all producers, or all consumers, of this client have in common. */
   labelsOf(role: Role): Readonly<Record<string, string | undefined>> {
     return role === 'consumer' && this.#consumers.size > 0 ? commonLabels(this.#consumers) : this.#labels[role]
   }
@@ -197,7 +197,7 @@ export class ClientMetrics implements ExchangeObserver {
 
   onTimedOut(): void {}
 
-  /** Batches leave for a broker. `holdMs` is how long before its deadline a batch was begun. */
+  /** Records the batches of one Produce request. `holdMs` is the time from a batch's creation to its deadline. */
   onBatchesSent(batches: readonly SentBatch[], holdMs: number): void {
     if (!this.#isMeasuring) return
     const nowMs = this.#world.clock.monotonicMs()
@@ -216,14 +216,14 @@ export class ClientMetrics implements ExchangeObserver {
     if (this.#isMeasuring) this.#measure('record-error').record(recordCount)
   }
 
-  /** Everything that was measured; what has not happened yet is left out. */
+  /** Returns all metrics that have at least one measurement. */
   read(): ClientMetric[] {
     const metrics: ClientMetric[] = []
     const add = (group: string, name: string, value: number | undefined, tags: ClientMetric['tags'] = {}) => {
       if (value !== undefined) metrics.push({ group: `${group}-metrics`, name, tags, value })
     }
     const nowMs = this.#world.clock.monotonicMs()
-    const tell = (
+    const report = (
       group: string,
       name: string,
       measure: string,
@@ -248,17 +248,17 @@ export class ClientMetrics implements ExchangeObserver {
     if (this.#consumers.size > 0 || this.#measures.has('consumer.request-latency')) this.#readConsumers(nowMs, add)
     for (const role of ['producer', 'consumer'] as const) {
       if (!this.#measures.has(`${role}.request-latency`)) continue
-      tell(role, 'connection-creation', 'connections', ['sum-rate', 'sum-total'])
-      tell(role, 'request-latency', `${role}.request-latency`, ['avg', 'max'])
-      tell(role, 'request', `${role}.request-latency`, ['rate', 'total'])
+      report(role, 'connection-creation', 'connections', ['sum-rate', 'sum-total'])
+      report(role, 'request-latency', `${role}.request-latency`, ['avg', 'max'])
+      report(role, 'request', `${role}.request-latency`, ['rate', 'total'])
       for (const name of this.#measures.keys()) {
         if (!name.startsWith(`${role}-node.`)) continue
         const tags = { 'node-id': `node-${name.slice(role.length + 6)}` }
-        tell(`${role}-node`, 'request-latency', name, ['avg', 'max'], tags)
-        tell(`${role}-node`, 'request', name, ['rate', 'total'], tags)
+        report(`${role}-node`, 'request-latency', name, ['avg', 'max'], tags)
+        report(`${role}-node`, 'request', name, ['rate', 'total'], tags)
       }
     }
-    for (const [group, name, measure, ...parts] of told) tell(group, name, measure, parts)
+    for (const [group, name, measure, ...parts] of reported) report(group, name, measure, parts)
     return metrics
   }
 
@@ -287,7 +287,7 @@ export class ClientMetrics implements ExchangeObserver {
     }
   }
 
-  /** A consumer of the consumer protocol has finished a rebalance when it says which partitions it has by now. */
+  /** With the consumer protocol, a rebalance ends when the member acknowledges its new assignment. */
   #onGroupHeartbeat(request: ConsumerGroupHeartbeatRequest, response: ConsumerGroupHeartbeatResponse): void {
     const nowMs = this.#world.clock.monotonicMs()
     const begunMs = request.topicPartitions === null ? undefined : this.#joining.get(request.memberId)
@@ -299,7 +299,7 @@ export class ClientMetrics implements ExchangeObserver {
   }
 
   #joined(memberId: string, atMs: number): void {
-    // Those that were never heard of again.
+    // Discard the entries of members that never completed their join.
     if (this.#joining.size >= JOINING_MAX) this.#joining.clear()
     this.#joining.set(memberId, atMs)
   }

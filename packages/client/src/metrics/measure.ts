@@ -1,4 +1,4 @@
-/** Averages, maxima and rates are those of the last 30 seconds at least, as in Kafka's own clients. */
+/** Averages, maxima and rates cover at least the last 30 seconds, as in the Java clients. */
 const WINDOW_MS = 30_000
 
 interface Mark {
@@ -8,28 +8,28 @@ interface Mark {
 }
 
 export interface MeasureReading {
-  /** Since the beginning. */
+  /** The cumulative number of samples. */
   readonly count: number
   readonly sum: number
-  /** Of the last window; `undefined` where nothing was measured in it. */
+  /** The average over the window; `undefined` if it has no samples. */
   readonly average: number | undefined
   readonly max: number | undefined
-  /** In the last window, of each second. */
+  /** Samples per second over the window. */
   readonly countRate: number
   readonly sumRate: number
 }
 
-/** How often something has happened, and how much it was. Measuring adds three numbers; everything else waits for a reader. */
+/** The count, sum and maximum of samples. Recording only updates three numbers; statistics are computed on `read`. */
 export class Measure {
   #count = 0
   #sum = 0
   #max = Number.NEGATIVE_INFINITY
-  /** Before the newer mark, and after the older. */
+  /** The maximum between the older and the newer mark. */
   #maxBefore = Number.NEGATIVE_INFINITY
   #older: Mark
   #newer: Mark
 
-  /** `sum` is what was counted before the measuring began: it is part of the total, and of no rate. */
+  /** `sum` is the amount counted before measuring began. It is part of the total but of no rate. */
   constructor(nowMs: number, sum = 0) {
     this.#sum = sum
     this.#older = { atMs: nowMs, count: 0, sum }
@@ -42,7 +42,7 @@ export class Measure {
     if (value > this.#max) this.#max = value
   }
 
-  /** For what is counted elsewhere already: its sum up to now. */
+  /** Sets the sum from a counter that is kept elsewhere. */
   advanceTo(sum: number): void {
     this.#count += 1
     this.#sum = sum

@@ -5,23 +5,23 @@ import { abortReason, ClientError } from '../errors.ts'
 import type { Topic } from '../serde/topic.ts'
 import { BatchWriter, batchBytesFor } from './batch-writer.ts'
 import { BufferMemory } from './buffer-memory.ts'
-import type { LaneBatch, PartitionLane } from './partition-lane.ts'
+import type { PartitionQueue, QueuedBatch } from './partition-queue.ts'
 import { ANY_PARTITION, type Partitioner } from './partitioner.ts'
 import { PendingSend, type ProducedBatch, type ProducedRecord } from './pending-send.ts'
 import { ProducerBatch } from './producer-batch.ts'
 import type { ProducerConfig } from './producer-config.ts'
 import { QueuedSend, type RecordToSend, type SerializedRecord } from './queued-send.ts'
-import { TopicLanes } from './topic-lanes.ts'
+import { TopicQueues } from './topic-queues.ts'
 
 export interface AccumulatorOptions {
   readonly cluster: Cluster
   readonly config: ProducerConfig
   readonly partitioner: Partitioner
-  /** A lane has a batch that is due. */
-  readonly onDue: (lane: PartitionLane) => void
-  /** A batch cannot be made ready to be sent. */
-  readonly onUnsendable: (batch: LaneBatch, error: unknown) => void
-  /** A batch has expired, or the application has given it up. */
+  /** Called when a partition has a batch that is ready to send. */
+  readonly onDue: (queue: PartitionQueue) => void
+  /** Called when a batch cannot be prepared for sending. */
+  readonly onUnsendable: (batch: QueuedBatch, error: unknown) => void
+  /** Called when a batch has expired or the application has given it up. */
   readonly onGivenUp: (error: unknown) => void
 }
 
@@ -30,32 +30,32 @@ interface QueueOptions {
   readonly compression?: CompressionType | undefined
 }
 
-/** A program that waits for a record must not end because no socket is open at the moment. */
+/** Keeps the process alive while a send is pending, even if no socket is open. */
 const KEEPS_PROCESS = { holdsProcess: true }
-/** Brokers take no larger batches by default. Where `max.request.size` is higher, that is for single records of such a size. */
+/** The brokers' default batch size limit. A higher `max.request.size` only applies to single larger records. */
 const FILLED_BYTES_MAX = 1_048_576
-/** A batch that is compressed holds at most so many times `batch.size` of records. */
+/** A compressed batch holds at most this multiple of `batch.size` in uncompressed records. */
 const COMPRESSED_FILL_MAX = 16
-/** The newest batch counts for so much of the ratio that the next is filled by. */
+/** The weight of the newest batch in the moving average of the compression ratio. */
 const RATIO_WEIGHT = 0.2
 
 /**
- * Puts records into batches, each one once and where it will stay. As long as metadata and memory are there nothing
- * waits: `send` has placed its records when it returns. Otherwise the sends to a topic queue up in order.
+ * Appends records to batches, writing each record once into its final buffer. If metadata and memory are available,
+ * `send` appends synchronously. Otherwise the sends to a topic are queued in order.
  */
 export class Accumulator {
   readonly #options: AccumulatorOptions
   readonly #clock: Clock
   readonly #memory: BufferMemory
-  readonly #topics = new Map<string, TopicLanes>()
+  readonly #topics = new Map<string, TopicQueues>()
   /** Topics whose first blocked send waits for memory. */
-  readonly #starved = new Set<TopicLanes>()
-  readonly #open = new Set<LaneBatch>()
-  /** In the order in which they were begun, which is that of their deadlines. */
-  readonly #unsettled = new Set<LaneBatch>()
+  readonly #starved = new Set<TopicQueues>()
+  readonly #open = new Set<QueuedBatch>()
+  /** The unsettled batches in creation order, which is also the order of their deadlines. */
+  readonly #unsettled = new Set<QueuedBatch>()
   #expiry: Timer | undefined
   #flushCount = 0
-  /** Called when something has settled. */
+  /** Callbacks to run when the next send or batch settles. */
   #waiters: (() => void)[] = []
 
   constructor(options: AccumulatorOptions) {
@@ -69,7 +69,7 @@ export class Accumulator {
   }
 
   /** Batches that have not settled. */
-  get unsettled(): ReadonlySet<LaneBatch> {
+  get unsettled(): ReadonlySet<QueuedBatch> {
     return this.#unsettled
   }
 
@@ -99,7 +99,7 @@ export class Accumulator {
     })
   }
 
-  /** Resolves when all that was sent before has settled, well or not. */
+  /** Resolves when all earlier sends have succeeded or failed. */
   async flush(signal?: AbortSignal): Promise<void> {
     this.#flushCount += 1
     try {
@@ -112,24 +112,25 @@ export class Accumulator {
     }
   }
 
-  /** Takes over new leaders and partitions. */
+  /** Applies new leaders and partition counts from the metadata. */
   learnMetadata(): void {
-    for (const lanes of this.#topics.values()) lanes.learn(this.#options.cluster.metadata)
+    for (const queues of this.#topics.values()) queues.learn(this.#options.cluster.metadata)
   }
 
-  /** Forgets topics that nothing was sent to for long, so that their metadata is not asked for any more. */
+  /** Forgets topics that have been idle since `beforeMs`, so that their metadata is no longer refreshed. */
   forgetIdle(beforeMs: number): void {
     for (const [name, topic] of this.#topics) {
       const isIdle = topic.lastUsedMs < beforeMs && topic.blocked.length === 0
-      if (isIdle && topic.lanes.every((lane) => lane.queuedCount + lane.failed.length === 0)) this.#topics.delete(name)
+      if (isIdle && topic.queues.every((queue) => queue.queuedCount + queue.failed.length === 0))
+        this.#topics.delete(name)
     }
   }
 
   /**
-   * The finished bytes of a batch, which takes no more records. `undefined` while a codec works on them on another thread;
-   * `onDue` is called when they are there.
+   * Closes a batch and returns its encoded bytes. Returns `undefined` during asynchronous compression, and calls
+   * `onDue` when that is done.
    */
-  finish(batch: LaneBatch): Uint8Array | undefined {
+  finish(batch: QueuedBatch): Uint8Array | undefined {
     if (batch.bytes !== undefined || batch.isCompressing) return batch.bytes
     this.#close(batch)
     const writer = batch.writer!
@@ -150,23 +151,23 @@ export class Accumulator {
         (bytes) => this.#takeCompressed(batch, writer, bytes),
         (error: unknown) => {
           const reason = error instanceof Error ? error.message : String(error)
-          const text = `cannot compress records for ${batch.lane.name} with ${codec}: ${reason}`
+          const text = `cannot compress records for ${batch.queue.name} with ${codec}: ${reason}`
           this.#options.onUnsendable(batch, new ClientError('serialization', text, { cause: error }))
         },
       )
       .finally(() => {
         batch.isCompressing = false
         if (batch.isSettled) this.release(batch, false)
-        this.#options.onDue(batch.lane)
+        this.#options.onDue(batch.queue)
       })
     return undefined
   }
 
   /**
-   * Lets go of the memory of a batch that has settled. `isReusable`: its request was answered, so no socket reads it any
-   * more. A batch whose request is still on its way keeps its memory until that has come to an end.
+   * Frees the memory of a settled batch. `isReusable` means that no socket or codec still reads the buffer. A batch in
+   * flight keeps its memory until its request completes.
    */
-  release(batch: LaneBatch, isReusable: boolean): void {
+  release(batch: QueuedBatch, isReusable: boolean): void {
     const { heldBytes, writer } = batch
     if (heldBytes === 0) return
     batch.heldBytes = 0
@@ -179,9 +180,9 @@ export class Accumulator {
     for (const topic of starved) this.#pump(topic)
   }
 
-  /** A batch for records that were in another one, which was too large. */
-  partOf(batch: LaneBatch, writer: BatchWriter): LaneBatch {
-    const part: LaneBatch = new ProducerBatch<PartitionLane>(batch.lane, {
+  /** Creates one part of a batch that was split because it was too large. */
+  partOf(batch: QueuedBatch, writer: BatchWriter): QueuedBatch {
+    const part: QueuedBatch = new ProducerBatch<PartitionQueue>(batch.queue, {
       writer,
       deadlineMs: batch.deadlineMs,
       heldBytes: 0,
@@ -197,7 +198,7 @@ export class Accumulator {
     return part
   }
 
-  /** Rejects all sends, as if their time were over. The producer goes on with those that come after. */
+  /** Rejects all pending sends as if they had timed out. Later sends are not affected. */
   giveUp(error: unknown): void {
     for (const topic of this.#topics.values()) {
       for (const queued of topic.blocked.splice(0)) this.#fail(queued, error)
@@ -205,12 +206,12 @@ export class Accumulator {
     for (const batch of [...this.#unsettled]) if (batch.parts === undefined) this.#giveUp(batch, error)
   }
 
-  /** Rejects what has no place yet, and every batch that is not under way. */
+  /** Rejects all blocked sends and all batches that are not in flight. */
   abandon(error: unknown): void {
     for (const topic of this.#topics.values()) {
       for (const queued of topic.blocked.splice(0)) this.#fail(queued, error)
-      for (const lane of topic.lanes) {
-        for (const batch of lane.clear()) {
+      for (const queue of topic.queues) {
+        for (const batch of queue.clear()) {
           batch.fail(error)
           this.release(batch, batch.attemptCount === 0 && !batch.isCompressing)
         }
@@ -218,7 +219,7 @@ export class Accumulator {
     }
   }
 
-  /** Ends all timers. */
+  /** Cancels the expiry timer. */
   close(): void {
     this.#expiry?.cancel()
   }
@@ -246,57 +247,57 @@ export class Accumulator {
     { signal, compression = this.#options.config.compressionType }: QueueOptions,
   ): void {
     const queued = new QueuedSend(topic, records, { send, compression })
-    const lanes = this.#lanesOf(topic.name)
-    if (lanes.blocked.length === 0 && this.#advance(lanes, queued)) return
-    this.#block(lanes, queued, signal)
+    const queues = this.#queuesOf(topic.name)
+    if (queues.blocked.length === 0 && this.#advance(queues, queued)) return
+    this.#block(queues, queued, signal)
   }
 
-  #lanesOf(name: string): TopicLanes {
-    let lanes = this.#topics.get(name)
-    if (lanes === undefined) {
+  #queuesOf(name: string): TopicQueues {
+    let queues = this.#topics.get(name)
+    if (queues === undefined) {
       const { config, cluster, partitioner } = this.#options
-      lanes = new TopicLanes(name, {
+      queues = new TopicQueues(name, {
         partitioner,
         ignoresKeys: config.partitionerIgnoreKeys,
         isAdaptive: config.partitionerAdaptivePartitioningEnable,
         batchSize: config.batchSize,
         random: cluster.random,
-        isStalled: (lane) => this.#isStalled(lane),
+        isStalled: (queue) => this.#isStalled(queue),
       })
-      lanes.learn(cluster.metadata)
-      this.#topics.set(name, lanes)
+      queues.learn(cluster.metadata)
+      this.#topics.set(name, queues)
     }
-    lanes.lastUsedMs = this.#clock.monotonicMs()
-    return lanes
+    queues.lastUsedMs = this.#clock.monotonicMs()
+    return queues
   }
 
-  /** `partitioner.availability.timeout.ms`: how long the oldest batch may wait for its broker. */
-  #isStalled({ waiting: [oldest] }: PartitionLane): boolean {
+  /** Whether a partition's oldest batch has waited for longer than `partitioner.availability.timeout.ms`. */
+  #isStalled({ waiting: [oldest] }: PartitionQueue): boolean {
     const { partitionerAvailabilityTimeoutMs: limitMs, deliveryTimeoutMs, lingerMs } = this.#options.config
     if (limitMs === 0 || oldest === undefined) return false
     const begunAtMs = oldest.deadlineMs - deliveryTimeoutMs
     return this.#clock.monotonicMs() - begunAtMs > lingerMs + limitMs
   }
 
-  /** Places records until all have one; false where the rest has to wait. */
-  #advance(topic: TopicLanes, queued: QueuedSend): boolean {
+  /** Appends the remaining records of a send. Returns false if it must wait for metadata, memory or a serializer. */
+  #advance(topic: TopicQueues, queued: QueuedSend): boolean {
     const { records, send } = queued
     if (send.isDone) return true
-    if (topic.lanes.length === 0) {
-      this.#learn(topic)
+    if (topic.queues.length === 0) {
+      this.#refreshMetadata(topic)
       return false
     }
     try {
       const nowMs = this.#clock.now()
-      let batch: LaneBatch | undefined
+      let batch: QueuedBatch | undefined
       for (; queued.index < records.length; queued.index += 1) {
         const serialized = queued.ready ?? queued.serialize()
         if (serialized instanceof Promise) {
           this.#awaitSerializer(topic, queued, serialized)
           return false
         }
-        // Most records follow the one before them into its batch, where nothing has to be chosen.
-        if (batch !== undefined && follow(batch, queued, serialized, nowMs)) {
+        // Fast path: most records go into the previous record's batch without choosing a partition.
+        if (batch !== undefined && appendToSameBatch(batch, queued, serialized, nowMs)) {
           topic.partitioner.addStickyBytes(serialized.value?.length ?? 0)
           continue
         }
@@ -308,7 +309,7 @@ export class Accumulator {
           return false
         }
         queued.ready = undefined
-        if (!topic.partitioner.isChoice(batch.lane.partition)) batch = undefined
+        if (!topic.partitioner.isChoice(batch.queue.partition)) batch = undefined
       }
       queued.stopWaiting?.()
       send.complete()
@@ -318,34 +319,34 @@ export class Accumulator {
     return true
   }
 
-  /** Writes one record into a batch, and gives that; `undefined` where there is no memory for another one. */
-  #place(topic: TopicLanes, queued: QueuedSend, record: SerializedRecord, nowMs: number): LaneBatch | undefined {
+  /** Appends one record and returns its batch, or `undefined` if there is no memory for a new batch. */
+  #place(topic: TopicQueues, queued: QueuedSend, record: SerializedRecord, nowMs: number): QueuedBatch | undefined {
     const { records, index, send, compression } = queued
     const { key, value, headers } = record
     const { partition: wanted, timestampMs = nowMs } = records[index]!
     const partition = wanted ?? topic.partitioner.choose(topic.name, key, value, headers)
     const isSticky = partition === ANY_PARTITION
-    let lane = topic.lanes[isSticky ? topic.partitioner.sticky() : partition]
-    if (lane === undefined) {
-      const text = `${topic.name} has partitions 0 to ${topic.lanes.length - 1}, not ${partition}`
+    let queue = topic.queues[isSticky ? topic.partitioner.sticky() : partition]
+    if (queue === undefined) {
+      const text = `${topic.name} has partitions 0 to ${topic.queues.length - 1}, not ${partition}`
       throw new ClientError('invalid-argument', text)
     }
-    let batch = lane.openBatch
+    let batch = queue.openBatch
     if (batch?.compression !== compression || !append(batch, record, timestampMs)) {
       const isFull = batch !== undefined
       if (batch !== undefined) {
-        // A codec can begin while other batches are on their way.
+        // Finish the full batch now, so that compression overlaps with the requests in flight.
         this.finish(batch)
-        this.#options.onDue(lane)
+        this.#options.onDue(queue)
       }
       if (isSticky) {
-        lane = topic.lanes[topic.partitioner.nextSticky(isFull)]!
-        batch = lane.openBatch
+        queue = topic.queues[topic.partitioner.nextSticky(isFull)]!
+        batch = queue.openBatch
       }
       if (!isSticky || batch?.compression !== compression || !append(batch, record, timestampMs)) {
-        // The records of one send fill one batch where they can, so it is made for all that are left of them.
-        const leftCount = (records.length - index) / (isSticky ? 1 : topic.lanes.length)
-        batch = this.#begin(topic, lane, record, { leftCount, compression })
+        // Size the new batch for the remaining records of this send, so that they share one batch if possible.
+        const leftCount = (records.length - index) / (isSticky ? 1 : topic.queues.length)
+        batch = this.#begin(topic, queue, record, { leftCount, compression })
         if (batch === undefined) return undefined
         append(batch, record, timestampMs)
       }
@@ -357,11 +358,11 @@ export class Accumulator {
   }
 
   #begin(
-    topic: TopicLanes,
-    lane: PartitionLane,
+    topic: TopicQueues,
+    queue: PartitionQueue,
     { key, value, headers }: SerializedRecord,
     { leftCount, compression }: { readonly leftCount: number; readonly compression: CompressionType },
-  ): LaneBatch | undefined {
+  ): QueuedBatch | undefined {
     const { config, onDue } = this.#options
     const needed = batchBytesFor(key, value, headers)
     const limit = Math.min(config.maxRequestSize, config.bufferMemory)
@@ -369,7 +370,7 @@ export class Accumulator {
       const name = needed > config.maxRequestSize ? 'max.request.size' : 'buffer.memory'
       throw new ClientError(
         'record-too-large',
-        `a record of some ${needed} bytes for ${lane.name} is over ${name} (${limit})`,
+        `a record of some ${needed} bytes for ${queue.name} is over ${name} (${limit})`,
       )
     }
     const fill =
@@ -380,35 +381,35 @@ export class Accumulator {
     const sizeBytes = Math.max(Math.min(Math.ceil(wanted), limit, Math.max(config.batchSize, FILLED_BYTES_MAX)), needed)
     const memory = this.#memory.take(sizeBytes) ?? this.#memory.take(needed)
     if (memory === undefined) return undefined
-    const open = lane.openBatch
+    const open = queue.openBatch
     if (open !== undefined) this.#close(open)
     const nowMs = this.#clock.monotonicMs()
-    const batch: LaneBatch = new ProducerBatch<PartitionLane>(lane, {
+    const batch: QueuedBatch = new ProducerBatch<PartitionQueue>(queue, {
       writer: new BatchWriter(memory),
       deadlineMs: nowMs + config.deliveryTimeoutMs,
       heldBytes: memory.length,
       compression,
       onSettled: () => this.#onSettled(batch),
     })
-    lane.waiting.push(batch)
+    queue.waiting.push(batch)
     this.#open.add(batch)
     this.#unsettled.add(batch)
     this.#expireLater()
     if (config.lingerMs === 0 || this.#flushCount > 0) {
       batch.isDue = true
-      onDue(lane)
+      onDue(queue)
     } else batch.linger = this.#clock.setTimer(config.lingerMs, () => this.#makeDue(batch))
     return batch
   }
 
-  /** Records are held in their compressed form from here on. */
-  #takeCompressed(batch: LaneBatch, writer: BatchWriter, compressed: Uint8Array): void {
-    const topic = this.#topics.get(batch.lane.topic)
+  /** Replaces a batch's records with their compressed form, and frees the difference. */
+  #takeCompressed(batch: QueuedBatch, writer: BatchWriter, compressed: Uint8Array): void {
+    const topic = this.#topics.get(batch.queue.topic)
     if (topic !== undefined) {
       const ratio = compressed.length / Math.max(writer.records.length, 1)
       topic.compressionRatio += RATIO_WEIGHT * (ratio - topic.compressionRatio)
     }
-    // It was given up meanwhile, and its memory is counted as free.
+    // The batch was given up during compression, and its memory is already released.
     if (batch.heldBytes === 0) return
     batch.bytes = writer.finish(batch.compression, compressed)
     batch.writer = undefined
@@ -417,26 +418,26 @@ export class Accumulator {
     this.#memory.release(heldBytes - batch.heldBytes, writer.memory)
   }
 
-  #close(batch: LaneBatch): void {
+  #close(batch: QueuedBatch): void {
     this.#open.delete(batch)
     batch.close()
   }
 
-  #makeDue(batch: LaneBatch): void {
+  #makeDue(batch: QueuedBatch): void {
     batch.isDue = true
-    this.#options.onDue(batch.lane)
+    this.#options.onDue(batch.queue)
   }
 
-  /** Goes on with the sends that waited, in order. */
-  #pump(topic: TopicLanes): void {
+  /** Resumes a topic's blocked sends in order. */
+  #pump(topic: TopicQueues): void {
     while (topic.blocked.length > 0) {
       if (!this.#advance(topic, topic.blocked[0]!)) return
       topic.blocked.shift()
     }
-    this.#tellSettled()
+    this.#notifySettled()
   }
 
-  #block(topic: TopicLanes, queued: QueuedSend, signal: AbortSignal | undefined): void {
+  #block(topic: TopicQueues, queued: QueuedSend, signal: AbortSignal | undefined): void {
     topic.blocked.push(queued)
     const { maxBlockMs } = this.#options.config
     const giveUp = (error: unknown) => {
@@ -458,14 +459,14 @@ export class Accumulator {
   #fail(queued: QueuedSend, error: unknown): void {
     queued.stopWaiting?.()
     queued.send.fail(error)
-    this.#tellSettled()
+    this.#notifySettled()
   }
 
-  #blockedError(topic: TopicLanes, queued: QueuedSend): ClientError {
+  #blockedError(topic: TopicQueues, queued: QueuedSend): ClientError {
     const { bufferMemory, maxBlockMs } = this.#options.config
-    if (topic.lanes.length === 0) {
+    if (topic.queues.length === 0) {
       const cause = this.#options.cluster.metadata.errors.get(topic.name)
-      const reason = cause === undefined ? 'no broker has told of it' : cause.message
+      const reason = cause === undefined ? 'no broker has returned it' : cause.message
       return new ClientError('timeout', `no metadata of topic ${topic.name} within ${maxBlockMs} ms: ${reason}`, {
         cause,
       })
@@ -483,8 +484,8 @@ export class Accumulator {
     )
   }
 
-  /** Asks for the topic until it is there; the sends that wait for it have deadlines of their own. */
-  #learn(topic: TopicLanes): void {
+  /** Fetches a topic's metadata with retries. The blocked sends have their own deadlines. */
+  #refreshMetadata(topic: TopicQueues): void {
     if (topic.isLearning) return
     topic.isLearning = true
     const { cluster, config } = this.#options
@@ -502,7 +503,7 @@ export class Accumulator {
       })
   }
 
-  #awaitSerializer(topic: TopicLanes, queued: QueuedSend, serialized: Promise<SerializedRecord>): void {
+  #awaitSerializer(topic: TopicQueues, queued: QueuedSend, serialized: Promise<SerializedRecord>): void {
     serialized.then(
       (ready) => {
         queued.ready = ready
@@ -515,10 +516,10 @@ export class Accumulator {
     )
   }
 
-  #onSettled(batch: LaneBatch): void {
+  #onSettled(batch: QueuedBatch): void {
     this.#unsettled.delete(batch)
     this.#open.delete(batch)
-    this.#tellSettled()
+    this.#notifySettled()
   }
 
   #expireLater(): void {
@@ -546,23 +547,23 @@ export class Accumulator {
     }
   }
 
-  /** One that is under way comes back by itself. */
-  #giveUp(batch: LaneBatch, error: unknown): void {
+  /** Fails a batch. If it is in flight, the sender releases it when its request completes. */
+  #giveUp(batch: QueuedBatch, error: unknown): void {
     if (batch.isSettled) return
     batch.fail(error)
-    if (batch.lane.expire(batch)) {
+    if (batch.queue.expire(batch)) {
       this.release(batch, batch.attemptCount === 0 && !batch.isCompressing)
-      this.#options.onDue(batch.lane)
+      this.#options.onDue(batch.queue)
     }
     this.#options.onGivenUp(error)
   }
 
-  #expiredError({ lane, recordCount, lastError: batchError, hasUnknownFate }: LaneBatch): ClientError {
-    const lastError = lane.obstacle ?? batchError
+  #expiredError({ queue, recordCount, lastError: batchError, hasUnknownOutcome }: QueuedBatch): ClientError {
+    const lastError = queue.obstacle ?? batchError
     const { deliveryTimeoutMs } = this.#options.config
     const last = lastError instanceof Error ? `: ${lastError.message}` : ''
-    const fate = hasUnknownFate ? '; the broker may have them all the same' : ''
-    const text = `${recordCount} records for ${lane.name} were not acknowledged within ${deliveryTimeoutMs} ms${last}${fate}`
+    const fate = hasUnknownOutcome ? '; the broker may have written them anyway' : ''
+    const text = `${recordCount} records for ${queue.name} were not acknowledged within ${deliveryTimeoutMs} ms${last}${fate}`
     return new ClientError('timeout', text, { cause: lastError })
   }
 
@@ -585,17 +586,17 @@ export class Accumulator {
     })
   }
 
-  #tellSettled(): void {
+  #notifySettled(): void {
     if (this.#waiters.length === 0) return
-    for (const tell of this.#waiters.splice(0)) tell()
+    for (const notify of this.#waiters.splice(0)) notify()
   }
 }
 
 /**
- * Adds a record to the batch of the one before it, which had no partition of its own. False where the record has one, or a key, or
- * where the batch is full or was closed by a serializer that sends as well.
+ * Appends a record to the previous record's sticky batch. Returns false if the record has a key or a partition, or if
+ * the batch is full or was closed by a nested send from a serializer.
  */
-function follow(batch: LaneBatch, queued: QueuedSend, record: SerializedRecord, nowMs: number): boolean {
+function appendToSameBatch(batch: QueuedBatch, queued: QueuedSend, record: SerializedRecord, nowMs: number): boolean {
   const { partition, timestampMs = nowMs } = queued.records[queued.index]!
   if (record.key !== null || (partition ?? ANY_PARTITION) !== ANY_PARTITION || !batch.isOpen) return false
   if (!append(batch, record, timestampMs)) return false
@@ -604,8 +605,8 @@ function follow(batch: LaneBatch, queued: QueuedSend, record: SerializedRecord, 
   return true
 }
 
-/** Adds a record to a batch; false where there is none, or no room in it. */
-function append(batch: LaneBatch | undefined, record: SerializedRecord, timestampMs: number): boolean {
+/** Appends a record to a batch. Returns false if there is no batch or no room in it. */
+function append(batch: QueuedBatch | undefined, record: SerializedRecord, timestampMs: number): boolean {
   return batch?.writer?.append(timestampMs, record.key, record.value, record.headers) === true
 }
 
@@ -622,7 +623,7 @@ function levelOf(config: ProducerConfig, codec: CompressionType): number | undef
   }
 }
 
-/** A closure inside `sendInBatches` would share its scope, and keep all records alive until the brokers answer. */
+/** Separate from `sendInBatches`, because a closure there would keep all records alive until the brokers respond. */
 function sendForBatches(resolve: (batches: ProducedBatch[]) => void, reject: (error: unknown) => void): PendingSend {
   return new PendingSend((written) => resolve(written.batches), reject)
 }

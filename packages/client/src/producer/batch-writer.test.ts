@@ -16,7 +16,7 @@ const record = fc.record({
 })
 const bytesOf = (given: string | Uint8Array | null) => (given === null ? null : Buffer.from(given as string))
 
-it('writes records that read back as they were, text as UTF-8, into memory that is just large enough', () => {
+it('writes records that decode unchanged, with strings as UTF-8, into a buffer of the estimated size', () => {
   fc.assert(
     fc.property(fc.array(record, { minLength: 1, maxLength: 20 }), (records) => {
       const size = records.reduce((sum, { key, value, headers }) => sum + batchBytesFor(key, value, headers), 0)
@@ -42,7 +42,7 @@ it('writes records that read back as they were, text as UTF-8, into memory that 
   )
 })
 
-it('leaves a batch as it was when a record does not fit', () => {
+it('leaves a batch unchanged if a record does not fit', () => {
   const writer = new BatchWriter(Buffer.alloc(200))
   expect(writer.append(1, 'a', 'b', null)).toBe(true)
   const { position } = writer

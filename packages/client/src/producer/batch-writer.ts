@@ -31,10 +31,10 @@ import {
   writeVarlong,
 } from '@ottla/protocol/record'
 
-/** What a producer puts into a record: text is written as UTF-8. */
+/** A serialized key or value. Strings are written as UTF-8. */
 export type FieldBytes = Uint8Array | string | null
 
-/** Who has sent a batch, and where it is in the order of its batches. -1 where a producer is not idempotent. */
+/** The producer id, epoch and base sequence of a batch. All three are -1 if the producer is not idempotent. */
 export interface BatchOrigin {
   readonly producerId: number
   readonly producerEpoch: number
@@ -42,25 +42,28 @@ export interface BatchOrigin {
   readonly isTransactional: boolean
 }
 
-/** Varints of at most five bytes for length, offset delta, key, value and header count, ten for the timestamp, one byte. */
+/**
+ * Five bytes each for length, offset delta, key size, value size and header count, ten for the timestamp, one for
+ * attributes.
+ */
 const RECORD_OVERHEAD_MAX = 5 * 5 + 10 + 1
-/** Shorter ones are copied byte by byte: a call into native code costs more. */
+/** Shorter fields are copied byte by byte, which is cheaper than a native call. */
 const NATIVE_COPY_MIN = 24
 
-/** The bytes that a record takes in a batch of its own, or a few more. */
+/** Returns an upper bound on the size of a batch that contains only this record. */
 export function batchBytesFor(key: FieldBytes, value: FieldBytes, headers: readonly RecordHeader[] | null): number {
   const fields = sizeOf(key) + sizeOf(value) + (headers === null ? 0 : sizeOfHeaders(headers))
   return BATCH_HEADER_BYTES + RECORD_OVERHEAD_MAX + 2 + fields
 }
 
 /**
- * Writes the records of one batch into memory that it is given, each one once and where it will stay. Who sends the
- * batch is written last, because a producer may learn its id, or get a new epoch, after the records have come.
+ * Encodes the records of one batch directly into a given buffer. The producer id, epoch and sequence are written last,
+ * by `stampBatch`, because they may become known or change after the records are appended.
  */
 export class BatchWriter {
   readonly memory: Buffer
   recordCount = 0
-  /** The end of what is written. */
+  /** The end of the written bytes. */
   position = BATCH_HEADER_BYTES
   private baseTimestamp = 0
   private maxTimestamp = -1
@@ -69,7 +72,7 @@ export class BatchWriter {
     this.memory = memory
   }
 
-  /** Adds a record; false where it does not fit, and then nothing has changed. */
+  /** Appends a record. Returns false, and changes nothing, if it does not fit. */
   append(timestampMs: number, key: FieldBytes, value: FieldBytes, headers: readonly RecordHeader[] | null): boolean {
     const room = this.memory.length - this.position
     if (
@@ -80,7 +83,7 @@ export class BatchWriter {
       if (RECORD_OVERHEAD_MAX + exact > room) return false
     }
     if (this.recordCount === 0) this.baseTimestamp = timestampMs
-    // Nearly all text is ASCII, which takes as many bytes as letters. Where that was wrong, it is written again.
+    // Assume that strings are ASCII, with one byte per character, and rewrite the record if they were not.
     if (!this.write(timestampMs, key, lengthOf(key), value, lengthOf(value), headers)) {
       this.write(timestampMs, key, sizeOf(key), value, sizeOf(value), headers)
     }
@@ -89,7 +92,7 @@ export class BatchWriter {
     return true
   }
 
-  /** The records alone, for a codec. */
+  /** The encoded records without the batch header, for compression. */
   get records(): Uint8Array {
     return new Uint8Array(
       this.memory.buffer,
@@ -98,7 +101,10 @@ export class BatchWriter {
     )
   }
 
-  /** The whole batch, but for its origin and checksum. With `compressed` it has these bytes for records, in memory of its own. */
+  /**
+   * Returns the batch, complete except for the producer fields and checksum. With `compressed`, it is built in a new
+   * buffer.
+   */
   finish(codec: CompressionType = 'none', compressed?: Uint8Array): Uint8Array {
     const size = compressed === undefined ? this.position : BATCH_HEADER_BYTES + compressed.length
     const bytes =
@@ -116,7 +122,7 @@ export class BatchWriter {
     return bytes
   }
 
-  /** Writes a record as if key and value took so many bytes; false where text took more. */
+  /** Writes a record with the given key and value sizes. Returns false if a string needed more bytes. */
   private write(
     timestampMs: number,
     key: FieldBytes,
@@ -163,7 +169,7 @@ export class BatchWriter {
   }
 }
 
-/** Writes who has sent a finished batch, and its checksum. May be done again before the batch is sent again. */
+/** Writes the producer fields and checksum into a finished batch. It may be called again before a retry. */
 export function stampBatch(bytes: Uint8Array, origin: BatchOrigin): void {
   writeInt64(bytes, PRODUCER_ID_AT, origin.producerId)
   writeInt16(bytes, PRODUCER_EPOCH_AT, origin.producerEpoch)
@@ -173,7 +179,7 @@ export function stampBatch(bytes: Uint8Array, origin: BatchOrigin): void {
   writeInt32(bytes, CRC_AT, crc32c(bytes.subarray(ATTRIBUTES_AT)) | 0)
 }
 
-/** Writes a field and answers with how many bytes it took. There is room for the longest that text can become. */
+/** Writes a field and returns its size in bytes. The caller has checked that it fits. */
 function writeField(memory: Buffer, position: number, field: Uint8Array | string): number {
   const { length } = field
   if (typeof field === 'string') {

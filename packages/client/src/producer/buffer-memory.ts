@@ -1,13 +1,12 @@
-/** Enough to keep a busy producer from asking for new memory, which the kernel hands out page by page; the rest is let go. */
+/** The most free memory to keep for reuse. It spares a busy producer the page faults of new allocations. */
 const KEPT_BYTES_MAX = 16 * 1024 * 1024
 
 /**
- * The memory for records that are not acknowledged (`buffer.memory`). Pieces are used again, but only when no socket can
- * read them any more: a batch that was given up while its request was being written must not turn into another one on
- * its way.
+ * Accounts for the memory of unacknowledged records (`buffer.memory`) and pools the buffers. A buffer is reused only
+ * when no socket can still read it. Otherwise a batch that expired while being written could change in flight.
  */
 export class BufferMemory {
-  /** By size, so that a piece is found at once. */
+  /** The free buffers by size. */
   readonly #free = new Map<number, Buffer[]>()
   #freeBytes = 0
   #availableBytes: number
@@ -17,7 +16,8 @@ export class BufferMemory {
   }
 
   /**
-   * Memory of this size, or up to a quarter more so that sizes repeat; `undefined` where that much is not free.
+   * Returns a buffer of this size, rounded up by at most a quarter so that sizes repeat. Returns `undefined` if not
+   * enough memory is available.
    */
   take(sizeBytes: number): Buffer | undefined {
     const rounded = roundedUp(sizeBytes)
@@ -30,13 +30,13 @@ export class BufferMemory {
     return piece
   }
 
-  /** Lets go of what is kept, when nothing has been sent for long. */
+  /** Drops the pooled buffers when the producer is idle. */
   trim(): void {
     this.#free.clear()
     this.#freeBytes = 0
   }
 
-  /** Counts memory as free again. With `reusable` its next owner may write into it at once. */
+  /** Returns memory to the budget. A `reusable` buffer may be overwritten immediately. */
   release(sizeBytes: number, reusable?: Buffer): void {
     this.#availableBytes += sizeBytes
     if (reusable === undefined || this.#freeBytes + reusable.length > KEPT_BYTES_MAX) return
@@ -47,7 +47,7 @@ export class BufferMemory {
   }
 }
 
-/** To one of four sizes between a power of two and the next. */
+/** Rounds up to one of four sizes per power of two. */
 function roundedUp(sizeBytes: number): number {
   if (sizeBytes <= 256) return 256
   const step = 2 ** (29 - Math.clz32(sizeBytes - 1))

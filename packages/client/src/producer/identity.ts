@@ -1,18 +1,18 @@
-/** By which a broker knows the batches of a producer. An epoch that is raised makes sequences begin at 0 again. */
+/** The producer id and epoch that identify a producer's batches. A new epoch restarts sequences at 0. */
 export interface Identity {
   readonly producerId: number
   readonly producerEpoch: number
 }
 
-/** Of a producer that is not idempotent. */
+/** The identity of a producer that is not idempotent. */
 export const NO_IDENTITY: Identity = { producerId: -1, producerEpoch: -1 }
 
 const EPOCH_MAX = 0x7fff
 
 /**
- * The identity with which new batches are sent. It is asked for when the first batch is there, and a partition that has
- * lost its place in the sequence gets the next epoch (KIP-360). Other partitions stay with the one they have until
- * nothing of theirs is under way: a batch that might be written already must not come again under another epoch.
+ * Holds the producer id and epoch for new batches. They are requested when the first batch is ready, and the epoch is
+ * bumped when a partition's sequence breaks (KIP-360). Other partitions keep their old epoch until they have nothing in
+ * flight, because a batch that may already be written must not be resent under another epoch.
  */
 export class ProducerIdentity {
   #current: Identity | undefined
@@ -27,7 +27,7 @@ export class ProducerIdentity {
     return this.#current
   }
 
-  /** Resolves when there is an identity. */
+  /** Requests an identity if there is none. */
   async ensure(): Promise<void> {
     if (this.#current !== undefined) return
     this.#asking ??= this.#ask()
@@ -42,7 +42,7 @@ export class ProducerIdentity {
     this.#current = identity
   }
 
-  /** The next one after `used`, unless there is a newer one already. */
+  /** Bumps the epoch of `used`, unless the identity has already changed. */
   leave(used: Identity): void {
     if (this.#current !== used) return
     const { producerId, producerEpoch } = used

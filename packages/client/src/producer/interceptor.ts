@@ -1,11 +1,11 @@
 import type { ProducedRecord } from './pending-send.ts'
 import type { RecordToSend } from './queued-send.ts'
 
-/** Sees records on their way out and what became of them, for tracing and counting. */
+/** Observes or changes records before they are sent and sees their outcomes, for example for tracing and counting. */
 export interface ProducerInterceptor {
-  /** Before the record is serialized; gives it back, or another one in its place. */
+  /** Called before serialization. Returns the record, or a replacement for it. */
   onSend?(record: RecordToSend<unknown, unknown>, topic: string): RecordToSend<unknown, unknown>
-  /** Once for each record, in order: where it is, or why it is not there. */
+  /** Called once per record, in order, with its partition and offset or its error. */
   onSettled?(
     record: RecordToSend<unknown, unknown>,
     topic: string,

@@ -2,24 +2,25 @@ import { KafkaError } from '@ottla/protocol'
 import { describeProducersApi } from '@ottla/protocol/messages'
 import type { Connection } from '../connection/connection.ts'
 import type { Identity } from './identity.ts'
-import type { PartitionLane } from './partition-lane.ts'
+import type { PartitionQueue } from './partition-queue.ts'
 
 /**
- * The sequence of the last record that the leader has of a producer, `undefined` where it has none. After a restart a broker
- * remembers the last batch of each producer only, and refuses an earlier one that comes again: this tells the two reasons
- * of OUT_OF_ORDER_SEQUENCE_NUMBER apart, that it has the batch and that it has not.
+ * Returns the last sequence number that the leader has from a producer, or `undefined` if it has none. A restarted
+ * broker remembers only each producer's last batch, and rejects a retry of an earlier one with
+ * OUT_OF_ORDER_SEQUENCE_NUMBER. The last sequence shows whether such a batch was written.
  */
 export async function lastSequenceOf(
   connection: Connection,
-  lane: PartitionLane,
+  queue: PartitionQueue,
   identity: Identity,
 ): Promise<number | undefined> {
   const response = await connection.send(describeProducersApi, {
-    topics: [{ name: lane.topic, partitionIndexes: [lane.partition] }],
+    topics: [{ name: queue.topic, partitionIndexes: [queue.partition] }],
   })
   const partition = response.topics[0]?.partitions[0]
-  if (partition === undefined) throw new KafkaError('UNKNOWN_SERVER_ERROR', `no producers told of ${lane.name}`)
-  const error = KafkaError.fromCode(partition.errorCode, `producers of ${lane.name}`)
+  if (partition === undefined)
+    throw new KafkaError('UNKNOWN_SERVER_ERROR', `the DescribeProducers response has no result for ${queue.name}`)
+  const error = KafkaError.fromCode(partition.errorCode, `producers of ${queue.name}`)
   if (error !== undefined) throw error
   const state = partition.activeProducers.find(
     ({ producerId, producerEpoch }) => producerId === identity.producerId && producerEpoch === identity.producerEpoch,

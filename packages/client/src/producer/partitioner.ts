@@ -3,28 +3,27 @@ import { crc32, murmur2 } from '@ottla/protocol'
 import type { RecordHeader } from '@ottla/protocol/record'
 import { ClientError } from '../errors.ts'
 import type { FieldBytes } from './batch-writer.ts'
-import type { PartitionLane } from './partition-lane.ts'
+import type { PartitionQueue } from './partition-queue.ts'
 
-/** What a partitioner of one's own decides by. Key and value are as they will be written. */
+/** The input of a custom partitioner. The key and value are already serialized. */
 export interface RecordToPlace {
   readonly topic: string
   readonly key: Uint8Array | string | null
   readonly value: Uint8Array | string | null
   readonly headers: readonly RecordHeader[]
-  /** Partitions are numbered from 0 up to this. */
+  /** The number of partitions, which are numbered from 0. */
   readonly partitionCount: number
-  /** Those that have a leader at the moment. */
+  /** The partitions that currently have a leader. */
   readonly availablePartitions: readonly number[]
 }
 
 /**
- * Chooses the partition of a record that does not name one:
+ * Chooses the partition of a record that does not specify one:
  *
- * - `default`: by the key as Java's client does (murmur2), and without a key one partition for a whole batch, brokers that
- *   are quicker getting more
- * - `round-robin`: each partition in turn, whatever the key
- * - `consistent-random`: by the key as librdkafka does unless told otherwise (CRC-32), without one as `default`
- * - or a function; what it gives for `undefined` is the choice of `default` without a key
+ * - `default`: the murmur2 hash of the key, as in Java. Records without a key stick to one partition per batch.
+ * - `round-robin`: each partition in turn, ignoring the key.
+ * - `consistent-random`: the CRC-32 of the key, as in librdkafka. Records without a key behave as with `default`.
+ * - A function that returns the partition, or `undefined` to treat the record as one without a key.
  */
 export type Partitioner =
   | 'default'
@@ -39,38 +38,38 @@ export interface PartitionerOptions {
   readonly isAdaptive: boolean
   readonly batchSize: number
   readonly random: Random
-  /** Whether batches for the partition wait for its broker longer than they should; such a one gets no more for now. */
-  readonly isStalled: (lane: PartitionLane) => boolean
+  /** Whether a partition's batches have waited too long for their broker, so that it should be avoided. */
+  readonly isStalled: (queue: PartitionQueue) => boolean
 }
 
-/** No partition was chosen: the record may go wherever a batch is being filled. */
+/** Means that no partition was chosen, so the record goes to the sticky partition. */
 export const ANY_PARTITION = -1
 
 /** Chooses partitions in one topic. */
 export class TopicPartitioner {
   readonly #options: PartitionerOptions
-  readonly #lanes: readonly PartitionLane[]
+  readonly #queues: readonly PartitionQueue[]
   #available: readonly number[] = []
   #turn: number
   #sticky = -1
-  /** Written to the sticky partition since it was chosen. */
+  /** The bytes written to the sticky partition since it was chosen. */
   #stickyBytes = 0
 
-  constructor(lanes: readonly PartitionLane[], options: PartitionerOptions) {
-    this.#lanes = lanes
+  constructor(queues: readonly PartitionQueue[], options: PartitionerOptions) {
+    this.#queues = queues
     this.#options = options
     this.#turn = options.random.integer(2 ** 31)
   }
 
-  /** To be told whenever the partitions or their leaders have changed. */
+  /** Must be called whenever the partitions or their leaders change. */
   setAvailable(available: readonly number[]): void {
     this.#available = available
   }
 
-  /** The partition of a record, or `ANY_PARTITION`. */
+  /** Returns a record's partition, or `ANY_PARTITION`. */
   choose(topic: string, key: FieldBytes, value: FieldBytes, headers: readonly RecordHeader[] | null): number {
     const { partitioner, ignoresKeys } = this.#options
-    const partitionCount = this.#lanes.length
+    const partitionCount = this.#queues.length
     if (typeof partitioner === 'function') {
       const availablePartitions = this.#available
       const record = { topic, key, value, headers: headers ?? [], partitionCount, availablePartitions }
@@ -93,13 +92,13 @@ export class TopicPartitioner {
     return (hashOf(key) & 0x7fffffff) % partitionCount
   }
 
-  /** The partition that records without one go to at the moment. */
+  /** Returns the current sticky partition. */
   sticky(): number {
-    if (this.#sticky < 0 || this.#sticky >= this.#lanes.length) this.#move()
+    if (this.#sticky < 0 || this.#sticky >= this.#queues.length) this.#move()
     return this.#sticky
   }
 
-  /** Whether records without key and partition go to this partition at the moment. */
+  /** Whether records without a key currently go to this partition. */
   isChoice(partition: number): boolean {
     const { partitioner } = this.#options
     return partition === this.#sticky && (partitioner === 'default' || partitioner === 'consistent-random')
@@ -110,9 +109,9 @@ export class TopicPartitioner {
   }
 
   /**
-   * To be asked before a batch is begun for records without a partition: the next one where the last has had its share.
-   * `isFull`: its batch had no room left. A batch that was sent because its time was up does not count as a share, so
-   * that a slow stream of records does not end up in many small batches.
+   * Returns the sticky partition for a new batch. It switches if the last batch was full or `batch.size` bytes were
+   * written. A batch sent after `linger.ms` does not cause a switch, so that a slow stream is not spread over many
+   * small batches.
    */
   nextSticky(isFull: boolean): number {
     if (isFull || this.#stickyBytes >= this.#options.batchSize) this.#move()
@@ -121,22 +120,22 @@ export class TopicPartitioner {
 
   #move(): void {
     const { random, isAdaptive, isStalled } = this.#options
-    const all = this.#available.length > 0 ? this.#available : this.#lanes.map(({ partition }) => partition)
-    const ready = all.filter((partition) => !isStalled(this.#lanes[partition]!))
+    const all = this.#available.length > 0 ? this.#available : this.#queues.map(({ partition }) => partition)
+    const ready = all.filter((partition) => !isStalled(this.#queues[partition]!))
     const among = ready.length > 0 ? ready : all
     this.#stickyBytes = 0
     if (!isAdaptive || among.length === 1) {
       this.#sticky = among[random.integer(among.length)]!
       return
     }
-    // The chance of each falls with what waits there: one batch less than the longest queue is one chance more.
+    // Weight each partition by how much shorter its queue is than the longest, plus one.
     let longest = 0
-    for (const partition of among) longest = Math.max(longest, this.#lanes[partition]!.queuedCount)
+    for (const partition of among) longest = Math.max(longest, this.#queues[partition]!.queuedCount)
     let total = 0
-    for (const partition of among) total += longest + 1 - this.#lanes[partition]!.queuedCount
+    for (const partition of among) total += longest + 1 - this.#queues[partition]!.queuedCount
     let drawn = random.integer(total)
     for (const partition of among) {
-      drawn -= longest + 1 - this.#lanes[partition]!.queuedCount
+      drawn -= longest + 1 - this.#queues[partition]!.queuedCount
       if (drawn >= 0) continue
       this.#sticky = partition
       return
@@ -152,7 +151,7 @@ function hashOf(key: Uint8Array | string): number {
 
 let scratch = Buffer.allocUnsafe(256)
 
-/** Puts a key into `scratch` and answers with how long it is there. */
+/** Encodes a key into `scratch` and returns its length. */
 function encodeKey(key: Uint8Array | string): number {
   const longest = key.length * 3
   if (longest > scratch.length) scratch = Buffer.allocUnsafe(longest * 2)

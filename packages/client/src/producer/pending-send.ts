@@ -1,26 +1,30 @@
 import { ClientError, recoveryOf } from '../errors.ts'
 import type { ProducerBatch } from './producer-batch.ts'
 
+/** The partition and offset at which a record was written. */
 export interface ProducedRecord {
   readonly partition: number
-  /** -1 with acks=0, and where the broker has the record from an earlier attempt and does not say where. */
+  /**
+   * The record's offset. It is -1 with `acks=0`, and if an earlier attempt wrote the record and the broker does not
+   * report where.
+   */
   readonly offset: number
-  /** The timestamp that the broker gave it. Only in a topic with `message.timestamp.type=LogAppendTime`. */
+  /** The broker's timestamp, only for topics with `message.timestamp.type=LogAppendTime`. */
   readonly appendTimeMs?: number
 }
 
-/** Records of one send that follow each other in a partition. */
+/** Consecutive records of one send in one partition. */
 export interface ProducedBatch extends ProducedRecord {
   readonly recordCount: number
-  /** When the broker wrote them, where the topic has its records keep that; otherwise -1. */
+  /** The broker's timestamp for topics with `LogAppendTime`, otherwise -1. */
   readonly appendTimeMs: number
   readonly logStartOffset: number
 }
 
-/** One of the records of a send: where it is, or why it is not there. */
+/** The result for one record of a send: its partition and offset, or its error. */
 export type RecordOutcome = ProducedRecord | { readonly partition: number; readonly error: unknown }
 
-/** Of the records that were sent together some are written and some are not; `outcomes` has one for each, in order. */
+/** Thrown if only some records of a `send` were written. `outcomes` has one entry per record, in order. */
 export class PartialSendError extends ClientError {
   readonly outcomes: readonly RecordOutcome[]
 
@@ -36,15 +40,15 @@ export class PartialSendError extends ClientError {
   }
 }
 
-/** What one call of `send` waits for: a promise for all of its records, and the places that they got. */
+/** Tracks the batches that hold the records of one `send`, and settles its promise when they have all settled. */
 export class PendingSend {
-  /** Batches that hold some of its records and have not settled. */
+  /** The number of unsettled batches that hold records of this send. */
   openCount = 0
-  /** All records have a batch, or never will. */
+  /** Whether all records have been appended to a batch. */
   isWhole = false
   readonly #onWritten: (written: PendingSend) => void
   readonly #reject: (error: unknown) => void
-  /** Records that follow each other in one batch are one run: its batch here, first delta and length there. */
+  /** Runs of consecutive records: `#batches` has each run's batch, and `#spans` its first offset delta and length. */
   readonly #batches: ProducerBatch[] = []
   readonly #spans: number[] = []
   #failure: unknown
@@ -59,7 +63,7 @@ export class PendingSend {
     return this.#isDone
   }
 
-  /** The next record lies in this batch. */
+  /** Records that the next record is at offset delta `delta` of this batch. */
   place(batch: ProducerBatch, delta: number): void {
     const spans = this.#spans
     const last = spans.length - 2
@@ -72,13 +76,13 @@ export class PendingSend {
     batch.add(this)
   }
 
-  /** All records have their places. */
+  /** Called after the last record has been appended. */
   complete(): void {
     this.isWhole = true
     if (this.openCount === 0) this.#finish()
   }
 
-  /** Rejects now. What lies in batches already is sent all the same. */
+  /** Rejects immediately. Records that are already in batches are still sent. */
   fail(error: unknown): void {
     this.#failure = error
     this.#isDone = true
@@ -90,13 +94,13 @@ export class PendingSend {
     if (this.openCount === 0 && this.isWhole) this.#finish()
   }
 
-  /** The place of each record, once all are written. */
+  /** The partition and offset of each record, once all are written. */
   get records(): ProducedRecord[] {
     const records: ProducedRecord[] = []
     const spans = this.#spans
     for (let run = 0; run < this.#batches.length; run += 1) {
       const batch = this.#batches[run]!
-      const { partition } = batch.lane
+      const { partition } = batch.queue
       const first = spans[2 * run]!
       const end = first + spans[2 * run + 1]!
       if (batch.parts !== undefined || batch.appendTimeMs >= 0) {
@@ -111,10 +115,10 @@ export class PendingSend {
     return records
   }
 
-  /** The same without an object for each record. */
+  /** The results per run of records, which avoids an object per record. */
   get batches(): ProducedBatch[] {
     return this.#batches.map((batch, run) => {
-      const { partition } = batch.lane
+      const { partition } = batch.queue
       const { appendTimeMs, logStartOffset } = batch
       const { offset } = batch.outcomeOf(this.#spans[2 * run]!)
       return { partition, offset, recordCount: this.#spans[2 * run + 1]!, appendTimeMs, logStartOffset }
@@ -132,12 +136,12 @@ export class PendingSend {
     this.#onWritten(this)
   }
 
-  /** False where no record has failed. */
+  /** Rejects the send if any record has failed, and returns whether it did. */
   #rejectFailed(): boolean {
     const outcomes: RecordOutcome[] = []
     let failedCount = 0
     for (const [run, batch] of this.#batches.entries()) {
-      const { partition } = batch.lane
+      const { partition } = batch.queue
       const first = this.#spans[2 * run]!
       for (let delta = first; delta < first + this.#spans[2 * run + 1]!; delta += 1) {
         const { error, ...place } = batch.outcomeOf(delta)

@@ -5,7 +5,7 @@ import {
   produceApi,
 } from '@ottla/protocol/messages'
 import type { MetadataSnapshot } from '../metadata-snapshot.ts'
-import type { LaneBatch } from './partition-lane.ts'
+import type { QueuedBatch } from './partition-queue.ts'
 
 interface TopicData {
   readonly name: string
@@ -13,34 +13,34 @@ interface TopicData {
   readonly partitionData: { readonly index: number; readonly records: Uint8Array }[]
 }
 
-/** From this version on a topic goes by its id, which a broker without topic ids does not have. */
+/** The first Produce version that identifies topics by id. */
 const BY_ID_FROM = 13
 
-/** One request with a batch for each of some partitions, and the way back from its answer to them. */
+/** Builds a Produce request with one batch per partition, and matches the response to the batches. */
 export class ProduceRequestBuilder {
-  readonly batches: readonly LaneBatch[]
+  readonly batches: readonly QueuedBatch[]
   readonly topicData: readonly TopicData[]
   readonly versionMax: number
 
-  constructor(batches: readonly LaneBatch[], metadata: MetadataSnapshot, versionMax: number) {
+  constructor(batches: readonly QueuedBatch[], metadata: MetadataSnapshot, versionMax: number) {
     const topics = new Map<string, TopicData>()
     let hasIds = true
-    for (const { lane, bytes } of batches) {
-      let topic = topics.get(lane.topic)
+    for (const { queue, bytes } of batches) {
+      let topic = topics.get(queue.topic)
       if (topic === undefined) {
-        const id = metadata.topic(lane.topic)?.id
+        const id = metadata.topic(queue.topic)?.id
         if (id === undefined) hasIds = false
-        topic = { name: lane.topic, topicId: id ?? ZERO_UUID, partitionData: [] }
-        topics.set(lane.topic, topic)
+        topic = { name: queue.topic, topicId: id ?? ZERO_UUID, partitionData: [] }
+        topics.set(queue.topic, topic)
       }
-      topic.partitionData.push({ index: lane.partition, records: bytes! })
+      topic.partitionData.push({ index: queue.partition, records: bytes! })
     }
     this.batches = batches
     this.topicData = [...topics.values()]
     this.versionMax = Math.min(versionMax, hasIds ? produceApi.latestStable : BY_ID_FROM - 1)
   }
 
-  /** What a response says of each of the batches, in their order. */
+  /** Returns the result of each batch, in batch order. */
   resultsIn({ responses }: ProduceResponse): (ProduceResponsePartitionProduceResponse | undefined)[] {
     const only = responses[0]
     if (this.batches.length === 1 && responses.length === 1 && only?.partitionResponses.length === 1) {
@@ -51,17 +51,18 @@ export class ProduceRequestBuilder {
       const topic = name !== '' ? name : this.topicData.find((one) => one.topicId === topicId)?.name
       for (const result of partitionResponses) found.set(`${topic} ${result.index}`, result)
     }
-    return this.batches.map(({ lane }) => found.get(`${lane.topic} ${lane.partition}`))
+    return this.batches.map(({ queue }) => found.get(`${queue.topic} ${queue.partition}`))
   }
 }
 
-/** The error that the broker gives for a batch, with the words that it has for it. */
+/** Returns the error in a batch's result, including the broker's messages. */
 export function errorOfResult(
   result: ProduceResponsePartitionProduceResponse | undefined,
-  batch: LaneBatch,
+  batch: QueuedBatch,
 ): KafkaError | undefined {
-  const { name } = batch.lane
-  if (result === undefined) return new KafkaError('UNKNOWN_SERVER_ERROR', `the broker gave no answer for ${name}`)
+  const { name } = batch.queue
+  if (result === undefined)
+    return new KafkaError('UNKNOWN_SERVER_ERROR', `the broker's response has no result for ${name}`)
   if (result.errorCode === 0) return undefined
   const said = [result.errorMessage, ...result.recordErrors.map(({ batchIndexErrorMessage }) => batchIndexErrorMessage)]
   const texts = said.filter((text) => text !== null && text !== '')

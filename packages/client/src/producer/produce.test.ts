@@ -4,7 +4,7 @@ import { Client } from '../client.ts'
 import { ModelBroker } from '../testing/model-broker.ts'
 import type { RecordToProduce } from './produce.ts'
 
-it('names what cannot be written before anything is sent', async () => {
+it('reports an invalid record before anything is sent', async () => {
   const world = new World(1)
   const broker = new ModelBroker({ topic: 'orders', partitionCount: 2 })
   await world.run(async () => {

@@ -1,24 +1,31 @@
 import type { CompressionType } from '@ottla/protocol/compression'
 import { listHeaders } from './queued-send.ts'
 
+/** A record for `client.produce`. Strings are written as UTF-8, and a `null` value is a tombstone. */
 export interface RecordToProduce {
   readonly key?: Uint8Array | string | null
   readonly value: Uint8Array | string | null
   readonly headers?: readonly { readonly key: string; readonly value: Uint8Array | string | null }[]
-  /** Milliseconds since the Unix epoch; now where it is left out. */
+  /** The timestamp in milliseconds since the Unix epoch. Defaults to now. */
   readonly timestampMs?: number
-  /** Where it is left out, the key decides (murmur2, as Kafka's own producer does), and without a key one partition for the whole call. */
+  /** Defaults to the murmur2 hash of the key, as in the Java producer. Records without a key share one partition. */
   readonly partition?: number
 }
 
+/** The options of `client.produce`. */
 export interface ProduceOptions {
-  /** Replicas that must have the records: all in sync (-1, the default), the leader (1), none (0). */
+  /** The required acknowledgements: all in-sync replicas (-1, the default), the leader (1), or none (0). */
   readonly acks?: -1 | 0 | 1
+  /** The compression codec. Defaults to `none`. */
   readonly compression?: CompressionType
+  /** The timeout of each Produce request. Defaults to 30 seconds. */
   readonly timeoutMs?: number
 }
 
-/** Plain JavaScript can give anything, and the broker would only see a batch that it cannot read. */
+/**
+ * Checks a record's field types, since JavaScript callers can pass anything and the broker would only see a corrupt
+ * batch.
+ */
 export function checkTypes({ key, value, headers }: RecordToProduce, index: number): void {
   checkBytes(key ?? null, `key of record ${index}`)
   checkBytes(value, `value of record ${index}`)
@@ -28,5 +35,7 @@ export function checkTypes({ key, value, headers }: RecordToProduce, index: numb
 function checkBytes(given: unknown, name: string): void {
   if (given === null || typeof given === 'string' || given instanceof Uint8Array) return
   const kind = Array.isArray(given) ? 'an array' : typeof given === 'object' ? 'an object' : `${typeof given}`
-  throw new TypeError(`produce: ${name} is ${kind}; it has to be text, bytes or null (JSON.stringify makes text of it)`)
+  throw new TypeError(
+    `produce: ${name} is ${kind}; it must be a string, bytes or null (use JSON.stringify for other values)`,
+  )
 }

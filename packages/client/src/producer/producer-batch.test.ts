@@ -4,7 +4,7 @@ import { expect, it } from 'vitest'
 import { BatchWriter } from './batch-writer.ts'
 import { ProducerBatch } from './producer-batch.ts'
 
-it('keeps nothing of the sends that it has told', async () => {
+it('holds no references to sends after it has settled', async () => {
   setFlagsFromString('--expose-gc')
   const collectGarbage = runInNewContext('gc') as () => void
   const batch = new ProducerBatch(
@@ -21,7 +21,7 @@ it('keeps nothing of the sends that it has told', async () => {
   batch.add(send.deref()!)
   batch.succeed(0, -1)
   expect(toldCount).toBe(1)
-  // What a weak reference has shown stays until the turn is over.
+  // A `WeakRef` keeps its target alive until the end of the turn.
   await new Promise((resolve) => setImmediate(resolve))
   collectGarbage()
   expect(send.deref()).toBeUndefined()

@@ -10,55 +10,55 @@ export interface Place {
   readonly name: string
 }
 
-/** Waits for some batches. */
+/** A send that waits for batches to settle. */
 export interface BatchWaiter {
   openCount: number
   onBatchSettled(): void
 }
 
-/** A batch on its way: first records are added, then it waits, is sent (perhaps again), and settles once. */
-export class ProducerBatch<Lane extends Place = Place> {
-  readonly lane: Lane
-  /** After this time its records are given up. */
+/** One batch of a producer. It collects records, waits, is sent with possible retries, and settles exactly once. */
+export class ProducerBatch<Queue extends Place = Place> {
+  readonly queue: Queue
+  /** The time at which the batch expires. */
   readonly deadlineMs: number
   readonly compression: CompressionType
-  /** While records can be added, and until the batch is finished. */
+  /** The batch's encoder; `undefined` after compression or release. */
   writer: BatchWriter | undefined
   recordCount = 0
-  /** Finished, as it is sent. */
+  /** The encoded batch, once it is finished. */
   bytes: Uint8Array | undefined
-  /** What it takes of the memory for records, until it has settled and no socket can read it any more. */
+  /** The batch's share of `buffer.memory`, held until it has settled and no socket can read it. */
   heldBytes: number
   isOpen = true
-  /** Nothing is waited for any more before it is sent. */
+  /** Whether the batch is ready to send without waiting for more records. */
   isDue = false
-  /** A codec works on it. */
+  /** Whether asynchronous compression is in progress. */
   isCompressing = false
 
-  /** Where it is in the order of its producer; undefined until it is sent for the first time. */
+  /** The producer id and epoch; `undefined` until the first attempt. */
   identity: Identity | undefined
   baseSequence = -1
   attemptCount = 0
-  /** An attempt had no answer, so the broker may have the batch. */
-  hasUnknownFate = false
+  /** Whether an attempt had an unknown outcome, so that the broker may have the batch. */
+  hasUnknownOutcome = false
   lastError: unknown
 
   isSettled = false
-  /** -1: the broker has it, and has not told where. */
+  /** The offset of the first record, or -1 if the broker did not report it. */
   baseOffset = -1
   appendTimeMs = -1
-  /** Where the log began when the batch was written; -1 where it was not told. */
+  /** The partition's log start offset at the time of the write, or -1 if it was not reported. */
   logStartOffset = -1
   error: unknown
-  /** Smaller ones that took its place, in order. */
-  parts: readonly ProducerBatch<Lane>[] | undefined
-  /** Makes the batch due when it has waited long enough for more records. */
+  /** The smaller batches into which this one was split, in order. */
+  parts: readonly ProducerBatch<Queue>[] | undefined
+  /** The `linger.ms` timer that makes the batch due. */
   linger: Timer | undefined
   readonly #sends: BatchWaiter[] = []
   readonly #onSettled: () => void
 
   constructor(
-    lane: Lane,
+    queue: Queue,
     parts: {
       readonly writer: BatchWriter
       readonly deadlineMs: number
@@ -67,7 +67,7 @@ export class ProducerBatch<Lane extends Place = Place> {
       readonly onSettled: () => void
     },
   ) {
-    this.lane = lane
+    this.queue = queue
     this.writer = parts.writer
     this.deadlineMs = parts.deadlineMs
     this.heldBytes = parts.heldBytes
@@ -75,7 +75,7 @@ export class ProducerBatch<Lane extends Place = Place> {
     this.#onSettled = parts.onSettled
   }
 
-  /** No more records are added. */
+  /** Closes the batch to further records. */
   close(): void {
     this.isOpen = false
     this.isDue = true
@@ -83,9 +83,9 @@ export class ProducerBatch<Lane extends Place = Place> {
     this.linger = undefined
   }
 
-  /** Has a send told when this batch has settled. */
+  /** Registers a send to notify when this batch settles. */
   add(send: BatchWaiter): void {
-    // Sends to a topic take turns, so one that has records here already is the last.
+    // Sends to a topic append one after another, so a send that is already registered is the last entry.
     const sends = this.#sends
     if (sends[sends.length - 1] === send) return
     sends.push(send)
@@ -105,17 +105,17 @@ export class ProducerBatch<Lane extends Place = Place> {
     this.#settle()
   }
 
-  /** Has its records told of by smaller batches, which took its place. Settles when the last of them calls this back. */
-  replaceBy(parts: readonly ProducerBatch<Lane>[]): void {
+  /** Delegates the outcome to the parts of a split. The batch settles after all parts have. */
+  replaceBy(parts: readonly ProducerBatch<Queue>[]): void {
     this.parts = parts
   }
 
-  /** One of `parts` has settled. */
+  /** Called when one of `parts` has settled. */
   onPartSettled(): void {
     if (this.parts?.every((part) => part.isSettled)) this.#settle()
   }
 
-  /** The offset of one of its records, or why it has none. */
+  /** Returns the offset or error of the record at this offset delta. */
   outcomeOf(delta: number): { readonly offset: number; readonly appendTimeMs?: number; readonly error?: unknown } {
     if (this.parts !== undefined) {
       let first = 0
@@ -133,8 +133,8 @@ export class ProducerBatch<Lane extends Place = Place> {
     this.isSettled = true
     this.close()
     this.#onSettled()
-    // Nothing stays behind of them: a send that lies in two batches would tie these together, each to the next, and the collector of
-    // garbage keeps what hangs on anything old.
+    // Drop the references to sends. A send that spans two batches would link them into a chain, and one old-generation
+    // object would keep the whole chain from being collected.
     for (const send of this.#sends.splice(0)) send.onBatchSettled()
   }
 }

@@ -6,16 +6,16 @@ import { ClientError } from '../errors.ts'
 export type ProducerConfig = ConfigOf<typeof producerSettings>
 export type ProducerSettingOptions = OptionsOf<typeof producerSettings>
 
-/** More than a broker remembers of a producer, so that it could not tell a repeated batch. */
+/** A broker remembers five batches per producer, so it could not detect duplicates with more in flight. */
 const IDEMPOTENT_IN_FLIGHT_MAX = 5
 
-/** Options that the producer reads itself, and settings of Java's client whose part they play. */
+/** The options that the producer parses itself, and the Java settings that they replace. */
 const others = ['partitioner', 'interceptors']
 const replaced = new Set(['key.serializer', 'value.serializer', 'partitioner.class', 'interceptor.classes'])
 
 /**
- * Reads the options of a producer. As with Java's client, idempotence gives way where other settings rule it out and it
- * was not asked for by name; where it was, that is an error.
+ * Parses a producer's options. As in the Java client, conflicting settings silently disable idempotence, unless it was
+ * enabled explicitly, in which case they are an error.
  */
 export function parseProducerOptions(options: ProducerSettingOptions): ProducerConfig {
   const config = parseSettings(producerSettings, options, {

@@ -18,21 +18,21 @@ it('takes the types of key and value from the topic', () => {
   expectTypeOf(producer.send(orders, [{ value: { id: 1 } }])).resolves.toEqualTypeOf<ProducedRecord[]>()
   // A tombstone.
   void producer.send(orders, { key: 'a', value: null })
-  // @ts-expect-error the key is text
+  // @ts-expect-error the key is a string
   void producer.send(orders, { key: 7, value: { id: 1 } })
   // @ts-expect-error an order has an id
   void producer.send(orders, { key: 'a', value: {} })
-  // @ts-expect-error a value may be null, and has to be said to be
+  // @ts-expect-error a null value must be explicit
   void producer.send(orders, { key: 'a' })
 })
 
-it('takes text and bytes for a topic that is only named', () => {
+it('accepts strings and bytes for a topic given by name', () => {
   void producer.send('orders', { key: 'a', value: new Uint8Array(1), headers: { trace: 'x' } })
-  // @ts-expect-error nothing says how to write an object
+  // @ts-expect-error an object needs a serde
   void producer.send('orders', { value: { id: 1 } })
 })
 
-it('takes the records and the consumer of a loop for the offsets of a transaction', () => {
+it('accepts a consumer and its records in sendOffsets', () => {
   const client = {} as Client
   const consumer = client.consumer({ groupId: 'billing', topics: [orders] })
   const bill = (order: RecordOf<typeof orders, never, never>) =>
@@ -46,7 +46,7 @@ it('takes the records and the consumer of a loop for the offsets of a transactio
   void producer.sendOffsets([{ topic: 'orders', offset: 1 }], consumer)
 })
 
-it('tells an outcome with an error from one without', async () => {
+it('narrows an outcome by its error field', async () => {
   const [created] = await ({} as Client).admin.topics.create([{ name: 'orders' }])
   if (created?.error === undefined) expectTypeOf(created!.replicationFactor).toEqualTypeOf<number | undefined>()
   else expectTypeOf(created.error).toEqualTypeOf<KafkaError>()

@@ -16,7 +16,7 @@ interface Stage {
   readonly producer: Producer
 }
 
-/** A producer and a broker in a simulated world, in which minutes pass at once. */
+/** Runs a test with a producer and a broker in simulated time. */
 async function play<T>(
   options: ProducerOptions & { seed?: number; partitionCount?: number; nodeCount?: number },
   body: (stage: Stage) => Promise<T>,
@@ -42,7 +42,7 @@ const DELIVERY_MS = 120_000
 const numbered = (count: number, from = 0) => Array.from({ length: count }, (_, index) => `v${from + index}`)
 
 describe('Producer', () => {
-  it('tells the place of each record, and keeps the order of calls that are not awaited', () =>
+  it("returns each record's offset, and keeps the order of calls that are not awaited", () =>
     play({ partitionCount: 3 }, async ({ broker, producer }) => {
       const sends = numbered(20).map((value) => producer.send('orders', { value, partition: 1 }))
       expect(await Promise.all(sends)).toEqual(numbered(20).map((_, offset) => ({ partition: 1, offset })))
@@ -55,11 +55,11 @@ describe('Producer', () => {
         { partition: 2, offset: 0 },
       ])
       expect(broker.logs).toEqual([['a'], numbered(20), ['b']])
-      // All calls of one moment are one batch.
+      // All calls of one turn share a batch.
       expect(broker.arrived.map(({ values }) => values.length)).toEqual([20, 1, 1])
     }))
 
-  it('keeps records without a key together, whatever stands between them', () =>
+  it('keeps records without a key in one partition, even between other records', () =>
     play({ partitionCount: 5 }, async ({ broker, producer }) => {
       const others = [0, 1, 2, 3, 4].map((partition) => ({ value: `p${partition}`, partition }))
       const keyed = numbered(5).map((key) => ({ value: `k-${key}`, key }))
@@ -77,7 +77,7 @@ describe('Producer', () => {
       )
     }))
 
-  it('gives up what is sent when the program says so, and goes on', () =>
+  it('rejects pending sends on giveUp and accepts new ones', () =>
     play({}, async ({ broker, producer }) => {
       broker.fault = ({ values }) => (values.includes('a') ? 'stay-silent' : undefined)
       const underWay = producer.send('orders', { value: 'a' })
@@ -92,7 +92,7 @@ describe('Producer', () => {
       expect(broker.logs).toEqual([['a', 'd']])
     }))
 
-  it('tells places by batch, each send compressed as it asks for', () =>
+  it('returns offsets per batch, and compresses each send as requested', () =>
     play({ partitionCount: 2, lingerMs: 20 }, async ({ broker, producer }) => {
       const zeros = '0'.repeat(5_000)
       const records = [0, 1, 0].map((partition) => ({ value: zeros, partition }))
@@ -132,7 +132,7 @@ describe('Producer', () => {
           broker.fault = () => {
             if (random.float() > 0.25 || faultCount > 40) return undefined
             faultCount += 1
-            // A broker that restarts remembers the last batch of each producer alone.
+            // A restarted broker remembers only the last batch of each producer.
             if (random.float() < 0.2) broker.forget()
             if (random.float() < 0.2) broker.moveLeader(random.integer(2))
             return faults[random.integer(faults.length)]
@@ -150,7 +150,7 @@ describe('Producer', () => {
       ),
   )
 
-  it('goes to the new leader at once where the old one tells who it is', () =>
+  it('retries immediately at the new leader if the old one names it', () =>
     play({ nodeCount: 2, retryBackoffMs: 1_000 }, async ({ world, broker, producer }) => {
       await producer.send('orders', { value: 'a' })
       broker.moveLeader(0)
@@ -162,12 +162,12 @@ describe('Producer', () => {
       expect(broker.logs).toEqual([['a', 'b']])
     }))
 
-  it('keeps the order of records whose serializer takes its time, and the headers that it adds', () =>
+  it('keeps record order with an asynchronous serializer, and keeps the headers that it adds', () =>
     play({}, async ({ world, broker, producer }) => {
       const value: Serializer<number> = {
         async serialize(number, _context, headers) {
           headers.push({ key: 'schema', value: Uint8Array.of(number) })
-          // The first one is looked up.
+          // Only the first record waits, as for a schema lookup.
           if (number === 0) await world.sleep(50)
           return `v${number}`
         },
@@ -178,7 +178,7 @@ describe('Producer', () => {
       expect(broker.headers).toEqual([[0], [1], [2]])
     }))
 
-  it('tells interceptors of each record and what became of it', async () => {
+  it('notifies interceptors of each record and its outcome', async () => {
     const told: unknown[] = []
     const interceptor: ProducerInterceptor = {
       onSend: (record) => ({ ...record, value: `${record.value}!` }),
@@ -194,7 +194,7 @@ describe('Producer', () => {
     ])
   })
 
-  it('goes on after a pause in which the broker has forgotten the producer', () =>
+  it('continues after an idle period in which the broker expired the producer', () =>
     play({}, async ({ world, broker, producer }) => {
       await producer.send('orders', { value: 'a' })
       await world.sleep(1_800_000)
@@ -210,13 +210,13 @@ describe('Producer', () => {
       expect(broker.arrived.map(({ producerEpoch }) => producerEpoch)).toEqual([0, 0, 1])
     }))
 
-  it('leaves the batches of other partitions as they are when one partition gets a new epoch', () =>
+  it("leaves other partitions' batches unchanged when one partition gets a new epoch", () =>
     play({ partitionCount: 2, retryBackoffMs: 100 }, async ({ world, broker, producer }) => {
       await producer.send('orders', [
         { value: 'a', partition: 0 },
         { value: 'b', partition: 1 },
       ])
-      // Partition 1 has its next batch, and the answer is lost. Before that comes again, partition 0 gets a new epoch.
+      // Partition 1 writes its batch, but the response is lost. Before the retry, partition 0 bumps the epoch.
       const faults: Fault[][] = [['OUT_OF_ORDER_SEQUENCE_NUMBER'], ['lose-answer']]
       broker.fault = ({ partition }) => faults[partition]!.shift()
       const second = producer.send('orders', { value: 'd', partition: 1 })
@@ -235,7 +235,7 @@ describe('Producer', () => {
       ])
     }))
 
-  it('splits a batch that the broker finds too large, and says which record is too large by itself', () =>
+  it('splits a batch that the broker finds too large, and reports the oversized record', () =>
     play({}, async ({ broker, producer }) => {
       broker.fault = ({ sizeBytes }) => (sizeBytes > 400 ? 'MESSAGE_TOO_LARGE' : undefined)
       const records = [...numbered(40), 'x'.repeat(500)].map((value) => ({ value }))
@@ -251,7 +251,7 @@ describe('Producer', () => {
       expect(broker.logs[0]!.at(-1)).toBe('after')
     }))
 
-  it('holds sends back while buffer.memory is full, and lets them go on in order', () =>
+  it('blocks sends while buffer.memory is full, and resumes them in order', () =>
     play({ bufferMemory: 2_000, batchSize: 500 }, async ({ broker, producer }) => {
       const values = numbered(200)
       await Promise.all(values.map((value) => producer.send('orders', { value: value.padEnd(100, '.') })))
@@ -271,12 +271,12 @@ describe('Producer', () => {
       },
     ))
 
-  it('never changes the bytes of a batch that was given up while the socket still reads them (CVE-2026-35554)', () =>
+  it('never changes the bytes of an expired batch while the socket still reads them (CVE-2026-35554)', () =>
     play(
       { batchSize: 600_000, retryBackoffMs: 15_000, retryBackoffMaxMs: 15_000 },
       async ({ world, broker, producer }) => {
         await producer.send('orders', { value: 'first' })
-        // The second attempt comes shortly before the time is up, and the network takes only its beginning.
+        // The second attempt starts shortly before the deadline, and the network accepts only its first bytes.
         broker.fault = () => 'NOT_ENOUGH_REPLICAS'
         const given = 'g'.repeat(590_000)
         const outcome = producer.send('orders', { value: given }).then(
@@ -296,7 +296,7 @@ describe('Producer', () => {
       },
     ))
 
-  it('sends with acks=0 without waiting for an answer', () =>
+  it('sends with acks=0 without waiting for a response', () =>
     play({ acks: '0' }, async ({ world, broker, producer }) => {
       expect(await producer.send('orders', { value: 'a' })).toEqual({ partition: 0, offset: -1 })
       await producer.close()
@@ -305,16 +305,16 @@ describe('Producer', () => {
       expect(broker.requests).toEqual(['Produce'])
     }))
 
-  it('says what is wrong with a record before it is sent', () =>
+  it('reports an invalid record before it is sent', () =>
     play({}, async ({ producer }) => {
       const send = (record: unknown) => producer.send('orders', record as { value: string })
       await expect(send({ value: { id: 1 } })).rejects.toThrow('the value of record 0 for orders is an object')
-      await expect(send({})).rejects.toThrow('has no value; that of a tombstone is null')
+      await expect(send({})).rejects.toThrow('has no value; use null for a tombstone')
       await expect(send({ value: '', partition: 5 })).rejects.toThrow('orders has partitions 0 to 0, not 5')
       await expect(send({ value: 'x'.repeat(2_000_000) })).rejects.toThrow('max.request.size')
     }))
 
-  it('gives up a send that waits, and all that is left when it is closed', () =>
+  it('rejects a blocked send on abort, and all remaining sends on close', () =>
     play({ bufferMemory: 1_000, batchSize: 500 }, async ({ broker, producer }) => {
       broker.fault = () => 'stay-silent'
       const sends = numbered(10).map((value) => producer.send('orders', { value: value.padEnd(200, '.') }))

@@ -16,19 +16,22 @@ import { Sender } from './sender.ts'
 import { TransactionManager } from './transaction-manager.ts'
 import { type GroupReader, initProducerId, type OffsetToSend, type TransactionGroup } from './transaction-requests.ts'
 
-/** Kafka's settings for producers, in camelCase or under Kafka's own names, and what is code. */
+/**
+ * The options of `client.producer`: Kafka's producer settings, in camelCase or under their dotted names, a partitioner
+ * and interceptors.
+ */
 export type ProducerOptions = ProducerSettingOptions & {
+  /** Chooses the partition of records that do not specify one. Defaults to `default`. */
   readonly partitioner?: Partitioner | undefined
+  /** Hooks that are called, in order, for each record. */
   readonly interceptors?: readonly ProducerInterceptor[] | undefined
 }
 
+/** The options of `producer.send`. */
 export interface SendOptions {
-  /**
-   * Gives up the waiting for metadata, memory or a serializer. Records that have a place in a batch by then are written
-   * all the same.
-   */
+  /** Aborts the wait for metadata, memory or a serializer. Records that are already in a batch are still sent. */
   readonly signal?: AbortSignal | undefined
-  /** In place of `compression.type`. */
+  /** Overrides `compression.type` for this call. */
   readonly compression?: CompressionType | undefined
   /**
    * Lets a transaction commit without these records if the client rejects them before they are sent, for example because they
@@ -37,15 +40,17 @@ export interface SendOptions {
   readonly isSkippable?: boolean | undefined
 }
 
+/** The options of `producer.close`. */
 export interface CloseOptions {
-  /** How long to wait for what was sent; then it is given up. */
+  /** How long to wait for pending records before rejecting them. By default, `close` waits until they settle. */
   readonly timeoutMs?: number
 }
 
-/** What a transaction offers to the function that fills it. */
+/** The operations available inside `producer.transaction`. */
 export interface Transaction {
+  /** Sends records as part of the transaction, like `producer.send`. */
   send: Producer['send']
-  /** Commits what was read as part of the transaction; `group` is the consumer that has read it. */
+  /** Commits consumed offsets as part of the transaction. `group` is the consumer that read the records. */
   sendOffsets(offsets: readonly OffsetToSend[], group: GroupReader | TransactionGroup | string): Promise<void>
 }
 
@@ -54,18 +59,9 @@ type Bytes = Uint8Array | string
 const sendOptionNames = ['signal', 'compression', 'isSkippable']
 
 /**
- * Writes records. Everything that is sent in the same moment goes out together; a batch that fails is sent again, in order,
- * and the broker takes it once.
- *
- *     await using producer = client.producer()
- *     const { partition, offset } = await producer.send(orders, { key: order.customer, value: order })
- *
- * With a `transactionalId` records are written in transactions:
- *
- *     await producer.transaction(async (transaction) => {
- *       await transaction.send(bills, { key: order.customer, value: billOf(order) })
- *       await transaction.sendOffsets([order], consumer)
- *     })
+ * Writes records to topics. Create one with `client.producer`. Records are batched per partition. By default the
+ * producer is idempotent, so retries keep the order and create no duplicates. With a `transactionalId`, it writes in
+ * transactions.
  */
 export class Producer {
   readonly #cluster: Cluster
@@ -91,7 +87,7 @@ export class Producer {
       cluster,
       config,
       partitioner: options.partitioner ?? 'default',
-      onDue: (lane) => this.#sender.due(lane),
+      onDue: (queue) => this.#sender.due(queue),
       onUnsendable: (batch, error) => this.#sender.drop(batch, error),
       onGivenUp: (error) => this.#transactions?.onBatchFailed(error),
     })
@@ -104,7 +100,7 @@ export class Producer {
     this.#transactions =
       transactionalId === undefined
         ? undefined
-        : new TransactionManager({ ...shared, transactionalId, onAdmitted: (lane) => this.#sender.due(lane) })
+        : new TransactionManager({ ...shared, transactionalId, onAdmitted: (queue) => this.#sender.due(queue) })
     this.#sender = new Sender({ ...shared, gate: this.#transactions })
     this.#stop = [
       onClosed,
@@ -121,10 +117,23 @@ export class Producer {
   }
 
   /**
-   * Sends one record or many and resolves when the brokers have them, with the place of each. Records of one partition keep
-   * the order of the calls, whether they are awaited or not. A topic that is only named takes text and bytes.
+   * Sends one record or an array of records, and resolves with the partition and offset of each once they are
+   * acknowledged. Records of one partition keep the order of the calls, whether or not the calls are awaited. A topic
+   * given by name accepts strings and bytes.
    *
-   * Rejects with the error of the records, and with a `PartialSendError` where only some of them failed.
+   * Rejects with the records' error, or with a `PartialSendError` if only some of them failed.
+   *
+   * @example
+   * ```ts
+   * import { type Client, json, string, topic } from '@ottla/client'
+   *
+   * declare const client: Client
+   * const orders = topic('orders', { key: string(), value: json<{ total: number }>() })
+   * const producer = client.producer({ compressionType: 'zstd' })
+   * const { partition, offset } = await producer.send(orders, { key: 'ann', value: { total: 42 } })
+   * console.log(partition, offset)
+   * await producer.close()
+   * ```
    */
   send<K, V>(topic: Topic<K, V>, record: RecordToSend<K, V>, options?: SendOptions): Promise<ProducedRecord>
   send<K, V>(
@@ -134,12 +143,12 @@ export class Producer {
   ): Promise<ProducedRecord[]>
   send(topic: string, record: RecordToSend<Bytes, Bytes>, options?: SendOptions): Promise<ProducedRecord>
   send(topic: string, records: readonly RecordToSend<Bytes, Bytes>[], options?: SendOptions): Promise<ProducedRecord[]>
-  // biome-ignore lint/suspicious/noExplicitAny: the forms above are what callers see
+  // biome-ignore lint/suspicious/noExplicitAny: callers only see the overloads above
   send(topic: string | Topic<any, any>, records: any, options?: SendOptions): Promise<any> {
     const isMany = Array.isArray(records)
     const list = (isMany ? records : [records]) as readonly RecordToSend<unknown, unknown>[]
     try {
-      this.#demandOpen()
+      this.#assertOpen()
     } catch (error) {
       return Promise.reject(error)
     }
@@ -167,15 +176,15 @@ export class Producer {
   }
 
   /**
-   * As `send`, and tells the places of the records by the batches that they were written in: no object for each record. Where a
-   * send before it has begun a batch, its first records come first in that one.
+   * Like `send`, but returns one result per run of records in a batch, which avoids an object per record. The first
+   * records may join a batch that an earlier send has started.
    */
   async sendInBatches(
     topic: string,
     records: readonly RecordToSend<Bytes, Bytes>[],
     options: SendOptions = {},
   ): Promise<ProducedBatch[]> {
-    this.#demandOpen()
+    this.#assertOpen()
     const { tracing } = this.#cluster
     const send = (list: readonly RecordToSend<unknown, unknown>[]) =>
       this.#accumulator.sendInBatches(this.#rawTopic(topic), list, options)
@@ -183,31 +192,33 @@ export class Producer {
     return this.#tracked(sending, options)
   }
 
-  /** Sends everything now and resolves when all of it has settled, well or not: each `send` tells its own outcome. */
+  /**
+   * Sends all buffered records now and resolves when they have settled. Failures are reported by each `send`, not here.
+   */
   flush(options: SendOptions = {}): Promise<void> {
     return this.#accumulator.flush(options.signal)
   }
 
   /**
-   * Gives up everything that was sent and is not acknowledged: each `send` rejects with the error. What a broker had at that moment may be
-   * written all the same. For programs that know sooner than `delivery.timeout.ms` that waiting is of no use.
+   * Rejects all unacknowledged sends with `error`, without waiting for `delivery.timeout.ms`. Records in flight may
+   * still be written.
    */
   giveUp(error: unknown): void {
     this.#accumulator.giveUp(error)
   }
 
-  /** Begins a transaction; the first time this fences off other producers with the same transactional id. */
+  /** Begins a transaction. The first call fences other producers with the same transactional id. */
   begin(): Promise<void> {
     return this.#transactional.begin()
   }
 
   /**
-   * Commits offsets of a group as part of the transaction. `group` is the consumer that has read the records, so that nothing is
-   * committed for partitions that another member has by now; or the name of a group that has no members.
+   * Commits a group's offsets as part of the transaction. Pass the consumer that read the records, so that offsets of
+   * reassigned partitions are rejected, or the id of a group without members.
    */
   async sendOffsets(offsets: readonly OffsetToSend[], group: GroupReader | TransactionGroup | string): Promise<void> {
     const transactions = this.#transactional
-    transactions.demandOpen('send offsets')
+    transactions.assertOpen('send offsets')
     const send = async () => {
       const named = typeof group === 'string' ? { groupId: group } : 'groupMember' in group ? group.groupMember : group
       await transactions.sendOffsets(offsets, named)
@@ -220,12 +231,34 @@ export class Producer {
     return this.#transactional.commit()
   }
 
-  /** Gives up the transaction; readers of committed data see nothing of it. */
+  /** Aborts the transaction. Consumers with `read_committed` see none of its records. */
   abort(): Promise<void> {
     return this.#transactional.abort()
   }
 
-  /** Runs `fill` in a transaction and commits it, or aborts it and rejects with what `fill` or the commit threw. */
+  /**
+   * Runs `fill` in a transaction and commits it. If `fill` or the commit throws, aborts the transaction and rethrows.
+   *
+   * @example
+   * ```ts
+   * import type { Client } from '@ottla/client'
+   *
+   * declare const client: Client
+   * const producer = client.producer({ transactionalId: 'billing-1' })
+   * const consumer = client.consumer({
+   *   groupId: 'billing',
+   *   topics: ['orders'],
+   *   enableAutoCommit: false,
+   *   isolationLevel: 'read_committed',
+   * })
+   * for await (const order of consumer) {
+   *   await producer.transaction(async (transaction) => {
+   *     await transaction.send('bills', { key: order.key, value: order.value })
+   *     await transaction.sendOffsets([order], consumer)
+   *   })
+   * }
+   * ```
+   */
   async transaction<T>(fill: (transaction: Transaction) => Promise<T>): Promise<T> {
     const transactions = this.#transactional
     await transactions.begin()
@@ -240,7 +273,7 @@ export class Producer {
       try {
         if (transactions.hasTransaction) await transactions.abort()
       } catch (cause) {
-        // A record that is refused for its epoch is the first sign of a producer that has taken over.
+        // An epoch error on a record is the first sign of fencing, so report the abort's more specific error.
         const isEpochRefused = error instanceof KafkaError && error.errorName === 'INVALID_PRODUCER_EPOCH'
         if (isEpochRefused && cause instanceof ClientError && cause.kind === 'fenced') throw cause
         this.#cluster.logger?.warn({ error: cause }, 'could not abort a transaction')
@@ -249,7 +282,7 @@ export class Producer {
     }
   }
 
-  /** Sends what is left, waits for it and lets go of everything. An open transaction is aborted. */
+  /** Flushes pending records and releases the producer's resources. An open transaction is aborted. */
   close(options: CloseOptions = {}): Promise<void> {
     this.#closing ??= this.#close(options)
     return this.#closing
@@ -264,9 +297,9 @@ export class Producer {
     throw new ClientError('invalid-state', 'the producer has no transactions: give it a transactionalId')
   }
 
-  #demandOpen(): void {
+  #assertOpen(): void {
     if (this.#closing !== undefined) throw new ClientError('closed', 'cannot send: the producer was closed')
-    this.#transactions?.demandOpen('send')
+    this.#transactions?.assertOpen('send')
   }
 
   #tracked<T>(sending: Promise<T>, options: SendOptions | undefined): Promise<T> {
@@ -323,22 +356,22 @@ export class Producer {
     const records = given.map((record) =>
       this.#interceptors.reduce((changed, interceptor) => interceptor.onSend?.(changed, name) ?? changed, record),
     )
-    const tell = (outcomeOf: (index: number) => ProducedRecord | { readonly error: unknown }) => {
+    const notify = (outcomeOf: (index: number) => ProducedRecord | { readonly error: unknown }) => {
       for (const [index, record] of records.entries()) {
         for (const interceptor of this.#interceptors) interceptor.onSettled?.(record, name, outcomeOf(index))
       }
     }
     try {
       const result = await this.#write(topic, records, options)
-      tell((index) => (Array.isArray(result) ? result[index]! : result))
+      notify((index) => (Array.isArray(result) ? result[index]! : result))
       return result
     } catch (error) {
-      tell((index) => (error instanceof PartialSendError ? error.outcomes[index]! : { error }))
+      notify((index) => (error instanceof PartialSendError ? error.outcomes[index]! : { error }))
       throw error
     }
   }
 
-  /** A topic without serdes: text and bytes go through, and anything else is named. */
+  /** Returns a topic without serdes. Strings and bytes pass through, and other values fail with a descriptive error. */
   #rawTopic(name: string): Topic<unknown, unknown> {
     let topic = this.#topics.get(name)
     if (topic === undefined) {

@@ -7,6 +7,7 @@ import type { Topic } from '../serde/topic.ts'
 import type { FieldBytes } from './batch-writer.ts'
 import type { PendingSend } from './pending-send.ts'
 
+/** The value of a header. Strings are written as UTF-8. */
 export type HeaderValue = Uint8Array | string | null
 
 /** Headers as a list, which may repeat a key, or as an object or a `Map`. */
@@ -15,18 +16,21 @@ export type HeadersToSend =
   | { readonly [key: string]: HeaderValue }
   | ReadonlyMap<string, HeaderValue>
 
+/** A record for `producer.send`. */
 export interface RecordToSend<K = Uint8Array | string, V = Uint8Array | string> {
+  /** The key, which determines the partition by default. */
   readonly key?: K | null | undefined
-  /** `null` is a tombstone: a compacted topic drops what it has of the key. */
+  /** The value. `null` is a tombstone, which deletes the key from a compacted topic. */
   readonly value: V | null
+  /** The headers, as an object, a `Map` or an array. */
   readonly headers?: HeadersToSend | undefined
-  /** Milliseconds since the Unix epoch; now where it is left out. */
+  /** The timestamp in milliseconds since the Unix epoch. Defaults to now. */
   readonly timestampMs?: number | undefined
-  /** Where it is left out, the partitioner chooses. */
+  /** The partition. By default the partitioner chooses it. */
   readonly partition?: number | undefined
 }
 
-/** A record as it will be written. */
+/** A record after serialization. */
 export interface SerializedRecord {
   key: FieldBytes
   value: FieldBytes
@@ -37,18 +41,18 @@ type Serialized = Uint8Array | string | null
 
 const encoder = new TextEncoder()
 
-/** A call of `send` that has records without a place yet. */
+/** A `send` call whose records are not all in batches yet. */
 export class QueuedSend {
   readonly records: readonly RecordToSend<unknown, unknown>[]
   readonly send: PendingSend
   readonly compression: CompressionType
-  /** The next record. */
+  /** The index of the next record to append. */
   index = 0
-  /** The next record, serialized already; it waits for memory. */
+  /** The next record, if it is already serialized and waits for memory. */
   ready: SerializedRecord | undefined
-  /** The record that was serialized last, in the same object each time: a place is found for it before the next. */
+  /** A reused result object. Each record is appended before the next one is serialized. */
   readonly #serialized: SerializedRecord = { key: null, value: null, headers: null }
-  /** Ends the waiting. */
+  /** Cancels the `max.block.ms` timer and the abort listener. */
   stopWaiting: (() => void) | undefined
   readonly #topic: Topic<unknown, unknown>
   readonly #keyContext: SerdeContext
@@ -67,18 +71,19 @@ export class QueuedSend {
     this.#valueContext = { topic: topic.name, part: 'value' }
   }
 
-  /** Serializes the next record; a promise where a serializer gives one. */
+  /** Serializes the next record. Returns a promise only if a serializer does. */
   serialize(): SerializedRecord | Promise<SerializedRecord> {
     const record = this.records[this.index]
     if (record === undefined || record === null || record.value === undefined) {
-      throw new ClientError('invalid-argument', `${this.#name} has no value; that of a tombstone is null`)
+      throw new ClientError('invalid-argument', `${this.#name} has no value; use null for a tombstone`)
     }
     const given = record.headers === undefined || record.headers === null ? spare : headersOf(record.headers)
     const key = record.key ?? null
     const keyBytes = key === null ? null : this.#serialize(this.#topic.key, key, this.#keyContext, given)
     const valueBytes =
       record.value === null ? null : this.#serialize(this.#topic.value, record.value, this.#valueContext, given)
-    // Most records have no headers, and then share one empty list. A serializer that has added some keeps it.
+    // Records without headers share one empty array. If a serializer adds to it, the record keeps it and a new one is
+    // made.
     const headers = given.length === 0 ? null : given
     if (keyBytes instanceof Promise || valueBytes instanceof Promise) {
       if (given === spare) spare = []
@@ -128,16 +133,19 @@ export class QueuedSend {
     if (typeof bytes === 'string' || bytes === null || bytes instanceof Uint8Array) return bytes
     throw new ClientError(
       'serialization',
-      `the ${part} of ${this.#name} is ${kindOf(bytes)}, not text or bytes: ` +
-        'name the topic with a serde, as in topic(name, { value: json() }), or serialize it before',
+      `the ${part} of ${this.#name} is ${kindOf(bytes)}, not a string or bytes: ` +
+        'give the topic a serde, as in topic(name, { value: json() }), or serialize the value first',
     )
   }
 }
 
-/** For records without headers. */
+/** The shared empty header array. */
 let spare: RecordHeader[] = []
 
-/** Any form of headers as a list. `Object.entries` alone would find nothing in a `Map` or in the `Headers` of `fetch`. */
+/**
+ * Converts any form of headers to an array. `Object.entries` alone would find nothing in a `Map` or in fetch's
+ * `Headers`.
+ */
 export function listHeaders(headers: HeadersToSend): readonly { readonly key: string; readonly value: HeaderValue }[] {
   if (Array.isArray(headers)) return headers
   if (typeof headers !== 'object') {

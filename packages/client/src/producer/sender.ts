@@ -14,21 +14,21 @@ import type { Accumulator } from './accumulator.ts'
 import { stampBatch } from './batch-writer.ts'
 import type { ProducerIdentity } from './identity.ts'
 import { lastSequenceOf } from './last-sequence.ts'
-import type { LaneBatch, PartitionLane } from './partition-lane.ts'
+import type { PartitionQueue, QueuedBatch } from './partition-queue.ts'
 import { errorOfResult, ProduceRequestBuilder } from './produce-request.ts'
 import type { ProducerConfig } from './producer-config.ts'
 import { splitBatch } from './split-batch.ts'
 
-/** What a transaction has to say about batches. Producers without transactions have none. */
+/** The transaction's control over which batches may be sent. Non-transactional producers have no gate. */
 export interface SendGate {
   readonly transactionalId: string
-  /** Newer versions of Produce would add partitions to the transaction by themselves. */
+  /** The highest Produce version to use. Newer ones add partitions to the transaction implicitly. */
   readonly produceVersionMax: number
-  /** Whether the partition is part of the transaction; where it is not yet, `Sender.due` is called when it is. */
-  admits(lane: PartitionLane): boolean
-  /** The transaction will be aborted: what fails needs no further attempt. */
+  /** Whether the partition is part of the transaction. If not, it is added and `Sender.due` is called afterwards. */
+  admits(queue: PartitionQueue): boolean
+  /** Whether the transaction will be aborted, so that failed batches need no retry. */
   readonly isLost: boolean
-  /** A batch was given up, so the transaction cannot be committed. */
+  /** Called when a batch fails permanently, which prevents the commit. */
   onBatchFailed(error: unknown): void
 }
 
@@ -44,30 +44,30 @@ interface Node {
   readonly id: number
   inFlightCount: number
   isConnecting: boolean
-  /** The broker asked for a pause (KIP-219). */
+  /** The end of the throttle time that the broker has requested (KIP-219). */
   pausedUntilMs: number
 }
 
-/** The end of the transaction before is being written, which does not take long. */
-const SHORT_PAUSE_MS = 20
+/** The backoff for CONCURRENT_TRANSACTIONS. The previous transaction's markers are written quickly. */
+const CONCURRENT_BACKOFF_MS = 20
 /**
- * Errors that pass and are given before a batch is appended. After any other the broker may have it: one that loses the
- * leadership while replicas fetch the batch says so, and the batch stays.
+ * Retriable errors that occur before the append. After any other one the broker may have the batch: a leader that is
+ * replaced during replication returns an error, but the batch may survive.
  */
 const beforeAppend: ReadonlySet<string> = new Set(['NOT_ENOUGH_REPLICAS', 'CORRUPT_MESSAGE', 'CONCURRENT_TRANSACTIONS'])
-/** The broker expects another sequence, or does not know the producer. */
+/** Errors that mean that the broker expects another sequence or does not know the producer. */
 const sequenceErrors: ReadonlySet<string> = new Set([
   'OUT_OF_ORDER_SEQUENCE_NUMBER',
   'UNKNOWN_PRODUCER_ID',
   'INVALID_PRODUCER_EPOCH',
 ])
 
-/** Sends batches that are due to the leaders of their partitions, and sees to what comes back. */
+/** Sends due batches to their partition leaders, and handles the responses. */
 export class Sender {
   readonly #options: SenderOptions
   readonly #cluster: Cluster
   readonly #clock: Clock
-  readonly #due = new Set<PartitionLane>()
+  readonly #due = new Set<PartitionQueue>()
   readonly #nodes = new Map<number, Node>()
   readonly #acks: number
   readonly #isIdempotent: boolean
@@ -84,15 +84,15 @@ export class Sender {
     this.#isIdempotent = options.config.enableIdempotence
   }
 
-  /** A lane may have something to send. What else comes in the same turn goes along. */
-  due(lane: PartitionLane): void {
-    this.#due.add(lane)
+  /** Schedules a partition for sending. Everything that becomes due in the same turn is sent together. */
+  due(queue: PartitionQueue): void {
+    this.#due.add(queue)
     this.wake()
   }
 
-  /** Gives up a batch that was never sent. */
-  drop(batch: LaneBatch, error: unknown): void {
-    batch.lane.expire(batch)
+  /** Fails a batch that is not in flight. */
+  drop(batch: QueuedBatch, error: unknown): void {
+    batch.queue.expire(batch)
     this.#giveUp(batch, error)
   }
 
@@ -117,21 +117,21 @@ export class Sender {
       return
     }
     const { metadata } = this.#cluster
-    const byLeader = new Map<number, PartitionLane[]>()
+    const byLeader = new Map<number, PartitionQueue[]>()
     const leaderless = new Set<string>()
-    for (const lane of this.#due) {
-      const leader = metadata.partition(lane.topic, lane.partition)?.leader ?? -1
+    for (const queue of this.#due) {
+      const leader = metadata.partition(queue.topic, queue.partition)?.leader ?? -1
       if (leader < 0 || !metadata.brokers.has(leader)) {
-        leaderless.add(lane.topic)
-        lane.obstacle = metadata.errors.get(lane.topic) ?? lane.obstacle ?? noLeader(lane)
+        leaderless.add(queue.topic)
+        queue.obstacle = metadata.errors.get(queue.topic) ?? queue.obstacle ?? noLeader(queue)
         continue
       }
-      const lanes = byLeader.get(leader)
-      if (lanes === undefined) byLeader.set(leader, [lane])
-      else lanes.push(lane)
+      const queues = byLeader.get(leader)
+      if (queues === undefined) byLeader.set(leader, [queue])
+      else queues.push(queue)
     }
-    for (const [id, lanes] of byLeader) this.#serve(this.#nodeOf(id), lanes)
-    if (leaderless.size > 0) this.#learn(leaderless)
+    for (const [id, queues] of byLeader) this.#serve(this.#nodeOf(id), queues)
+    if (leaderless.size > 0) this.#refreshMetadata(leaderless)
   }
 
   #nodeOf(id: number): Node {
@@ -143,52 +143,52 @@ export class Sender {
     return node
   }
 
-  #serve(node: Node, lanes: readonly PartitionLane[]): void {
+  #serve(node: Node, queues: readonly PartitionQueue[]): void {
     const connection = this.#cluster.openedConnection(node.id, 'produce')
     if (connection === undefined) {
-      this.#connect(node, lanes)
+      this.#connect(node, queues)
       return
     }
     const { maxInFlightRequestsPerConnection } = this.#options.config
     while (node.inFlightCount < maxInFlightRequestsPerConnection && node.pausedUntilMs <= this.#clock.monotonicMs()) {
-      const batches = this.#collect(lanes, connection)
+      const batches = this.#collect(queues, connection)
       if (batches.length === 0) return
       this.#send(node, connection, batches)
     }
   }
 
-  /** At most one batch of each lane, as much as a request may hold. */
-  #collect(lanes: readonly PartitionLane[], connection: Connection): LaneBatch[] {
+  /** Collects at most one batch per partition, up to `max.request.size`. */
+  #collect(queues: readonly PartitionQueue[], connection: Connection): QueuedBatch[] {
     const { accumulator, identity, gate, config } = this.#options
     const nowMs = this.#clock.monotonicMs()
-    const batches: LaneBatch[] = []
+    const batches: QueuedBatch[] = []
     let sizeBytes = 0
-    for (const lane of lanes) {
-      if (!this.#due.has(lane)) continue
-      const batch = lane.next(connection, nowMs, this.#isIdempotent)
-      const isReady = batch !== undefined && lane.canAdopt(identity.current!) && (gate?.admits(lane) ?? true)
-      // Whatever holds it back calls `due` when it is over.
+    for (const queue of queues) {
+      if (!this.#due.has(queue)) continue
+      const batch = queue.next(connection, nowMs, this.#isIdempotent)
+      const isReady = batch !== undefined && queue.canAdopt(identity.current!) && (gate?.admits(queue) ?? true)
+      // Whatever blocks the partition calls `due` again when it clears.
       if (!isReady) {
-        this.#due.delete(lane)
+        this.#due.delete(queue)
         continue
       }
       const bytes = accumulator.finish(batch)
       if (bytes === undefined) {
-        this.#due.delete(lane)
+        this.#due.delete(queue)
         continue
       }
       if (batches.length > 0 && sizeBytes + bytes.length > config.maxRequestSize) break
       sizeBytes += bytes.length
-      lane.send(batch, connection, identity.current!)
+      queue.send(batch, connection, identity.current!)
       batches.push(batch)
-      // To the end, so that those that did not fit come first next time.
-      this.#due.delete(lane)
-      if (lane.waiting[0]?.isDue) this.#due.add(lane)
+      // Move the partition to the end, so that those that did not fit go first next time.
+      this.#due.delete(queue)
+      if (queue.waiting[0]?.isDue) this.#due.add(queue)
     }
     return batches
   }
 
-  #send(node: Node, connection: Connection, batches: readonly LaneBatch[]): void {
+  #send(node: Node, connection: Connection, batches: readonly QueuedBatch[]): void {
     const { gate, config } = this.#options
     for (const { bytes, identity, baseSequence } of batches) {
       const { producerId, producerEpoch } = identity!
@@ -220,11 +220,11 @@ export class Sender {
     )
   }
 
-  /** With acks=0 there is nothing more to learn than that the bytes have left. */
-  #onWritten(node: Node, batches: readonly LaneBatch[]): void {
+  /** With `acks=0`, a batch succeeds as soon as its bytes are written to the socket. */
+  #onWritten(node: Node, batches: readonly QueuedBatch[]): void {
     node.inFlightCount -= 1
     for (const batch of batches) this.#succeed(batch, -1, -1)
-    this.#goOn(batches)
+    this.#resume(batches)
   }
 
   #onResponse(node: Node, builder: ProduceRequestBuilder, response: ProduceResponse): void {
@@ -238,34 +238,34 @@ export class Sender {
     for (const [index, batch] of builder.batches.entries()) {
       const result = results[index]
       const error = errorOfResult(result, batch)
-      // It came before, and its answer was lost. The broker does not say where it is.
+      // DUPLICATE_SEQUENCE_NUMBER is a success too: an earlier attempt wrote the batch, at an unknown offset.
       if (error === undefined) {
         batch.logStartOffset = result!.logStartOffset
         this.#succeed(batch, result!.baseOffset, result!.logAppendTimeMs)
       } else if (error.errorName === 'DUPLICATE_SEQUENCE_NUMBER') this.#succeed(batch, -1, -1)
-      else this.#refuse(node, batch, error)
+      else this.#onError(node, batch, error)
     }
-    this.#goOn(builder.batches)
+    this.#resume(builder.batches)
   }
 
-  /** The connection broke, so the broker may have the batches or not. */
-  #onLost(node: Node, batches: readonly LaneBatch[], error: unknown): void {
+  /** Handles a broken connection, after which the outcome of the batches is unknown. */
+  #onLost(node: Node, batches: readonly QueuedBatch[], error: unknown): void {
     node.inFlightCount -= 1
     for (const batch of batches) {
-      batch.hasUnknownFate = true
+      batch.hasUnknownOutcome = true
       batch.lastError = error
-      if (isPassing(error) && this.#mayTryAgain(batch)) this.#tryAgain(batch)
+      if (isRetriableSendError(error) && this.#mayTryAgain(batch)) this.#tryAgain(batch)
       else {
-        batch.lane.drop(batch, false)
+        batch.queue.drop(batch, false)
         this.#giveUp(batch, error)
       }
     }
-    this.#learn(new Set(batches.map(({ lane }) => lane.topic)))
-    this.#goOn(batches)
+    this.#refreshMetadata(new Set(batches.map(({ queue }) => queue.topic)))
+    this.#resume(batches)
   }
 
-  #succeed(batch: LaneBatch, baseOffset: number, appendTimeMs: number): void {
-    const before = batch.lane.taken(batch, this.#clock.monotonicMs())
+  #succeed(batch: QueuedBatch, baseOffset: number, appendTimeMs: number): void {
+    const before = batch.queue.taken(batch, this.#clock.monotonicMs())
     for (const one of before) {
       one.succeed(-1, -1)
       this.#options.accumulator.release(one, false)
@@ -274,151 +274,151 @@ export class Sender {
     this.#options.accumulator.release(batch, true)
   }
 
-  #refuse(node: Node, batch: LaneBatch, error: KafkaError): void {
-    const { lane } = batch
+  #onError(node: Node, batch: QueuedBatch, error: KafkaError): void {
+    const { queue } = batch
     batch.lastError = error
-    if (error.retriable && !beforeAppend.has(error.errorName)) batch.hasUnknownFate = true
+    if (error.retriable && !beforeAppend.has(error.errorName)) batch.hasUnknownOutcome = true
     if (batch.isSettled) {
-      // Its time was over while it was under way.
-      lane.drop(batch, !batch.hasUnknownFate)
+      // The batch expired while it was in flight.
+      queue.drop(batch, !batch.hasUnknownOutcome)
       this.#options.accumulator.release(batch, false)
     } else if (error.errorName === 'MESSAGE_TOO_LARGE' && batch.recordCount > 1) this.#split(batch)
     else if (this.#isIdempotent && sequenceErrors.has(error.errorName) && this.#options.gate === undefined) {
       this.#onSequenceLost(batch)
-    } else if (error.errorName === 'OUT_OF_ORDER_SEQUENCE_NUMBER' && lane.failed.length > 0) {
-      // It follows one that was refused for a moment.
-      lane.again(batch)
+    } else if (error.errorName === 'OUT_OF_ORDER_SEQUENCE_NUMBER' && queue.failed.length > 0) {
+      // The batch follows one that failed with a retriable error.
+      queue.again(batch)
     } else if (error.retriable && this.#mayTryAgain(batch)) {
       const { retryBackoffMs } = this.#options.config
-      const leader = this.#cluster.metadata.partition(lane.topic, lane.partition)?.leader
+      const leader = this.#cluster.metadata.partition(queue.topic, queue.partition)?.leader
       if (leader !== undefined && leader !== node.id) this.#tryAgain(batch, 0)
       else if (error.errorName === 'CONCURRENT_TRANSACTIONS') {
-        this.#tryAgain(batch, Math.min(SHORT_PAUSE_MS, retryBackoffMs))
+        this.#tryAgain(batch, Math.min(CONCURRENT_BACKOFF_MS, retryBackoffMs))
       } else {
         this.#tryAgain(batch)
-        this.#learn(new Set([lane.topic]))
+        this.#refreshMetadata(new Set([queue.topic]))
       }
     } else {
-      lane.drop(batch, !batch.hasUnknownFate)
+      queue.drop(batch, !batch.hasUnknownOutcome)
       this.#giveUp(batch, error)
     }
   }
 
-  #mayTryAgain(batch: LaneBatch): boolean {
+  #mayTryAgain(batch: QueuedBatch): boolean {
     const { config, gate } = this.#options
     return !batch.isSettled && !this.#isClosed && gate?.isLost !== true && batch.attemptCount <= config.retries
   }
 
-  #tryAgain(batch: LaneBatch, backoffMs: number = this.#options.config.retryBackoffMs): void {
-    const { lane } = batch
-    // Those that fail together count as one failure.
-    if (lane.failed.length === 0 && backoffMs > 0) {
-      lane.failureCount += 1
+  #tryAgain(batch: QueuedBatch, backoffMs: number = this.#options.config.retryBackoffMs): void {
+    const { queue } = batch
+    // Batches that fail together count as one failure.
+    if (queue.failed.length === 0 && backoffMs > 0) {
+      queue.failureCount += 1
       const { random, logger } = this.#cluster
       const { retryBackoffMaxMs, retryBackoffMs } = this.#options.config
       const backoffMaxMs = Math.max(retryBackoffMaxMs, backoffMs)
-      const delayMs = backoffAfter(lane.failureCount, { backoffMs, backoffMaxMs, random })
-      // A shorter pause is for what ends by itself, as a transaction does.
+      const delayMs = backoffAfter(queue.failureCount, { backoffMs, backoffMaxMs, random })
+      // Do not warn about the short backoff for a transaction that is completing.
       if (backoffMs >= retryBackoffMs) {
-        const { topic, partition, failureCount } = lane
+        const { topic, partition, failureCount } = queue
         logger?.warn({ topic, partition, failureCount, error: batch.lastError }, 'could not send records; trying again')
       }
-      lane.retryAtMs = this.#clock.monotonicMs() + delayMs
+      queue.retryAtMs = this.#clock.monotonicMs() + delayMs
     }
-    lane.again(batch)
+    queue.again(batch)
   }
 
-  #giveUp(batch: LaneBatch, error: unknown): void {
+  #giveUp(batch: QueuedBatch, error: unknown): void {
     const { accumulator, gate } = this.#options
     batch.fail(error)
     this.#cluster.metrics.onRecordsFailed(batch.recordCount)
-    // Its connection is gone or has answered, but what is left in a socket is not ours to know.
+    // Do not reuse the buffer, because a socket may still reference it.
     accumulator.release(batch, false)
     gate?.onBatchFailed(error)
   }
 
-  /** One that follows a refused batch has nothing to fear; the oldest one is either not there or there already. */
-  #onSequenceLost(batch: LaneBatch): void {
-    const { lane } = batch
-    const isOldest = lane.failed.length === 0 && lane.inFlight[0] === batch
-    if (isOldest && batch.hasUnknownFate) {
-      lane.isHeld = true
-      lane.isInDoubt = true
+  /** Handles a sequence error. Later batches are simply retried; the oldest is either a gap or was already written. */
+  #onSequenceLost(batch: QueuedBatch): void {
+    const { queue } = batch
+    const isOldest = queue.failed.length === 0 && queue.inFlight[0] === batch
+    if (isOldest && batch.hasUnknownOutcome) {
+      queue.isHeld = true
+      queue.isInDoubt = true
       this.#tryAgain(batch)
     } else if (isOldest) {
-      lane.break()
+      queue.break()
       this.#tryAgain(batch)
-    } else lane.again(batch)
+    } else queue.again(batch)
   }
 
-  #split(batch: LaneBatch): void {
+  #split(batch: QueuedBatch): void {
     const { accumulator } = this.#options
-    const { lane } = batch
-    lane.isHeld = true
+    const { queue } = batch
+    queue.isHeld = true
     splitBatch(batch.bytes!)
       .then(
         (writers) => {
           const parts = writers.map((writer) => accumulator.partOf(batch, writer))
           batch.replaceBy(parts)
-          lane.split(batch, parts)
+          queue.split(batch, parts)
           accumulator.release(batch, true)
         },
         (error: unknown) => {
-          lane.drop(batch, true)
+          queue.drop(batch, true)
           this.#giveUp(batch, error)
         },
       )
       .finally(() => {
-        lane.isHeld = false
-        this.#goOn([batch])
+        queue.isHeld = false
+        this.#resume([batch])
       })
   }
 
-  /** Takes up the lanes of batches that have come back. */
-  #goOn(batches: readonly LaneBatch[]): void {
+  /** Resumes the partitions of batches whose requests have completed. */
+  #resume(batches: readonly QueuedBatch[]): void {
     const nowMs = this.#clock.monotonicMs()
-    for (const { lane } of batches) {
-      if (lane.isInDoubt && lane.inFlight.length === 0) this.#settleFates(lane)
-      const left = lane.recover()
-      // Only the coordinator raises the epoch of a transactional id, and it does once the transaction is aborted.
+    for (const { queue } of batches) {
+      if (queue.isInDoubt && queue.inFlight.length === 0) this.#resolveUnknownOutcomes(queue)
+      const left = queue.recover()
+      // Only the coordinator bumps the epoch of a transactional producer, after the abort.
       if (left !== undefined && this.#options.gate === undefined) this.#options.identity.leave(left)
-      if (lane.retryAtMs > nowMs) this.#clock.setTimer(lane.retryAtMs - nowMs, () => this.due(lane))
-      else if (lane.waiting.length > 0) this.#due.add(lane)
+      if (queue.retryAtMs > nowMs) this.#clock.setTimer(queue.retryAtMs - nowMs, () => this.due(queue))
+      else if (queue.waiting.length > 0) this.#due.add(queue)
     }
     this.#drain()
   }
 
-  /** Asks the broker which of the batches it has, so that none is written twice and none is left out. */
-  #settleFates(lane: PartitionLane): void {
-    lane.isInDoubt = false
-    const oldest = lane.failed[0]
+  /** Asks the broker which of the batches it has written, so that none is duplicated or lost. */
+  #resolveUnknownOutcomes(queue: PartitionQueue): void {
+    queue.isInDoubt = false
+    const oldest = queue.failed[0]
     const identity = oldest?.identity
     if (oldest === undefined || identity === undefined) {
-      lane.isHeld = false
+      queue.isHeld = false
       return
     }
-    const leader = this.#cluster.metadata.partition(lane.topic, lane.partition)?.leader ?? -1
+    const leader = this.#cluster.metadata.partition(queue.topic, queue.partition)?.leader ?? -1
     this.#cluster
       .connection(leader, 'control')
-      .then((connection) => lastSequenceOf(connection, lane, identity))
+      .then((connection) => lastSequenceOf(connection, queue, identity))
       .then(
         (lastSequence) => {
-          const written = lane.takeWritten(lastSequence)
+          const written = queue.takeWritten(lastSequence)
           for (const batch of written) this.#succeed(batch, -1, -1)
-          if (written.length === 0) lane.break()
+          if (written.length === 0) queue.break()
         },
         (error: unknown) => {
-          // The next attempt is refused again, and the broker asked again.
+          // The retry will be rejected again, which repeats this lookup.
           if (isRetriableError(error) && !oldest.isSettled) return
-          const text = `the broker refuses records for ${lane.name} that it may have, and does not tell whether it has them`
-          for (const batch of lane.failed.splice(0))
+          const text = `the broker rejects records for ${queue.name} that it may have written, and did not report whether it has them`
+          for (const batch of queue.failed.splice(0))
             this.#giveUp(batch, new ClientError('timeout', text, { cause: error }))
-          lane.break()
+          queue.break()
         },
       )
       .finally(() => {
-        lane.isHeld = false
-        this.#goOn([oldest])
+        queue.isHeld = false
+        this.#resume([oldest])
       })
   }
 
@@ -430,20 +430,20 @@ export class Sender {
     const hints: LeaderHint[] = []
     for (const [index, result] of results.entries()) {
       if (result === undefined || result.errorCode === 0 || result.currentLeader.leaderId < 0) continue
-      const { topic, partition } = batches[index]!.lane
+      const { topic, partition } = batches[index]!.queue
       hints.push({ topic, partition, ...result.currentLeader })
     }
     if (hints.length > 0) this.#cluster.learnLeaders(hints, nodeEndpoints)
   }
 
-  #connect(node: Node, lanes: readonly PartitionLane[]): void {
+  #connect(node: Node, queues: readonly PartitionQueue[]): void {
     if (node.isConnecting) return
     node.isConnecting = true
     this.#cluster
       .connection(node.id, 'produce')
       .catch(async (error: unknown) => {
-        // Lanes may have become due while the connection was opening.
-        this.#obstruct(new Set([...lanes, ...this.#lanesLedBy(node.id)]), error)
+        // More partitions may have become due while the connection was opening.
+        this.#recordObstacle(new Set([...queues, ...this.#queuesLedBy(node.id)]), error)
         if (!isRejectedLogin(error)) await this.#cluster.refresh({ topics: this.#options.accumulator.topicNames })
       })
       .catch((error: unknown) => {
@@ -456,19 +456,19 @@ export class Sender {
       })
   }
 
-  #learn(topics: Iterable<string>): void {
+  #refreshMetadata(topics: Iterable<string>): void {
     if (this.#isLearning || this.#isClosed) return
     this.#isLearning = true
     this.#cluster
       .refresh({ topics, allowAutoTopicCreation: true })
       .then(({ errors }) => {
-        for (const lane of [...this.#due]) {
-          const error = errors.get(lane.topic)
-          if (error?.errorName === 'TOPIC_AUTHORIZATION_FAILED') this.#failWaiting(lane, error)
+        for (const queue of [...this.#due]) {
+          const error = errors.get(queue.topic)
+          if (error?.errorName === 'TOPIC_AUTHORIZATION_FAILED') this.#failWaiting(queue, error)
         }
       })
       .catch((error: unknown) => {
-        this.#obstruct(this.#lanesLedBy(-1), error)
+        this.#recordObstacle(this.#queuesLedBy(-1), error)
         return this.#pause()
       })
       .finally(() => {
@@ -484,7 +484,7 @@ export class Sender {
       .ensure()
       .catch((error: unknown) => {
         if (!isRetriableError(error)) return this.#options.accumulator.abandon(error)
-        this.#obstruct(this.#due, error)
+        this.#recordObstacle(this.#due, error)
         return this.#pause()
       })
       .finally(() => {
@@ -493,8 +493,8 @@ export class Sender {
       })
   }
 
-  /** The due lanes of one leader, or with -1 those that have none. */
-  #lanesLedBy(nodeId: number): PartitionLane[] {
+  /** Returns the due partitions of one leader, or with -1 those without a leader. */
+  #queuesLedBy(nodeId: number): PartitionQueue[] {
     const { metadata } = this.#cluster
     return [...this.#due].filter(({ topic, partition }) => {
       const leader = metadata.partition(topic, partition)?.leader ?? -1
@@ -502,18 +502,18 @@ export class Sender {
     })
   }
 
-  /** Keeps the error as the cause of a later timeout. Waiting does not help after a rejected login, so that fails at once. */
-  #obstruct(lanes: Iterable<PartitionLane>, error: unknown): void {
-    for (const lane of lanes) {
-      lane.obstacle = error
-      if (isRejectedLogin(error)) this.#failWaiting(lane, error)
+  /** Stores the error as the cause of a later timeout. An authentication failure fails the batches immediately. */
+  #recordObstacle(queues: Iterable<PartitionQueue>, error: unknown): void {
+    for (const queue of queues) {
+      queue.obstacle = error
+      if (isRejectedLogin(error)) this.#failWaiting(queue, error)
     }
   }
 
-  #failWaiting(lane: PartitionLane, error: unknown): void {
-    this.#due.delete(lane)
-    for (const batch of [...lane.waiting]) if (!batch.isSettled) this.drop(batch, error)
-    const left = lane.recover()
+  #failWaiting(queue: PartitionQueue, error: unknown): void {
+    this.#due.delete(queue)
+    for (const batch of [...queue.waiting]) if (!batch.isSettled) this.drop(batch, error)
+    const left = queue.recover()
     if (left !== undefined && this.#options.gate === undefined) this.#options.identity.leave(left)
   }
 
@@ -533,11 +533,11 @@ function isRejectedLogin(error: unknown): boolean {
   return error instanceof KafkaError && loginErrors.has(error.errorName)
 }
 
-function noLeader({ name }: PartitionLane): KafkaError {
+function noLeader({ name }: PartitionQueue): KafkaError {
   return new KafkaError('LEADER_NOT_AVAILABLE', `${name} has no leader`)
 }
 
-/** Another connection may have an answer, whatever was wrong with this one. */
-function isPassing(error: unknown): boolean {
+/** Whether a retry on a new connection may succeed. */
+function isRetriableSendError(error: unknown): boolean {
   return error instanceof ConnectionError ? error.kind !== 'unsupported-version' : isRetriableError(error)
 }

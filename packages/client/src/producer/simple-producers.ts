@@ -6,10 +6,10 @@ import type { ProducedRecord } from './pending-send.ts'
 import { checkTypes, type ProduceOptions, type RecordToProduce } from './produce.ts'
 import { Producer } from './producer.ts'
 
-/** No record that a broker can be made to take is larger. */
+/** A size limit above any record that a broker can be configured to accept. */
 const RECORD_BYTES_MAX = 256 * 1024 * 1024
 
-/** Stands behind `client.produce`: one producer for each way of writing, which sends at once and holds nothing back. */
+/** Implements `client.produce` with one producer per combination of options, each with `linger.ms=0`. */
 export class SimpleProducers {
   readonly #cluster: Cluster
   readonly #timeoutMs: number
@@ -21,8 +21,8 @@ export class SimpleProducers {
   }
 
   /**
-   * Gives the places of the records in their order. Rejects with the `KafkaError` or `ConnectionError` of the first that could not be
-   * written, and before anything is sent with a `RangeError` or `TypeError` for a record that cannot be.
+   * Returns each record's partition and offset, in order. Rejects with the `KafkaError` or `ConnectionError` of the
+   * first failed record. An invalid record causes a `RangeError` or `TypeError` before anything is sent.
    */
   async produce(
     topic: string,
@@ -36,7 +36,7 @@ export class SimpleProducers {
     try {
       const waiting = { allowAutoTopicCreation: true, timeoutMs: this.#timeoutMs }
       let { partitions } = await this.#cluster.topic(topic, waiting)
-      // There may be more by now.
+      // The topic may have gained partitions since the metadata was cached.
       if (named >= partitions.length) ({ partitions } = await this.#fresh(topic))
       const wrong = records.find(({ partition = 0 }) => partition < 0 || partition >= partitions.length)
       if (wrong !== undefined) {
@@ -79,7 +79,7 @@ export class SimpleProducers {
   }
 }
 
-/** What a broker or a connection said, which is what callers of `produce` know. */
+/** Unwraps the broker or connection error, which is what `produce` is documented to throw. */
 function reasonOf(error: unknown): unknown {
   if (!(error instanceof ClientError)) return error
   const { cause } = error

@@ -1,10 +1,10 @@
 import { BATCH_HEADER_BYTES, BatchView } from '@ottla/protocol/record'
 import { BatchWriter } from './batch-writer.ts'
 
-/** More than any batch that this producer can have built inflates to. */
+/** The decompression limit, above any batch that this producer can build. */
 const INFLATED_BYTES_MAX = 256 * 1024 * 1024
 
-/** The records of a batch that a broker found too large, in two of half its size. */
+/** Splits a batch that the broker rejected as too large into two halves. */
 export async function splitBatch(bytes: Uint8Array): Promise<BatchWriter[]> {
   const view = new BatchView(bytes)
   const records = [...(await view.decodedRecords(INFLATED_BYTES_MAX))]

@@ -21,11 +21,11 @@ async function play<T>(
   })
 }
 
-/** A turn of the simulated world. */
+/** Lets the simulation run for one turn. */
 const pause = () => new Promise((resolve) => setImmediate(resolve))
 
 describe('a transaction', () => {
-  it('adds each partition once, then the offsets, and ends', () =>
+  it('adds each partition once, then the offsets, and commits', () =>
     play(async (broker, producer) => {
       await producer.transaction(async (transaction) => {
         await transaction.send('orders', { value: 'a', partition: 0 })
@@ -38,7 +38,7 @@ describe('a transaction', () => {
       ])
     }))
 
-  it('is the same to a broker as old as Kafka 2.1, which does not know members of groups', () =>
+  it('works with Kafka 2.1, which does not check group members', () =>
     play(
       async (broker, producer) => {
         const group = { groupId: 'readers', memberId: 'm', generationId: 3 }
@@ -53,13 +53,13 @@ describe('a transaction', () => {
       { versions: versionsOfKafka21 },
     ))
 
-  it('has nothing to end where nothing was sent', () =>
+  it('sends no EndTxn if nothing was sent', () =>
     play(async (broker, producer) => {
       expect(await producer.transaction(async () => 'nothing')).toBe('nothing')
       expect(broker.requests).not.toContain('EndTxn')
     }))
 
-  it('is aborted when what fills it throws, and gives the error on', () =>
+  it('is aborted if its callback throws, and rethrows the error', () =>
     play(async (broker, producer) => {
       const filled = producer.transaction(async (transaction) => {
         await transaction.send('orders', { value: 'a' })
@@ -70,20 +70,20 @@ describe('a transaction', () => {
       await producer.transaction((transaction) => transaction.send('orders', { value: 'b' }))
     }))
 
-  it('cannot be committed after a record that nobody awaited has failed, and the next one can', () =>
+  it('cannot commit after an unawaited send has failed, but the next transaction can', () =>
     play(async (broker, producer) => {
       broker.fault = ({ values }) => (values.includes('bad') ? 'INVALID_RECORD' : undefined)
       const filled = producer.transaction(async (transaction) => {
         transaction.send('orders', { value: 'bad' }).catch(() => undefined)
       })
       await expect(filled).rejects.toMatchObject({ kind: 'transaction-aborted', recovery: 'abortable' })
-      // Something of it may be on its way still: a new epoch keeps it out of the next one.
+      // A batch may still be in flight, and the new epoch keeps it out of the next transaction.
       expect(broker.requests.slice(-2)).toEqual(['EndTxn', 'InitProducerId'])
       await producer.transaction((transaction) => transaction.send('orders', { value: 'good' }))
       expect(broker.logs.flat()).toEqual(['good'])
     }))
 
-  it('is aborted without further attempts at what has failed, and keeps it out of the next one', () =>
+  it('is aborted without retrying failed batches, and keeps them out of the next transaction', () =>
     play(async (broker, producer) => {
       broker.fault = () => 'lose-answer'
       await producer.begin()
@@ -95,7 +95,7 @@ describe('a transaction', () => {
       expect(broker.requests.slice(-2)).toEqual(['EndTxn', 'InitProducerId'])
     }))
 
-  it('is over for good when another producer has taken over', () =>
+  it('fails permanently when another producer fences it', () =>
     play(async (broker, producer) => {
       broker.refusal = (name) => (name === 'EndTxn' ? 'PRODUCER_FENCED' : undefined)
       const error = await producer
@@ -106,7 +106,7 @@ describe('a transaction', () => {
       await expect(producer.begin()).rejects.toBe(error)
     }))
 
-  it('says what is missing when calls come in the wrong order', () =>
+  it('explains calls that are made in the wrong order', () =>
     play(async (_broker, producer) => {
       await expect(producer.send('orders', { value: 'a' })).rejects.toThrow('call begin() first')
       await producer.begin()

@@ -7,7 +7,7 @@ import type { CoordinatorKind } from '../coordinator.ts'
 import { ClientError, isRetriableError, recoveryOf } from '../errors.ts'
 import type { Accumulator } from './accumulator.ts'
 import type { Identity, ProducerIdentity } from './identity.ts'
-import type { PartitionLane } from './partition-lane.ts'
+import type { PartitionQueue } from './partition-queue.ts'
 import type { ProducerConfig } from './producer-config.ts'
 import type { SendGate } from './sender.ts'
 import {
@@ -22,20 +22,24 @@ import {
 } from './transaction-requests.ts'
 
 /**
- *     idle ── begin ──▶ open ── commit ──▶ committing ──▶ idle
- *                        │                    │
- *                 a record or request fails   │
- *                        ▼                    ▼
- *                      failed ── abort ──▶ aborting ──▶ idle           any of them ──▶ fenced, for good
+ * The state of a transactional producer. Any state can change to `fenced`, which is final.
+ *
+ * ```
+ * idle ── begin ──▶ open ── commit ──▶ committing ──▶ idle
+ *                    │                    │
+ *             a record or request fails   │
+ *                    ▼                    ▼
+ *                  failed ── abort ──▶ aborting ──▶ idle
+ * ```
  */
 type State = 'idle' | 'open' | 'committing' | 'failed' | 'aborting' | 'fenced'
 
 /** The level of `transaction.version` at which each transaction has an epoch of its own (KIP-890). */
 const OWN_EPOCHS_LEVEL = 2
-/** The newest Produce that does not add partitions to a transaction by itself. */
+/** The last Produce version that does not add partitions to a transaction implicitly. */
 const PRODUCE_MAX_1 = 11
-/** The last transaction of this producer is being written out, which does not take long. */
-const CONCURRENT_PAUSE_MS = 20
+/** The backoff for CONCURRENT_TRANSACTIONS. The previous transaction's markers are written quickly. */
+const CONCURRENT_BACKOFF_MS = 20
 
 const fencing: ReadonlySet<string> = new Set(['PRODUCER_FENCED', 'INVALID_PRODUCER_EPOCH'])
 const coordinatorGone: ReadonlySet<string> = new Set(['NOT_COORDINATOR', 'COORDINATOR_NOT_AVAILABLE'])
@@ -46,26 +50,26 @@ export interface TransactionManagerOptions {
   readonly transactionalId: string
   readonly identity: ProducerIdentity
   readonly accumulator: Accumulator
-  /** A lane was waiting for its partition to be added. */
-  readonly onAdmitted: (lane: PartitionLane) => void
+  /** Called when a waiting partition has been added to the transaction. */
+  readonly onAdmitted: (queue: PartitionQueue) => void
 }
 
-/** Takes one transaction after the other through its life, with either protocol that brokers have for it. */
+/** Runs a producer's transactions one at a time, with version 1 or 2 of the transaction protocol. */
 export class TransactionManager implements SendGate {
   readonly transactionalId: string
   readonly #options: TransactionManagerOptions
   #state: State = 'idle'
-  /** Why the transaction cannot be committed, or the producer not go on. */
+  /** The error that failed the transaction or fenced the producer. */
   #error: unknown
   #isV2 = false
-  /** The coordinator knows of this transaction, so it has to be ended there. */
+  /** Whether the coordinator knows this transaction, so that EndTxn is required. */
   #isStarted = false
-  /** Something may be left of the transaction that only another epoch keeps out of the next one. */
+  /** Whether the epoch must be bumped to keep this transaction's late batches out of the next one. */
   #needsEpoch = false
-  readonly #partitions = new Set<PartitionLane>()
-  readonly #toAdd = new Set<PartitionLane>()
+  readonly #partitions = new Set<PartitionQueue>()
+  readonly #toAdd = new Set<PartitionQueue>()
   #isAdding = false
-  /** Calls of this transaction that have not settled, and the commit that waits for them. */
+  /** The unsettled calls of this transaction, and the promise that `commit` waits on. */
   #calls: { count: number; settled?: Promise<void>; onSettled?: () => void } = { count: 0 }
 
   constructor(options: TransactionManagerOptions) {
@@ -85,8 +89,8 @@ export class TransactionManager implements SendGate {
     return this.#isV2 ? produceApi.latestStable : PRODUCE_MAX_1
   }
 
-  /** Throws where no record can be sent now. */
-  demandOpen(what: string): void {
+  /** Throws unless a transaction is open. */
+  assertOpen(what: string): void {
     if (this.#state === 'open') return
     if (this.#state === 'fenced') throw this.#error
     if (this.#state === 'failed') throw this.#abortedError()
@@ -94,10 +98,10 @@ export class TransactionManager implements SendGate {
     throw new ClientError('invalid-state', `cannot ${what}: ${text}`)
   }
 
-  /** A first identity for the transactional id, or the next one after a transaction that has left something behind. */
+  /** Requests the producer id and epoch, or bumps the epoch of `current` after a failed transaction. */
   identify(current?: Identity): Promise<Identity> {
     const { transactionTimeoutMs: timeoutMs } = this.#options.config
-    return this.#ask('transaction', this.transactionalId, async (connection) => {
+    return this.#sendToCoordinator('transaction', this.transactionalId, async (connection) => {
       this.#isV2 = (connection.features.get('transaction.version') ?? 0) >= OWN_EPOCHS_LEVEL
       return initProducerId(connection, { transactionalId: this.transactionalId, timeoutMs, current })
     })
@@ -113,17 +117,17 @@ export class TransactionManager implements SendGate {
       await this.#options.identity.ensure()
     } catch (error) {
       this.#state = 'idle'
-      throw this.#learn(error)
+      throw this.#handleError(error)
     }
   }
 
-  admits(lane: PartitionLane): boolean {
+  admits(queue: PartitionQueue): boolean {
     if (this.#isV2) {
       this.#isStarted = true
       return true
     }
-    if (this.#partitions.has(lane)) return true
-    this.#toAdd.add(lane)
+    if (this.#partitions.has(queue)) return true
+    this.#toAdd.add(queue)
     void this.#addPartitions()
     return false
   }
@@ -163,17 +167,19 @@ export class TransactionManager implements SendGate {
     const { groupId } = group
     try {
       if (!this.#isV2)
-        await this.#askTransaction((connection, transactor) => addOffsets(connection, transactor, groupId))
+        await this.#sendToTransactionCoordinator((connection, transactor) =>
+          addOffsets(connection, transactor, groupId),
+        )
       this.#isStarted = true
       await this.#commitOffsets(offsets, group)
     } catch (error) {
-      throw this.#learn(error)
+      throw this.#handleError(error)
     }
   }
 
-  /** Waits for all records of the transaction and ends it. After a timeout it may be called again. */
+  /** Waits for all records of the transaction and commits it. It may be called again after a timeout. */
   async commit(): Promise<void> {
-    this.#demandCommitting()
+    this.#assertCommitting()
     this.#state = 'committing'
     await this.#options.accumulator.flush()
     const calls = this.#calls
@@ -183,12 +189,12 @@ export class TransactionManager implements SendGate {
       })
       await calls.settled
     }
-    // A record that failed meanwhile has changed the state.
-    this.#demandCommitting()
+    // Check again, because a record may have failed during the wait.
+    this.#assertCommitting()
     await this.#end(true)
   }
 
-  /** Takes back what the transaction has written. After a timeout it may be called again. */
+  /** Aborts the transaction. It may be called again after a timeout. */
   async abort(): Promise<void> {
     if (this.#state === 'fenced') throw this.#error
     if (this.#state === 'idle') throw new ClientError('invalid-state', 'cannot abort: no transaction has begun')
@@ -197,14 +203,14 @@ export class TransactionManager implements SendGate {
     this.#toAdd.clear()
     const { accumulator } = this.#options
     accumulator.abandon(error)
-    // What is under way could come after the end of the transaction, and would then be part of none.
+    // Wait for batches in flight, which could otherwise arrive after the marker and belong to no transaction.
     await accumulator.flush()
     await this.#end(false)
   }
 
   async #commitOffsets(offsets: readonly OffsetToSend[], group: TransactionGroup): Promise<void> {
     try {
-      await this.#ask('group', group.groupId, (connection) =>
+      await this.#sendToCoordinator('group', group.groupId, (connection) =>
         commitOffsets(connection, this.#transactor, { group, offsets, isV2: this.#isV2 }),
       )
     } catch (error) {
@@ -215,8 +221,8 @@ export class TransactionManager implements SendGate {
     }
   }
 
-  #demandCommitting(): void {
-    if (this.#state !== 'committing') this.demandOpen('commit')
+  #assertCommitting(): void {
+    if (this.#state !== 'committing') this.assertOpen('commit')
   }
 
   get #transactor(): Transactor {
@@ -228,7 +234,7 @@ export class TransactionManager implements SendGate {
     try {
       if (this.#isStarted) {
         const isV2 = this.#isV2
-        const next = await this.#askTransaction((connection, transactor) =>
+        const next = await this.#sendToTransactionCoordinator((connection, transactor) =>
           endTransaction(connection, transactor, { committed, isV2 }),
         )
         if (next !== undefined) {
@@ -242,8 +248,8 @@ export class TransactionManager implements SendGate {
         this.#needsEpoch = false
       }
     } catch (error) {
-      // An end that had no answer in time may be asked for again, and only the same one.
-      throw recoveryOf(error) === 'retriable' ? error : this.#learn(error)
+      // After a timeout the state is unchanged, so that only the same commit or abort can be retried.
+      throw recoveryOf(error) === 'retriable' ? error : this.#handleError(error)
     }
     this.#partitions.clear()
     this.#calls = { count: 0 }
@@ -256,30 +262,40 @@ export class TransactionManager implements SendGate {
     this.#isAdding = true
     try {
       while (this.#toAdd.size > 0) {
-        const lanes = [...this.#toAdd]
+        const queues = [...this.#toAdd]
         this.#isStarted = true
-        await this.#askTransaction((connection, transactor) => addPartitions(connection, transactor, lanes))
-        for (const lane of lanes) {
-          // An abort may have cleared the set while the request was under way.
-          if (!this.#toAdd.delete(lane)) continue
-          this.#partitions.add(lane)
-          this.#options.onAdmitted(lane)
+        await this.#sendToTransactionCoordinator((connection, transactor) =>
+          addPartitions(connection, transactor, queues),
+        )
+        for (const queue of queues) {
+          // An abort may have cleared the set while the request was in flight.
+          if (!this.#toAdd.delete(queue)) continue
+          this.#partitions.add(queue)
+          this.#options.onAdmitted(queue)
         }
       }
     } catch (error) {
       this.#toAdd.clear()
-      this.#learn(error)
+      this.#handleError(error)
     } finally {
       this.#isAdding = false
     }
   }
 
-  #askTransaction<T>(attempt: (connection: Connection, transactor: Transactor) => Promise<T>): Promise<T> {
-    return this.#ask('transaction', this.transactionalId, (connection) => attempt(connection, this.#transactor))
+  #sendToTransactionCoordinator<T>(
+    attempt: (connection: Connection, transactor: Transactor) => Promise<T>,
+  ): Promise<T> {
+    return this.#sendToCoordinator('transaction', this.transactionalId, (connection) =>
+      attempt(connection, this.#transactor),
+    )
   }
 
-  /** Asks the coordinator, and another one where it has moved, until it answers or `max.block.ms` is over. */
-  #ask<T>(kind: CoordinatorKind, key: string, attempt: (connection: Connection) => Promise<T>): Promise<T> {
+  /** Sends a request to the coordinator, and retries with a new lookup until it succeeds or `max.block.ms` expires. */
+  #sendToCoordinator<T>(
+    kind: CoordinatorKind,
+    key: string,
+    attempt: (connection: Connection) => Promise<T>,
+  ): Promise<T> {
     const { cluster, config } = this.#options
     return cluster.retrying(
       async () => {
@@ -290,7 +306,7 @@ export class TransactionManager implements SendGate {
           } catch (error) {
             const name = error instanceof KafkaError ? error.errorName : undefined
             if (name === 'CONCURRENT_TRANSACTIONS' && pauseCount < 50) {
-              await cluster.clock.sleep(CONCURRENT_PAUSE_MS)
+              await cluster.clock.sleep(CONCURRENT_BACKOFF_MS)
               continue
             }
             const isGone = error instanceof ConnectionError || (name !== undefined && coordinatorGone.has(name))
@@ -303,8 +319,8 @@ export class TransactionManager implements SendGate {
     )
   }
 
-  /** Sorts an error: from some the next transaction recovers, from others only another producer does. */
-  #learn(error: unknown): unknown {
+  /** Classifies an error and updates the state: it either fails the transaction or fences the producer. */
+  #handleError(error: unknown): unknown {
     const name = error instanceof KafkaError ? error.errorName : undefined
     if (name !== undefined && fencing.has(name)) {
       const text = `another producer with the transactional id ${this.transactionalId} has taken over`

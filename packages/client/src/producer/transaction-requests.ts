@@ -10,50 +10,55 @@ import type { Connection } from '../connection/connection.ts'
 import { byTopic } from '../consumer/offsets/topic-partition.ts'
 import type { Identity } from './identity.ts'
 
-/** The place of a consumer in its group, so that offsets of a member whose time is over are refused (KIP-447). */
+/** A consumer's identity in its group, with which the coordinator rejects offsets from stale members (KIP-447). */
 export interface TransactionGroup {
   readonly groupId: string
   readonly memberId?: string
   readonly generationId?: number
   readonly groupInstanceId?: string | null
   /**
-   * Called when the coordinator rejects the generation. A member that has kept its partitions through a cooperative rebalance
-   * returns its new place, and the transaction continues.
+   * Called if the coordinator rejects the generation. A member that kept its partitions through a cooperative rebalance
+   * returns its new identity, and the transaction continues.
    */
   readonly renew?: () => Promise<TransactionGroup | undefined>
 }
 
-/** A consumer, which knows its place in its group. */
+/** A consumer, as `sendOffsets` needs it. */
 export interface GroupReader {
   readonly groupMember: TransactionGroup
 }
 
-/** The next record that the group has to read of a partition; or a record that it has read, which names the one behind it. */
+/**
+ * An offset to commit in a transaction: the next offset to consume, or a consumed record, which commits its offset plus
+ * one.
+ */
 export interface OffsetToSend {
   readonly topic: string
   readonly partition: number
   readonly offset: number
   readonly leaderEpoch?: number
   readonly metadata?: string | null
-  /** Records have one. */
+  /** If this is set, the object is treated as a consumed record. */
   readonly timestampMs?: number
 }
 
-/** Who asks: a producer of transactions. */
+/** The identity of a transactional producer in requests. */
 export interface Transactor extends Identity {
   readonly transactionalId: string
 }
 
-/** Newer versions are for brokers, or change what the request means (KIP-890). */
+/** The highest versions for transaction protocol 1. Newer ones are broker-only or have other semantics (KIP-890). */
 const ADD_PARTITIONS_MAX = 3
 const OFFSET_COMMIT_MAX_1 = 4
 const END_MAX_1 = 4
-/** From here on the group checks who commits. */
+/** The first TxnOffsetCommit version that carries the member identity. */
 const MEMBERS_FROM = 3
-/** From here on a producer says which epoch it had, so that only the newest gets another one. */
+/** The first InitProducerId version that carries the current epoch, so that a fenced producer cannot bump it. */
 const OWN_EPOCH_FROM = 3
 
-/** A new epoch for the transactional id, which fences off older producers and ends what they left open. */
+/**
+ * Obtains a producer id and epoch. For a transactional id, this fences older producers and ends their open transaction.
+ */
 export async function initProducerId(
   connection: Connection,
   asked: {
@@ -89,7 +94,7 @@ export async function addPartitions(
       return error === undefined ? [] : [error]
     }),
   )
-  // Where one partition cannot be added the others were not tried, which says nothing.
+  // Report the real error, not the OPERATION_NOT_ATTEMPTED of the other partitions.
   const failure = failures.find(({ errorName }) => errorName !== 'OPERATION_NOT_ATTEMPTED') ?? failures[0]
   if (failure !== undefined) throw failure
 }
@@ -126,7 +131,7 @@ export async function commitOffsets(
   }
 }
 
-/** Gives the identity for the next transaction where the broker has raised the epoch. */
+/** Sends EndTxn. Returns the identity for the next transaction if the broker has bumped the epoch. */
 export async function endTransaction(
   connection: Connection,
   transactor: Transactor,

@@ -1,6 +1,6 @@
 import type { Serde } from './serde.ts'
 
-/** A byte of 1 or 0, as Kafka's BooleanSerializer writes it. */
+/** A serde for booleans as one byte, compatible with Kafka's BooleanSerializer. */
 export function boolean(): Serde<boolean> {
   return {
     isImmediate: true,

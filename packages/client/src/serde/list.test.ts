@@ -5,7 +5,7 @@ import { boolean, int32, list, string } from './index.ts'
 const context = { topic: 'lists', part: 'value' }
 const hex = (bytes) => Buffer.from(bytes).toString('hex')
 
-test('lists have the bytes that Kafka writes: with the size of each entry, or without', () => {
+test('encodes lists as Kafka does, with and without entry sizes', () => {
   const texts = list(string())
   expect(hex(texts.serialize(['a', null, 'bc'], context, []))).toBe(
     '0100000003' + '0000000161' + 'ffffffff' + '000000026263',
@@ -23,13 +23,13 @@ test('lists have the bytes that Kafka writes: with the size of each entry, or wi
   }
 })
 
-test('a list that claims more than its bytes can hold is refused at once', () => {
+test('rejects a list whose count exceeds what its bytes can hold', () => {
   const claims = Buffer.from('017fffffff', 'hex')
   expect(() => list(string()).deserialize(claims, context, [])).toThrow('5 bytes cannot hold 2147483647 entries')
   expect(() => list(string()).deserialize(Buffer.from('0100000001000000ff', 'hex'), context, [])).toThrow(RangeError)
 })
 
-test('true and false are a byte, and nothing else is either', () => {
+test('encodes booleans as one byte and rejects other values', () => {
   expect([true, false].map((value) => hex(boolean().serialize(value, context, [])))).toEqual(['01', '00'])
   expect(boolean().deserialize(Uint8Array.of(1), context, [])).toBe(true)
   expect(() => boolean().deserialize(Uint8Array.of(2), context, [])).toThrow('02 is not true (01) or false (00)')

@@ -3,13 +3,13 @@ import type { Serde, SerdeContext } from './serde.ts'
 const encoder = new TextEncoder()
 const NULL_SIZE = -1
 
-/** Says in the first byte whether each entry has its size in front, or all have the same. */
+/** The values of the first byte: all entries have the same size, or each has a size prefix. */
 const SAME_SIZE = 0
 const OWN_SIZE = 1
 
 /**
- * Lists, as Kafka's ListSerializer writes them. `sizeBytes` is that of every entry where the inner serde always writes as many
- * bytes, as those of numbers do; Kafka then leaves the sizes out.
+ * A serde for lists, compatible with Kafka's ListSerializer. `inner` must be synchronous. Pass `sizeBytes` if every
+ * entry has the same size, as numbers do; Kafka omits the size prefixes for such lists.
  */
 export function list<T>(inner: Serde<T>, sizeBytes?: number): Serde<(T | null)[]> {
   return {
@@ -26,7 +26,7 @@ export function list<T>(inner: Serde<T>, sizeBytes?: number): Serde<(T | null)[]
       return entries.map((entry) => {
         if (entry === null) return null
         const value = inner.deserialize(entry, context, headers)
-        if (value instanceof Promise) throw new TypeError('the serde of a list has to answer at once')
+        if (value instanceof Promise) throw new TypeError('the inner serde of a list must be synchronous')
         return value
       })
     },
@@ -36,7 +36,7 @@ export function list<T>(inner: Serde<T>, sizeBytes?: number): Serde<(T | null)[]
 function bytesOf(data: unknown, { topic }: SerdeContext): Uint8Array {
   if (typeof data === 'string') return encoder.encode(data)
   if (data instanceof Uint8Array) return data
-  throw new TypeError(`${topic}: the serde of a list has to give bytes at once for each entry`)
+  throw new TypeError(`${topic}: the inner serde of a list must synchronously return bytes for each entry`)
 }
 
 function withSizes(entries: readonly (Uint8Array | null)[]): Uint8Array {
@@ -91,8 +91,7 @@ function readWithSizes(bytes: Uint8Array): (Uint8Array | null)[] {
 }
 
 function readWithoutSizes(bytes: Uint8Array, sizeBytes: number | undefined): (Uint8Array | null)[] {
-  if (sizeBytes === undefined)
-    throw new TypeError('the list leaves out the size of its entries, which the serde was not told')
+  if (sizeBytes === undefined) throw new TypeError('the list has no size prefixes: pass sizeBytes to list()')
   const view = viewOf(bytes)
   const nullCount = countAt(view, 1)
   const nulls = new Set(Array.from({ length: nullCount }, (_, place) => view.getInt32(5 + 4 * place)))
@@ -109,7 +108,7 @@ function readWithoutSizes(bytes: Uint8Array, sizeBytes: number | undefined): (Ui
   })
 }
 
-/** Each entry takes four bytes at least, so that a wrong count is found before it takes memory. */
+/** Reads a count and checks it before anything is allocated. Each entry takes at least four bytes. */
 function countAt(view: DataView, position: number): number {
   const count = view.getInt32(position)
   if (count < 0 || count * 4 > view.byteLength)

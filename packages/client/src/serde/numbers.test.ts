@@ -12,12 +12,12 @@ it.each([
   ['int64', int64(), -1, 'ffffffffffffffff'],
   ['float', float(), 1.5, '3fc00000'],
   ['double', double(), 1.5, '3ff8000000000000'],
-])('%s has the bytes of the Java serializer', (_name, serde, value, hex) => {
+])('%s encodes the same bytes as the Java serializer', (_name, serde, value, hex) => {
   expect(written(serde, value)).toBe(hex)
   expect(serde.deserialize(Buffer.from(hex, 'hex'), context, [])).toBe(value)
 })
 
-it('refuses what does not fit and what has another length', () => {
+it('rejects out-of-range values and wrong lengths', () => {
   expect(() => int16().serialize(40_000, context, [])).toThrow('40000 is not a whole number of 16 bits')
   expect(() => int64().deserialize(Buffer.alloc(4), context, [])).toThrow('4 bytes')
   expect(written(bigint64(), 2n ** 62n)).toBe('4000000000000000')

@@ -1,6 +1,6 @@
 import type { Serde } from './serde.ts'
 
-/** A whole number in 2 bytes, as Kafka's ShortSerializer writes it. */
+/** A serde for 16-bit integers, compatible with Kafka's ShortSerializer. */
 export function int16(): Serde<number> {
   return fixed<number>(2, 'a whole number of 16 bits', {
     holds: (value) => value === (value << 16) >> 16,
@@ -9,7 +9,7 @@ export function int16(): Serde<number> {
   })
 }
 
-/** A whole number in 4 bytes, as Kafka's IntegerSerializer writes it. */
+/** A serde for 32-bit integers, compatible with Kafka's IntegerSerializer. */
 export function int32(): Serde<number> {
   return fixed<number>(4, 'a whole number of 32 bits', {
     holds: (value) => value === (value | 0),
@@ -18,7 +18,10 @@ export function int32(): Serde<number> {
   })
 }
 
-/** A whole number in 8 bytes, as Kafka's LongSerializer writes it. Beyond 2^53 a number is not exact: take `bigint64`. */
+/**
+ * A serde for 64-bit integers, compatible with Kafka's LongSerializer. It throws beyond 2^53; use `bigint64` for those
+ * values.
+ */
 export function int64(): Serde<number> {
   return fixed<number>(8, 'a whole number below 2^53', {
     holds: Number.isSafeInteger,
@@ -34,7 +37,7 @@ export function int64(): Serde<number> {
   })
 }
 
-/** As `int64`, for all 64 bits. */
+/** A serde for the full range of 64-bit integers as `bigint`, compatible with Kafka's LongSerializer. */
 export function bigint64(): Serde<bigint> {
   return fixed<bigint>(8, 'a bigint of 64 bits', {
     holds: (value) => BigInt.asIntN(64, value) === value,
@@ -43,7 +46,7 @@ export function bigint64(): Serde<bigint> {
   })
 }
 
-/** A number in 4 bytes, as Kafka's FloatSerializer writes it: rounded to what fits. */
+/** A serde for 32-bit floats, compatible with Kafka's FloatSerializer. Values are rounded to that precision. */
 export function float(): Serde<number> {
   return fixed<number>(4, 'a number', {
     holds: (value) => typeof value === 'number',
@@ -52,7 +55,7 @@ export function float(): Serde<number> {
   })
 }
 
-/** A number in 8 bytes, as Kafka's DoubleSerializer writes it. */
+/** A serde for 64-bit floats, compatible with Kafka's DoubleSerializer. */
 export function double(): Serde<number> {
   return fixed<number>(8, 'a number', {
     holds: (value) => typeof value === 'number',
@@ -67,7 +70,7 @@ interface Form<T> {
   read(view: DataView): T
 }
 
-/** Numbers pass through here, because a `DataView` on a small new array costs an allocation outside the heap. */
+/** A shared scratch view, because a `DataView` on a small new array costs an off-heap allocation. */
 const scratch = new DataView(new ArrayBuffer(8))
 
 function fixed<T extends number | bigint>(sizeBytes: number, noun: string, form: Form<T>): Serde<T> {

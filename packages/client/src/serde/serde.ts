@@ -1,16 +1,17 @@
 import type { RecordHeader } from '@ottla/protocol/record'
 
-/** Where the bytes belong: a schema registry keeps a schema for each part of each topic. */
+/** The topic and the part of the record that a serde is called for. A schema registry derives its subject from them. */
 export interface SerdeContext {
   readonly topic: string
   readonly part: 'key' | 'value'
 }
 
 /**
- * Turns a value into what is written. Text is written as UTF-8, straight into the batch. A promise is waited for, and
- * the records of a topic keep their order all the same. `headers` are those of the record; a serializer may add some.
+ * Converts a value to bytes, or to a string that is written as UTF-8. It may be asynchronous, and the records of a
+ * topic still keep their order.
  */
 export interface Serializer<T> {
+  /** Converts a non-null key or value. It may append to `headers`, which are those of the record. */
   serialize(
     value: T,
     context: SerdeContext,
@@ -19,16 +20,32 @@ export interface Serializer<T> {
 }
 
 /**
- * Turns bytes into a value, at once or with a promise. It is never asked about a null: a key or a value that is not
- * there is `null`. The bytes are a view into the answer of the broker; a program that keeps them should copy them.
+ * Converts bytes to a value, synchronously or with a promise. It is never called for a null key or value. The bytes are
+ * a view of the broker's response, so copy them if you keep them.
  */
 export interface Deserializer<T> {
-  /** Says that `deserialize` never gives a promise: records of a batch are then read when the program comes to them. */
+  /** Declares that `deserialize` never returns a promise, so that a batch's records can be decoded lazily. */
   readonly isImmediate?: true
+  /** Converts a non-null key or value. `headers` are those of the record. */
   deserialize(bytes: Uint8Array, context: SerdeContext, headers: readonly RecordHeader[]): T | Promise<T>
 }
 
+/**
+ * A serializer together with its deserializer.
+ *
+ * @example
+ * ```ts
+ * import { type Serde, topic } from '@ottla/client'
+ *
+ * const date: Serde<Date> = {
+ *   isImmediate: true,
+ *   serialize: (value) => value.toISOString(),
+ *   deserialize: (bytes) => new Date(new TextDecoder().decode(bytes)),
+ * }
+ * export const logins = topic('logins', { value: date })
+ * ```
+ */
 export interface Serde<T> extends Serializer<T>, Deserializer<T> {
-  /** Loads what the serde needs to answer for this context without promises. The state stores of Streams call it. */
+  /** Loads whatever the serde needs to work synchronously for this context. The state stores of Streams call it. */
   prepare?(context: SerdeContext): void | Promise<void>
 }

@@ -2,7 +2,7 @@ import type { Serde } from './serde.ts'
 
 const decoder = new TextDecoder()
 
-/** Text as UTF-8, as Kafka's StringSerializer writes it. */
+/** A serde for UTF-8 strings, compatible with Kafka's StringSerializer. */
 export function string(): Serde<string> {
   return {
     serialize: (value) => value,
@@ -11,12 +11,12 @@ export function string(): Serde<string> {
   }
 }
 
-/** JSON. What `T` is stays a promise of the topic's producers: nothing is checked against it. */
+/** A serde for JSON. `T` is only a compile-time type: values are not validated against it. */
 export function json<T>(): Serde<T> {
   return {
     serialize: (value) => {
       const text = JSON.stringify(value) as string | undefined
-      if (text === undefined) throw new TypeError(`a ${typeof value} has no form in JSON`)
+      if (text === undefined) throw new TypeError(`a ${typeof value} cannot be serialized as JSON`)
       return text
     },
     deserialize: (bytes) => JSON.parse(decoder.decode(bytes)) as T,

@@ -1,22 +1,31 @@
 import { bytes } from './bytes.ts'
 import type { Serde } from './serde.ts'
 
-/** A topic with what its keys and values are. Producers and consumers take their types from it. */
+/** A topic name with the serdes of its keys and values. Producers and consumers take their types from it. */
 export interface Topic<K = Uint8Array, V = Uint8Array> {
   readonly name: string
   readonly key: Serde<K>
   readonly value: Serde<V>
 }
 
+/** The serdes of a topic's keys and values. Each defaults to raw bytes. */
 export interface TopicSerdes<K, V> {
   readonly key?: Serde<K>
   readonly value?: Serde<V>
 }
 
 /**
- * Names a topic and what is in it. What is left out is bytes.
+ * Declares a typed topic. The key and value default to raw bytes. This does not create the topic on the cluster.
  *
- *     const orders = topic('orders', { key: string(), value: json<Order>() })
+ * @example
+ * ```ts
+ * import { json, string, topic } from '@ottla/client'
+ *
+ * interface Order {
+ *   readonly total: number
+ * }
+ * export const orders = topic('orders', { key: string(), value: json<Order>() })
+ * ```
  */
 export function topic<K = Uint8Array, V = Uint8Array>(name: string, serdes: TopicSerdes<K, V> = {}): Topic<K, V> {
   return {

@@ -1,7 +1,8 @@
 import type { TopicPartition } from '../consumer/offsets/topic-partition.ts'
 
-/** The protocol's numbers. A gap is an acquired offset that holds no record for the program. */
+/** The protocol codes of acknowledgements. A gap is an acquired offset without a record for the application. */
 export const acknowledgeTypes = { gap: 0, accept: 1, release: 2, reject: 3, renew: 4 } as const
+/** The type of a share group acknowledgement. */
 export type AcknowledgeType = keyof typeof acknowledgeTypes
 
 /** Consecutive offsets that are acknowledged in the same way. */
@@ -9,14 +10,14 @@ export interface AcknowledgedRange {
   readonly firstOffset: number
   readonly lastOffset: number
   readonly type: AcknowledgeType
-  /** The error for the dead letters of these records, if this acknowledgement gives them up. */
+  /** The error to put in the records' dead letters, if this acknowledgement is their last. */
   readonly failure?: string
 }
 
-/** The answer to acknowledgements of one partition. */
+/** The broker's result for one partition's acknowledgements. */
 export interface AcknowledgementOutcome extends TopicPartition {
   readonly ranges: readonly AcknowledgedRange[]
-  /** `undefined` when the broker has applied them. Otherwise the records may be delivered again. */
+  /** `undefined` if the broker has applied the acknowledgements. Otherwise the records may be delivered again. */
   readonly error: unknown
 }
 
@@ -36,7 +37,7 @@ export class RangeList {
     else this.#ranges.push({ firstOffset, lastOffset, type, failure })
   }
 
-  /** Gives the ranges and empties the list. */
+  /** Returns the ranges and empties the list. */
   take(): AcknowledgedRange[] {
     const ranges = this.#ranges
     this.#ranges = []
@@ -44,7 +45,7 @@ export class RangeList {
   }
 }
 
-/** In ascending order, as brokers require, and with neighbours joined. */
+/** Sorts ranges in ascending order, as brokers require, and merges adjacent ones. */
 export function sortedRanges(ranges: readonly AcknowledgedRange[]): AcknowledgedRange[] {
   const list = new RangeList()
   for (const { firstOffset, lastOffset, type, failure } of ranges.toSorted((a, b) => a.firstOffset - b.firstOffset)) {

@@ -14,7 +14,7 @@ export interface SharePartition extends TopicPartition {
 export interface DeliveryOwner {
   readonly clock: Clock
   readonly retryPolicy: RetryPolicy
-  /** The delivery has its first acknowledgement to send. */
+  /** Called when a delivery has its first acknowledgement to send. */
   onPending(delivery: Delivery): void
   onRenew(delivery: Delivery): void
 }
@@ -23,22 +23,24 @@ export interface DeliveryOwner {
 export class Delivery implements Verdicts {
   readonly partition: SharePartition
   readonly records: ShareRecord<unknown, unknown>[] = []
-  /** How many of the records the program has been given. */
+  /** The number of records that have been passed to the application. */
   handedCount = 0
-  /** When the program last took or renewed one of the records, on the monotonic clock like the other times. */
+  /** When the application last took or renewed a record. All times here are on the monotonic clock. */
   touchedMs: number
-  /** When the lock began, or was last renewed. */
+  /** When the lock was acquired or last renewed. */
   lockedMs: number
   lockDurationMs: number
-  /** False once the broker has refused a renewal. */
+  /** False once the broker has rejected a renewal. */
   isRenewable = true
-  /** True until all acquired offsets have been read. */
+  /** True until all acquired offsets have been decoded. */
   isDecoding = true
   /** The offsets that wait for a deserializer to become available. Their locks are renewed meanwhile. */
   stalled: readonly AcknowledgedRange[] | undefined
-  /** The group's delivery limit. Only Ottla's broker reports it, and only that broker takes errors for dead letters. */
+  /**
+   * The group's delivery limit. Only Ottla's broker reports it, and only that broker accepts errors for dead letters.
+   */
   deliveryLimit: number | undefined
-  /** What could not be read. The program is told after it has had the readable records. */
+  /** A decoding failure. It is thrown after the application has received the readable records. */
   failure: { readonly error: unknown } | undefined
   readonly #owner: DeliveryOwner
   readonly #verdicts: (Verdict | undefined)[] = []
@@ -56,7 +58,7 @@ export class Delivery implements Verdicts {
     this.lockDurationMs = lockDurationMs
   }
 
-  /** Whether some record has no verdict yet, or waits for its retry. */
+  /** Whether any record is still undecoded, unsettled, or waiting for a retry. */
   get isOpen(): boolean {
     return this.#openCount > 0 || this.isDecoding || this.isBackingOff
   }
@@ -65,12 +67,12 @@ export class Delivery implements Verdicts {
     return this.#backoffs.size > 0
   }
 
-  /** Whether the program has one of the records and has given no verdict on it. */
+  /** Whether the application holds a record that it has not settled. */
   get isInUse(): boolean {
     return this.#openCount > this.records.length - this.handedCount
   }
 
-  /** Why this member no longer holds the records; `undefined` while it does. */
+  /** Returns the reason that this member has lost the records, or `undefined` while it holds them. */
   lossAt(nowMs: number): unknown {
     if (this.#loss !== undefined || nowMs < this.lockedMs + this.lockDurationMs) return this.#loss
     const { topic, partition } = this.partition
@@ -91,7 +93,7 @@ export class Delivery implements Verdicts {
     this.#openCount += 1
   }
 
-  /** Queues an acknowledgement. Called directly for offsets that the program never sees. */
+  /** Queues an acknowledgement. It is called directly for offsets that the application never sees. */
   acknowledge(firstOffset: number, lastOffset: number, type: AcknowledgeType, failure?: string): void {
     const isFirst = this.#pending.isEmpty
     this.#pending.add(firstOffset, lastOffset, type, this.deliveryLimit === undefined ? undefined : failure)
@@ -105,7 +107,7 @@ export class Delivery implements Verdicts {
 
   settleRange(start: number, end: number, verdict: Verdict, failure?: Failure): void {
     const message = failure && describeFailure(failure.error)
-    /** Offsets by delivery count. Records that failed together come back together. */
+    /** Offsets by delivery count, so that records that failed together are retried together. */
     let retries: Map<number, number[]> | undefined
     for (let index = start; index < end; index += 1) {
       if (this.#verdicts[index] !== undefined) continue
@@ -139,7 +141,7 @@ export class Delivery implements Verdicts {
       release()
       return
     }
-    // The broker redelivers a record whose lock is gone, which is all that a retry asks for.
+    // If the lock is already lost, the broker redelivers the records anyway.
     if (this.lossAt(clock.monotonicMs()) !== undefined) return
     const timer = clock.setTimer(delayMs, () => {
       this.#backoffs.delete(timer)
@@ -156,7 +158,7 @@ export class Delivery implements Verdicts {
     return this.#pending.take()
   }
 
-  /** The records without a verdict, and those that wait for a retry or a deserializer, as a renewal. */
+  /** Returns the ranges to renew: unsettled records, and those that wait for a retry or a deserializer. */
   renewal(): AcknowledgedRange[] {
     const list = new RangeList()
     for (const [index, { offset }] of this.records.entries()) {

@@ -5,25 +5,28 @@ import type { RetryPolicy } from './retry-policy.ts'
 import { keyOf, RequestedPartitions } from './share-requests.ts'
 import type { ShareConfig } from './share-settings.ts'
 
-/** How long an acknowledgement waits for others, and for a ShareFetch that can carry it. */
+/** How long an acknowledgement waits for more acknowledgements, or for a ShareFetch that can carry it. */
 const LINGER_MS = 20
-/** The part of its duration after which a lock is renewed. The rest is the margin for a slow broker or a busy program. */
+/**
+ * The fraction of a lock's duration after which it is renewed. The rest is a margin for a slow broker or a busy
+ * application.
+ */
 const RENEW_AFTER = 0.5
 
 export interface HeldRecordsOptions {
   readonly clock: Clock
   readonly config: ShareConfig
   readonly retryPolicy: RetryPolicy
-  /** There are acknowledgements or renewals to send now. */
+  /** Called when acknowledgements or renewals are ready to send. */
   readonly onDue: () => void
   readonly onOutcome: (outcome: AcknowledgementOutcome) => void
-  /** The program has renewed a lock, which shows that it is at work. */
+  /** Called when the application renews a lock, which counts as progress. */
   readonly onProgress: () => void
-  /** Whether the program has left its loop, and may never ask for the records that it has not had. */
+  /** Whether the application has left its loop and may never request the remaining records. */
   readonly isParked: () => boolean
 }
 
-/** The deliveries of one share session: which have acknowledgements to send, and whose locks need renewing. */
+/** Tracks the deliveries of one share session: which have acknowledgements to send, and which locks need renewal. */
 export class HeldRecords implements DeliveryOwner {
   readonly clock: Clock
   readonly retryPolicy: RetryPolicy
@@ -41,7 +44,7 @@ export class HeldRecords implements DeliveryOwner {
     this.retryPolicy = options.retryPolicy
   }
 
-  /** Whether acknowledgements or renewals have waited long enough. */
+  /** Whether acknowledgements or renewals must be sent now. */
   get isDue(): boolean {
     return this.#isDue || this.#renewing.size > 0
   }
@@ -50,13 +53,13 @@ export class HeldRecords implements DeliveryOwner {
     return this.#pending.size > 0 || this.#renewing.size > 0
   }
 
-  /** Whether the program may still acknowledge something. */
+  /** Whether the application may still acknowledge any record. */
   get isHolding(): boolean {
     this.#forgetFinished()
     return this.#held.size > 0
   }
 
-  /** Whether a ShareFetch of these partitions can carry all that is unsent. It cannot carry renewals. */
+  /** Whether a ShareFetch for these partitions can carry all unsent acknowledgements. A fetch cannot carry renewals. */
   fitsFetchOf(partitions: ReadonlyMap<string, SharePartition>): boolean {
     return this.#renewing.size === 0 && [...this.#pending].every(({ partition }) => partitions.has(keyOf(partition)))
   }
@@ -94,7 +97,7 @@ export class HeldRecords implements DeliveryOwner {
     return this.#take(this.#renewing, (delivery) => delivery.renewal())
   }
 
-  /** Gives up the records of the chosen partitions, or of all. Those that the program has not had yet are not handed over. */
+  /** Marks the records of the chosen partitions, or of all, as lost. Records not yet delivered are dropped. */
   lose(reason: unknown, isChosen: (partition: SharePartition) => boolean = () => true): void {
     for (const delivery of [...this.#held, ...this.#pending]) {
       if (isChosen(delivery.partition)) delivery.lose(reason)
@@ -102,7 +105,10 @@ export class HeldRecords implements DeliveryOwner {
     this.#forgetFinished()
   }
 
-  /** Acknowledgements of lost records fail here: at the broker they would make the others of their partition fail too. */
+  /**
+   * Collects acknowledgements for a request. Those of lost records fail locally, because at the broker they would fail
+   * the whole partition.
+   */
   #take(from: Set<Delivery>, rangesOf: (delivery: Delivery) => AcknowledgedRange[]): RequestedPartitions {
     const nowMs = this.#options.clock.monotonicMs()
     const requested = new RequestedPartitions()

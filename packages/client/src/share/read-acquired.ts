@@ -20,7 +20,7 @@ export interface AcquiredRange {
   readonly deliveryCount: number
 }
 
-/** What an answer to ShareFetch holds for one partition. The batches may hold records that were not acquired. */
+/** One partition's data in a ShareFetch response. The batches may contain records outside the acquired ranges. */
 export interface Acquired {
   readonly bytes: Uint8Array
   readonly ranges: readonly AcquiredRange[]
@@ -34,9 +34,9 @@ export interface ReadOptions {
 }
 
 /**
- * Fills a delivery with its records, and acknowledges every acquired offset that the program will not see. Offsets without a
- * record are gaps, records that the decoder skips are rejected, and unreadable ones are released. Never rejects: the first
- * error is left in `delivery.failure`.
+ * Decodes acquired records into a delivery, and acknowledges every offset that the application will not see: missing
+ * records as gaps, skipped records as rejected, and unreadable ones as released. Never rejects; the first error is
+ * stored in `delivery.failure`.
  */
 export async function readAcquired(delivery: Delivery, acquired: Acquired, options: ReadOptions): Promise<void> {
   const { decoder, isCrcChecked, codecs } = options
@@ -72,8 +72,9 @@ export async function readAcquired(delivery: Delivery, acquired: Acquired, optio
 }
 
 /**
- * Waits before the next attempt to decode. Releasing the records instead would use up their attempts during an outage of the
- * schema registry. Returns true if the lock is gone meanwhile, in which case the broker delivers them again.
+ * Backs off before the next attempt to decode. Releasing the records instead would use up their delivery attempts
+ * during a schema registry outage. Returns true if the lock was lost meanwhile, in which case the broker redelivers
+ * them.
  */
 async function outlastsLock(delivery: Delivery, error: Error, failureCount: number, { cluster }: ReadOptions) {
   const { clock, random, logger } = cluster
@@ -87,7 +88,10 @@ async function outlastsLock(delivery: Delivery, error: Error, failureCount: numb
   return isLost
 }
 
-/** Returns the error if the deserializer is unavailable, and a promise only if the deserializer does. */
+/**
+ * Decodes one record into the delivery. Returns the error if the deserializer is unavailable, and a promise only if the
+ * deserializer does.
+ */
 function addRecord(
   delivery: Delivery,
   cursor: RecordIterator,
@@ -130,9 +134,12 @@ function giveBack(delivery: Delivery, offset: number, error: unknown): Error | u
   return undefined
 }
 
-/** Walks over the acquired offsets in ascending order. It allocates nothing by offset: compaction may leave huge gaps. */
+/**
+ * Iterates over the acquired offsets in ascending order. It allocates nothing per offset, because compaction may leave
+ * huge gaps.
+ */
 class RangeWalk {
-  /** The lowest offset that has not been passed. */
+  /** The lowest offset that has not been visited. */
   nextOffset: number
   readonly #delivery: Delivery
   readonly #ranges: readonly AcquiredRange[]
@@ -148,7 +155,7 @@ class RangeWalk {
     return this.#index >= this.#ranges.length
   }
 
-  /** Passes the record at this offset. Gives its delivery count, or `undefined` if it was not acquired. */
+  /** Advances past the record at this offset. Returns its delivery count, or `undefined` if it was not acquired. */
   moveTo(offset: number): number | undefined {
     if (offset < this.nextOffset) return undefined
     this.skipTo(offset, 'gap')
@@ -157,14 +164,14 @@ class RangeWalk {
     return range !== undefined && range.firstOffset <= offset ? range.deliveryCount : undefined
   }
 
-  /** The acquired offsets from this one on, as a renewal. */
+  /** Returns renewal ranges for the acquired offsets from `offset` on. */
   renewalFrom(offset: number): AcknowledgedRange[] {
     return this.#ranges
       .filter(({ lastOffset }) => lastOffset >= offset)
       .map(({ firstOffset, lastOffset }) => ({ firstOffset: Math.max(firstOffset, offset), lastOffset, type: 'renew' }))
   }
 
-  /** Acknowledges the acquired offsets before `end` that have not been passed. */
+  /** Acknowledges the unvisited acquired offsets before `end`. */
   skipTo(end: number, type: AcknowledgeType): void {
     for (let range = this.#ranges[this.#index]; range !== undefined; range = this.#ranges[this.#index]) {
       const first = Math.max(range.firstOffset, this.nextOffset)

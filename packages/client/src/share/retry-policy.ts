@@ -3,26 +3,31 @@ import { rejectUnknownOptions } from '../config/unknown-options.ts'
 import { ClientError } from '../errors.ts'
 
 /**
- * How long a failed record waits before its next delivery. The defaults wait about 1, 4, 16 and 60 seconds, so the five attempts
- * of a group outlast an outage of a minute.
+ * How long a failed record waits before its next delivery. The defaults wait about 1, 4, 16 and 60 seconds, so a
+ * group's five attempts outlast an outage of a minute.
  *
  * @example
- * client.shareConsumer({ groupId: 'mailers', topics: [mails], retry: { backoffMs: 5_000, multiplier: 2 } })
+ * ```ts
+ * import type { Client } from '@ottla/client'
+ *
+ * declare const client: Client
+ * client.shareConsumer({ groupId: 'mailers', topics: ['mails'], retry: { backoffMs: 5_000, multiplier: 2 } })
+ * ```
  */
 export interface ShareRetryOptions {
-  /** The wait after the first delivery. Defaults to 1000; 0 retries at once. */
+  /** The backoff after the first delivery. Defaults to 1000; 0 retries immediately. */
   readonly backoffMs?: number | undefined
-  /** Each further wait is this many times longer. Defaults to 4; 1 keeps the wait constant. */
+  /** The factor by which each further backoff grows. Defaults to 4; 1 keeps it constant. */
   readonly multiplier?: number | undefined
-  /** The longest wait. Defaults to 60000, or to `backoffMs` if that is larger. */
+  /** The maximum backoff. Defaults to 60000, or to `backoffMs` if that is larger. */
   readonly backoffMaxMs?: number | undefined
 }
 
-/** Returns the wait after a failed delivery. */
+/** Returns the backoff after a failed delivery. */
 export type RetryPolicy = (deliveryCount: number) => number
 
 const DELAY_MS_MAX = 2 ** 31 - 1
-/** The broker keeps no more of an error than this. */
+/** The broker truncates error messages to this length. */
 const ERROR_LENGTH_MAX = 1_000
 const CAUSES_MAX = 5
 
@@ -78,7 +83,7 @@ function isInRange(value: unknown, min: number): boolean {
   return typeof value === 'number' && value >= min && value <= DELAY_MS_MAX
 }
 
-/** The text of an error in a dead letter. Causes are included, because `fetch failed` alone explains nothing. */
+/** Formats an error for a dead letter. Causes are included, because `fetch failed` alone explains nothing. */
 export function describeFailure(error: unknown): string | undefined {
   if (error === undefined) return undefined
   const parts: string[] = []
@@ -89,10 +94,11 @@ export function describeFailure(error: unknown): string | undefined {
       parts.push(describeOne(at))
     }
   } catch {
-    // A getter of the error has thrown. The record still needs its verdict.
+    // A getter of the error threw, but the record must still be acknowledged.
     parts.push('an error that cannot be read')
   }
-  // Drivers quote connection strings, and more people read dead letters than the worker's settings.
+  // Database drivers quote connection strings in errors, and more people can read dead letters than the worker's
+  // settings.
   const masked = maskUrlPasswords(parts.join('; caused by ').slice(0, 4 * ERROR_LENGTH_MAX))
   return masked.slice(0, ERROR_LENGTH_MAX).replace(/[\ud800-\udbff]$/, '')
 }

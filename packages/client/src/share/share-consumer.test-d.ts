@@ -2,7 +2,7 @@ import { expectTypeOf } from 'vitest'
 import type { Client } from '../client.ts'
 import { json, string, topic } from '../serde/index.ts'
 
-/** What a program sees of the types of its topics. Nothing here runs: it compiles or does not. */
+/** Checks at compile time the record types that topics give a share consumer. This function is never called. */
 export async function typesOfShareRecords(client: Client): Promise<void> {
   const mails = topic('mails', { key: string(), value: json<{ to: string }>() })
   const consumer = client.shareConsumer({ groupId: 'g', topics: [mails] })

@@ -23,9 +23,9 @@ type Worker = ShareConsumer<ShareRecord<unknown, unknown>>
 const LOCK_MS = 30_000
 let world: World
 let stub: StubCluster
-/** The answers to the next fetches, for partition 0. */
+/** The responses to the next fetches of partition 0. */
 let offers: object[]
-/** What the broker was told, such as `accept 0-2`. */
+/** The acknowledgements that the broker has received, such as `accept 0-2`. */
 let told: string[]
 let acknowledgeError: ErrorName | undefined
 let outcomes: AcknowledgementOutcome[]
@@ -93,7 +93,7 @@ const values = async (consumer: Worker, recordsMax = 500) =>
   (await consumer.poll({ timeoutMs: 5_000, recordsMax })).map(({ value }) => value)
 const explicit = { shareAcknowledgementMode: 'explicit' } as const
 
-/** Makes the next request of an API get this answer. */
+/** Overrides the response to the next request of an API. */
 function once(key: number, answer: () => unknown): void {
   const usual = stub.answers.get(key)!
   stub.answers.set(key, () => {
@@ -103,7 +103,7 @@ function once(key: number, answer: () => unknown): void {
 }
 
 describe('acknowledgements', () => {
-  it('accepts a record when the loop asks for the next, and releases the one at which it is left', () =>
+  it('accepts a record when the loop requests the next, and releases the record at which it exits', () =>
     world.run(async () => {
       offer(0, 'a', 'b', 'c', 'd', 'e', 'f')
       const consumer = consume()
@@ -120,7 +120,7 @@ describe('acknowledgements', () => {
       expect(asked('ShareGroupHeartbeat', 'memberEpoch')).toEqual([0, -1])
     }))
 
-  it('sends those of a batch with the next fetch, as one range', () =>
+  it("sends a batch's acknowledgements with the next fetch, as one range", () =>
     world.run(async () => {
       offer(0, 'a', 'b', 'c')
       offer(3, 'd')
@@ -131,7 +131,7 @@ describe('acknowledgements', () => {
       expect(stub.asked.flatMap(({ request }) => request.shareSessionEpoch ?? [])).toEqual([0, 1, -1])
     }))
 
-  it('sends only explicit verdicts in explicit mode, sorted, and keeps the first of a record', () =>
+  it("sends only explicit acknowledgements in explicit mode, sorted, and keeps each record's first one", () =>
     world.run(async () => {
       offer(0, 'a', 'b', 'c', 'd')
       const consumer = consume(explicit)
@@ -145,7 +145,7 @@ describe('acknowledgements', () => {
       expect(told).toEqual(['accept 0-1', 'release 2-2'])
     }))
 
-  it('rejects the next commit with a refusal, once', () =>
+  it('rejects the next commit once after a failed acknowledgement', () =>
     world.run(async () => {
       offer(0, 'a')
       const consumer = consume()
@@ -158,8 +158,8 @@ describe('acknowledgements', () => {
     }))
 })
 
-describe('what was acquired', () => {
-  it('hands over only acquired records, with their delivery counts, and acknowledges gaps of any size', () =>
+describe('acquired records', () => {
+  it('delivers only acquired records, with their delivery counts, and acknowledges gaps of any size', () =>
     world.run(async () => {
       const far = 2 ** 40
       offers.push({
@@ -176,7 +176,7 @@ describe('what was acquired', () => {
       expect(told).toEqual(['accept 1-1', 'accept 3-3', `gap 4-${far - 1}`, `accept ${far}-${far}`])
     }))
 
-  it('releases what is damaged or missing, and names the damage after the good records', () =>
+  it('releases corrupt or missing records, and reports the corruption after the valid ones', () =>
     world.run(async () => {
       const damaged = batchOf(1, ['b', 'c'])
       damaged[damaged.length - 2]! ^= 1
@@ -189,7 +189,7 @@ describe('what was acquired', () => {
       expect(told).toEqual(['accept 0-0', 'release 1-5'])
     }))
 
-  it('releases a record that cannot be deserialized, or rejects it where such records are skipped', () =>
+  it('releases an undecodable record, or rejects it if such records are skipped', () =>
     world.run(async () => {
       offer(0, '1', '{', '3')
       const stopping = consume({ value: json() })
@@ -206,7 +206,7 @@ describe('what was acquired', () => {
 })
 
 describe('locks', () => {
-  it('renews those of unacknowledged records while the program works', () =>
+  it('renews the locks of unacknowledged records while the application is working', () =>
     world.run(async () => {
       offer(0, 'a', 'b', 'c')
       const consumer = consume()
@@ -218,7 +218,7 @@ describe('locks', () => {
       await consumer.commit()
     }))
 
-  it('lets the locks of waiting records expire once the loop is left', () =>
+  it('lets the locks of undelivered records expire after the loop exits', () =>
     world.run(async () => {
       offer(0, 'a', 'b')
       for await (const _ of consume()) break
@@ -226,7 +226,7 @@ describe('locks', () => {
       expect(told).toEqual(['release 0-0'])
     }))
 
-  it('hands over no record whose lock has expired, and fails its acknowledgement without sending it', () =>
+  it('delivers no record whose lock has expired, and fails its acknowledgement locally', () =>
     world.run(async () => {
       offer(0, 'a', 'b')
       const consumer = consume({ shareAutoRenew: false })
@@ -239,24 +239,26 @@ describe('locks', () => {
       expect(told).toEqual(['renew 0-1'])
     }))
 
-  it.each(['refuses', 'is too old for'])('stops renewing at a broker that %s it, and still accepts', (kind) =>
-    world.run(async () => {
-      offer(0, 'a')
-      const consumer = consume()
-      await values(consumer)
-      if (kind === 'refuses') acknowledgeError = 'INVALID_RECORD_STATE'
-      else stub.versions.set(shareAcknowledgeApi.key, 1)
-      await world.sleep(LOCK_MS - 1_000)
-      acknowledgeError = undefined
-      await consumer.commit()
-      expect(outcomes.map(({ ranges, error }) => `${ranges[0]!.type} ${error === undefined}`)).toEqual([
-        'renew false',
-        'accept true',
-      ])
-    }),
+  it.each(['refuses', 'is too old for'])(
+    'stops renewing at a broker that %s renewal, and still accepts records',
+    (kind) =>
+      world.run(async () => {
+        offer(0, 'a')
+        const consumer = consume()
+        await values(consumer)
+        if (kind === 'refuses') acknowledgeError = 'INVALID_RECORD_STATE'
+        else stub.versions.set(shareAcknowledgeApi.key, 1)
+        await world.sleep(LOCK_MS - 1_000)
+        acknowledgeError = undefined
+        await consumer.commit()
+        expect(outcomes.map(({ ranges, error }) => `${ranges[0]!.type} ${error === undefined}`)).toEqual([
+          'renew false',
+          'accept true',
+        ])
+      }),
   )
 
-  it('releases all and leaves when the program is stuck, and joins again when it reads', () =>
+  it('releases all records and leaves if the application is stuck, and rejoins on the next read', () =>
     world.run(async () => {
       offer(0, 'a', 'b')
       const consumer = consume({ maxPollIntervalMs: 4_000 })
@@ -300,7 +302,7 @@ describe('failures', () => {
       expect(await values(consumer)).toEqual(['again'])
     }))
 
-  it('reads on without a coordinator, and joins again when it is fenced', () =>
+  it('keeps consuming without a coordinator, and rejoins when it is fenced', () =>
     world.run(async () => {
       const consumer = consume()
       await consumer.poll()
@@ -314,7 +316,7 @@ describe('failures', () => {
       expect(asked('ShareGroupHeartbeat', 'subscribedTopicNames')).toEqual([['t'], null, ['t'], null, ['t']])
     }))
 
-  it('tells the program of refusals, and tries again when it reads again', () =>
+  it('reports broker errors to the application, and retries on the next read', () =>
     world.run(async () => {
       once(shareGroupHeartbeatApi.key, () => ({ errorCode: errorCodes.GROUP_ID_NOT_FOUND, errorMessage: 'other type' }))
       offers.push({ errorCode: errorCodes.TOPIC_AUTHORIZATION_FAILED })
@@ -325,7 +327,7 @@ describe('failures', () => {
       expect(await values(consumer)).toEqual(['a'])
     }))
 
-  it('says what is wrong with its options', () => {
+  it('explains invalid options', () => {
     expect(() => consume({ groupId: undefined })).toThrow('needs a groupId')
     expect(() => consume({ autoOffsetReset: 'earliest' } as object)).toThrow('set share.auto.offset.reset on the group')
     expect(() => consume({ topics: /t/ as never })).toThrow('not by pattern')
@@ -333,7 +335,7 @@ describe('failures', () => {
 })
 
 describe('run', () => {
-  it('keeps to its concurrency, applies the verdict on failures, and finishes its calls before it closes', () =>
+  it('respects concurrency, applies onFailure, and finishes running handlers before it closes', () =>
     world.run(async () => {
       offer(0, 'a', 'bad', 'c', 'd', 'e', 'f', 'g')
       const consumer = consume()
@@ -355,7 +357,7 @@ describe('run', () => {
       expect(told).toEqual(['accept 0-0', 'reject 1-1', 'accept 2-2', 'accept 3-5'])
     }))
 
-  it('ends with the error if there is no onFailure, and releases the record after the backoff', () =>
+  it('rejects with the error if there is no onFailure, and releases the record after the backoff', () =>
     world.run(async () => {
       offer(0, 'a')
       const consumer = consume()
@@ -369,7 +371,7 @@ describe('run', () => {
 })
 
 describe('retry', () => {
-  it('renews the lock during a long backoff, also after the loop is left, and then releases', () =>
+  it('renews the lock during a long backoff, even after the loop exits, and then releases', () =>
     world.run(async () => {
       offer(0, 'a', 'b')
       const consumer = consume({ maxPollIntervalMs: 600_000 })

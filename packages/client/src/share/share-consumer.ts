@@ -7,7 +7,7 @@ import type { PollOptions } from '../consumer/consumer.ts'
 import { coordinatorLink } from '../consumer/group/coordinator-link.ts'
 import type { TopicPartition } from '../consumer/offsets/topic-partition.ts'
 import { isPromise } from '../consumer/record-decoder.ts'
-import { Supply } from '../consumer/supply.ts'
+import { RecordWaiter } from '../consumer/record-waiter.ts'
 import { ClientError } from '../errors.ts'
 import type { TracedRecords } from '../tracing/tracing.ts'
 import { within } from '../within.ts'
@@ -21,18 +21,22 @@ import { checkRunOptions, type Handed, runShareHandlers, type ShareRunOptions } 
 import { type ShareConfig, type ShareSettings, shareConfigOf } from './share-settings.ts'
 import { type Decoding, ShareSubscription, type ShareTopics } from './share-subscription.ts'
 
-/** Kafka's settings for share consumers, in camelCase or under Kafka's own names, and what is ours. */
+/**
+ * The options of `client.shareConsumer`: Kafka's share consumer settings, in camelCase or under their dotted names, and
+ * the options below.
+ */
 export interface ShareConsumerOptions<K = Uint8Array, V = Uint8Array> extends ShareSettings, Decoding<K, V> {
+  /** The topics to subscribe to: typed topics or names. */
   readonly topics?: ShareTopics | undefined
   /** The backoff of `record.retry` and of handlers that fail. */
   readonly retry?: ShareRetryOptions | undefined
-  /** Hears the broker's answer to each acknowledgement, by partition. */
+  /** Called with the broker's result for each partition's acknowledgements. */
   readonly onAcknowledged?: ((outcome: AcknowledgementOutcome) => void) | undefined
-  /** Ends loops and `run` after the records that are being handled. */
+  /** Aborting it ends loops and `run` after their current records. */
   readonly signal?: AbortSignal | undefined
 }
 
-/** The same record, as a share consumer hands it over. */
+/** The share record type that corresponds to a consumed record type. */
 export type ShareRecordOf<R> = R extends ConsumedRecord<infer K, infer V> ? ShareRecord<K, V> : never
 export type ShareBatchOf<R> = R extends ShareRecord<infer K, infer V> ? ShareBatch<K, V> : never
 
@@ -41,44 +45,53 @@ type AnyItem = AnyRecord | ShareBatch<unknown, unknown>
 type Take<Item> = (nowMs: number) => Handed<Item> | undefined
 
 const ownOptions = ['topics', 'key', 'value', 'undecodable', 'retry', 'onAcknowledged', 'signal']
-/** How long `close` tries to acknowledge and leave. A cluster that is down must not hold up the program. */
+/** How long `close` tries to acknowledge and leave. An unreachable cluster must not delay shutdown. */
 const LEAVE_MS = 10_000
 const ended = { done: true, value: undefined } as const
 
 /**
- * Reads topics as a queue (KIP-932). Any number of members share the records of each partition, and each record is acknowledged
- * on its own.
+ * Consumes topics as a queue (KIP-932). Create one with `client.shareConsumer`. Any number of members share the records
+ * of each partition, and each record is acknowledged individually.
  *
- *     await using worker = client.shareConsumer({ groupId: 'mailers', topics: [mails] })
- *     for await (const mail of worker) {
- *       if (!(await deliver(mail.value))) mail.retry()
- *     }
+ * An unacknowledged record is accepted when the application requests the next one, unless `share.acknowledgement.mode`
+ * is `explicit`. An iterator cannot tell `break` from an exception, so the record at which a loop exits is released
+ * unless it was acknowledged.
  *
- * A record without a verdict is accepted when the program asks for the next one, unless `share.acknowledgement.mode` is explicit.
- * JavaScript does not tell `break` from an error, so the record at which a loop was left is released unless it has a verdict.
+ * @example
+ * ```ts
+ * import { type Client, json, topic } from '@ottla/client'
+ *
+ * declare const client: Client
+ * declare function deliver(to: string): Promise<void>
+ * const mails = topic('mails', { value: json<{ to: string }>() })
+ * for await (const mail of client.shareConsumer({ groupId: 'mailers', topics: [mails] })) {
+ *   if (mail.value === null) mail.reject()
+ *   else await deliver(mail.value.to).catch((error) => mail.retry(error))
+ * }
+ * ```
  */
 export class ShareConsumer<R extends AnyRecord = ShareRecord> implements AsyncIterable<R> {
   /** The id of this consumer in its group. */
   readonly memberId: string
   readonly #cluster: Cluster
   readonly #config: ShareConfig
-  readonly #supply: Supply
+  readonly #waiter: RecordWaiter
   readonly #subscription: ShareSubscription
   readonly #outcomes: ShareOutcomes
   readonly #fetcher: ShareFetcher
   readonly #member: ShareMember
   readonly #cleanUps: (() => void)[]
-  /** What a loop or `poll` has handed over last. */
-  #inHand: Handed<unknown> | undefined
-  /** The loop, `poll` or `run` that is going on. */
+  /** The record or batch that a loop or `poll` delivered last. */
+  #delivered: Handed<unknown> | undefined
   readonly #closeWait: CloseWait
+  /** The active loop, `poll` or `run`. */
   #reader: { readonly closeMs: number } | undefined
-  /** Whether the last reader was `poll`, which the program is expected to call again. */
+  /** Whether the last reader was `poll`, which the application is expected to call again. */
   #isPolled = false
   #onReaderGone: (() => void) | undefined
-  /** When the program last showed progress; `undefined` while it waits for records. */
+  /** When the application last made progress; `undefined` while it waits for records. */
   #progressMs: number | undefined
-  #absence: Timer | undefined
+  #pollTimer: Timer | undefined
   #recordCount = 0
   #closing: Promise<void> | undefined
 
@@ -86,16 +99,16 @@ export class ShareConsumer<R extends AnyRecord = ShareRecord> implements AsyncIt
     const config = shareConfigOf(options, ownOptions)
     const { groupId } = config
     const memberId = uuidFromBytes(cluster.random.bytes(UUID_BYTES), 0)
-    const supply = new Supply(cluster.clock)
+    const waiter = new RecordWaiter(cluster.clock)
     const subscription = new ShareSubscription(options)
     if (options.topics !== undefined) subscription.replace(options.topics)
-    const onFailed = (error: unknown) => supply.fail(error)
+    const onFailed = (error: unknown) => waiter.fail(error)
     const shared = { cluster, config, memberId, onFailed, topics: () => subscription.names }
     this.memberId = memberId
     this.#cluster = cluster
     this.#closeWait = new CloseWait(cluster.clock)
     this.#config = config
-    this.#supply = supply
+    this.#waiter = waiter
     this.#subscription = subscription
     const { onAcknowledged, signal } = options
     this.#outcomes = new ShareOutcomes({ groupId, logger: cluster.logger, onAcknowledged, onFailed })
@@ -103,26 +116,26 @@ export class ShareConsumer<R extends AnyRecord = ShareRecord> implements AsyncIt
       ...shared,
       retryPolicy: createRetryPolicy(options.retry, cluster.random),
       decoderOf: (topic) => subscription.decoderOf(topic),
-      onData: () => supply.wake(),
+      onData: () => waiter.wake(),
       onOutcome: (outcome) => this.#outcomes.report(outcome),
       onProgress: () => this.#noteProgress(),
       isParked: () => this.#reader === undefined && !this.#isPolled,
     })
     const link = coordinatorLink(cluster, groupId, memberId)
     this.#member = new ShareMember({ ...shared, link, onAssigned: (assigned) => this.#fetcher.assign(assigned) })
-    const end = () => supply.end()
+    const end = () => waiter.end()
     signal?.addEventListener('abort', end, { once: true })
     if (signal?.aborted === true) end()
     this.#cleanUps = [() => signal?.removeEventListener('abort', end), this.#measure(), onClosed]
   }
 
-  /** Records one by one. Only one loop at a time. */
+  /** Iterates over single records. Only one loop, `poll` or `run` may be active at a time. */
   [Symbol.asyncIterator](): AsyncIterator<R, undefined> {
     this.#closeWait.ownCaller.beginLoop(this[Symbol.asyncIterator])
     return this.#iterator(this.#takeRecord) as AsyncIterator<R, undefined>
   }
 
-  /** The records of a partition that were acquired together: the fastest way to read. */
+  /** Iterates over the records of a partition that were acquired together, which is the fastest way to consume. */
   batches(): AsyncIterable<ShareBatchOf<R>> {
     const iterate = () => {
       this.#closeWait.ownCaller.beginLoop(iterate)
@@ -131,7 +144,10 @@ export class ShareConsumer<R extends AnyRecord = ShareRecord> implements AsyncIt
     return { [Symbol.asyncIterator]: iterate }
   }
 
-  /** The next records, or none when none came in time. In implicit mode, those of the last call are accepted. */
+  /**
+   * Returns the next records, or an empty array after the timeout. In implicit mode, accepts the records of the
+   * previous call.
+   */
   async poll({ timeoutMs = 1_000, recordsMax = this.#config.maxPollRecords }: PollOptions = {}): Promise<R[]> {
     if (!Number.isInteger(recordsMax) || recordsMax < 1) {
       throw new ClientError('invalid-argument', `recordsMax=${recordsMax}: expected a whole number of at least 1`)
@@ -144,7 +160,7 @@ export class ShareConsumer<R extends AnyRecord = ShareRecord> implements AsyncIt
       const take = (nowMs: number) => this.#takeBatch(nowMs, recordsMax)
       const handed = await this.#next(take, clock.monotonicMs() + timeoutMs)
       if (handed === undefined) return []
-      this.#hand(handed, sinceMs)
+      this.#deliver(handed, sinceMs)
       return [...handed.item.records] as R[]
     } finally {
       this.#endReading(reader)
@@ -152,8 +168,8 @@ export class ShareConsumer<R extends AnyRecord = ShareRecord> implements AsyncIt
   }
 
   /**
-   * Calls a function for each record or batch, several at once where `concurrency` says so. In implicit mode, what a call leaves
-   * without a verdict is accepted when it returns. Resolves when the consumer is closed or its signal aborted.
+   * Calls a handler for each record or batch, up to `concurrency` at a time. In implicit mode, records that a handler
+   * leaves unacknowledged are accepted when it returns. Resolves when the consumer is closed or its signal aborts.
    */
   async run(options: ShareRunOptions<R, ShareBatchOf<R>>): Promise<void> {
     checkRunOptions(options)
@@ -171,7 +187,7 @@ export class ShareConsumer<R extends AnyRecord = ShareRecord> implements AsyncIt
           finish: (handed) => this.#finish(handed),
           onFailure: (error, { topic, partition, offset, deliveryCount }, verdict) =>
             logger?.warn({ groupId, topic, partition, offset, deliveryCount, verdict, error }, 'a handler failed'),
-          wake: () => this.#supply.wake(),
+          wake: () => this.#waiter.wake(),
           closeWait: this.#closeWait,
         },
         options,
@@ -181,29 +197,29 @@ export class ShareConsumer<R extends AnyRecord = ShareRecord> implements AsyncIt
     }
   }
 
-  /** Reads these topics from now on, in place of those before. Records that are already acquired are still handed over. */
+  /** Replaces the subscription with these topics. Records that are already acquired are still delivered. */
   subscribe(topics: ShareTopics): void {
     this.#subscription.replace(topics)
     if (this.#member.isJoined) this.#join()
   }
 
-  /** The partitions that this member fetches from at the moment. Other members may have the same ones. */
+  /** The partitions that this member currently fetches from. Other members may be assigned the same ones. */
   get assigned(): TopicPartition[] {
     return this.#fetcher.partitions.map(({ topic, partition }) => ({ topic, partition }))
   }
 
   /**
-   * Sends all acknowledgements now and waits for the answers. In implicit mode it first accepts what a loop or `poll` has in hand.
-   * Rejects with the error of the first acknowledgement that has failed since the last commit.
+   * Sends all acknowledgements now and waits for the responses. In implicit mode, first accepts the current records of
+   * a loop or `poll`. Rejects with the error of the first acknowledgement that has failed since the last commit.
    */
   commit(): Promise<void> {
-    this.#finishInHand()
+    this.#finishDelivered()
     return this.#outcomes.commit(() => this.#fetcher.flush())
   }
 
   /**
-   * Ends loops and `run` after the records that are being handled, and waits for those for `timeoutMs` at most. Then it sends
-   * the last acknowledgements, releases all other records, and leaves the group.
+   * Ends loops and `run` after their current records, and waits up to `timeoutMs` for those. Then sends the last
+   * acknowledgements, releases all other records, and leaves the group.
    */
   close({ timeoutMs = this.#reader?.closeMs ?? 0 }: { readonly timeoutMs?: number } = {}): Promise<void> {
     this.#closing ??= this.#close(timeoutMs)
@@ -219,9 +235,9 @@ export class ShareConsumer<R extends AnyRecord = ShareRecord> implements AsyncIt
     const readerGone = new Promise<void>((resolve) => {
       this.#onReaderGone = resolve
     })
-    this.#supply.end()
+    this.#waiter.end()
     if (this.#reader !== undefined) await this.#closeWait.wait(readerGone, timeoutMs)
-    this.#absence?.cancel()
+    this.#pollTimer?.cancel()
     await within(clock, LEAVE_MS, this.#member.leave(this.#fetcher.end()))
     this.#fetcher.close()
     for (const cleanUp of this.#cleanUps) cleanUp()
@@ -257,7 +273,7 @@ export class ShareConsumer<R extends AnyRecord = ShareRecord> implements AsyncIt
           const sinceMs = this.#cluster.tracing?.isOn === true ? this.#cluster.clock.now() : 0
           const next = this.#next(take)
           const handed = isPromise(next) ? await next : next
-          if (handed !== undefined) return { done: false, value: this.#hand(handed, sinceMs) }
+          if (handed !== undefined) return { done: false, value: this.#deliver(handed, sinceMs) }
         } catch (error) {
           this.#endReading(reader)
           throw error
@@ -267,19 +283,19 @@ export class ShareConsumer<R extends AnyRecord = ShareRecord> implements AsyncIt
       },
       return: async () => {
         if (this.#reader !== reader) return ended
-        this.#settleInHand('release')
+        this.#settleDelivered('release')
         this.#endReading(reader)
         return ended
       },
     }
   }
 
-  /** The program wants more, so what it had is done. Gives a promise only where it has to wait. */
+  /** Finishes the previous records and takes the next. Returns a promise only if it has to wait. */
   #next<Item>(take: Take<Item>, deadlineMs?: number, isStopped = () => false) {
     const nowMs = this.#cluster.clock.monotonicMs()
-    this.#finishInHand()
+    this.#finishDelivered()
     this.#progressMs = nowMs
-    const handed = this.#supply.isFlowing(nowMs) && this.#member.isJoined ? take(nowMs) : undefined
+    const handed = this.#waiter.isFlowing(nowMs) && this.#member.isJoined ? take(nowMs) : undefined
     return handed ?? this.#wait(take, deadlineMs, isStopped)
   }
 
@@ -287,10 +303,10 @@ export class ShareConsumer<R extends AnyRecord = ShareRecord> implements AsyncIt
     const { clock } = this.#cluster
     this.#progressMs = undefined
     try {
-      if (!this.#supply.isFlowing(clock.monotonicMs())) await this.#supply.turn()
-      this.#supply.throwIfFailed()
-      if (!this.#member.isJoined && !this.#supply.isOver) this.#join()
-      const found = await this.#supply.next(() => {
+      if (!this.#waiter.isFlowing(clock.monotonicMs())) await this.#waiter.turn()
+      this.#waiter.throwIfFailed()
+      if (!this.#member.isJoined && !this.#waiter.isOver) this.#join()
+      const found = await this.#waiter.next(() => {
         if (isStopped()) return null
         const handed = take(clock.monotonicMs())
         this.#fetcher.want(handed === undefined)
@@ -303,9 +319,9 @@ export class ShareConsumer<R extends AnyRecord = ShareRecord> implements AsyncIt
     }
   }
 
-  #hand<Item extends AnyItem>(handed: Handed<Item>, sinceMs: number): Item {
+  #deliver<Item extends AnyItem>(handed: Handed<Item>, sinceMs: number): Item {
     const { tracing } = this.#cluster
-    this.#inHand = handed
+    this.#delivered = handed
     if (tracing?.isOn === true) tracing.polled([traced(handed.item)], sinceMs, this.#config.groupId)
     return handed.item
   }
@@ -314,14 +330,17 @@ export class ShareConsumer<R extends AnyRecord = ShareRecord> implements AsyncIt
     if (this.#config.shareAcknowledgementMode === 'implicit') delivery.settleRange(start, end, 'accept')
   }
 
-  #finishInHand(): void {
-    this.#settleInHand('accept')
+  #finishDelivered(): void {
+    this.#settleDelivered('accept')
   }
 
-  /** In explicit mode the program may keep records beyond the loop, and gives every verdict itself. */
-  #settleInHand(verdict: Verdict): void {
-    const handed = this.#inHand
-    this.#inHand = undefined
+  /**
+   * Settles the current records in implicit mode. In explicit mode the application may keep records and settles them
+   * itself.
+   */
+  #settleDelivered(verdict: Verdict): void {
+    const handed = this.#delivered
+    this.#delivered = undefined
     if (this.#config.shareAcknowledgementMode === 'implicit') {
       handed?.delivery.settleRange(handed.start, handed.end, verdict)
     }
@@ -353,34 +372,37 @@ export class ShareConsumer<R extends AnyRecord = ShareRecord> implements AsyncIt
       .refresh({ topics, allowAutoTopicCreation: this.#config.allowAutoCreateTopics })
       .catch((error: unknown) => logger?.debug({ error, topics }, 'could not look up the topics'))
     this.#member.join()
-    this.#watchAbsence()
+    this.#enforcePollInterval()
   }
 
   #noteProgress(): void {
     if (this.#progressMs !== undefined) this.#progressMs = this.#cluster.clock.monotonicMs()
   }
 
-  /** A partition may be assigned to this member alone, so a member that reads no more has to leave. It joins again when it reads. */
-  #watchAbsence(): void {
+  /**
+   * Leaves the group when reading stops, because a partition may be assigned to this member alone. The next read
+   * rejoins.
+   */
+  #enforcePollInterval(): void {
     const { clock, logger } = this.#cluster
     const { groupId, maxPollIntervalMs } = this.#config
     const nowMs = clock.monotonicMs()
     const leftMs = (this.#progressMs ?? nowMs) + maxPollIntervalMs - nowMs
-    this.#absence?.cancel()
+    this.#pollTimer?.cancel()
     if (!this.#member.isJoined) return
     if (leftMs > 0) {
-      this.#absence = clock.setTimer(leftMs, () => this.#watchAbsence())
+      this.#pollTimer = clock.setTimer(leftMs, () => this.#enforcePollInterval())
       return
     }
     logger?.warn(
       { groupId, maxPollIntervalMs },
-      'left the group: the program has asked for no more records for too long',
+      'left the group: the application requested no records within max.poll.interval.ms',
     )
     void this.#member.leave(this.#fetcher.end())
   }
 
   #measure(): () => void {
-    const [fetcher, supply, recordCount] = [this.#fetcher, this.#supply, () => this.#recordCount]
+    const [fetcher, waiter, recordCount] = [this.#fetcher, this.#waiter, () => this.#recordCount]
     return this.#cluster.metrics.addConsumer({
       labels: { group_id: this.#config.groupId, group_member_id: this.memberId },
       lagMax: undefined,
@@ -388,7 +410,7 @@ export class ShareConsumer<R extends AnyRecord = ShareRecord> implements AsyncIt
         return fetcher.partitions.length
       },
       get idleMs() {
-        return supply.idleMs
+        return waiter.idleMs
       },
       get recordCount() {
         return recordCount()

@@ -28,8 +28,8 @@ export interface ShareFetcherOptions {
 }
 
 /**
- * Acquires records from the leaders of the assigned partitions. It does not fetch ahead: a record that waits here is locked,
- * and an idle member could be working on it.
+ * Acquires records from the leaders of the assigned partitions. It does not prefetch, because a buffered record stays
+ * locked while an idle member could be processing it.
  */
 export class ShareFetcher {
   /** The assigned partitions whose topics are known by name. */
@@ -55,7 +55,10 @@ export class ShareFetcher {
     this.#route()
   }
 
-  /** The oldest delivery that has records to hand over and still holds their lock. Throws what could not be read. */
+  /**
+   * Returns the oldest delivery that has undelivered records and still holds their lock. Throws a pending decoding
+   * failure.
+   */
   next(nowMs: number): Delivery | undefined {
     for (let first = this.#ready[0]; first !== undefined; first = this.#ready[0]) {
       if (first.handedCount < first.records.length && first.lossAt(nowMs) === undefined) return first
@@ -65,7 +68,7 @@ export class ShareFetcher {
     return undefined
   }
 
-  /** Says whether the program is waiting for records. */
+  /** Sets whether the application is waiting for records. */
   want(isWanted: boolean): void {
     this.#isWanted = isWanted
     if (isWanted) for (const session of this.#sessions.values()) session.pump()
@@ -76,7 +79,7 @@ export class ShareFetcher {
     await Promise.all([...this.#sessions.values()].map((session) => session.flush()))
   }
 
-  /** Gives up the assignment and closes the sessions. A later assignment opens new ones. */
+  /** Drops the assignment and closes the sessions. A later assignment opens new ones. */
   async end(): Promise<void> {
     this.assign([])
     await Promise.all([...this.#sessions.values()].map((session) => session.end()))
@@ -94,7 +97,7 @@ export class ShareFetcher {
     return `fetch:${this.#options.memberId}` as const
   }
 
-  /** Gives each session the partitions that its broker leads. */
+  /** Assigns each session the partitions that its broker leads. */
   #route(): void {
     const { metadata } = this.#options.cluster
     this.partitions = this.#assigned.flatMap(({ topicId, partitions }) => {

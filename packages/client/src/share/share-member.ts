@@ -11,7 +11,7 @@ import { HeartbeatLoop, isUnsupportedGroupError } from '../consumer/group/heartb
 import { refusedSubscription } from '../consumer/topic-lookup.ts'
 import { ClientError } from '../errors.ts'
 import type { AssignedTopics } from './share-fetcher.ts'
-import { answeredError } from './share-requests.ts'
+import { responseError } from './share-requests.ts'
 import type { ShareConfig } from './share-settings.ts'
 
 const JOINING_EPOCH = 0
@@ -24,20 +24,20 @@ export interface ShareMemberOptions {
   readonly memberId: string
   readonly topics: () => readonly string[]
   readonly onAssigned: (assigned: AssignedTopics) => void
-  /** The member has stopped. `join` starts it again. */
+  /** Called when the member stops on an error. `join` restarts it. */
   readonly onFailed: (error: unknown) => void
 }
 
 /**
- * A member of a share group (KIP-932). Heartbeats bring its assignment, which applies at once: other members may read the same
- * partitions, so nothing has to be revoked first. The member keeps its assignment while the coordinator is away.
+ * A member of a share group (KIP-932). Heartbeats return its assignment, which applies immediately: members may share
+ * partitions, so nothing has to be revoked first. The member keeps its assignment while the coordinator is unavailable.
  */
 export class ShareMember {
   readonly #options: ShareMemberOptions
   readonly #heartbeats: HeartbeatLoop<ShareGroupHeartbeatRequest, ShareGroupHeartbeatResponse>
   #epoch = JOINING_EPOCH
   /** The subscription of the last heartbeat that the coordinator accepted. */
-  #told: readonly string[] | undefined
+  #lastSent: readonly string[] | undefined
   #assignedTopicCount = 0
   #earlyBeatCount = 0
 
@@ -49,7 +49,7 @@ export class ShareMember {
       api: shareGroupHeartbeatApi,
       beat: () => this.#beat(),
       onFailed: (error) => {
-        // The next `join` must be answered with the whole assignment.
+        // Reset the epoch, so that the next `join` receives the full assignment.
         this.#forgetMembership()
         options.onAssigned([])
         options.onFailed(explained(error))
@@ -61,7 +61,7 @@ export class ShareMember {
     return this.#heartbeats.isRunning
   }
 
-  /** Joins the group, or tells it of a new subscription. */
+  /** Joins the group, or sends it a changed subscription. */
   join(): void {
     this.#earlyBeatCount = 0
     this.#heartbeats.start()
@@ -78,7 +78,7 @@ export class ShareMember {
     const { config, memberId } = this.#options
     const { groupId, clientRack } = config
     const topics = this.#options.topics()
-    const told = this.#heartbeats.isRetrying ? undefined : this.#told
+    const told = this.#heartbeats.isRetrying ? undefined : this.#lastSent
     const request = {
       groupId,
       memberId,
@@ -97,19 +97,19 @@ export class ShareMember {
     const { groupId } = config
     const errorName = errorNameOf(response.errorCode)
     if (errorName === 'UNKNOWN_MEMBER_ID' || errorName === 'FENCED_MEMBER_EPOCH') {
-      cluster.logger?.info({ groupId, memberId, errorName }, 'lost its place in the group')
+      cluster.logger?.info({ groupId, memberId, errorName }, 'the member was removed from its group')
       this.#forgetMembership()
       onAssigned([])
       return backoffAfter(1, cluster.backoff)
     }
     if (errorName === 'TOPIC_AUTHORIZATION_FAILED') throw refusedSubscription(topics)
-    if (response.errorCode !== 0) throw answeredError(`group ${groupId}`, response.errorCode, response.errorMessage)
+    if (response.errorCode !== 0) throw responseError(`group ${groupId}`, response.errorCode, response.errorMessage)
     return this.#accept(response, topics)
   }
 
   /** Returns the delay until the next heartbeat. */
   #accept({ memberEpoch, assignment }: ShareGroupHeartbeatResponse, topics: readonly string[]): number {
-    this.#told = topics
+    this.#lastSent = topics
     this.#epoch = memberEpoch
     if (assignment !== null) {
       this.#assignedTopicCount = assignment.topicPartitions.length
@@ -117,13 +117,14 @@ export class ShareMember {
     }
     const { intervalMs } = this.#heartbeats
     if (this.#assignedTopicCount >= topics.length) return intervalMs
-    // The coordinator assigns a partition only after it has set up its state. Asking early saves a new group seconds.
+    // The coordinator assigns a partition only after initializing its share state. Early heartbeats save a new group
+    // seconds.
     return backoffAfter(++this.#earlyBeatCount, { backoffMaxMs: intervalMs })
   }
 
   #forgetMembership(): void {
     this.#epoch = JOINING_EPOCH
-    this.#told = undefined
+    this.#lastSent = undefined
     this.#assignedTopicCount = 0
     this.#earlyBeatCount = 0
   }

@@ -5,7 +5,7 @@ export interface ShareOutcomesOptions {
   readonly groupId: string
   readonly logger: Logger | undefined
   readonly onAcknowledged: ((outcome: AcknowledgementOutcome) => void) | undefined
-  /** Hears of an error that `onAcknowledged` has thrown. */
+  /** Receives an error that `onAcknowledged` throws. */
   readonly onFailed: (error: unknown) => void
 }
 
@@ -13,12 +13,12 @@ interface Commit {
   failure: { readonly error: unknown } | undefined
 }
 
-/** Tells the program what became of its acknowledgements: by its callback, by the log, and through `commit`. */
+/** Reports the results of acknowledgements through the `onAcknowledged` callback, the log and `commit`. */
 export class ShareOutcomes {
   readonly #options: ShareOutcomesOptions
   readonly #commits = new Set<Commit>()
-  /** The first failure that no commit has been told of. */
-  #untold: Commit['failure']
+  /** The first failure that no commit has reported yet. */
+  #unreported: Commit['failure']
 
   constructor(options: ShareOutcomesOptions) {
     this.#options = options
@@ -33,8 +33,8 @@ export class ShareOutcomes {
       const fields = { groupId, topic, partition, offset: ranges[0]!.firstOffset, type: ranges[0]!.type, error }
       logger?.warn(fields, 'an acknowledgement failed; its records may be delivered again')
       for (const commit of this.#commits) commit.failure ??= { error }
-      // A refused renewal costs nothing yet. If the lock then expires, the record's own acknowledgement fails.
-      if (this.#commits.size === 0 && ranges[0]!.type !== 'renew') this.#untold ??= { error }
+      // A rejected renewal is harmless so far. If the lock then expires, the record's own acknowledgement fails.
+      if (this.#commits.size === 0 && ranges[0]!.type !== 'renew') this.#unreported ??= { error }
     }
     try {
       onAcknowledged?.({ topic, partition, ranges, error })
@@ -45,8 +45,8 @@ export class ShareOutcomes {
 
   /** Runs `flush`, and rejects with the first failure since the last commit. */
   async commit(flush: () => Promise<void>): Promise<void> {
-    const commit: Commit = { failure: this.#untold }
-    this.#untold = undefined
+    const commit: Commit = { failure: this.#unreported }
+    this.#unreported = undefined
     this.#commits.add(commit)
     await flush()
     this.#commits.delete(commit)

@@ -3,22 +3,23 @@ import type { ConsumedRecord } from '../consumer/consumed-record.ts'
 import { ClientError } from '../errors.ts'
 import { parseRetryArguments } from './retry-policy.ts'
 
-/** What the program decides about a record. */
+/** The acknowledgement that the application chooses for a record. */
 export type Verdict = 'accept' | 'release' | 'reject'
 
+/** The options of `record.retry` and `batch.retryAll`. */
 export interface RetryRecordOptions {
-  /** Waits this long instead of the consumer's backoff, for example as a `Retry-After` header says. */
+  /** Overrides the consumer's backoff, for example with the value of a `Retry-After` header. */
   readonly delayMs?: number | undefined
 }
 
-/** Why records are released or rejected. */
+/** The reason that records are released or rejected. */
 export interface Failure extends RetryRecordOptions {
   readonly error: unknown
 }
 
-/** Keeps the verdicts on records that came together, by their index. A release with a failure waits for the backoff. */
+/** Stores the verdicts of one delivery's records by index. A release with a failure waits for the backoff. */
 export interface Verdicts {
-  /** Gives the verdict that stands, which is the first one. */
+  /** Settles a record and returns its effective verdict. The first verdict wins. */
   settle(index: number, verdict: Verdict, failure?: Failure): Verdict
   /** Settles the records of the range that have no verdict yet. */
   settleRange(start: number, end: number, verdict: Verdict, failure?: Failure): void
@@ -28,8 +29,9 @@ export interface Verdicts {
 const pastTense = { accept: 'accepted', release: 'released', reject: 'rejected' } as const
 
 /**
- * A record that is locked for this member of a share group. Its methods return at once, and the consumer sends the
- * acknowledgements in the background. `await consumer.commit()` waits for the broker's answer.
+ * A record that is locked for this member of a share group. Its methods return immediately, and the consumer sends the
+ * acknowledgements in the background; `await consumer.commit()` waits for the broker's response. A record cannot change
+ * its acknowledgement: trying to throws a `ClientError`.
  */
 export class ShareRecord<K = Uint8Array, V = Uint8Array> implements ConsumedRecord<K, V> {
   readonly topic: string
@@ -40,7 +42,7 @@ export class ShareRecord<K = Uint8Array, V = Uint8Array> implements ConsumedReco
   readonly key: K | null
   readonly value: V | null
   readonly headers: readonly RecordHeader[]
-  /** 1 when the group gets the record for the first time. */
+  /** How many times the group has received this record, starting at 1. */
   readonly deliveryCount: number
   readonly #verdicts: Verdicts
   readonly #index: number
@@ -59,28 +61,29 @@ export class ShareRecord<K = Uint8Array, V = Uint8Array> implements ConsumedReco
     this.#index = index
   }
 
-  /** Marks the record as done. The group does not get it again. */
+  /** Marks the record as processed. It is not delivered to the group again. */
   accept(): void {
     this.#settle('accept')
   }
 
-  /** Gives the record back at once, which uses up one of its attempts. After a failure, prefer `retry`. */
+  /**
+   * Releases the record for immediate redelivery, which uses up one of its attempts. After a failure, prefer `retry`.
+   */
   release(): void {
     this.#settle('release')
   }
 
   /**
-   * Releases the record after a backoff, while the consumer goes on with other records. If this was its last attempt, the error goes
-   * into its dead letter.
-   *
-   * @example
-   * for await (const mail of worker) await deliver(mail.value).catch((error) => mail.retry(error))
+   * Releases the record after a backoff, while the consumer continues with other records. If this was its last attempt,
+   * the error goes into its dead letter.
    */
   retry(error?: unknown, options?: RetryRecordOptions): void {
     this.#settle('release', parseRetryArguments(error, options))
   }
 
-  /** Marks the record as one that cannot be processed. The group does not get it again. The error goes into its dead letter. */
+  /**
+   * Marks the record as unprocessable. It is not delivered to the group again, and the error goes into its dead letter.
+   */
   reject(error?: unknown): void {
     this.#settle('reject', { error })
   }
@@ -98,7 +101,7 @@ export class ShareRecord<K = Uint8Array, V = Uint8Array> implements ConsumedReco
   }
 }
 
-/** Records of one partition that were acquired together, in the order of their offsets. Never empty. */
+/** Records of one partition that were acquired together, in offset order. Never empty. */
 export class ShareBatch<K = Uint8Array, V = Uint8Array> implements Iterable<ShareRecord<K, V>> {
   readonly topic: string
   readonly partition: number

@@ -3,7 +3,7 @@ import { deliveryFailure } from '@ottla/protocol/records'
 import { type AcknowledgedRange, acknowledgeTypes, sortedRanges } from './acknowledgements.ts'
 import type { Delivery, SharePartition } from './delivery.ts'
 
-/** What one request says about one partition. */
+/** One partition's acknowledgements in a request. */
 export interface RequestedPartition {
   readonly partition: SharePartition
   readonly ranges: AcknowledgedRange[]
@@ -11,7 +11,7 @@ export interface RequestedPartition {
   readonly deliveries: Delivery[]
 }
 
-/** Goes by the id, because a topic that was deleted and created again is another one. */
+/** Returns a partition's map key. It uses the topic id, because a recreated topic is a different topic. */
 export function keyOf({ topicId, partition }: { readonly topicId: Uuid; readonly partition: number }): string {
   return `${partition} ${topicId}`
 }
@@ -31,7 +31,7 @@ export class RequestedPartitions extends Map<string, RequestedPartition> {
     requested.deliveries.push(delivery)
   }
 
-  /** The field `topics`, which both requests have. */
+  /** The `topics` field, which has the same form in both requests. */
   get topics() {
     return byTopicId(this.values(), ({ partition, ranges }) => ({
       partitionIndex: partition.partition,
@@ -59,8 +59,8 @@ export function byTopicId<One extends { readonly partition: SharePartition }, It
   return [...topics.values()]
 }
 
-/** The error in an answer, with what it is about and the broker's own words where it has some. */
-export function answeredError(subject: string, errorCode: number, message: string | null): KafkaError {
+/** Builds the error for a response's error code, with its subject and the broker's message if there is one. */
+export function responseError(subject: string, errorCode: number, message: string | null): KafkaError {
   const errorName = errorNameOf(errorCode)
   return new KafkaError(errorName, `${subject}: ${message || errorText(errorName)}`)
 }

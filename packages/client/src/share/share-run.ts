@@ -4,22 +4,25 @@ import { isPromise } from '../consumer/record-decoder.ts'
 import { ClientError } from '../errors.ts'
 import type { Delivery } from './delivery.ts'
 
+/** The handler and options of a share consumer's `run`. */
 export interface ShareRunOptions<R, B> {
-  /** One of the two: for each record, */
+  /** The handler for single records. Set either this or `eachBatch`. */
   readonly eachRecord?: ((record: R) => unknown) | undefined
-  /** or for the records of a partition that were acquired together. */
+  /** The handler for the records of a partition that were acquired together. Set either this or `eachRecord`. */
   readonly eachBatch?: ((batch: B) => unknown) | undefined
-  /** How many calls may be under way at once; 1 where it is left out. */
+  /** The maximum number of concurrent handler calls. Defaults to 1. */
   readonly concurrency?: number | undefined
   /**
-   * What becomes of the unacknowledged records of a call that fails; `run` then goes on. `release` waits for the consumer's
-   * `retry` backoff. Without it they are released in the same way, but `run` ends with the error.
+   * What to do with the unacknowledged records of a handler that throws; `run` then continues. `release` waits for the
+   * consumer's `retry` backoff. Without this option, the records are released in the same way, but `run` rejects with
+   * the error.
    */
   readonly onFailure?: ShareFailurePolicy | undefined
 }
 
 type FailureVerdict = 'release' | 'reject'
 
+/** Whether to release or reject the records of a failed handler, or a function that decides. */
 export type ShareFailurePolicy =
   | FailureVerdict
   | ((error: unknown, first: FailedDelivery) => FailureVerdict | Promise<FailureVerdict>)
@@ -32,7 +35,10 @@ export interface FailedDelivery {
   readonly deliveryCount: number
 }
 
-/** A record or a batch as it was handed to the program: the records of a delivery from `start` to before `end`. */
+/**
+ * A record or batch that was passed to the application: the records of a delivery from `start` up to but excluding
+ * `end`.
+ */
 export interface Handed<Item> {
   readonly item: Item
   readonly delivery: Delivery
@@ -40,15 +46,18 @@ export interface Handed<Item> {
   readonly end: number
 }
 
-/** What running handlers needs of its consumer. */
+/** The consumer operations that `runShareHandlers` needs. */
 export interface ShareRunReader<Item> {
-  /** The next item; `undefined` when the consumer ends or `isStopped` says so. A promise only where it has to wait. */
+  /**
+   * Returns the next item, or `undefined` when the consumer ends or `isStopped` is true. Returns a promise only if it
+   * has to wait.
+   */
   next(isStopped: () => boolean): Handed<Item> | Promise<Handed<Item> | undefined>
   handle(item: Item): unknown
-  /** The handler has returned. */
+  /** Called when a handler has succeeded. */
   finish(handed: Handed<Item>): void
   onFailure(error: unknown, first: FailedDelivery, verdict: FailureVerdict): void
-  /** Makes a waiting `next` look again. */
+  /** Makes a pending `next` try again. */
   wake(): void
   readonly closeWait: CloseWait
 }
@@ -67,7 +76,7 @@ export function checkRunOptions<R, B>(options: ShareRunOptions<R, B>) {
 
 function checkVerdict(verdict: unknown, cause?: unknown): asserts verdict is FailureVerdict {
   if (verdict === 'release' || verdict === 'reject') return
-  const text = `onFailure gave ${JSON.stringify(verdict)}: expected 'release' or 'reject'`
+  const text = `onFailure returned ${JSON.stringify(verdict)}: expected 'release' or 'reject'`
   throw new ClientError('invalid-argument', text, { cause })
 }
 
@@ -95,7 +104,8 @@ export async function runShareHandlers<Item>(
       delivery.settleRange(start, end, verdict, { error })
       reader.onFailure(error, first, verdict)
     } catch (fatal) {
-      // An application that calls `run` again in a loop must not use up the attempts at once.
+      // Release with backoff, so that an application that restarts `run` in a loop does not use up the attempts
+      // immediately.
       delivery.settleRange(start, end, 'release', { error })
       failure ??= { error: fatal }
       reader.wake()

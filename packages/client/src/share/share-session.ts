@@ -13,7 +13,7 @@ import type { Delivery, SharePartition } from './delivery.ts'
 import { HeldRecords } from './held-records.ts'
 import type { Acquired } from './read-acquired.ts'
 import type { RetryPolicy } from './retry-policy.ts'
-import { answeredError, byTopicId, keyOf, type RequestedPartitions } from './share-requests.ts'
+import { byTopicId, keyOf, type RequestedPartitions, responseError } from './share-requests.ts'
 import type { ShareConfig } from './share-settings.ts'
 
 const OPENING_EPOCH = 0
@@ -21,13 +21,16 @@ const CLOSING_EPOCH = -1
 const EPOCH_MAX = 0x7fff_ffff
 /** The first version of both requests with renewals and with `share.acquire.mode`. */
 const RENEW_FROM = 2
-/** Acknowledgements queue behind a fetch that waits at the broker, so the wait is short while the program holds records. */
+/**
+ * The fetch wait while the application holds records. It is short because acknowledgements queue behind a waiting
+ * fetch.
+ */
 const BUSY_WAIT_MS = 50
-/** How much longer than its wait a fetch may take. */
+/** Added to `maxWaitMs` to get a fetch's request timeout. */
 const FETCH_MARGIN_MS = 30_000
-/** Kafka's default, for a broker that does not tell. */
+/** Kafka's default lock duration, for a broker that does not report it. */
 const LOCK_MS = 30_000
-/** With the pauses between them, this many failures take about ten seconds. */
+/** The failures before a warning, about ten seconds with backoff. */
 const WARN_AFTER = 15
 
 export interface ShareSessionOptions {
@@ -36,13 +39,13 @@ export interface ShareSessionOptions {
   readonly memberId: string
   readonly retryPolicy: RetryPolicy
   readonly purpose: ConnectionPurpose
-  /** Whether the program is waiting for records. */
+  /** Whether the application is waiting for records. */
   readonly isWanted: () => boolean
   readonly onAcquired: (delivery: Delivery, acquired: Acquired) => void
   readonly onOutcome: (outcome: AcknowledgementOutcome) => void
   readonly onProgress: () => void
   readonly isParked: () => boolean
-  /** The leaders of the partitions may have changed. */
+  /** Called when the partition leaders may have changed. */
   readonly onStale: () => void
   readonly onFailed: (error: unknown) => void
 }
@@ -62,8 +65,8 @@ interface Answer<Partition extends PartitionAnswer> {
 type FetchedPartition = ShareFetchResponse['responses'][number]['partitions'][number]
 
 /**
- * The share session with one broker. It sends one request at a time, because each has the next epoch. The broker ties the
- * session to the connection, and releases the session's records when either ends.
+ * The share session with one broker. It sends one request at a time, because each carries the next epoch. The broker
+ * ties the session to the connection, and releases the session's records when either ends.
  */
 export class ShareSession {
   readonly #nodeId: number
@@ -90,7 +93,9 @@ export class ShareSession {
     this.#held = new HeldRecords({ ...options, clock: options.cluster.clock, onDue: () => this.pump() })
   }
 
-  /** Fetches these partitions from now on. Records of others can still be acknowledged, unless their leader has moved. */
+  /**
+   * Sets the partitions to fetch. Records of other partitions can still be acknowledged, unless their leader has moved.
+   */
   assign(partitions: readonly SharePartition[]): void {
     this.#wanted = new Map(partitions.map((partition) => [keyOf(partition), partition]))
     const { metadata } = this.#options.cluster
@@ -102,7 +107,7 @@ export class ShareSession {
     this.pump()
   }
 
-  /** Sends whatever is due. */
+  /** Sends any fetches, acknowledgements and renewals that are due. */
   pump(): void {
     if (this.#isBusy) return
     this.#isBusy = true
@@ -151,7 +156,7 @@ export class ShareSession {
       this.#pause?.cancel()
       this.#pause = undefined
     }
-    // Renewals travel alone: where a group refuses them, the acknowledgements beside them would fail too.
+    // Send renewals separately: if the group rejects them, acknowledgements in the same request would fail too.
     await this.#acknowledge(this.#held.takeRenewals(), 'renew')
     this.#isAcknowledging = false
     for (const resolve of flushes) resolve()
@@ -209,7 +214,7 @@ export class ShareSession {
       } catch (error) {
         this.#fail(error)
       }
-      // What is wanted may have changed meanwhile.
+      // Return to the work loop, because the demand may have changed while connecting.
       return
     }
     const requested = this.#held.takeAcknowledgements()
@@ -224,7 +229,7 @@ export class ShareSession {
     this.#isAcknowledging = false
   }
 
-  /** Names only what has changed in the session, and the partitions that have acknowledgements. */
+  /** Builds an incremental request: only changed partitions, and those with acknowledgements. */
   #fetchRequest(connection: Connection, requested: RequestedPartitions) {
     const { config, memberId } = this.#options
     const isLimited = config.shareAcquireMode === 'record_limit'
@@ -271,7 +276,7 @@ export class ShareSession {
     else this.#backOff(failure)
   }
 
-  /** Gives the error of the partition, if it has one. */
+  /** Processes one partition's fetch result, and returns its error if it has one. */
   #take(partition: SharePartition, answer: FetchedPartition, lockMs: number): KafkaError | undefined {
     const { onAcquired, onFailed, onStale } = this.#options
     const error = errorOf(partition, answer.errorCode, answer.errorMessage)
@@ -288,14 +293,14 @@ export class ShareSession {
     return error
   }
 
-  /** Gives the answers by partition, and moves to the next epoch. Throws the error of the whole request. */
+  /** Returns the results by partition and advances the session epoch. Throws a top-level error. */
   #read<Partition extends PartitionAnswer>(
     response: Answer<Partition>,
     requested: RequestedPartitions,
   ): Map<string, Partition> {
     if (response.errorCode !== 0) {
       const subject = `group ${this.#options.config.groupId} at broker ${this.#nodeId}`
-      throw answeredError(subject, response.errorCode, response.errorMessage)
+      throw responseError(subject, response.errorCode, response.errorMessage)
     }
     this.#epoch = this.#epoch === EPOCH_MAX ? 1 : this.#epoch + 1
     const answers = new Map<string, Partition>()
@@ -319,7 +324,10 @@ export class ShareSession {
     this.#options.onOutcome({ topic, partition: index, ranges: sortedRanges(ranges), error })
   }
 
-  /** Locks live in the memory of the leader, so a new leader delivers the records again. */
+  /**
+   * Drops a partition's records after a leader change. Locks exist only in the leader's memory, so the new leader
+   * redelivers them.
+   */
   #noticeMove(partition: SharePartition, error: unknown): void {
     if (!(error instanceof KafkaError)) return
     if (error.errorName !== 'NOT_LEADER_OR_FOLLOWER' && error.errorName !== 'FENCED_LEADER_EPOCH') return
@@ -331,7 +339,10 @@ export class ShareSession {
     this.#reset(new ConnectionError('closed', `the connection to broker ${this.#nodeId} was lost, with its locks`))
   }
 
-  /** After a failed request the broker's epoch is unknown. Closing the connection makes it release the records now. */
+  /**
+   * Resets the session after a failed request, since its epoch is unknown. Closing the connection releases the records
+   * immediately.
+   */
   #fail(error: unknown, requested?: RequestedPartitions): void {
     const { cluster, onFailed, onStale } = this.#options
     for (const key of requested?.keys() ?? []) this.#report(requested!, key, error)
@@ -365,5 +376,5 @@ export class ShareSession {
 }
 
 function errorOf({ topic, partition }: SharePartition, code: number, message: string | null): KafkaError | undefined {
-  return code === 0 ? undefined : answeredError(`${topic}-${partition}`, code, message)
+  return code === 0 ? undefined : responseError(`${topic}-${partition}`, code, message)
 }

@@ -6,31 +6,34 @@ import { ClientError } from '../errors.ts'
 
 const INT32_MAX = 0x7fff_ffff
 
-/** Names and defaults are Kafka's, except `share.auto.renew`, which Java's client does not have. */
+/**
+ * The share consumer's settings. Names and defaults are Kafka's, except `share.auto.renew`, which the Java client
+ * lacks.
+ */
 export const shareConsumerSettings = {
-  'group.id': optionalText('Share the records of topics with the other members of this share group. Required.'),
+  'group.id': optionalText('The share group to join. Required.'),
   'share.acknowledgement.mode': choice(
     ['implicit', 'explicit'],
     'implicit',
-    'Accept a record when the program asks for the next one (implicit), or only when it calls `accept` (explicit).',
+    'Accept a record when the application requests the next one (implicit), or only when it calls `accept` (explicit).',
   ),
   'share.acquire.mode': choice(
     ['batch_optimized', 'record_limit'],
     'batch_optimized',
-    'Acquire whole record batches, which may exceed `max.poll.records`, or keep to that limit (Kafka 4.2 and later).',
+    'Acquire whole record batches, which may exceed `max.poll.records`, or respect that limit (Kafka 4.2 and later).',
   ),
   'share.auto.renew': flag(true, 'Renew the locks of unacknowledged records, for up to `max.poll.interval.ms`.'),
   'max.poll.records': whole(500, { min: 1, max: INT32_MAX }, 'Acquire this many records from a broker at a time.'),
   'max.poll.interval.ms': whole(
     300_000,
     { min: 1, max: INT32_MAX },
-    'Release all records and leave the group when the program makes no progress for so long.',
+    'Release all records and leave the group if the application makes no progress for this long.',
   ),
   'fetch.min.bytes': consumerSettings['fetch.min.bytes'],
-  'fetch.max.bytes': whole(52_428_800, { min: 0, max: INT32_MAX }, 'Ask for no more in one request.'),
+  'fetch.max.bytes': whole(52_428_800, { min: 0, max: INT32_MAX }, 'The maximum bytes per fetch response.'),
   'fetch.max.wait.ms': consumerSettings['fetch.max.wait.ms'],
   'check.crcs': consumerSettings['check.crcs'],
-  'client.rack': plainText('', "Tell the group's assignor the rack of this member."),
+  'client.rack': plainText('', 'The rack of this member, which is sent to the assignor of the group.'),
   'allow.auto.create.topics': consumerSettings['allow.auto.create.topics'],
 } as const
 
@@ -45,7 +48,7 @@ const groupSettings = {
   'heartbeat.interval.ms': 'share.heartbeat.interval.ms',
 }
 
-/** Throws a `ClientError` that says what is wrong with the options. */
+/** Parses a share consumer's options. Throws a `ClientError` if they are invalid. */
 export function shareConfigOf(options: object, others: readonly string[]): ShareConfig {
   const given = Object.entries(options).flatMap(([name, value]) => (value === undefined ? [] : [name]))
   for (const [name, ofGroup] of Object.entries(groupSettings)) {

@@ -3,26 +3,27 @@ import { readSelection, type TopicDeserializers, type TopicSelection } from '../
 import { ClientError } from '../errors.ts'
 import { bytes, type Deserializer } from '../serde/index.ts'
 
-/** Topics with their types, or names. Share groups have no patterns. */
+/** What a share consumer subscribes to: typed topics or topic names. Share groups do not support patterns. */
 export type ShareTopics = Exclude<TopicSelection, RegExp>
 
 export interface Decoding<K, V> {
-  /** Of topics that are subscribed to by name; bytes where it is left out. */
+  /** The key deserializer for topics given by name. Defaults to raw bytes. */
   readonly key?: Deserializer<K> | undefined
+  /** The value deserializer for topics given by name. Defaults to raw bytes. */
   readonly value?: Deserializer<V> | undefined
   /**
-   * What becomes of a record that cannot be deserialized. `stop`, the default, releases it and ends the loop with an error.
-   * `skip` rejects it. A function gets it with its bytes, and then it is rejected.
+   * What to do with a record that cannot be deserialized. `stop`, the default, releases it and ends the loop with an
+   * error. `skip` rejects it. A function receives the raw record, which is then rejected.
    */
   readonly undecodable?: UndecodableRecords | undefined
 }
 
-/** The topics of a share consumer, and how their records are read. */
+/** The topics of a share consumer and their deserializers. */
 export class ShareSubscription {
-  /** A new array after each change. */
+  /** The subscribed topics. Each change creates a new array, so that callers can compare by identity. */
   names: readonly string[] = []
   readonly #decoding: Decoding<unknown, unknown>
-  /** Those of earlier subscriptions stay, because their records may still be on the way. */
+  /** Deserializers of earlier subscriptions are kept, because their records may still be in flight. */
   readonly #deserializers = new Map<string, TopicDeserializers>()
 
   constructor(decoding: Decoding<unknown, unknown>) {

@@ -1,11 +1,13 @@
 /**
- * Metrics as OpenTelemetry's protocol has them (OTLP, `MetricsData` of opentelemetry/proto/metrics/v1), which is what a
- * broker takes from clients (KIP-714). Averages, maxima and rates are gauges; totals are sums.
+ * Encodes metrics as OTLP `MetricsData` (opentelemetry/proto/metrics/v1), which brokers accept from clients (KIP-714).
+ * Averages, maxima and rates are gauges; totals are sums. The protobuf fields used are:
  *
- *   MetricsData         1 resourceMetrics
- *   ResourceMetrics     1 resource (1 attributes)   2 scopeMetrics (2 metrics)
- *   Metric              1 name   5 gauge (1 points)   7 sum (1 points, 2 temporality, 3 isMonotonic)
- *   NumberDataPoint     2 startTimeUnixNano   3 timeUnixNano   4 asDouble   7 attributes
+ * ```
+ * MetricsData         1 resourceMetrics
+ * ResourceMetrics     1 resource (1 attributes)   2 scopeMetrics (2 metrics)
+ * Metric              1 name   5 gauge (1 points)   7 sum (1 points, 2 temporality, 3 isMonotonic)
+ * NumberDataPoint     2 startTimeUnixNano   3 timeUnixNano   4 asDouble   7 attributes
+ * ```
  */
 
 export interface MetricPoint {
@@ -21,10 +23,10 @@ export interface MetricsOfResource {
 }
 
 export interface MetricTimes {
-  /** Milliseconds since the Unix epoch. */
+  /** The start of the interval, in milliseconds since the Unix epoch. */
   readonly sinceMs: number
   readonly atMs: number
-  /** Whether sums are those since `sinceMs`, and not since the beginning of everything. */
+  /** Whether sums cover only the time since `sinceMs` instead of being cumulative. */
   readonly isDelta: boolean
 }
 

@@ -25,7 +25,10 @@ interface Stage {
   readonly pushed: PushTelemetryRequest[]
 }
 
-/** A broker that gives these subscriptions one after the other, the last again and again, and these errors for pushes. */
+/**
+ * Runs a test against a broker that returns these subscriptions in order, repeating the last, and these errors for
+ * pushes.
+ */
 async function play(
   subscriptions: readonly MessageInput<GetTelemetrySubscriptionsResponse>[],
   errorCodes: readonly number[],
@@ -70,7 +73,7 @@ async function play(
   return stage
 }
 
-/** Names of the metrics in a push, by the text of the message. */
+/** Extracts the metric names from a push by scanning its bytes. */
 function namesIn({ compressionType, metrics }: PushTelemetryRequest): string[] {
   const bytes = compressionType === none ? metrics : decompressSync('zstd', metrics, { limitBytes: 1e6 })
   return (
@@ -83,7 +86,7 @@ function namesIn({ compressionType, metrics }: PushTelemetryRequest): string[] {
 describe('Telemetry', () => {
   beforeAll(() => loadSyncCodecs())
 
-  it('pushes what is wanted as often as it is wanted, compressed, and once more when the client closes', async () => {
+  it('pushes the requested metrics compressed at the requested interval, and once more on close', async () => {
     const wanted = {
       ...all,
       requestedMetrics: ['org.apache.kafka.producer.record.error.t'],
@@ -102,7 +105,7 @@ describe('Telemetry', () => {
     expect(namesIn(pushed.at(-1)!)).toEqual(['org.apache.kafka.producer.record.error.total'])
   })
 
-  it('asks again where the subscription has changed, and leaves out a codec that the broker refuses', async () => {
+  it('fetches a changed subscription again, and avoids a codec that the broker rejects', async () => {
     const first = { ...all, requestedMetrics: ['*'], acceptedCompressionTypes: [zstd] }
     const second = { ...first, subscriptionId: 8 }
     const [changed, unsupported] = [117, 76]
@@ -115,7 +118,7 @@ describe('Telemetry', () => {
     ])
   })
 
-  it('pushes and measures nothing where no metric is wanted, and asks again later', async () => {
+  it('measures and pushes nothing if no metric is requested, and asks again later', async () => {
     const { asked, pushed } = await play([{ ...all, requestedMetrics: [] }], [], async ({ world, client }) => {
       await world.sleep(100_000)
       expect(client.cluster.metrics.isMeasuring).toBe(false)
@@ -124,7 +127,7 @@ describe('Telemetry', () => {
     expect(pushed).toEqual([])
   })
 
-  it('leaves a broker alone that has no telemetry, and one that refuses it', async () => {
+  it('stops if a broker lacks telemetry or rejects it', async () => {
     expect((await play([], [], ({ world }) => world.sleep(1e6))).asked).toEqual([])
     const invalidRequest = 42
     const refused = await play([{ errorCode: invalidRequest }], [], ({ world }) => world.sleep(1e6))

@@ -11,60 +11,61 @@ import type { Connection } from '../connection/connection.ts'
 import type { ClientMetric } from '../metrics/client-metrics.ts'
 import { encodeMetrics, type MetricPoint, type MetricsOfResource } from './otlp.ts'
 
-/** A program that ends sooner has nothing to tell of. */
+/** The delay before the first subscription request, so that short-lived applications never send one. */
 const FIRST_QUESTION_MS = 1_000
-/** Where a broker has not said when to come back. */
+/** The retry interval if the broker has not specified one. */
 const PAUSE_MS = 300_000
-/** How long a client that closes waits for its last metrics to be taken. */
+/** How long `close` waits for the final push. */
 const LAST_PUSH_MS = 1_000
 
-/** A broker that answers so will say the same the next time. */
+/** Errors that a retry would only repeat. */
 const lastingErrors: ReadonlySet<ErrorName> = new Set([
   'INVALID_REQUEST',
   'INVALID_RECORD',
   'UNSUPPORTED_VERSION',
   'CLUSTER_AUTHORIZATION_FAILED',
 ])
-/** The subscription is another by now. */
+/** Errors after which the subscription must be fetched again. */
 const changes: ReadonlySet<ErrorName> = new Set(['UNKNOWN_SUBSCRIPTION_ID', 'UNSUPPORTED_COMPRESSION_TYPE'])
 
 /**
- * Sends the client's metrics to the brokers that want them (KIP-714): asks one which and how often, pushes these, and once more
- * when the client closes. A broker without the two APIs is left alone, and nothing is measured for it.
+ * Pushes the client's metrics to brokers that request them (KIP-714). It fetches the subscription, pushes at its
+ * interval, and pushes once more on close. If the broker lacks the telemetry APIs, nothing is measured.
  */
 export class Telemetry {
   readonly #cluster: Cluster
   readonly #stopListening: () => void
   #clientInstanceId: Uuid = ZERO_UUID
   #subscription: GetTelemetrySubscriptionsResponse | undefined
-  /** Codecs that do not work here, or that a broker has refused after all. */
+  /** Codecs that failed locally or that a broker has rejected. */
   readonly #unusable = new Set<CompressionType>()
-  /** The same broker each time, for as long as it is there: it knows this client. */
+  /** The connection to reuse while it is open, because that broker knows this client instance. */
   #connection: Connection | undefined
   #timer: Timer | undefined
   #isBusy = false
   #isClosed = false
   #restsUntilMs = 0
   #measuredSinceMs: number
-  /** What has been pushed of each sum, where the broker wants what has been added. */
+  /** The last pushed value of each sum, for computing deltas. */
   #pushed = new Map<string, number>()
 
   constructor(cluster: Cluster) {
     this.#cluster = cluster
     this.#measuredSinceMs = cluster.clock.now()
-    // News of the cluster come while it is used, so that a client without work opens no connection for this.
+    // Start on a metadata update, which only an active client gets, so that an idle client opens no connection for
+    // telemetry.
     this.#stopListening = cluster.onMetadata(() => {
       if (this.#timer !== undefined || this.#isBusy || cluster.clock.monotonicMs() < this.#restsUntilMs) return
       this.#later(FIRST_QUESTION_MS, () => this.#ask())
     })
   }
 
-  /** The name that brokers know the client by; `undefined` while none has given it one. */
+  /** The id that a broker has assigned to this client; `undefined` until then. */
   get clientInstanceId(): Uuid | undefined {
     return this.#clientInstanceId === ZERO_UUID ? undefined : this.#clientInstanceId
   }
 
-  /** Pushes what was measured last. Resolves soon, whether or not a broker takes it. */
+  /** Pushes the final metrics. Resolves quickly, whether or not a broker accepts them. */
   async close(): Promise<void> {
     if (this.#isClosed) return
     this.#isClosed = true
@@ -94,7 +95,7 @@ export class Telemetry {
     })
   }
 
-  /** Asks what is wanted. Gives the time until the next step, or nothing where this broker wants nothing ever. */
+  /** Fetches the subscription. Returns the delay until the next step, or `undefined` if the broker lacks telemetry. */
   async #ask(): Promise<number | undefined> {
     const connection = await this.#broker()
     if (connection.versionsOf(getTelemetrySubscriptionsApi.key) === undefined) return undefined
@@ -107,7 +108,7 @@ export class Telemetry {
     if (requestedMetrics.length === 0) return pushIntervalMs
     this.#subscription = subscription
     this.#cluster.measure()
-    // Clients that have started together do not push together.
+    // Add jitter, so that clients that started together do not push together.
     return pushIntervalMs * (0.5 + this.#cluster.random.float())
   }
 
@@ -144,7 +145,7 @@ export class Telemetry {
     this.#measuredSinceMs = atMs
   }
 
-  /** The metrics that the subscription names, by the beginnings of their names. */
+  /** Encodes the metrics whose names match the subscription's prefixes. */
   #measured({ requestedMetrics, deltaTemporality: isDelta }: GetTelemetrySubscriptionsResponse) {
     const { metrics, clock } = this.#cluster
     const isWanted = (name: string) => requestedMetrics.some((start) => start === '*' || name.startsWith(start))
@@ -170,7 +171,7 @@ export class Telemetry {
     return { metrics: encodeMetrics(resources, { sinceMs: this.#measuredSinceMs, atMs, isDelta }), sums, atMs }
   }
 
-  /** By the first codec of the broker's list that works here. */
+  /** Compresses with the first usable codec that the broker accepts. */
   async #compressed(
     bytes: Uint8Array,
     accepted: readonly number[],
@@ -193,7 +194,7 @@ export class Telemetry {
     return this.#connection
   }
 
-  /** Gives the time until the next step. Nothing that goes wrong here is worth more than a line in the log. */
+  /** Handles an error and returns the delay until the next step. Telemetry errors are only logged. */
   #onFailed(error: unknown): number | undefined {
     const { logger } = this.#cluster
     const errorName = error instanceof KafkaError ? error.errorName : undefined
@@ -204,7 +205,7 @@ export class Telemetry {
     }
     if (this.#isClosed || this.#cluster.isClosed) return undefined
     if (errorName !== undefined && lastingErrors.has(errorName)) {
-      logger?.warn({ error }, 'the broker refuses the metrics of this client; it gets no more')
+      logger?.warn({ error }, "the broker rejected this client's metrics; no more will be pushed")
       this.#stopListening()
       return undefined
     }
@@ -213,7 +214,10 @@ export class Telemetry {
   }
 }
 
-/** `producer-node-metrics` and `request-latency-avg` are `org.apache.kafka.producer.node.request.latency.avg`. */
+/**
+ * Builds a KIP-714 name: `producer-node-metrics` and `request-latency-avg` become
+ * `org.apache.kafka.producer.node.request.latency.avg`.
+ */
 function telemetryName({ group, name }: ClientMetric): string {
   return `org.apache.kafka.${group.replace(/-metrics$/, '')}.${name}`.replaceAll('-', '.')
 }

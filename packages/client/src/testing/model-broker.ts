@@ -14,15 +14,18 @@ import {
 import { BatchView, sequenceAfter } from '@ottla/protocol/record'
 import { ScriptedBroker, type ScriptedRequest } from './scripted-broker.ts'
 
-/** What happens to a batch instead of being taken and answered. */
+/** A fault to inject instead of accepting and acknowledging a batch. */
 export type Fault =
-  /** It is in the log, and the connection breaks before the answer. */
+  /** The batch is appended, and the connection breaks before the response. */
   | 'lose-answer'
-  /** It is not in the log, and the connection breaks. */
+  /** The batch is not appended, and the connection breaks. */
   | 'lose-request'
-  /** It is in the log, and the broker says that it leads no more, as one does while replicas still fetch the batch. */
+  /**
+   * The batch is appended, but the broker returns NOT_LEADER_OR_FOLLOWER, as when it loses leadership during
+   * replication.
+   */
   | 'lose-leadership'
-  /** It is in the log, and there is never an answer. */
+  /** The batch is appended, and no response is sent. */
   | 'stay-silent'
   | ErrorName
 
@@ -37,39 +40,39 @@ export interface ArrivedBatch {
 
 interface ProducerState {
   epoch: number
-  /** The newest last; a broker remembers five. */
+  /** The last five batches, oldest first. */
   batches: { readonly baseSequence: number; readonly lastSequence: number; readonly offset: number }[]
 }
 
-/** From this version of Produce on a broker tells who leads instead (KIP-951). */
+/** The first Produce version with leader hints (KIP-951). */
 const HINTS_FROM = 10
 const RECORDS_BYTES_MAX = 1 << 24
 const topicId: Uuid = uuidFromBytes(new Uint8Array(16).fill(7), 0)
 const text = new TextDecoder()
 
 /**
- * A broker that has one topic and Kafka's rules for the sequences of producers, with faults on demand: what a test of the
- * producer needs to know of a broker. It answers all of a connection in order.
+ * A model broker for producer tests. It has one topic, applies Kafka's sequence rules, and injects faults on demand. It
+ * responds to each connection in order.
  */
 export class ModelBroker {
-  /** The values that each partition has. */
+  /** The record values of each partition. */
   readonly logs: string[][]
   readonly arrived: ArrivedBatch[] = []
-  /** The first byte of each header of each record that came. */
+  /** The first byte of each header of each received record. */
   readonly headers: number[][] = []
-  /** Names of the requests that came, but for Metadata. */
+  /** The API names of the received requests, except Metadata. */
   readonly requests: string[] = []
   metadataCount = 0
   fault: (batch: ArrivedBatch) => Fault | undefined = () => undefined
-  /** Answers other requests with an error. */
+  /** Chooses an error for requests other than Produce and Metadata. */
   refusal: (name: string) => ErrorName | undefined = () => undefined
-  /** The node that is named to all who look for a coordinator. */
+  /** The node id that FindCoordinator returns. */
   coordinatorId = 1
-  /** Of the producer that asks next. */
+  /** The epoch that the next InitProducerId returns. */
   producerEpoch = 0
   readonly #topic: string
   readonly #producers: Map<number, ProducerState>[]
-  /** By node id, from 1 on. */
+  /** The nodes; node id 1 is at index 0. */
   readonly #brokers: readonly ScriptedBroker[]
   #addresses: { readonly host: string; readonly port: number }[] = []
   readonly #leaders: { leaderId: number; leaderEpoch: number }[]
@@ -89,7 +92,7 @@ export class ModelBroker {
     this.#brokers = Array.from({ length: nodeCount }, () => new ScriptedBroker({ versions }))
   }
 
-  /** Gives the address of the first node. */
+  /** Starts all nodes and returns the address of the first. */
   async listen(network: Network, host?: string): Promise<string> {
     for (const [index, broker] of this.#brokers.entries()) {
       this.#addresses.push(await broker.listen(network, host))
@@ -98,14 +101,14 @@ export class ModelBroker {
     return `${this.#addresses[0]!.host}:${this.#addresses[0]!.port}`
   }
 
-  /** Another node leads the partition from now on, and has all of its log. */
+  /** Moves a partition's leadership to the next node, which has the entire log. */
   moveLeader(partition: number): void {
     const leader = this.#leaders[partition]!
     leader.leaderId = (leader.leaderId % this.#brokers.length) + 1
     leader.leaderEpoch += 1
   }
 
-  /** As a restart does: of each producer the last batch alone is remembered, or nothing where `isWhole` is set. */
+  /** Simulates a restart: keeps only each producer's last batch, or no producer state with `isWhole`. */
   forget({ isWhole = false } = {}): void {
     for (const producers of this.#producers) {
       if (isWhole) producers.clear()
@@ -245,7 +248,9 @@ export class ModelBroker {
     }
   }
 
-  /** Kafka's rules: a batch it has is not written again, and what it knows nothing of may begin anywhere. */
+  /**
+   * Applies Kafka's rules: a duplicate batch is not written again, and an unknown producer may start at any sequence.
+   */
   #append(batch: ArrivedBatch): { readonly errorCode?: number; readonly baseOffset?: number } {
     const { partition, producerId, producerEpoch, baseSequence, values } = batch
     const log = this.logs[partition]!
@@ -291,7 +296,7 @@ function closeAbruptly(socket: Socket): void {
   socket.destroy()
 }
 
-/** What Apache Kafka 2.1 serves. */
+/** The API versions of Apache Kafka 2.1. */
 export const versionsOfKafka21: readonly [number, number, number][] = [
   [produceApi.key, 0, 7],
   [metadataApi.key, 0, 7],

@@ -11,7 +11,7 @@ import { type ApiVersionsResponse, apiVersionsApi } from '@ottla/protocol/messag
 import { Connection, type ConnectionOptions } from '../connection/connection.ts'
 import { FrameAssembler } from '../connection/frame-assembler.ts'
 
-/** A request as it came; the test decides what to answer and when. */
+/** A received request. The test decides how and when to respond. */
 export interface ScriptedRequest {
   readonly header: DecodedRequestHeader
   readonly body: Reader
@@ -20,8 +20,8 @@ export interface ScriptedRequest {
 }
 
 /**
- * The other end of a connection in a test of the client: real frames over whatever network it is given.
- * It answers ApiVersions by itself with `versions`, unless `answerApiVersions` is false.
+ * The broker side of a connection in client tests. It exchanges real frames over the given network, and responds to
+ * ApiVersions with `versions` unless `answerApiVersions` is false.
  */
 export class ScriptedBroker {
   readonly requests: ScriptedRequest[] = []
@@ -45,7 +45,7 @@ export class ScriptedBroker {
     return { host, port: this.#listener.port }
   }
 
-  /** The next request that comes, or has come and was not taken. */
+  /** Returns the oldest request that has not been taken, waiting for one if necessary. */
   next(): Promise<ScriptedRequest> {
     const request = this.requests.shift()
     return request === undefined ? new Promise((resolve) => this.#waiting.push(resolve)) : Promise.resolve(request)
@@ -86,7 +86,7 @@ export class ScriptedBroker {
   }
 }
 
-/** Opens a connection to a scripted broker with what a test needs to say no more than once. */
+/** Opens a connection to a scripted broker with test defaults. */
 export function openConnection(
   platform: { clock: Clock; network: Network },
   address: { host: string; port: number },

@@ -25,7 +25,7 @@ import type { OwnCodecs } from '../own-codecs.ts'
 import { retrying } from '../retry.ts'
 import type { Tracing } from '../tracing/tracing.ts'
 
-/** Answers one request of an API; the message may leave out whatever is not looked at. */
+/** Responds to one request of an API. The response may omit any field that the test does not need. */
 export type StubAnswer = (request: never) => unknown
 
 interface StubPartition {
@@ -34,8 +34,8 @@ interface StubPartition {
 }
 
 /**
- * A cluster of one broker for tests of what stands on `Cluster`: topics with records and a group that has one member, without
- * sockets and bytes of messages. `answers` takes the place of what an API answers.
+ * A stand-in for `Cluster` with one broker, topics with records, and a group of one member. It uses no sockets. Entries
+ * in `answers` override the response of an API.
  */
 export class StubCluster {
   readonly clock: Clock
@@ -48,13 +48,13 @@ export class StubCluster {
   isClosed = false
   readonly backoff = {}
   readonly requestTimeoutMs = 30_000
-  /** By API key. */
+  /** Response overrides by API key. */
   readonly answers = new Map<number, StubAnswer>()
-  /** The highest version that the broker serves of an API, by its key; the newest where there is none. */
+  /** The broker's highest version by API key. The default is the latest version. */
   readonly versions = new Map<number, number>()
   /** Every request, in order. */
   readonly asked: { readonly api: string; readonly request: Record<string, unknown> }[] = []
-  /** `partition topic` to what the group has committed. */
+  /** The group's committed offsets, keyed by `partition topic`. */
   readonly committed = new Map<string, number>()
   readonly #topics = new Map<string, StubPartition[]>()
   #assignment: Uint8Array = new Uint8Array(0)
@@ -71,7 +71,7 @@ export class StubCluster {
     this.metrics = new ClientMetrics({ clock: world.clock, connectedCount: () => 0, nodeIdOf: () => 1 })
   }
 
-  /** What the code under test takes. */
+  /** This stub, typed as the `Cluster` that the code under test expects. */
   get cluster(): Cluster {
     return this as unknown as Cluster
   }
@@ -80,7 +80,7 @@ export class StubCluster {
     return this.metadataHolder.snapshot
   }
 
-  /** A topic of the same name is replaced, and gets another id. */
+  /** Creates a topic. An existing topic of the same name is replaced and gets a new id. */
   createTopic(name: string, partitionCount = 1): void {
     this.#createdCount += 1
     this.#idBytes.set(name, this.#createdCount + 6)
@@ -88,10 +88,10 @@ export class StubCluster {
       name,
       Array.from({ length: partitionCount }, () => ({ batches: [], end: 0 })),
     )
-    this.#tell()
+    this.#publishMetadata()
   }
 
-  /** Appends one batch; each value is text. */
+  /** Appends one batch of string values. */
   append(
     topic: string,
     partition: number,
@@ -111,7 +111,7 @@ export class StubCluster {
   }
 
   async refresh() {
-    this.#tell()
+    this.#publishMetadata()
     return this.metadata
   }
 
@@ -158,7 +158,7 @@ export class StubCluster {
       request: never,
       options: { readonly versionMax?: number } = {},
     ): Promise<unknown> => {
-      // A version that cannot carry the request refuses it here, as it would on the way to a broker.
+      // Encode the request, so that a field that the version does not support fails as it would on a real connection.
       api.request.write(new Writer(), request, this.#connection.versionFor(api, options.versionMax))
       this.asked.push({ api: api.name, request })
       const answer = await (this.answers.get(api.key) ?? this.#answers.get(api.key)!)(request)
@@ -177,7 +177,7 @@ export class StubCluster {
     [offsetCommitApi.key, (request: OffsetCommitRequest) => this.#commit(request)],
   ])
 
-  #tell(): void {
+  #publishMetadata(): void {
     const response = {
       brokers: [{ nodeId: 1, host: 'stub', port: 1, rack: null }],
       clusterId: 'stub',
@@ -201,7 +201,7 @@ export class StubCluster {
     this.metadataHolder.replace(this.metadata.with(response as unknown as MetadataResponse, { isWhole: true }))
   }
 
-  /** Waits for records as a broker does, and keeps no sessions. */
+  /** Long-polls like a broker, without fetch sessions. */
   async #fetch(request: FetchRequest): Promise<unknown> {
     const found = () =>
       request.topics.map(({ topic, topicId, partitions }) => ({
@@ -263,7 +263,7 @@ export class StubCluster {
     return { assignment: this.#assignment }
   }
 
-  /** Both forms, for one group and for many. */
+  /** Responds in both OffsetFetch forms: for one group and for several. */
   #offsets({ groups = [], topics = [] }: Partial<OffsetFetchRequest>): unknown {
     const found = (wanted: OffsetFetchRequest['topics']) =>
       wanted!.map(({ name, partitionIndexes }) => ({

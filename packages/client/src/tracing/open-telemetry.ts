@@ -1,10 +1,13 @@
 import { createRequire } from 'node:module'
 
-/** What is used of `@opentelemetry/api`, in types of our own: a program without that package can still be compiled. */
+/**
+ * The subset of `@opentelemetry/api` that the client uses. It is declared here so that applications compile without
+ * that package.
+ */
 export interface OpenTelemetryApi {
   readonly trace: {
     getTracer(name: string, version?: string): OpenTelemetryTracer
-    // biome-ignore lint/suspicious/noExplicitAny: a context is of a type of the API
+    // biome-ignore lint/suspicious/noExplicitAny: the context and span types belong to the optional API package
     setSpan(context: any, span: any): any
     // biome-ignore lint/suspicious/noExplicitAny: see above
     getSpanContext(context: any): OpenTelemetrySpanContext | undefined
@@ -55,9 +58,9 @@ export interface OpenTelemetryTracer {
   ): OpenTelemetrySpan
 }
 
-/** The API where the program has it, as a program that is traced does. Nothing is loaded otherwise. */
+/** Loads `@opentelemetry/api` if the application has it installed. */
 export function loadOpenTelemetry(): OpenTelemetryApi | undefined {
-  // Bundlers that make CommonJS of this leave `import.meta` empty.
+  // Bundlers that emit CommonJS leave `import.meta` empty.
   const require = createRequire(import.meta.url ?? __filename)
   try {
     return require('@opentelemetry/api') as OpenTelemetryApi

@@ -16,7 +16,7 @@ function trace(): void {
   new NodeTracerProvider({ spanProcessors: [new SimpleSpanProcessor(exporter)] }).register()
 }
 
-/** The spans that have ended, in the words that matter. */
+/** Returns a summary of the finished spans. */
 function ended() {
   return exporter.getFinishedSpans().map(({ name, kind, attributes, links, status, parentSpanContext }) => ({
     name,
@@ -45,7 +45,7 @@ afterEach(() => {
 
 const consume = () => new Consumer(stub.cluster, { groupId: 'billing', topics: 'orders', autoOffsetReset: 'earliest' })
 
-it('writes the context of a send into its records, but for those that have one, and tells of failures', () =>
+it('injects the trace context into records that have none, and records failures', () =>
   world.run(async () => {
     trace()
     const broker = new ModelBroker({ topic: 'orders' })
@@ -98,7 +98,7 @@ it('continues the trace of a record in its handler', () =>
     expect(ended()[0]?.attributes).toMatchObject({ 'messaging.consumer.group.name': 'billing' })
   }))
 
-it('links what a program has polled, and batches, to those who wrote the records', () =>
+it("links poll and batch spans to the producers' spans", () =>
   world.run(async () => {
     trace()
     stub.append('orders', 0, ['a', 'b'], { traceparent })
@@ -113,7 +113,7 @@ it('links what a program has polled, and batches, to those who wrote the records
     ])
   }))
 
-it('leaves records as they are while the program has registered nothing', async () => {
+it('stays off until the application registers a tracer provider', async () => {
   const { tracing } = stub
   expect(tracing?.isOn).toBe(false)
   trace()

@@ -5,13 +5,13 @@ import type { HeadersToSend, RecordToSend } from '../producer/queued-send.ts'
 import { listHeaders } from '../producer/queued-send.ts'
 import type { OpenTelemetryApi, OpenTelemetrySpan, OpenTelemetryTracer, SpanAttributes } from './open-telemetry.ts'
 
-/** The numbers of OpenTelemetry's `SpanKind` and `SpanStatusCode`. */
+/** The values of OpenTelemetry's `SpanKind` and `SpanStatusCode`. */
 const CLIENT = 2
 const PRODUCER = 3
 const CONSUMER = 4
 const ERROR = 2
 
-/** More links than this are not kept by default. */
+/** OpenTelemetry's default limit on links per span. */
 const LINKS_MAX = 128
 
 const NAME = '@ottla/client'
@@ -19,20 +19,20 @@ const NO_TRACE = '0'.repeat(32)
 
 type AnyRecord = RecordToSend<unknown, unknown>
 
-/** Records of one partition as they were handed over. */
+/** Delivered records of one partition. */
 export interface TracedRecords {
   readonly topic: string
   readonly partition: number
-  /** Of a single record. */
+  /** Set if the item is a single record. */
   readonly record?: Pick<ConsumedRecord<unknown, unknown>, 'key' | 'value' | 'offset'> | undefined
   readonly recordCount: number
   readonly headers: Iterable<readonly RecordHeader[]>
 }
 
 /**
- * Spans as OpenTelemetry's conventions for messaging have them: `send` for each call that writes, `poll` where a program asks for
- * records, `process` around a handler. Who wrote a record is told in its headers, by whichever propagator the program has registered:
- * W3C's `traceparent` by default.
+ * Creates spans that follow OpenTelemetry's messaging conventions: `send` for each write, `poll` when the application
+ * requests records, and `process` around a handler. The producer's context travels in record headers through the
+ * registered propagator, by default W3C `traceparent`.
  */
 export class Tracing {
   readonly #api: OpenTelemetryApi
@@ -46,16 +46,17 @@ export class Tracing {
     this.#clientId = clientId
   }
 
-  /** Whether the program has registered anything that takes spans: it may do so later than it connects. */
+  /** Whether the application has registered a tracer provider, which it may do after connecting. */
   get isOn(): boolean {
     if (this.#isOn) return true
-    // A tracer from before may know nothing of it: a program often has two copies of the API, as ES module and as CommonJS.
+    // Get the tracer again: an earlier one may belong to another copy of the API, since applications often load both
+    // ESM and CommonJS.
     this.#tracer = this.#api.trace.getTracer(NAME)
     this.#isOn = this.#tracer.startSpan('').spanContext().traceId !== NO_TRACE
     return this.#isOn
   }
 
-  /** Runs `send` with records that tell of the span. Records that tell of another already keep it. */
+  /** Runs `send` in a span and injects its context into the records. Records that already carry a context keep it. */
   send<Result>(
     topic: string,
     records: readonly AnyRecord[],
@@ -90,7 +91,7 @@ export class Tracing {
     )
   }
 
-  /** Records have been handed to a program that has asked for them since `sinceMs`, in milliseconds since the Unix epoch. */
+  /** Creates the span of a poll that started at `sinceMs`, in milliseconds since the Unix epoch. */
   polled(records: readonly TracedRecords[], sinceMs: number, groupId: string | undefined): void {
     const [first] = records
     if (first === undefined) return
@@ -102,7 +103,7 @@ export class Tracing {
     this.#tracer.startSpan(name, { kind: CLIENT, attributes, links: this.#links(records), startTime: sinceMs }).end()
   }
 
-  /** Runs a handler inside of a span, which continues the trace of a single record and is linked to those of many. */
+  /** Runs a handler in a span, which continues a single record's trace or links to the traces of a batch. */
   process<Result>(records: TracedRecords, groupId: string | undefined, handle: () => Result): Result {
     const { trace, context } = this.#api
     const { topic } = records
@@ -145,7 +146,7 @@ export class Tracing {
     }
   }
 
-  /** To the producer of the records. */
+  /** Builds links to the spans that produced the records. */
   #links(records: readonly TracedRecords[]): { readonly context: unknown }[] {
     const links: { readonly context: unknown }[] = []
     const seen = new Set<string>()
@@ -153,7 +154,7 @@ export class Tracing {
       for (const one of headers) {
         if (links.length >= LINKS_MAX) return links
         const context = this.#api.trace.getSpanContext(this.#contextOf(one, this.#api.ROOT_CONTEXT))
-        // Records of one call have a span in common.
+        // The records of one send share a span.
         if (context === undefined || seen.has(context.spanId)) continue
         seen.add(context.spanId)
         links.push({ context })

@@ -2,5 +2,6 @@ import { CompressionCodecs as Codecs, CompressionTypes as Types } from '@ottla/c
 
 export { Codecs, Types }
 
+/** The default export of `kafkajs/src/protocol/message/compression`. */
 const compression: { Codecs: typeof Codecs; Types: typeof Types } = { Codecs, Types }
 export default compression

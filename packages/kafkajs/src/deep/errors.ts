@@ -37,10 +37,12 @@ export {
 
 const REBALANCING = ['REBALANCE_IN_PROGRESS', 'NOT_COORDINATOR_FOR_GROUP', 'ILLEGAL_GENERATION']
 
+/** Whether an error means that the consumer must rejoin its group. */
 export function isRebalancing(error: { readonly type?: string }): boolean {
   return REBALANCING.includes(error.type ?? '')
 }
 
+/** Whether a value is a `KafkaJSError`. */
 export function isKafkaJSError(error: unknown): boolean {
   return error instanceof kafkajs.KafkaJSError
 }
@@ -50,4 +52,5 @@ const classes = Object.fromEntries(
   Object.entries(kafkajs).filter(([name]) => name.startsWith('KafkaJS')),
 ) as ErrorClasses
 
+/** The default export of `kafkajs/src/errors`. */
 export default { ...classes, isRebalancing, isKafkaJSError }

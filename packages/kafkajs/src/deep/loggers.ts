@@ -3,5 +3,6 @@ import { createLogger } from '@ottla/client/kafkajs/internals'
 
 export { createLogger, LEVELS }
 
+/** The default export of `kafkajs/src/loggers`. */
 const loggers: { createLogger: typeof createLogger; LEVELS: typeof LEVELS } = { createLogger, LEVELS }
 export default loggers

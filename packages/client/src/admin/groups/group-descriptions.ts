@@ -11,47 +11,51 @@ import type { Connection } from '../../connection/connection.ts'
 import type { TopicPartition } from '../../consumer/offsets/topic-partition.ts'
 import { type Operation, operationsIn } from '../authorized-operations.ts'
 
+/** A member of a group, with its assigned partitions. */
 export interface GroupMember {
   readonly memberId: string
-  /** Of a static member (KIP-345). */
+  /** The `group.instance.id` of a static member (KIP-345). */
   readonly instanceId: string | null
   readonly clientId: string
   readonly host: string
   readonly assignment: readonly TopicPartition[]
-  /** What it will have once it has reached the epoch of the group; `undefined` with the classic protocol. */
+  /** The assignment that the member is converging to; `undefined` in a classic group. */
   readonly target: readonly TopicPartition[] | undefined
   readonly epoch: number | undefined
-  /** Speaks the classic protocol to a group of the new one. */
+  /** Whether the member uses the classic protocol inside a consumer-protocol group. */
   readonly isClassic: boolean | undefined
 }
 
+/** The state and members of a classic, consumer or streams group. */
 export interface GroupDescription {
   readonly groupId: string
   readonly type: 'Classic' | 'Consumer' | 'Streams'
   readonly protocolType: string
   readonly state: string
-  /** Name of the strategy; '' where there is none. */
+  /** The name of the assignor, or '' if there is none. */
   readonly assignor: string
   readonly coordinatorId: number
-  /** Epochs of the consumer protocol (KIP-848). */
+  /** The group epoch (KIP-848); `undefined` for a classic group. */
   readonly epoch: number | undefined
   readonly assignmentEpoch: number | undefined
   readonly members: readonly GroupMember[]
-  /** What the caller may do with the group, where that was asked. */
+  /** The operations that the caller may perform on the group, if `includeAuthorizedOperations` was set. */
   readonly authorizedOperations: readonly Operation[] | undefined
 }
 
+/** The options of `admin.groups.describeAll`. */
 export interface DescribeGroupsOptions {
+  /** Also reports the operations that the caller may perform on each group. */
   readonly includeAuthorizedOperations?: boolean
 }
 
 type Described = Omit<GroupDescription, 'coordinatorId'>
 
 const CLASSIC_MEMBER = 0
-/** From here on, a group can be asked what the caller may do with it. */
+/** The first DescribeGroups version that can report authorized operations. */
 const OPERATIONS_FROM = 3
 
-/** Groups of one coordinator, by any protocol but that of share groups, in the order of their ids. */
+/** Describes classic, consumer and streams groups of one coordinator, in the order of `groupIds`. */
 export async function describeGroups(
   connection: Connection,
   groupIds: readonly string[],
@@ -68,7 +72,10 @@ export async function describeGroups(
   return groupIds.map((groupId) => found.get(groupId) ?? new KafkaError('GROUP_ID_NOT_FOUND', `group ${groupId}`))
 }
 
-/** Without those that are not groups of the consumer protocol, and with none where the broker does not know it. */
+/**
+ * Describes consumer-protocol groups and omits other ids. The result is empty if the broker lacks
+ * ConsumerGroupDescribe.
+ */
 async function describeConsumerGroups(
   connection: Connection,
   groupIds: readonly string[],
@@ -110,7 +117,9 @@ function isNotFound(group: Described | KafkaError | undefined): boolean {
   return group instanceof KafkaError && group.errorName === 'GROUP_ID_NOT_FOUND'
 }
 
-/** Each member of a streams group has the input partitions of its active tasks. Other ids are left out. */
+/**
+ * Describes streams groups, with the input partitions of each member's active tasks as its assignment. Omits other ids.
+ */
 async function describeStreamsAsConsumers(
   connection: Connection,
   groupIds: string[],
@@ -149,7 +158,10 @@ async function describeStreamsAsConsumers(
   return found
 }
 
-/** The topics of a subtopology may differ in size, so a task need not read all of them. */
+/**
+ * Maps tasks to input partitions. A subtopology's topics may differ in partition count, so a task may read only some of
+ * them.
+ */
 async function taskInputs(connection: Connection, { topology, members }: StreamsGroupDescribeResponseDescribedGroup) {
   const inputs = new Map(
     (topology?.subtopologies ?? []).map((one) => [
@@ -180,7 +192,7 @@ async function describeClassicGroups(
   return response.groups.map((group) => {
     const { groupId, groupState: state, protocolType, protocolData: assignor, members } = group
     const error = KafkaError.fromCode(group.errorCode, group.errorMessage ?? `group ${groupId}`)
-    // What older brokers say of a group that they do not know.
+    // Older brokers report an unknown group as `Dead`.
     if (state === 'Dead') return [groupId, new KafkaError('GROUP_ID_NOT_FOUND', `group ${groupId}`)]
     const described: Described = {
       groupId,
@@ -206,7 +218,7 @@ async function describeClassicGroups(
   })
 }
 
-/** What members have told each other. Kafka's own clients all do it in this form, which newer versions only add to. */
+/** Decodes a classic member's assignment. Version 0 is enough, because later versions only append fields. */
 function classicAssignment(bytes: Uint8Array): TopicPartition[] {
   if (bytes.length === 0) return []
   const reader = new Reader(bytes)
@@ -215,7 +227,7 @@ function classicAssignment(bytes: Uint8Array): TopicPartition[] {
   return assignedPartitions.flatMap(({ topic, partitions }) => partitions.map((partition) => ({ topic, partition })))
 }
 
-/** Partitions as the newer protocols have them, by topic. */
+/** Flattens the per-topic partition lists of the newer group protocols. */
 export function partitionsOf(
   topics: readonly { readonly topicName: string; readonly partitions: readonly number[] }[],
 ): TopicPartition[] {

@@ -4,6 +4,7 @@ import { nameOf } from '../partition-results.ts'
 import type { PartitionAdmin } from '../partitions.ts'
 import type { CommittedOffset } from './group-offsets.ts'
 
+/** A group's committed offset and lag in one partition. */
 export interface PartitionLag extends TopicPartition {
   /** `undefined` if the group has not committed an offset. */
   readonly committed: CommittedOffset | undefined
@@ -13,7 +14,7 @@ export interface PartitionLag extends TopicPartition {
   readonly lag: number | undefined
 }
 
-/** Adds the end offsets, with one request for each leader. */
+/** Fetches the end offsets, with one request per leader, and computes each partition's lag. */
 export async function measureLag(
   admin: PartitionAdmin,
   offsets: readonly CommittedOffset[],

@@ -5,32 +5,35 @@ import { byTopic, type TopicPartition } from '../../consumer/offsets/topic-parti
 import { byPartition, errorAt } from '../partition-results.ts'
 import { throwIfFailed } from '../throw-if-failed.ts'
 
+/** A group's committed offset for one partition, which is the next offset to consume. */
 export interface CommittedOffset extends TopicPartition {
   readonly offset: number
-  /** `undefined` where none was committed. */
+  /** `undefined` if the offset was committed without a leader epoch. */
   readonly leaderEpoch: number | undefined
   readonly metadata: string
 }
 
+/** An offset to commit for a group, which is the next offset to consume. */
 export interface OffsetToSet extends TopicPartition {
   readonly offset: number
   readonly leaderEpoch?: number | undefined
   readonly metadata?: string | undefined
 }
 
+/** Selects a group, and optionally the partitions, whose offsets to fetch. */
 export interface WantedOffsets {
   readonly groupId: string
-  /** All that the group has offsets for, where it is left out. */
+  /** Defaults to all partitions for which the group has committed offsets. */
   readonly partitions?: readonly TopicPartition[]
 }
 
-/** Later versions of these name topics by id. */
+/** The last request versions that identify topics by name. Later versions use topic ids. */
 const COMMIT_BY_NAME = 9
 const FETCH_BY_NAME = 9
-/** From here on, the offsets of many groups are asked for at once. */
+/** The first OffsetFetch version that accepts several groups in one request. */
 const FETCH_MANY_FROM = 8
 
-/** What groups of one coordinator have committed, in the order in which they are asked for. */
+/** Fetches the committed offsets of groups that share a coordinator, in the order of `wanted`. */
 export async function committedOffsets(
   connection: Connection,
   wanted: readonly WantedOffsets[],
@@ -46,7 +49,7 @@ export async function committedOffsets(
   if (connection.versionFor(offsetFetchApi, FETCH_BY_NAME) >= FETCH_MANY_FROM) {
     const groups = wanted.map((one) => ({ groupId: one.groupId, topics: topicsOf(one) }))
     const response = await connection.send(offsetFetchApi, { groups }, options)
-    // In the order of the request: one group may be asked about twice, for different partitions.
+    // Match by position, not by id: a group may appear twice, with different partitions.
     return wanted.map(({ groupId }, index) => {
       const group = response.groups[index]
       return offsetsIn(groupId, group?.groupId === groupId ? group : undefined)
@@ -79,7 +82,7 @@ function offsetsIn(groupId: string, group: FetchedGroup | undefined): CommittedO
   return offsets
 }
 
-/** Sets offsets of a group without members; gives the error of each partition, in their order. */
+/** Commits offsets for an empty group. Returns each partition's error, in input order. */
 export async function setOffsets(
   connection: Connection,
   groupId: string,
@@ -91,7 +94,7 @@ export async function setOffsets(
     committedLeaderEpoch: leaderEpoch,
     committedMetadata: metadata,
   }))
-  // Without a member and a generation: a coordinator takes that for a group without members only.
+  // A coordinator accepts a commit without member id and generation only if the group is empty.
   const request = { groupId, generationIdOrMemberEpoch: -1, memberId: '', topics }
   const response = await connection.send(offsetCommitApi, request, { versionMax: COMMIT_BY_NAME })
   const resultOf = byPartition(response.topics, ({ name: topic, partitions }) =>
@@ -103,7 +106,7 @@ export async function setOffsets(
   })
 }
 
-/** Forgets offsets of partitions that no member reads. Throws where the group as a whole refuses. */
+/** Deletes the offsets of partitions that no member consumes. Throws on a group-level error. */
 export async function deleteOffsets(
   connection: Connection,
   groupId: string,

@@ -29,16 +29,18 @@ import {
 import { ShareGroupAdmin } from './share-groups.ts'
 import { describeStreamsGroups, type StreamsGroupDescription } from './streams-groups.ts'
 
+/** A group as `admin.groups.list` returns it. */
 export interface GroupListing {
   readonly groupId: string
-  /** `consumer` for groups that share partitions, '' for bare offsets. */
+  /** `consumer` for consumer groups, or '' for a group that only stores offsets. */
   readonly protocolType: string
-  /** `Stable`, `Empty` and so on; '' where the broker is too old to say. */
+  /** A state such as `Stable` or `Empty`; '' if the broker is too old to report it. */
   readonly state: string
-  /** `Classic`, `Consumer` and so on; '' where the broker is too old to say. */
+  /** A type such as `Classic` or `Consumer`; '' if the broker is too old to report it. */
   readonly type: string
 }
 
+/** The filter of `admin.groups.list`. */
 export interface GroupsFilter {
   /** Only groups in one of these states. */
   readonly states?: readonly string[]
@@ -46,17 +48,29 @@ export interface GroupsFilter {
   readonly types?: readonly string[]
 }
 
-/** What became of one partition. */
+/** The result of an operation on one partition. */
 export interface PartitionOutcome extends TopicPartition {
   readonly error: KafkaError | undefined
 }
 
-/** A member by the name that it keeps through restarts, or by the id that the coordinator has given it. */
+/** Identifies a group member by its static instance id or by the member id that the coordinator assigned. */
 export type MemberToRemove = { readonly instanceId: string } | { readonly memberId: string }
 
-/** Looks at groups and at what they have committed, and changes it while they have no members. */
+/**
+ * Lists, describes and deletes groups, and manages their offsets. Offsets can be set only while a group is empty.
+ * Available as `client.admin.groups`.
+ *
+ * @example
+ * ```ts
+ * import type { Client } from '@ottla/client'
+ *
+ * declare const client: Client
+ * const { state } = await client.admin.groups.describe('billing')
+ * if (state === 'Empty') await client.admin.groups.commit('billing', [{ topic: 'orders', partition: 0, offset: 0 }])
+ * ```
+ */
 export class GroupAdmin {
-  /** Groups whose members share the records of partitions (KIP-932). */
+  /** Administers share groups (KIP-932). */
   readonly share: ShareGroupAdmin
   readonly #router: Router
 
@@ -65,7 +79,7 @@ export class GroupAdmin {
     this.#router = router
   }
 
-  /** The groups of all brokers. */
+  /** Lists the groups of all brokers. */
   async list(filter: GroupsFilter = {}): Promise<GroupListing[]> {
     const { states = [], types = [] } = filter
     await this.#router.metadata.refresh(await this.#router.anyConnection(), [])
@@ -81,7 +95,7 @@ export class GroupAdmin {
           groupId,
           protocolType,
           state,
-          // Some brokers write `classic` and some `Classic`.
+          // Brokers differ in capitalization: `classic` or `Classic`.
           type: groupType.charAt(0).toUpperCase() + groupType.slice(1),
         }))
       }),
@@ -89,7 +103,7 @@ export class GroupAdmin {
     return (await Promise.all(asked)).flat()
   }
 
-  /** Throws GROUP_ID_NOT_FOUND for a group that its coordinator does not know. */
+  /** Describes one group. Throws GROUP_ID_NOT_FOUND if the group does not exist. */
   describe(groupId: string): Promise<GroupDescription> {
     return this.#onCoordinator(groupId, async (connection, coordinatorId) => {
       const [group] = await describeGroups(connection, [groupId])
@@ -98,7 +112,9 @@ export class GroupAdmin {
     })
   }
 
-  /** Groups of consumers by either protocol, and streams groups with the input partitions of their tasks. */
+  /**
+   * Describes classic, consumer and streams groups. A streams member's assignment is the input partitions of its tasks.
+   */
   async describeAll(
     groupIds: readonly string[],
     options: DescribeGroupsOptions = {},
@@ -116,12 +132,12 @@ export class GroupAdmin {
     )
   }
 
-  /** Groups of Kafka Streams (KIP-1071). */
+  /** Describes streams groups with their tasks and topology (KIP-1071). */
   describeStreams(groupIds: readonly string[]): Promise<Outcome<{ groupId: string }, StreamsGroupDescription>[]> {
     return describeStreamsGroups(this.#router, groupIds)
   }
 
-  /** All offsets that a group has committed. */
+  /** Returns all offsets that a group has committed. */
   committed(groupId: string): Promise<CommittedOffset[]> {
     return this.#onCoordinator(groupId, async (connection) => {
       const [offsets] = await committedOffsets(connection, [{ groupId }])
@@ -130,7 +146,7 @@ export class GroupAdmin {
     })
   }
 
-  /** Offsets of many groups; -1 for a partition that was asked for and has none. */
+  /** Returns the committed offsets of several groups. A requested partition without a commit has offset -1. */
   async committedOf(
     wanted: readonly WantedOffsets[],
   ): Promise<Outcome<{ groupId: string }, { offsets: readonly CommittedOffset[] }>[]> {
@@ -148,10 +164,15 @@ export class GroupAdmin {
   }
 
   /**
-   * The current lag of a group in each partition that it has committed an offset for, and in those of `include`.
+   * Returns a group's current lag for each partition with a committed offset, and for the partitions in `include`.
    *
    * @example
+   * ```ts
+   * import type { Client } from '@ottla/client'
+   *
+   * declare const client: Client
    * for (const { topic, partition, lag } of await client.admin.groups.lag('billing')) console.log(topic, partition, lag)
+   * ```
    */
   async lag(
     groupId: string,
@@ -161,8 +182,8 @@ export class GroupAdmin {
   }
 
   /**
-   * Lag over time as Ottla's brokers have recorded it, one chart for each group. Only topics that the user may describe count.
-   * The chart of a group that is unknown, or that the user may not describe, is empty.
+   * Returns the lag history that Ottla's brokers have recorded, as one chart per group. Only topics that the user may
+   * describe are counted. The chart is empty if the group is unknown or the user may not describe it.
    */
   lagHistory(
     groupIds: readonly string[],
@@ -171,17 +192,20 @@ export class GroupAdmin {
     return lagHistory(this.#router, groupIds, options)
   }
 
-  /** The same for all groups together: the sum of their records, and the largest of their ages. */
+  /**
+   * Returns the lag history of all groups combined: the sum of their lag in records and the maximum of their lag in
+   * seconds.
+   */
   totalLagHistory(options: LagHistoryOptions = {}): Promise<LagHistorySources & { chart: LagChart }> {
     return totalLagHistory(this.#router, options)
   }
 
-  /** Sets offsets of a group without members; throws what the first partition that failed has. */
+  /** Commits offsets for an empty group. Throws the error of the first partition that fails. */
   async commit(groupId: string, offsets: readonly OffsetToSet[]): Promise<void> {
     for (const { error } of await this.setOffsets(groupId, offsets)) if (error !== undefined) throw error
   }
 
-  /** The same, with an outcome for each partition. */
+  /** Commits offsets for an empty group and returns an outcome for each partition. */
   setOffsets(groupId: string, offsets: readonly OffsetToSet[]): Promise<PartitionOutcome[]> {
     return this.#onCoordinator(groupId, async (connection) => {
       const errors = await setOffsets(connection, groupId, offsets)
@@ -189,7 +213,7 @@ export class GroupAdmin {
     })
   }
 
-  /** Deletes offsets of partitions that no member reads. Throws where the group as a whole refuses. */
+  /** Deletes the offsets of partitions that no member consumes. Throws on a group-level error. */
   deleteOffsets(groupId: string, partitions: readonly TopicPartition[]): Promise<PartitionOutcome[]> {
     return this.#onCoordinator(groupId, async (connection) => {
       const errors = await deleteOffsets(connection, groupId, partitions)
@@ -197,13 +221,13 @@ export class GroupAdmin {
     })
   }
 
-  /** Deletes a group with all its offsets; throws NON_EMPTY_GROUP where it has members. */
+  /** Deletes a group and its offsets. Throws NON_EMPTY_GROUP if the group has members. */
   async delete(groupId: string): Promise<void> {
     const [outcome] = await this.deleteAll([groupId])
     if (outcome?.error !== undefined) throw outcome.error
   }
 
-  /** Deletes groups of any kind with all their offsets. */
+  /** Deletes groups of any type and their offsets, and returns an outcome for each group. */
   async deleteAll(groupIds: readonly string[]): Promise<Outcome<{ groupId: string }>[]> {
     const deleted = await askEach<string, object>(this.#router, groupIds, {
       place: this.#atCoordinators,
@@ -219,7 +243,10 @@ export class GroupAdmin {
     )
   }
 
-  /** Takes members out of a group, or all of them; those that live come back at once. The reason is in the coordinator's log. */
+  /**
+   * Removes the given members from a group, or all members by default. Running members rejoin immediately. The
+   * coordinator logs `reason`.
+   */
   async removeMembers(
     groupId: string,
     members?: readonly MemberToRemove[],
@@ -260,7 +287,7 @@ export class GroupAdmin {
   }
 }
 
-/** All partitions have this error then, and all of them are asked about again. */
+/** A coordinator error applies to all partitions, so it is thrown to retry the whole request. */
 function throwIfMoved(error: KafkaError | undefined): KafkaError | undefined {
   if (error !== undefined && /COORDINATOR/.test(error.errorName)) throw error
   return error

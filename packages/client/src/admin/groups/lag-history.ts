@@ -7,28 +7,33 @@ import { ConnectionError } from '../../connection/connection-error.ts'
 import type { Router } from '../../routing.ts'
 import { throwIfFailed } from '../throw-if-failed.ts'
 
+/** The time span and resolution of a lag history. */
 export interface LagHistoryOptions {
-  /** How far to look back from the newest measurement. A day by default; brokers keep a week. */
+  /** How far to look back from the newest measurement. Defaults to one day; brokers keep one week. */
   readonly seconds?: number
-  /** How many times a chart has at most, from 2 to 1,000. 240 by default. */
+  /** The maximum number of points in a chart, from 2 to 1,000. Defaults to 240. */
   readonly points?: number
-  /** How long to wait for the list of brokers, and then for their answers. 10 seconds by default. */
+  /** How long to wait for the broker list, and again for the brokers' responses. Defaults to 10 seconds. */
   readonly timeoutMs?: number
 }
 
-/** Lag at evenly spaced times. Each value is the largest since the time before, and `null` where nothing was measured. */
+/**
+ * Lag at evenly spaced times. Each value is the maximum since the previous point, or `null` if nothing was measured.
+ */
 export interface LagChart {
-  /** Seconds since the epoch. */
+  /** The time of each point, in seconds since the Unix epoch. */
   readonly times: readonly number[]
+  /** The lag in records. */
   readonly records: readonly (number | null)[]
-  /** The age of the oldest record that was not committed. */
+  /** The age of the oldest record beyond the committed offset. */
   readonly seconds: readonly (number | null)[]
 }
 
+/** The brokers that did and did not contribute to a lag history. */
 export interface LagHistorySources {
-  /** The brokers that keep a history. Those of Apache Kafka keep none. */
+  /** The ids of the brokers that keep a lag history. Apache Kafka's brokers do not. */
   readonly keptBy: readonly number[]
-  /** The brokers that did not answer in time. The charts lack what they have recorded. */
+  /** The ids of the brokers that did not respond in time. Their measurements are missing from the charts. */
   readonly unanswered: readonly number[]
 }
 
@@ -50,7 +55,7 @@ export async function lagHistory(
     }
     return lines
   })
-  // A group has one coordinator at a time, so the pieces of its line follow each other.
+  // A group has one coordinator at a time, so the brokers' timelines for it do not overlap.
   const piecesOf = (index: number) => answers.map((lines) => lines[index] ?? [])
   return { ...sources, charts: groupIds.map((_, index) => chartOf(piecesOf(index), span, 'largest')) }
 }
@@ -66,15 +71,18 @@ export async function totalLagHistory(
 
 function spanOf({ seconds = 86_400, points = 240 }: LagHistoryOptions): ChartSpan {
   if (!Number.isInteger(seconds) || seconds < 0 || seconds >= 2 ** 31) {
-    throw new RangeError(`seconds must be a whole number that is not negative, and is ${seconds}`)
+    throw new RangeError(`seconds must be a non-negative integer, but is ${seconds}`)
   }
   if (!Number.isInteger(points) || points < 2 || points > POINTS_MAX) {
-    throw new RangeError(`points must be a whole number from 2 to ${POINTS_MAX}, and is ${points}`)
+    throw new RangeError(`points must be an integer from 2 to ${POINTS_MAX}, but is ${points}`)
   }
   return { seconds, points }
 }
 
-/** Any broker may have coordinated a group earlier. None is asked twice: a chart with a gap is better than a late one. */
+/**
+ * Queries all brokers, since any of them may have coordinated a group earlier. There are no retries: a chart with a gap
+ * is better than a late one.
+ */
 async function askAllBrokers(
   router: Router,
   { timeoutMs = 10_000 }: LagHistoryOptions,
@@ -88,7 +96,7 @@ async function askAllBrokers(
       throw error
     }
   }
-  // Where this fails, the brokers that were known before are asked.
+  // If the metadata refresh fails, the previously known brokers are queried.
   await within(router.anyConnection().then((connection) => router.metadata.refresh(connection, [])))
   const brokerIds = [...router.metadata.brokers.keys()]
   const outcomes = await Promise.all(brokerIds.map((brokerId) => within(ask(brokerId))))
@@ -99,7 +107,10 @@ async function askAllBrokers(
   }
 }
 
-/** `undefined` where the broker keeps no history. To Apache Kafka the request describes no groups. */
+/**
+ * Fetches one broker's timelines, or `undefined` if it keeps no history. Apache Kafka treats the request as an empty
+ * DescribeGroups.
+ */
 async function askBroker(router: Router, brokerId: number, groupIds: readonly string[] | null, span: ChartSpan) {
   const connection = await router.connectionTo(brokerId)
   if (connection.versionFor(describeGroupsApi) < describeGroupsApi.request.flexibleFrom) return undefined
@@ -110,7 +121,10 @@ async function askBroker(router: Router, brokerId: number, groupIds: readonly st
   return answer.lines.map(({ points }) => points)
 }
 
-/** Brokers measure at different moments. Without its last value carried on, a broker would drop out of the end of a sum. */
+/**
+ * Extends each timeline's last value to a common end. Brokers sample at different times, so some would otherwise be
+ * missing from the last point of a sum.
+ */
 function endingTogether(lines: readonly Timeline[]): Timeline[] {
   const end = Math.max(...lines.map((line) => line.at(-POINT) ?? 0))
   return lines.map((line) => {

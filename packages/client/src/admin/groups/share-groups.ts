@@ -14,6 +14,7 @@ import { byPartition, errorAt, nameOf } from '../partition-results.ts'
 import { partitionsOf } from './group-descriptions.ts'
 import type { WantedOffsets } from './group-offsets.ts'
 
+/** The state and members of a share group. */
 export interface ShareGroupDescription {
   readonly state: string
   readonly assignor: string
@@ -23,6 +24,7 @@ export interface ShareGroupDescription {
   readonly members: readonly ShareGroupMember[]
 }
 
+/** A member of a share group, with its subscription and assignment. */
 export interface ShareGroupMember {
   readonly memberId: string
   readonly clientId: string
@@ -32,16 +34,17 @@ export interface ShareGroupMember {
   readonly assignment: readonly TopicPartition[]
 }
 
+/** A share group's progress in one partition. */
 export interface ShareOffset extends TopicPartition {
-  /** Where the unacknowledged records begin; -1 where the group has not begun yet. */
+  /** The offset of the first unacknowledged record, or -1 if the group has not started on this partition. */
   readonly startOffset: number
-  /** Of the leader that last wrote the group's state; `undefined` where the broker does not tell. */
+  /** The epoch of the leader that last wrote the group's state; `undefined` if the broker does not report it. */
   readonly leaderEpoch: number | undefined
-  /** Records behind it, as the group counts them; `undefined` where the broker does not tell. */
+  /** The group's lag in records; `undefined` if the broker does not report it. */
   readonly lag: number | undefined
 }
 
-/** Share groups, and where they begin. */
+/** Describes share groups and manages their start offsets. Available as `client.admin.groups.share`. */
 export class ShareGroupAdmin {
   readonly #router: Router
 
@@ -49,6 +52,7 @@ export class ShareGroupAdmin {
     this.#router = router
   }
 
+  /** Describes share groups and their members. */
   async describe(groupIds: readonly string[]): Promise<Outcome<{ groupId: string }, ShareGroupDescription>[]> {
     const described = await askEach<string, ShareGroupDescription>(this.#router, groupIds, {
       place: atCoordinators(this.#router, 'group', (groupId) => groupId),
@@ -78,6 +82,7 @@ export class ShareGroupAdmin {
     )
   }
 
+  /** Returns the start offset and lag of each partition of the given share groups. */
   async offsets(
     wanted: readonly WantedOffsets[],
   ): Promise<Outcome<{ groupId: string }, { offsets: readonly Outcome<TopicPartition, ShareOffset>[] }>[]> {
@@ -121,7 +126,7 @@ export class ShareGroupAdmin {
     )
   }
 
-  /** Has a group without members begin elsewhere. */
+  /** Sets the start offsets of an empty share group. */
   async setOffsets(
     groupId: string,
     offsets: readonly (TopicPartition & { readonly startOffset: number })[],
@@ -148,7 +153,7 @@ export class ShareGroupAdmin {
     )
   }
 
-  /** Has a group without members forget topics. */
+  /** Deletes an empty share group's offsets for the given topics. */
   async deleteOffsets(groupId: string, topics: readonly string[]): Promise<Outcome<{ topic: string }>[]> {
     const [deleted] = await askEach<string, { errors: (KafkaError | undefined)[] }>(this.#router, [groupId], {
       place: atCoordinators(this.#router, 'group', () => groupId),

@@ -5,6 +5,7 @@ import { askEach, atCoordinators } from '../ask-each.ts'
 import { indexBy } from '../index-by.ts'
 import { type Outcome, outcomesOf } from '../outcome.ts'
 
+/** The state, topology and members of a streams group. */
 export interface StreamsGroupDescription {
   readonly state: string
   readonly epoch: number
@@ -15,6 +16,7 @@ export interface StreamsGroupDescription {
   readonly members: readonly StreamsGroupMember[]
 }
 
+/** The topics of one subtopology of a Streams application. */
 export interface Subtopology {
   readonly id: string
   readonly sourceTopics: readonly string[]
@@ -23,17 +25,20 @@ export interface Subtopology {
   readonly changelogTopics: readonly string[]
 }
 
+/** Identifies a Streams task by subtopology and partition. */
 export interface StreamsTask {
   readonly subtopologyId: string
   readonly partition: number
 }
 
+/** A member's active, standby and warm-up tasks. */
 export interface StreamsTasks {
   readonly active: readonly StreamsTask[]
   readonly standby: readonly StreamsTask[]
   readonly warmup: readonly StreamsTask[]
 }
 
+/** A member of a streams group, with its current and target tasks. */
 export interface StreamsGroupMember {
   readonly memberId: string
   readonly instanceId: string | null
@@ -41,13 +46,13 @@ export interface StreamsGroupMember {
   readonly host: string
   readonly epoch: number
   readonly processId: string
-  /** Where its instance answers interactive queries. */
+  /** The address at which the member's instance serves interactive queries. */
   readonly endpoint: { readonly host: string; readonly port: number } | undefined
   readonly rackId: string | null
   readonly clientTags: Readonly<Record<string, string>>
   readonly assignment: StreamsTasks
   readonly target: StreamsTasks
-  /** Speaks the classic protocol to a group of the new one. */
+  /** Whether the member uses the classic protocol inside a streams group. */
   readonly isClassic: boolean
 }
 

@@ -4,55 +4,56 @@ export interface TopicPartitions {
   readonly partitions: readonly number[]
 }
 
-/** What one member of a classic group has told of itself. */
+/** The subscription that a member of a classic group sent in JoinGroup. */
 export interface MemberSubscription {
   readonly memberId: string
   readonly groupInstanceId?: string | null
   readonly topics: readonly string[]
   readonly userData: Uint8Array | null
   readonly ownedPartitions: readonly TopicPartitions[]
-  /** In which the owned partitions were given; -1 where the member did not say. */
+  /** The generation in which `ownedPartitions` were assigned, or -1 if the member did not report it. */
   readonly generationId: number
   readonly rackId: string | null
 }
 
-/** A topic that is there to be shared out. */
+/** A topic whose partitions are to be assigned. */
 export interface AssignableTopic {
   readonly name: string
   readonly partitionCount: number
-  /** The racks of the replicas of each partition, where they are known. */
+  /** The racks of each partition's replicas, if known. */
   readonly racks?: readonly (readonly string[])[]
 }
 
+/** The assigned partitions by member id. */
 export type Assignments = ReadonlyMap<string, readonly TopicPartitions[]>
 
 /**
- * Shares the partitions of a classic group out among its members. The member that leads the group runs it, whatever client
- * that is, so `name` and the bytes of the user data are an agreement between all members.
+ * Assigns the partitions of a classic group to its members. The group leader runs it, and may be any client, so all
+ * members must agree on `name` and on the format of the user data.
  */
 export interface Assignor {
   readonly name: string
-  /** Members keep what they have while the group rebalances, and give up only what goes to another member. */
+  /** Whether members keep their partitions during a rebalance and revoke only those that move. */
   readonly isCooperative: boolean
-  /** Where the members agree on other bytes than those of Java's clients. `assign` is not asked then. */
+  /** A custom subscription format that replaces Java's. If it is set, `assign` is not called. */
   readonly protocol?: AssignorProtocol
-  /** Comes with the member's subscription; none where it is left out. */
+  /** Returns the user data to send with this member's subscription. There is none by default. */
   userData?(owned: readonly TopicPartitions[], generationId: number): Uint8Array | null
-  /** Gives every member an entry. Topics that are not there are not in `topics`. */
+  /** Returns an entry for every member. `topics` contains only topics that exist. */
   assign(topics: readonly AssignableTopic[], members: readonly MemberSubscription[]): Assignments
 }
 
-/** What members tell each other in bytes of their own, as the assigners of other clients do. */
+/** An assignor that encodes subscriptions and assignments itself, as KafkaJS assigners do. */
 export interface AssignorProtocol {
   metadata(topics: readonly string[]): Uint8Array
-  /** Shares out the topics that are there; `topics` are those that this member, which leads, wants. */
+  /** Returns each member's encoded assignment. `topics` is the subscription of this member, the group leader. */
   assign(
     members: readonly { readonly memberId: string; readonly metadata: Uint8Array }[],
     topics: readonly string[],
   ): ReadonlyMap<string, Uint8Array> | Promise<ReadonlyMap<string, Uint8Array>>
 }
 
-/** The order in which members are served: those with an instance id first, so that restarts change nothing. */
+/** Sorts members for assignment. Static members come first, by instance id, so that a restart changes nothing. */
 export function inMemberOrder(members: readonly MemberSubscription[]): MemberSubscription[] {
   return [...members].sort((left, right) => {
     const one = left.groupInstanceId ?? undefined
@@ -63,12 +64,12 @@ export function inMemberOrder(members: readonly MemberSubscription[]): MemberSub
   })
 }
 
-/** By UTF-16 units, as Java's strings are. */
+/** Compares strings by UTF-16 code units, as Java does. */
 export function compareText(left: string, right: string): number {
   return left < right ? -1 : left > right ? 1 : 0
 }
 
-/** The members that want each topic, in the order in which they come. */
+/** Groups members by subscribed topic, preserving their order. */
 export function subscribersByTopic<Member>(
   members: readonly Member[],
   topicsOf: (member: Member) => readonly string[],
@@ -84,7 +85,7 @@ export function subscribersByTopic<Member>(
   return subscribers
 }
 
-/** Collects partitions by member and topic, and gives them in the order of their numbers. */
+/** Collects partitions by member and topic, and returns them sorted by partition number. */
 export class AssignmentBuilder {
   readonly #byMember = new Map<string, Map<string, number[]>>()
 

@@ -3,10 +3,8 @@ import type { Assignments, Assignor, MemberSubscription } from './assignor.ts'
 import { assignSticky, type Claim } from './sticky-assignment.ts'
 
 /**
- * As the sticky assignor, for members that keep their partitions while the group rebalances (KIP-429). A partition that goes to
- * another member is given to none at first: its owner gives it up and joins again, and the next assignment has it.
- *
- *   userData := generation: int32
+ * The sticky assignor for cooperative rebalancing (KIP-429). A partition that moves is first assigned to nobody. Its
+ * owner revokes it and rejoins, and the next rebalance assigns it. The user data is the generation as an int32.
  */
 export const cooperativeStickyAssignor: Assignor = {
   name: 'cooperative-sticky',
@@ -19,13 +17,13 @@ export const cooperativeStickyAssignor: Assignor = {
   assign: (topics, members) => withoutOwnedByOthers(assignSticky(topics, members, claimOf), members),
 }
 
-/** The subscription says the generation itself since its version 2; before, the user data did. */
+/** Reads the generation from the subscription (version 2 and later), or otherwise from the user data. */
 function claimOf({ ownedPartitions, generationId, userData }: MemberSubscription): Claim {
   const isInUserData = generationId < 0 && userData !== null && userData.length >= 4
   return { partitions: ownedPartitions, generationId: isInUserData ? new Reader(userData).int32() : generationId }
 }
 
-/** The member that still has a partition may be reading it, so no other gets it in this round. */
+/** Withholds partitions that another member still owns, because that member may still be consuming them. */
 function withoutOwnedByOthers(assignments: Assignments, members: readonly MemberSubscription[]): Assignments {
   const owners = new Map<string, Set<string>>()
   for (const { memberId, ownedPartitions } of members) {

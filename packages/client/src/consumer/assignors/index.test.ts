@@ -23,7 +23,7 @@ const share = (name, topics, members) => flat(assignors[name].assign(topics, mem
 const topic = (name, partitionCount, racks = undefined) => ({ name, partitionCount, ...(racks && { racks }) })
 const two = [member('x', ['a', 'b']), member('y', ['a', 'b'])]
 
-// What Kafka 3.9.1 answers to the same groups.
+// The expected values are Kafka 3.9.1's assignments for the same groups.
 it.each([
   ['range', [topic('a', 3), topic('b', 3)], two, { x: 'a0 a1 b0 b1', y: 'a2 b2' }],
   ['roundrobin', [topic('b', 3), topic('a', 3)], two, { x: 'a0 a2 b1', y: 'a1 b0 b2' }],
@@ -31,18 +31,18 @@ it.each([
   ['sticky', [topic('a', 3), topic('b', 3)], two, { x: 'a0 a2 b1', y: 'a1 b0 b2' }],
   // A member with an instance id comes first.
   ['range', [topic('a', 1)], [member('x', ['a']), member('y', ['a'], { groupInstanceId: 'i' })], { x: '', y: 'a0' }],
-])('%s shares out as Kafka does', (name, topics, members, expected) => {
+])('%s assigns partitions as Kafka does', (name, topics, members, expected) => {
   expect(share(name, topics, members)).toEqual(expected)
 })
 
-it('gives ranges to members in the rack of a replica, with partitions of the same number together', () => {
+it("assigns ranges to members in a replica's rack and keeps co-partitioned topics together", () => {
   const racks = [['r2'], ['r1'], ['r3']]
   const members = ['r1', 'r2', 'r3'].map((rackId) => member(`of-${rackId}`, ['a', 'b'], { rackId }))
   const expected = { 'of-r1': 'a1 b1', 'of-r2': 'a0 b0', 'of-r3': 'a2 b2' }
   expect(share('range', [topic('a', 3, racks), topic('b', 3, racks)], members)).toEqual(expected)
 })
 
-it('writes and reads what members had as Kafka does', () => {
+it('encodes and decodes owned partitions as Kafka does', () => {
   const hex = (name, ...given) => Buffer.from(assignors[name].userData(...given)).toString('hex')
   const had = [{ topic: 'a', partitions: [0, 1, 2] }]
   expect(hex('sticky', had, 7)).toBe('000000010001610000000300000000000000010000000200000007')
@@ -58,14 +58,14 @@ it('writes and reads what members had as Kafka does', () => {
 })
 
 describe('cooperative-sticky', () => {
-  it('gives a partition to another member only once its owner has given it up', () => {
+  it('moves a partition only after its owner has revoked it', () => {
     const first = [member('x', ['a'], owns(1, 0, 1, 2, 3)), member('y', ['a'])]
     expect(share('cooperative-sticky', [topic('a', 4)], first)).toEqual({ x: 'a2 a3', y: '' })
     const second = [member('x', ['a'], owns(2, 2, 3)), member('y', ['a'], { generationId: 2 })]
     expect(share('cooperative-sticky', [topic('a', 4)], second)).toEqual({ x: 'a2 a3', y: 'a0 a1' })
   })
 
-  it('believes the later generation, and gives to nobody what two say they have', () => {
+  it('prefers the later generation, and withholds a partition that two members claim', () => {
     const members = [member('x', ['a'], owns(4, 0, 1)), member('y', ['a'], owns(3, 0, 1))]
     expect(share('cooperative-sticky', [topic('a', 2)], members)).toEqual({ x: '', y: '' })
     const known = [member('x', ['a'], owns(4, 0, 1)), member('y', ['a'], owns(4))]
@@ -73,7 +73,7 @@ describe('cooperative-sticky', () => {
   })
 })
 
-it('moves no partition that may stay, and leaves no member two behind another', () => {
+it('moves no partition unnecessarily, and balances members to within one partition', () => {
   let seed = 5
   const random = (bound) => {
     seed = (Math.imul(seed, 1_103_515_245) + 12_345) >>> 0
@@ -95,13 +95,13 @@ it('moves no partition that may stay, and leaves no member two behind another', 
       const had = (before[memberId] ?? '').split(' ').filter(Boolean)
       const has = after[memberId].split(' ')
       const kept = had.filter((one) => has.includes(one)).length
-      // Nobody loses one and gets another for it.
+      // No member both loses a partition and gains another.
       if (kept < had.length) expect(has.length).toBe(kept)
     }
   }
 })
 
-it('knows assignors by Java class names too, and names those that there are', () => {
+it('finds assignors by Java class name, and lists the valid names for an unknown one', () => {
   expect(assignorOf('org.apache.kafka.clients.consumer.StickyAssignor')).toBe(assignors.sticky)
   for (const name of ['random', 'toString']) expect(() => assignorOf(name)).toThrow(`'${name}' is not one of range`)
 })

@@ -13,7 +13,7 @@ export type {
   TopicPartitions,
 } from './assignor.ts'
 
-/** The assignors of classic groups by the names that they have on the wire. */
+/** The built-in assignors of classic groups, by protocol name. */
 export const assignors = {
   range: rangeAssignor,
   roundrobin: roundRobinAssignor,
@@ -21,7 +21,7 @@ export const assignors = {
   'cooperative-sticky': cooperativeStickyAssignor,
 } as const satisfies Record<string, Assignor>
 
-/** The same by the class names that `partition.assignment.strategy` has in Java's settings. */
+/** The built-in assignors by the Java class names used in `partition.assignment.strategy`. */
 const byClassName: Readonly<Record<string, Assignor>> = {
   'org.apache.kafka.clients.consumer.RangeAssignor': rangeAssignor,
   'org.apache.kafka.clients.consumer.RoundRobinAssignor': roundRobinAssignor,
@@ -29,7 +29,7 @@ const byClassName: Readonly<Record<string, Assignor>> = {
   'org.apache.kafka.clients.consumer.CooperativeStickyAssignor': cooperativeStickyAssignor,
 }
 
-/** Throws a `RangeError` for a name that no assignor has. */
+/** Finds an assignor by protocol name or Java class name. Throws a `RangeError` for an unknown name. */
 export function assignorOf(name: string): Assignor {
   const found = Object.hasOwn(assignors, name)
     ? assignors[name as keyof typeof assignors]

@@ -1,8 +1,8 @@
 import type { AssignableTopic, MemberSubscription } from './assignor.ts'
 
 /**
- * Whether racks can change anything for these topics and members: some member is where a replica is, and not every
- * partition is everywhere (KIP-881).
+ * Whether rack awareness can affect the assignment: some member shares a rack with a replica, and not every partition
+ * has a replica in every rack (KIP-881).
  */
 export function needsRacks(topics: readonly AssignableTopic[], members: readonly MemberSubscription[]): boolean {
   const everywhere = new Set<string>()

@@ -10,8 +10,8 @@ import {
 import { isNear, needsRacks } from './rack-awareness.ts'
 
 /**
- * A range of each topic for each member, so that partitions with the same number in topics of the same size go to the same
- * member. Where racks are known and matter, members get partitions with a replica in their own rack first (KIP-881).
+ * Assigns each member a range of each topic, so that topics with equal partition counts are co-partitioned. If racks
+ * are known, members first get partitions with a replica in their own rack (KIP-881).
  */
 export const rangeAssignor: Assignor = { name: 'range', isCooperative: false, assign: assignRanges }
 
@@ -28,7 +28,7 @@ function assignRanges(topics: readonly AssignableTopic[], members: readonly Memb
   return built.build()
 }
 
-/** Topics with the same members and as many partitions stay together: a partition goes with those of the same number. */
+/** Assigns by rack, keeping topics with the same subscribers and partition count co-partitioned. */
 function assignByRack(shares: readonly TopicShare[]): void {
   const groups = new Map<string, TopicShare[]>()
   for (const share of shares) {
@@ -53,7 +53,7 @@ function assignTogether(group: readonly TopicShare[], { members, partitionCount 
   }
 }
 
-/** One topic while it is shared out. */
+/** The state of one topic during assignment. */
 class TopicShare {
   readonly members: readonly MemberSubscription[]
   readonly partitionCount: number

@@ -8,7 +8,7 @@ import {
   type MemberSubscription,
 } from './assignor.ts'
 
-/** All partitions of all topics in turn, one to each member that wants the topic. */
+/** Assigns the partitions of all topics in turn to the members that subscribe to them. */
 export const roundRobinAssignor: Assignor = {
   name: 'roundrobin',
   isCooperative: false,

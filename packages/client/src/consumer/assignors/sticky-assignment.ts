@@ -10,7 +10,7 @@ import {
 } from './assignor.ts'
 import { isNear, needsRacks } from './rack-awareness.ts'
 
-/** What a member had, and in which generation it was given. */
+/** The partitions that a member owned, and the generation in which they were assigned. */
 export interface Claim {
   readonly generationId: number
   readonly partitions: readonly TopicPartitions[]
@@ -27,18 +27,18 @@ interface Partition {
   owner: Member | undefined
 }
 
-/** Topics that the same members want: within them any member can take over from any other. */
+/** Topics with the same subscribers. Within a pool, any partition can move to any member. */
 interface Pool {
   readonly members: readonly Member[]
   readonly partitions: Partition[]
-  /** The partitions that each member has here. */
+  /** Each member's partitions in this pool. */
   readonly owned: Map<Member, Set<Partition>>
 }
 
 /**
- * Gives members as many partitions as the others as far as their topics allow, and leaves what they had with them: nothing
- * moves but from a member with two or more partitions above the one that gets it. Of two that claim a partition the one
- * with the later generation has it, and none where both say the same.
+ * Balances partitions as evenly as the subscriptions allow, while keeping existing assignments. A partition moves only
+ * if its owner has at least two more than the receiver. If two members claim a partition, the later generation wins; if
+ * the generations are equal, neither does.
  */
 export function assignSticky(
   topics: readonly AssignableTopic[],
@@ -50,7 +50,7 @@ export function assignSticky(
   const pools = poolsOf(topics, ordered)
   for (const pool of pools) keepOwned(pool, owners)
   for (const pool of pools) placeRest(pool, needsRacksIn(pool))
-  // A move in one pool may make room for another. Each makes loads more alike, so this ends.
+  // A move in one pool may enable a move in another. Every move reduces the imbalance, so the loop ends.
   for (let isMoving = true; isMoving; ) {
     isMoving = false
     for (const pool of pools) while (moveOne(pool)) isMoving = true
@@ -64,7 +64,7 @@ export function assignSticky(
   return built.build()
 }
 
-/** The member that had each partition, by topic. */
+/** The previous owner of each partition, by topic. */
 type Owners = ReadonlyMap<string, ReadonlyMap<number, Member | undefined>>
 
 function claimedOwners(members: readonly Member[], claimOf: (member: MemberSubscription) => Claim): Owners {
@@ -88,7 +88,10 @@ function claimedOwners(members: readonly Member[], claimOf: (member: MemberSubsc
   return owners
 }
 
-/** Those that few members want come first: the others make up for it. */
+/**
+ * Groups topics into pools. Pools with few subscribers come first, so that the more flexible ones can even out the
+ * load.
+ */
 function poolsOf(topics: readonly AssignableTopic[], members: readonly Member[]): Pool[] {
   const subscribers = subscribersByTopic(members, ({ subscription }) => subscription.topics)
   const numbers = new Map(members.map((member, index) => [member, index]))
@@ -117,7 +120,7 @@ function needsRacksIn(pool: Pool): boolean {
   )
 }
 
-/** A member that has no replica in its rack gives the partition up where another has, as long as racks matter. */
+/** Keeps partitions with their previous owners, except if only another member's rack has a replica. */
 function keepOwned(pool: Pool, owners: Owners): void {
   const areRacksNeeded = needsRacksIn(pool)
   for (const partition of pool.partitions) {
@@ -143,7 +146,10 @@ function placeRest(pool: Pool, areRacksNeeded: boolean): void {
   }
 }
 
-/** Takes one from the member with the most, for the member with the least; false where that would change nothing. */
+/**
+ * Moves one partition from the most loaded member to the least loaded. Returns false if that would not improve the
+ * balance.
+ */
 function moveOne(pool: Pool): boolean {
   const receiver = leastLoaded(pool.members)!
   let donor: Member | undefined

@@ -3,11 +3,13 @@ import type { Assignor, TopicPartitions } from './assignor.ts'
 import { assignSticky, type Claim } from './sticky-assignment.ts'
 
 /**
- * Moves as few partitions as it can, though all members give up what they have while the group rebalances. What a member
- * had comes as its user data:
+ * Moves as few partitions as possible, although members revoke all their partitions during a rebalance. Each member
+ * reports its previous assignment in its user data:
  *
- *   userData := (topic: string, partitions: int32[])[]
- *               generation: int32                        absent before version 1
+ * ```
+ * userData := (topic: string, partitions: int32[])[]
+ *             generation: int32    (absent in version 0)
+ * ```
  */
 export const stickyAssignor: Assignor = {
   name: 'sticky',
@@ -30,7 +32,7 @@ function encodeClaim({ partitions, generationId }: Claim): Uint8Array {
 
 const nothing: Claim = { partitions: [], generationId: -1 }
 
-/** Bytes that are something else claim nothing: another member wrote them. */
+/** Decodes a member's user data. Another client may have written it, so malformed data counts as no claim. */
 function decodeClaim(userData: Uint8Array | null): Claim {
   if (userData === null || userData.length === 0) return nothing
   try {

@@ -7,55 +7,55 @@ export interface ReadingBatch {
   readonly batch: OpenBatch
   readonly cursor: RecordIterator
   readonly origin: RecordOrigin
-  // biome-ignore lint/suspicious/noExplicitAny: the records of each topic have types of their own
+  // biome-ignore lint/suspicious/noExplicitAny: each topic has its own record type
   readonly decoder: RecordDecoder<any, any>
 }
 
-/** One partition that a consumer reads: how far it is, and what waits to be read. */
+/** The state of one assigned partition: its position and its buffered records. */
 export class AssignedPartition {
   readonly topic: string
   readonly partition: number
-  /** The offset of the next record to hand over; `undefined` until it is known. */
+  /** The offset of the next record to deliver; `undefined` until it is known. */
   position: number | undefined
-  /** Where the next fetch begins: after what waits in `chunks`. */
+  /** The offset of the next fetch, which follows the records buffered in `chunks`. */
   fetchOffset: number | undefined
-  /** The epoch of the last batch before `fetchOffset`, by which a broker sees that the log was truncated (KIP-320). */
+  /** The leader epoch of the last batch before `fetchOffset`. The broker uses it to detect truncation (KIP-320). */
   fetchedEpoch = -1
-  /** The topic in which `fetchOffset` counts, once records have come from it. */
+  /** The id of the topic that `fetchOffset` refers to, once records have been fetched. */
   fetchedTopicId: string | undefined
-  /** The epoch of the record before `position`. */
+  /** The leader epoch of the record before `position`. */
   positionEpoch = -1
-  /** What has been fetched and not been read to its end. The first is being read. */
+  /** Fetched data that has not been fully read. The first chunk is the current one. */
   readonly chunks: FetchedChunk[] = []
   bufferedBytes = 0
-  /** The batch that is being read, of the first chunk. */
+  /** The batch of the first chunk that is being read. */
   reading: ReadingBatch | undefined
   progress = new Progress()
-  /** Changes whenever the position is set from outside: what was fetched and begun before is void. */
+  /** Incremented on every seek or rewind, which invalidates fetches and decoding in progress. */
   version = 0
-  /** The program wants no records of it for now. */
+  /** Whether the application has paused the partition. */
   isPaused = false
-  /** It is about to be given up: nothing more is handed over. */
+  /** Whether the partition is being revoked, so that no more records are delivered. */
   isLeaving = false
-  /** A batch is being decompressed, or a record deserialized. */
+  /** Whether a batch is being decompressed or a record is being deserialized asynchronously. */
   isOpening = false
-  /** What was handed over has to be done before more is. */
+  /** Whether the delivered records must be processed before more are delivered. */
   isBusy = false
-  /** The reader needs its next records before those that fill the memory. */
+  /** Whether the reader needs this partition's next records even though the fetch buffer is full. */
   isDemanded = false
   highWatermark = -1
   lastStableOffset = -1
   logStartOffset = -1
-  /** A follower that the leader has named because it is nearer (KIP-392). */
+  /** The nearby follower that the leader has chosen for this consumer (KIP-392). */
   preferredReplica: { readonly nodeId: number; readonly untilMs: number } | undefined
-  /** No fetch before this time, because the last one was refused. */
+  /** The earliest time of the next fetch after a failed one. */
   retryAtMs = 0
   failureCount = 0
   /** The record whose deserializer fails for a transient reason, and the number of attempts. */
   stall: { readonly offset: number; readonly attemptCount: number } | undefined
   /** Undecodable records after `position` that were already handled, so that a retry of their batch skips them. */
   skippedOffsets = new Set<number>()
-  /** The last offset that was committed from here. */
+  /** The last offset that this consumer committed. */
   committedOffset: number | undefined
 
   constructor(topic: string, partition: number) {
@@ -67,12 +67,12 @@ export class AssignedPartition {
     return this.chunks.length > 0 && !this.isPaused && !this.isLeaving && !this.isOpening && !this.isBusy
   }
 
-  /** The offset before which everything is handled. */
+  /** The offset before which all records are processed. */
   get handledOffset(): number | undefined {
     return this.position === undefined ? undefined : this.progress.handledUpTo(this.position)
   }
 
-  /** Goes on at an offset, or at none until one is known. */
+  /** Moves the position and drops buffered data. `undefined` leaves the position to be looked up. */
   moveTo(offset: number | undefined, leaderEpoch = -1): void {
     this.position = offset
     this.positionEpoch = leaderEpoch
@@ -106,7 +106,7 @@ export class AssignedPartition {
     this.bufferedBytes += chunk.sizeBytes
   }
 
-  /** The first chunk has been read to its end. */
+  /** Removes the first chunk after it has been fully read. */
   shiftChunk(): void {
     const chunk = this.chunks.shift()
     this.bufferedBytes -= chunk?.sizeBytes ?? 0

@@ -17,7 +17,7 @@ const shown = ({ sessionId, sessionEpoch, topics, forgottenTopicsData }) => [
   forgottenTopicsData.flatMap((topic) => topic.partitions.map((one) => `${topic.topicId} ${one}`)).join(),
 ]
 
-it('names everything at first, and then what has changed', () => {
+it('sends all partitions first and then only changes', () => {
   const session = new FetchSession()
   expect(shown(session.next([want(0, 5), want(1, 7)]))).toEqual(['0/0', '0@5 1@7', ''])
   session.accept(42)
@@ -25,11 +25,11 @@ it('names everything at first, and then what has changed', () => {
   session.accept(42)
   expect(shown(session.next([want(1, 7)]))).toEqual(['42/2', '', 'one 0'])
   session.accept(42)
-  // The topic was deleted and made anew.
+  // The topic was deleted and recreated.
   expect(shown(session.next([want(1, 0, 'two')]))).toEqual(['42/3', '1@0', 'one 1'])
 })
 
-it('begins anew after a failure, and with a broker that keeps no sessions', () => {
+it('sends a full fetch after a failure, and to a broker without sessions', () => {
   const session = new FetchSession()
   session.next([want(0, 5)])
   session.accept(42)

@@ -1,7 +1,7 @@
 import type { Uuid } from '@ottla/protocol'
 import { ZERO_UUID } from '@ottla/protocol'
 
-/** What a fetch wants of one partition. */
+/** The fetch parameters of one partition. */
 export interface WantedPartition {
   readonly topic: string
   readonly topicId: Uuid | undefined
@@ -13,20 +13,20 @@ export interface WantedPartition {
 }
 
 /**
- * The partitions that one broker knows this reader to want (KIP-227): a request names those that are new or have moved on,
- * and those that are not wanted any more.
+ * The client side of an incremental fetch session with one broker (KIP-227). A request lists only the partitions that
+ * were added, changed or removed.
  */
 export class FetchSession {
   #id = 0
   #epoch = 0
   #known = new Map<string, WantedPartition>()
 
-  /** The part of the next request that depends on the session. Every request must be followed by `accept` or `reset`. */
+  /** Returns the session fields and partitions of the next request. Call `accept` or `reset` after every request. */
   next(wanted: readonly WantedPartition[]) {
     const before = this.#id === 0 || this.#epoch === 0 ? new Map<string, WantedPartition>() : this.#known
     this.#known = new Map(wanted.map((one) => [keyOf(one), one]))
     const changed = wanted.filter((one) => !isSame(one, before.get(keyOf(one))))
-    // A topic that was made anew is another topic to the broker, in which the old one has to be forgotten by its id.
+    // A recreated topic has a new id, so the session must forget the old id explicitly.
     const forgotten = [...before].filter(
       ([key, one]) => this.#known.get(key)?.topicId !== one.topicId || !this.#known.has(key),
     )
@@ -41,15 +41,17 @@ export class FetchSession {
     }
   }
 
-  /** The broker has answered in this session; 0 where it keeps none. */
+  /** Records a successful response. `sessionId` is 0 if the broker created no session. */
   accept(sessionId: number): void {
     if (sessionId !== this.#id) this.#epoch = 0
     this.#id = sessionId
-    // Epoch 0 begins a session, so it is passed over when the numbers begin again.
+    // Epoch 0 starts a new session, so the epoch wraps around to 1.
     this.#epoch = sessionId === 0 ? 0 : this.#epoch === 0x7fffffff ? 1 : this.#epoch + 1
   }
 
-  /** The next request begins anew. A session that may still be there is replaced by its id. */
+  /**
+   * Makes the next request a full fetch. Unless `isGone`, it sends the old id so that the broker closes that session.
+   */
   reset({ isGone = false } = {}): void {
     if (isGone) this.#id = 0
     this.#epoch = 0

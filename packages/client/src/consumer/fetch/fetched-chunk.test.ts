@@ -41,7 +41,7 @@ const compressed = async (baseOffset, values, compression) => {
   return builder.build()
 }
 
-it('leaves out what was aborted, and markers, and goes on after them', async () => {
+it('skips aborted records and markers, and advances past them', async () => {
   const writer = { producerId: 7, producerEpoch: 0, baseSequence: 0, isTransactional: true }
   const end = { ...writer, result: 'ABORT', coordinatorEpoch: 0, partitionLeaderEpoch: 0, timestampMs: 0 }
   const batches = [batch(0, ['a']), batch(1, ['b'], writer), endTransactionBatch({ ...end, baseOffset: 2 })]
@@ -50,7 +50,7 @@ it('leaves out what was aborted, and markers, and goes on after them', async () 
   expect(await readAll(chunkOf(batches))).toEqual(['0 a', '1 b'])
 })
 
-it('names the place of a batch that was damaged', async () => {
+it('reports the partition and offset of a corrupt batch', async () => {
   const damaged = batch(5, ['b'])
   damaged[damaged.length - 2] ^= 1
   const chunk = chunkOf([batch(4, ['a']), damaged])
@@ -59,7 +59,7 @@ it('names the place of a batch that was damaged', async () => {
   expect(await readAll(chunkOf([damaged], { isCrcChecked: false }))).toHaveLength(1)
 })
 
-it('ends before a batch that came in part, and before damage', () => {
+it('ends before a partial or corrupt batch', () => {
   const whole = batch(4, ['a', 'b'])
   expect(endOfBatches(new Uint8Array(Buffer.concat([whole, whole.subarray(0, 30)])))).toMatchObject({ offset: 6 })
   expect(endOfBatches(new Uint8Array(Buffer.concat([whole, Buffer.alloc(30)])))).toMatchObject({ offset: 6 })

@@ -13,46 +13,49 @@ import {
 import type { OwnCodecs } from '../../own-codecs.ts'
 import type { AbortedTransactions } from '../aborted-transactions.ts'
 
-/** More than any batch that a broker takes by default inflates to; a larger one is refused before it is inflated. */
+/** The limit on a batch's decompressed size. It is above what any batch within a broker's default limits needs. */
 export const INFLATED_BYTES_MAX = 256 * 1024 * 1024
 
 export interface ChunkOptions {
   readonly topic: string
   readonly partition: number
-  /** Records before this offset are in the first batch because a broker answers with whole batches. */
+  /** The fetch offset. The first batch may contain earlier records, because brokers return whole batches. */
   readonly offset: number
-  /** What a reader of committed data leaves out; the others read everything. */
+  /** The aborted transactions to skip; `undefined` with `read_uncommitted`. */
   readonly aborted: AbortedTransactions | undefined
   readonly isCrcChecked: boolean
   readonly codecs?: OwnCodecs | undefined
-  /** The answer that the bytes are part of; the chunk is one of its holders. */
+  /** The response buffer that contains the bytes. The chunk holds one reference to it. */
   readonly memory?: SharedMemory | undefined
 }
 
 /** A batch whose records can be read. */
 export interface OpenBatch {
-  /** A new walk over the records, those before the offset of the chunk included. */
+  /** Returns a new cursor over all records, including those before the fetch offset. */
   read(): RecordIterator
   /** The batch starts at `position` in `bytes`. */
   readonly bytes: Uint8Array
   readonly position: number
   readonly baseOffset: number
-  /** -1 where the batch does not say. */
+  /** The number of records, or -1 if the batch format does not state it. */
   readonly recordCount: number
-  /** What decompression has added to the bytes of the chunk. */
+  /** The size of the decompressed records, or 0 for an uncompressed batch. */
   readonly inflatedBytes: number
   readonly timestampType: 'create' | 'append'
   readonly leaderEpoch: number
-  /** The offset after the last record of the batch, whether or not that record is still there. */
+  /** The offset after the batch's last record, even if compaction has removed that record. */
   readonly nextOffset: number
 }
 
-/** What one answer to Fetch held of one partition, batch by batch. Nothing is looked at before its turn. */
+/** One partition's bytes from one Fetch response. Batches are validated and decompressed only when they are opened. */
 export class FetchedChunk {
   readonly sizeBytes: number
-  /** Where reading goes on after everything that was opened or left out. */
+  /** The offset after all batches that were opened or skipped. */
   nextOffset: number
-  /** Where a program may hold on to some of the bytes, the consumer cannot know that all of them are done with. */
+  /**
+   * Whether part of the chunk was delivered separately. The application may still hold those bytes, so they cannot be
+   * reused.
+   */
   isPartlyTaken = false
   readonly #options: ChunkOptions
   readonly #batches: BatchCursor
@@ -64,14 +67,14 @@ export class FetchedChunk {
     this.#batches = new BatchCursor(bytes)
   }
 
-  /** To be let go of by the reader that gets the whole chunk at once. */
+  /** The buffer reference that a reader of the entire chunk may release. */
   get memory(): SharedMemory | undefined {
     return this.isPartlyTaken ? undefined : this.#options.memory
   }
 
   /**
-   * The next batch that has records for this reader, `undefined` after the last. A promise only where decompression takes
-   * one. Throws a `KafkaError` CORRUPT_MESSAGE that names the place.
+   * Returns the next batch with records for this consumer, or `undefined` at the end. Returns a promise only for
+   * asynchronous decompression. Throws CORRUPT_MESSAGE with the partition and offset.
    */
   open(): OpenBatch | undefined | Promise<OpenBatch | undefined> {
     try {
@@ -109,7 +112,7 @@ export class FetchedChunk {
       baseTimestampLow: readInt32(bytes, position + BASE_TIMESTAMP_AT + 4),
     }
     const isLegacy = view.magic < 2
-    // What came out of the codec is kept, so that the records can be walked over again.
+    // Keep the decompressed bytes, so that the records can be iterated again.
     const inflated = ({ bytes: plain }: RecordIterator): OpenBatch =>
       opened(
         () =>
@@ -143,8 +146,8 @@ export class FetchedChunk {
 }
 
 /**
- * The offset after the last whole batch in the bytes, and its epoch; `undefined` where there is none. It ends before damage, which
- * a reader that comes so far is told of.
+ * Returns the offset after the last complete batch and that batch's leader epoch, or `undefined` if there is none.
+ * Stops at a corrupt batch, which is reported when the reader reaches it.
  */
 export function endOfBatches(bytes: Uint8Array): { readonly offset: number; readonly leaderEpoch: number } | undefined {
   const cursor = new BatchCursor(bytes)

@@ -40,7 +40,7 @@ const reading = (options = {}) => {
   return { fetcher, partition }
 }
 const requests = () => stub.asked.filter(({ api }) => api === 'Fetch').map(({ request }) => request)
-/** The next answer, and then those of the stub again. */
+/** Overrides the stub's next Fetch response only. */
 const answerOnce = (partition, more = {}) => {
   stub.answers.set(fetchApi.key, ({ topics }) => {
     stub.answers.delete(fetchApi.key)
@@ -48,7 +48,7 @@ const answerOnce = (partition, more = {}) => {
   })
 }
 
-it('reads ahead until enough is there, and goes on when there is room', async () => {
+it('prefetches up to a limit and continues when there is room', async () => {
   stub.append('t', 0, ['a'])
   const { fetcher, partition } = reading()
   await world.until(() => partition.chunks.length === 1)
@@ -66,7 +66,7 @@ it('reads ahead until enough is there, and goes on when there is room', async ()
   fetcher.close()
 })
 
-it('gives up its position in a topic that was created again, and takes no records from there', async () => {
+it('resets its position in a recreated topic and discards the records fetched from it', async () => {
   stub.append('t', 0, ['old'])
   const { fetcher, partition } = reading({
     onLostPosition: (lost, truncatedTo) => {
@@ -84,7 +84,7 @@ it('gives up its position in a topic that was created again, and takes no record
   fetcher.close()
 })
 
-it('fetches nothing while its memory is full', async () => {
+it('does not fetch while its buffer is full', async () => {
   stub.append('t', 0, ['x'.repeat(2_000)])
   const { partition, fetcher } = reading()
   await world.until(() => partition.chunks.length === 1)
@@ -94,7 +94,7 @@ it('fetches nothing while its memory is full', async () => {
   fetcher.close()
 })
 
-it('drops what was fetched for a position that is not wanted any more', async () => {
+it('discards a response for a position that has since moved', async () => {
   const { partition, fetcher } = reading()
   await world.until(() => requests().length === 1)
   partition.moveTo(1)
@@ -107,7 +107,7 @@ it('drops what was fetched for a position that is not wanted any more', async ()
 it.each([
   ['OFFSET_OUT_OF_RANGE', 'lost undefined'],
   ['TOPIC_AUTHORIZATION_FAILED', 't-0: TOPIC_AUTHORIZATION_FAILED'],
-])('tells of %s', async (errorName, told) => {
+])('reports %s', async (errorName, told) => {
   answerOnce({ errorCode: errorCodes[errorName] })
   const { fetcher } = reading()
   await world.until(() => events.length > 0)
@@ -115,7 +115,7 @@ it.each([
   fetcher.close()
 })
 
-it('tells where the log parts from what was read (KIP-320)', async () => {
+it('reports the offset at which the log diverges (KIP-320)', async () => {
   answerOnce({ divergingEpoch: { epoch: 3, endOffset: 5 } })
   const { partition, fetcher } = reading()
   partition.moveTo(9, 4)
@@ -125,7 +125,7 @@ it('tells where the log parts from what was read (KIP-320)', async () => {
   fetcher.close()
 })
 
-it('goes on after errors that pass, and after a session that the broker has forgotten', async () => {
+it('continues after retriable errors and after the broker evicts the session', async () => {
   stub.append('t', 0, ['a'])
   answerOnce({ errorCode: errorCodes.NOT_LEADER_OR_FOLLOWER })
   const { partition, fetcher } = reading()
@@ -138,7 +138,7 @@ it('goes on after errors that pass, and after a session that the broker has forg
   fetcher.close()
 })
 
-it('asks the leader where a follower lacks what was read, and does not read it again', async () => {
+it('returns to the leader if a follower lacks consumed records, without consuming them again', async () => {
   stub.append('t', 0, ['a'])
   const { partition, fetcher } = reading({ rackId: 'here' })
   await world.until(() => partition.chunks.length === 1)
@@ -150,7 +150,7 @@ it('asks the leader where a follower lacks what was read, and does not read it a
   fetcher.close()
 })
 
-it('asks for metadata where the leader names a follower that is not known, and does not ask the leader without end', async () => {
+it('refreshes metadata and backs off if the preferred replica is unknown', async () => {
   stub.answers.set(fetchApi.key, ({ topics }) => {
     return { responses: [{ topicId: topics[0].topicId, partitions: [{ partitionIndex: 0, preferredReadReplica: 7 }] }] }
   })
@@ -163,7 +163,7 @@ it('asks for metadata where the leader names a follower that is not known, and d
   stub.answers.delete(fetchApi.key)
 })
 
-it('reads from a follower that the leader names, until that is refused (KIP-392)', async () => {
+it('fetches from the preferred replica until it returns an error (KIP-392)', async () => {
   answerOnce({ preferredReadReplica: 1 })
   const { partition, fetcher } = reading({ rackId: 'here' })
   await world.until(() => partition.preferredReplica !== undefined)
@@ -175,7 +175,7 @@ it('reads from a follower that the leader names, until that is refused (KIP-392)
   fetcher.close()
 })
 
-it('keeps its position when a follower refuses it, though the follower was given up while the request was under way', async () => {
+it("keeps its position after a follower's error, even if the preferred replica was cleared during the request", async () => {
   const { partition, fetcher } = reading({ rackId: 'here' })
   stub.answers.set(fetchApi.key, ({ topics }) => {
     const isOfFollower = partition.preferredReplica !== undefined

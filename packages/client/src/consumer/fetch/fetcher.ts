@@ -15,10 +15,10 @@ import { endOfBatches, FetchedChunk } from './fetched-chunk.ts'
 
 export interface FetcherOptions {
   readonly cluster: Cluster
-  /** Connections of this reader alone: a fetch that waits for records must hold up no other reader. */
+  /** A connection purpose unique to this reader, so that its long polls block no other reader. */
   readonly purpose: ConnectionPurpose
   readonly minBytes: number
-  /** Of one answer, and of all that waits to be read. */
+  /** The limit for one response, and for all buffered data. */
   readonly maxBytes: number
   readonly maxWaitMs: number
   readonly partitionMaxBytes: number
@@ -26,14 +26,14 @@ export interface FetcherOptions {
   readonly isCrcChecked: boolean
   readonly rackId: string
   readonly followerMaxAgeMs: number
-  /** There is something to read. */
+  /** Called when new records are buffered. */
   readonly onData: () => void
-  /** The position is not, or no more, in the log; or the log was truncated below it, and this is where it parts. */
+  /** Called if the position is out of range, or if the log was truncated below it to `truncatedTo`. */
   readonly onLostPosition: (partition: AssignedPartition, truncatedTo?: number) => void
   readonly onFailed: (error: unknown) => void
 }
 
-/** The options that follow from a consumer's settings. */
+/** Derives the fetcher's options from a consumer's settings. */
 export function fetcherSettings(config: ConfigOf<typeof consumerSettings>) {
   return {
     isCommittedOnly: config.isolationLevel === 'read_committed',
@@ -47,12 +47,12 @@ export function fetcherSettings(config: ConfigOf<typeof consumerSettings>) {
   }
 }
 
-/** One way to a broker: a connection with a session, and one request at a time. */
-interface Lane {
+/** One connection to a broker with its fetch session. It has at most one request in flight. */
+interface Channel {
   readonly nodeId: number
   readonly purpose: ConnectionPurpose
   readonly session: FetchSession
-  /** What the request under way asks for; undefined while there is none. */
+  /** The partitions of the request in flight; `undefined` while the connection is idle. */
   asked: ReadonlyMap<AssignedPartition, Asked> | undefined
   failureCount: number
 }
@@ -60,37 +60,37 @@ interface Lane {
 interface Asked {
   readonly version: number
   readonly wanted: WantedPartition
-  /** As of when the request left. The preferred replica may expire meanwhile, or go with another request that fails. */
+  /** Whether the request went to a follower. The preferred replica may expire or be cleared while it is in flight. */
   readonly isOfFollower: boolean
 }
 
-/** Of how many answers of one partition there may be more than the one that is being read. */
+/** How many responses per partition may be buffered beyond the one being read. */
 const CHUNKS_AHEAD = 2
-/** A request may wait at the broker for records of some partitions. Others must not wait for it, so there is a second way. */
-const LANES_PER_NODE = 2
-/** From here on a request names topics by their ids. */
+/** A long poll for some partitions must not delay the others, so each broker gets a second connection. */
+const CHANNELS_PER_NODE = 2
+/** The first Fetch version that identifies topics by id. */
 const IDS_FROM = 13
-/** From here on a broker compares the epoch of what was read last with its log (KIP-320, KIP-595). */
+/** The first Fetch version in which the broker checks the last fetched epoch against its log (KIP-320, KIP-595). */
 const EPOCHS_FROM = 12
 const SESSIONS_FROM = 7
 
-/** What concerns the caller's rights or the topic for good; everything else passes with other metadata. */
-const lasting: ReadonlySet<ErrorName> = new Set([
+/** Partition errors that fail the consumer. All others are retried with fresh metadata. */
+const fatalErrors: ReadonlySet<ErrorName> = new Set([
   'TOPIC_AUTHORIZATION_FAILED',
   'UNSUPPORTED_VERSION',
   'INVALID_REQUEST',
 ])
 
 /**
- * Fetches ahead of what is read, from the brokers that lead partitions or are nearer than the leader. A partition is left out of
- * requests while enough of it waits to be read, and all are while the memory is full.
+ * Prefetches records from partition leaders or preferred replicas. A partition is not fetched while enough of it is
+ * buffered, and no partition is fetched while the buffer is full.
  */
 export class Fetcher {
-  /** Of records that have come, for metrics. */
+  /** The total bytes of fetched records, for metrics. */
   fetchedBytes = 0
   readonly #options: FetcherOptions
   readonly #partitions = new Set<AssignedPartition>()
-  readonly #lanes = new Map<number, Lane[]>()
+  readonly #channels = new Map<number, Channel[]>()
   #retry: Timer | undefined
   #isPumping = false
   #isClosed = false
@@ -110,7 +110,10 @@ export class Fetcher {
     this.#partitions.delete(partition)
   }
 
-  /** To be called when there is room, a position, or a partition that was paused. Costs nothing where nothing can be fetched. */
+  /**
+   * Schedules fetches. Call it when buffer space, a position or a resumed partition becomes available. It is cheap when
+   * idle.
+   */
   pump(): void {
     if (this.#isPumping || this.#isClosed) return
     this.#isPumping = true
@@ -124,7 +127,7 @@ export class Fetcher {
     this.#isClosed = true
     this.#retry?.cancel()
     this.#stopListening()
-    for (const { purpose } of [...this.#lanes.values()].flat()) this.#options.cluster.closeConnections(purpose)
+    for (const { purpose } of [...this.#channels.values()].flat()) this.#options.cluster.closeConnections(purpose)
   }
 
   get #bufferedBytes(): number {
@@ -155,7 +158,7 @@ export class Fetcher {
         leaderless.add(partition.topic)
         continue
       }
-      if (this.#isAsked(partition)) continue
+      if (this.#isInFlight(partition)) continue
       const ofNode = byNode.get(nodeId)
       if (ofNode === undefined) byNode.set(nodeId, [partition])
       else ofNode.push(partition)
@@ -166,15 +169,15 @@ export class Fetcher {
       this.#retry = cluster.clock.setTimer(retryAtMs - now, () => this.pump())
     }
     for (const [nodeId, partitions] of byNode) {
-      const lane = this.#freeLane(nodeId)
-      if (lane !== undefined) void this.#visit(lane, partitions, Math.ceil(room / byNode.size))
+      const channel = this.#freeChannel(nodeId)
+      if (channel !== undefined) void this.#fetchWithRecovery(channel, partitions, Math.ceil(room / byNode.size))
     }
   }
 
-  /** Whether a request is under way that will bring the records after its position. */
-  #isAsked(partition: AssignedPartition): boolean {
-    for (const lanes of this.#lanes.values()) {
-      for (const { asked } of lanes) if (asked?.get(partition)?.version === partition.version) return true
+  /** Whether a request for the partition's current position is in flight. */
+  #isInFlight(partition: AssignedPartition): boolean {
+    for (const channels of this.#channels.values()) {
+      for (const { asked } of channels) if (asked?.get(partition)?.version === partition.version) return true
     }
     return false
   }
@@ -191,30 +194,31 @@ export class Fetcher {
     return metadata.brokers.has(leader) ? leader : -1
   }
 
-  #freeLane(nodeId: number): Lane | undefined {
-    const lanes = this.#lanes.get(nodeId) ?? []
-    this.#lanes.set(nodeId, lanes)
-    const free = lanes.find(({ asked }) => asked === undefined)
-    if (free !== undefined || lanes.length === LANES_PER_NODE) return free
-    const purpose = lanes.length === 0 ? this.#options.purpose : (`${this.#options.purpose}:${lanes.length}` as const)
-    const lane: Lane = { nodeId, purpose, session: new FetchSession(), asked: undefined, failureCount: 0 }
-    lanes.push(lane)
-    return lane
+  #freeChannel(nodeId: number): Channel | undefined {
+    const channels = this.#channels.get(nodeId) ?? []
+    this.#channels.set(nodeId, channels)
+    const free = channels.find(({ asked }) => asked === undefined)
+    if (free !== undefined || channels.length === CHANNELS_PER_NODE) return free
+    const purpose =
+      channels.length === 0 ? this.#options.purpose : (`${this.#options.purpose}:${channels.length}` as const)
+    const channel: Channel = { nodeId, purpose, session: new FetchSession(), asked: undefined, failureCount: 0 }
+    channels.push(channel)
+    return channel
   }
 
-  async #visit(lane: Lane, partitions: readonly AssignedPartition[], room: number): Promise<void> {
+  async #fetchWithRecovery(channel: Channel, partitions: readonly AssignedPartition[], room: number): Promise<void> {
     const asked = new Map<AssignedPartition, Asked>()
     for (const partition of partitions) {
       const wanted = this.#wantedOf(partition)
       const isOfFollower = partition.preferredReplica !== undefined
       if (wanted !== undefined) asked.set(partition, { version: partition.version, wanted, isOfFollower })
     }
-    lane.asked = asked
+    channel.asked = asked
     try {
-      await this.#fetch(lane, asked, room)
-      lane.failureCount = 0
+      await this.#fetch(channel, asked, room)
+      channel.failureCount = 0
     } catch (error) {
-      lane.session.reset()
+      channel.session.reset()
       if (this.#isClosed) return
       if (this.#options.cluster.isClosed) {
         this.close()
@@ -222,25 +226,25 @@ export class Fetcher {
         return
       }
       if (!isRetriableError(error)) {
-        // The program may ask again, but not without end in one turn of the event loop.
+        // Back off, so that an application that retries at once does not spin.
         for (const partition of partitions) this.#backOff(partition)
         this.#options.onFailed(error)
         return
       }
-      lane.failureCount += 1
-      // The broker may have gone for good, and others lead its partitions.
+      channel.failureCount += 1
+      // The broker may be gone, and its partitions may have new leaders.
       this.#refresh(new Set(partitions.map(({ topic }) => topic)))
       for (const partition of partitions) partition.preferredReplica = undefined
-      await this.#options.cluster.clock.sleep(backoffAfter(lane.failureCount, this.#options.cluster.backoff))
+      await this.#options.cluster.clock.sleep(backoffAfter(channel.failureCount, this.#options.cluster.backoff))
     } finally {
-      lane.asked = undefined
+      channel.asked = undefined
       this.pump()
     }
   }
 
-  async #fetch(lane: Lane, asked: ReadonlyMap<AssignedPartition, Asked>, room: number): Promise<void> {
+  async #fetch(channel: Channel, asked: ReadonlyMap<AssignedPartition, Asked>, room: number): Promise<void> {
     const { cluster, minBytes, maxBytes, maxWaitMs, isCommittedOnly, rackId } = this.#options
-    const { nodeId, purpose, session } = lane
+    const { nodeId, purpose, session } = channel
     const connection = cluster.openedConnection(nodeId, purpose) ?? (await cluster.connection(nodeId, purpose))
     const known = [...asked.values()].map((one) => one.wanted)
     const versionMax = known.some(({ topicId }) => topicId === undefined) ? IDS_FROM - 1 : fetchApi.latestStable
@@ -266,8 +270,8 @@ export class Fetcher {
     if (this.#isClosed) return
     if (response.errorCode === 0) {
       session.accept(response.sessionId)
-      this.#take(asked, response)
-    } else this.#sessionFailed(lane, errorNameOf(response.errorCode))
+      this.#handleResponse(asked, response)
+    } else this.#sessionFailed(channel, errorNameOf(response.errorCode))
   }
 
   #wantedOf(partition: AssignedPartition): WantedPartition | undefined {
@@ -285,15 +289,15 @@ export class Fetcher {
     }
   }
 
-  /** Session errors are settled by a request that begins a new one. */
-  #sessionFailed({ nodeId, session }: Lane, errorName: ErrorName): void {
+  /** Recovers from a session error by starting a new session. Throws any other top-level error. */
+  #sessionFailed({ nodeId, session }: Channel, errorName: ErrorName): void {
     if (errorName === 'FETCH_SESSION_ID_NOT_FOUND') session.reset({ isGone: true })
     else if (errorName === 'INVALID_FETCH_SESSION_EPOCH' || errorName === 'FETCH_SESSION_TOPIC_ID_ERROR')
       session.reset()
-    else throw new KafkaError(errorName, `broker ${nodeId} refused to be read from: ${errorName}`)
+    else throw new KafkaError(errorName, `broker ${nodeId} rejected the fetch: ${errorName}`)
   }
 
-  #take(asked: ReadonlyMap<AssignedPartition, Asked>, response: FetchResponse): void {
+  #handleResponse(asked: ReadonlyMap<AssignedPartition, Asked>, response: FetchResponse): void {
     const byPlace = new Map<string, AssignedPartition>()
     for (const [partition, { wanted }] of asked) {
       byPlace.set(`${partition.partition} ${partition.topic}`, partition)
@@ -306,7 +310,7 @@ export class Fetcher {
     for (const { topic, topicId, partitions } of response.responses) {
       for (const result of partitions) {
         const partition = byPlace.get(`${result.partitionIndex} ${topic === '' ? topicId : topic}`)
-        // A rebalance or a seek may have passed since the request left.
+        // A rebalance or a seek may have happened while the request was in flight.
         if (partition === undefined || !this.#partitions.has(partition)) continue
         const { version, wanted, isOfFollower } = asked.get(partition)!
         if (partition.version !== version) continue
@@ -317,12 +321,12 @@ export class Fetcher {
         const { leaderId, leaderEpoch } = result.currentLeader
         if (leaderId >= 0) hints.push({ topic: partition.topic, partition: partition.partition, leaderId, leaderEpoch })
         if (result.errorCode !== 0) {
-          const mayBeStale = this.#refused(partition, errorNameOf(result.errorCode), isOfFollower)
+          const mayBeStale = this.#onPartitionError(partition, errorNameOf(result.errorCode), isOfFollower)
           if (mayBeStale && leaderId < 0) stale.add(partition.topic)
           continue
         }
         if (result.records !== null) memory ??= new SharedMemory(responseMemory, result.records, 0)
-        if (!this.#takePartition(partition, result, memory, isOfFollower)) continue
+        if (!this.#handlePartition(partition, result, memory, isOfFollower)) continue
         partition.fetchedTopicId = wanted.topicId
         hasData = true
       }
@@ -332,7 +336,7 @@ export class Fetcher {
     if (hasData) this.#options.onData()
   }
 
-  #takePartition(
+  #handlePartition(
     partition: AssignedPartition,
     result: FetchResponse['responses'][number]['partitions'][number],
     memory: SharedMemory | undefined,
@@ -344,7 +348,7 @@ export class Fetcher {
     partition.failureCount = 0
     if (divergingEpoch.epoch >= 0) {
       this.#backOff(partition)
-      // A follower that has lost the end of its log says so as well. What was read stands in the log of the leader all the same.
+      // A follower that lost the end of its log also reports divergence, but the leader still has the consumed records.
       if (isOfFollower) partition.preferredReplica = undefined
       else if (divergingEpoch.endOffset < offset) onLostPosition(partition, divergingEpoch.endOffset)
       else partition.fetchedEpoch = divergingEpoch.epoch
@@ -359,7 +363,8 @@ export class Fetcher {
         untilMs: cluster.clock.monotonicMs() + followerMaxAgeMs,
       }
       if (!cluster.metadata.brokers.has(preferredReadReplica)) {
-        // It was away when metadata was last asked for, and without its address the leader would be asked again and again.
+        // The replica was offline at the last metadata refresh. Without its address, the leader would be polled in a
+        // tight loop.
         this.#backOff(partition)
         this.#refresh(new Set([partition.topic]))
       }
@@ -382,30 +387,30 @@ export class Fetcher {
     this.fetchedBytes += records.length
     partition.fetchOffset = Math.max(end.offset, offset)
     partition.fetchedEpoch = end.leaderEpoch
-    // Behind the others next time, where the broker itself does not take turns.
+    // Move the partition to the end of the next request, for fairness on brokers that do not rotate partitions.
     this.#partitions.delete(partition)
     this.#partitions.add(partition)
     return true
   }
 
-  /** Whether other metadata may help. */
-  #refused(partition: AssignedPartition, errorName: ErrorName, isOfFollower: boolean): boolean {
+  /** Handles a partition error. Returns whether a metadata refresh may help. */
+  #onPartitionError(partition: AssignedPartition, errorName: ErrorName, isOfFollower: boolean): boolean {
     const { onLostPosition, onFailed } = this.#options
     this.#backOff(partition)
     partition.preferredReplica = undefined
     if (errorName === 'OFFSET_OUT_OF_RANGE') {
-      // A follower may be behind or ahead; the leader knows.
+      // A follower's log may be out of date, so only the leader's response resets the position.
       if (!isOfFollower) onLostPosition(partition)
       return false
     }
-    if (lasting.has(errorName)) {
+    if (fatalErrors.has(errorName)) {
       onFailed(new KafkaError(errorName, `${partition}: ${errorName}`))
       return false
     }
     return true
   }
 
-  /** Unless a new position comes first. */
+  /** Delays the partition's next fetch. A seek cancels the delay. */
   #backOff(partition: AssignedPartition): void {
     const { clock, backoff } = this.#options.cluster
     partition.failureCount += 1
@@ -425,7 +430,7 @@ export class Fetcher {
   }
 }
 
-/** The topic was deleted and created again. Its old position may lie inside the new log, and would skip the records before it. */
+/** Detects a recreated topic. The old position may be valid in the new log, and would skip the records before it. */
 function isOfNewTopic({ fetchedTopicId }: AssignedPartition, { topicId }: WantedPartition): boolean {
   return fetchedTopicId !== undefined && topicId !== undefined && topicId !== fetchedTopicId
 }

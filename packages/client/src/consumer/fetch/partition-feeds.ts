@@ -13,17 +13,17 @@ import { RecordSource, type Taken } from './record-source.ts'
 
 export interface PartitionFeedsOptions {
   readonly cluster: Cluster
-  /** Names the connections; unique within the client. */
+  /** The suffix of the fetch connections' purpose; unique within the client. */
   readonly name: string
   readonly config: ConfigOf<typeof consumerSettings>
   /** Where to start without a valid offset. Without it, a feed whose offset is not in the log stops as `isOutOfRange`. */
   readonly resetOf?: (topic: string) => OffsetReset
-  /** A feed has records, or has stopped. */
+  /** Called when a feed has records or has stopped. */
   readonly onData: () => void
   readonly onFailed: (error: unknown) => void
 }
 
-/** Partitions that share fetch requests, while the caller chooses which one to read next. It has no group. */
+/** Fetches several partitions with shared requests and no group, and lets the caller choose which one to read next. */
 export class PartitionFeeds {
   readonly #options: PartitionFeedsOptions
   readonly #feeds = new Map<AssignedPartition, PartitionFeed>()
@@ -54,7 +54,7 @@ export class PartitionFeeds {
     })
   }
 
-  /** A partition can have one open feed at a time. */
+  /** Opens a feed at an offset. A partition can have only one open feed at a time. */
   open({ topic, partition }: TopicPartition, offset: number | undefined): PartitionFeed {
     const assigned = new AssignedPartition(topic, partition)
     assigned.moveTo(offset)
@@ -97,7 +97,7 @@ export class PartitionFeed {
   readonly #partition: AssignedPartition
   readonly #owner: FeedOwner
   readonly #source: RecordSource<Uint8Array, Uint8Array>
-  /** A batch that a codec is decompressing, or has decompressed, and the position before it. */
+  /** A batch that is being decompressed or is ready, and the position before it. */
   #pending: { readonly position: number | undefined; taken?: Taken<ConsumedBatch> } | undefined
 
   constructor(partition: AssignedPartition, owner: FeedOwner) {
@@ -129,7 +129,7 @@ export class PartitionFeed {
     return taken.item
   }
 
-  /** Fetches the next batch even if other partitions fill the memory: the caller cannot read those before this one. */
+  /** Fetches the next batch even if other partitions fill the buffer, because the caller needs this partition first. */
   demand(): void {
     if (this.#partition.isDemanded) return
     this.#partition.isDemanded = true

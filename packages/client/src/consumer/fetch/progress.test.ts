@@ -2,7 +2,7 @@
 import { expect, it } from 'vitest'
 import { Progress } from './progress.ts'
 
-it('ends before the first record that is not done, in whatever order they are finished', () => {
+it('stops at the first unprocessed record, in whatever order records finish', () => {
   const progress = new Progress()
   expect(progress.handledUpTo(5)).toBe(5)
   for (const offset of [5, 6, 9, 10]) progress.begin(offset)
@@ -15,7 +15,7 @@ it('ends before the first record that is not done, in whatever order they are fi
   expect([progress.handledUpTo(11), progress.activeCount]).toEqual([11, 0])
 })
 
-it('holds no more than what is open', () => {
+it('retains only unfinished records', () => {
   const progress = new Progress()
   for (let offset = 0; offset < 10_000; offset += 1) {
     progress.begin(offset)

@@ -1,20 +1,20 @@
 /**
- * What of one partition has been handed over, and what of it is done. Records may be finished in any order; what can be
- * committed ends before the first that is not.
+ * Tracks which delivered records of one partition are processed. Records may finish in any order; the committable
+ * offset is that of the first unfinished one.
  */
 export class Progress {
-  /** Where what was handed over begins, piece by piece, in order. Those before `#first` are gone. */
+  /** The start offsets of the deliveries, in order. Entries before `#first` are finished. */
   #open: number[] = []
   #first = 0
   readonly #done = new Set<number>()
   #abandonedCount = 0
 
-  /** A record, or several in one piece, that begin at this offset are handed over. */
+  /** Records the delivery of a record or batch that starts at this offset. */
   begin(offset: number): void {
     this.#open.push(offset)
   }
 
-  /** The piece that began at this offset is done. */
+  /** Marks the delivery that started at this offset as processed. */
   finish(offset: number): void {
     if (this.#open[this.#first] !== offset) {
       this.#done.add(offset)
@@ -23,7 +23,7 @@ export class Progress {
     this.#first += 1
     while (this.#done.delete(this.#open[this.#first]!)) this.#first += 1
     if (this.#first === this.#open.length) {
-      // One at a time is the usual case, and the quickest way to empty the list.
+      // A single delivery is the usual case, and `pop` is the fastest way to empty the array.
       if (this.#first === 1) this.#open.pop()
       else this.#open = []
       this.#first = 0
@@ -33,22 +33,22 @@ export class Progress {
     }
   }
 
-  /** The program does not work on a piece any more, and it is not done: a loop was left. */
+  /** Records that the application left its loop without finishing a delivery. */
   abandon(): void {
     this.#abandonedCount += 1
   }
 
-  /** A piece that was abandoned is taken for done after all. */
+  /** Undoes `abandon` before the delivery is marked as processed after all. */
   readopt(): void {
     this.#abandonedCount -= 1
   }
 
-  /** How many pieces the program is working on. */
+  /** The number of deliveries that the application is processing. */
   get activeCount(): number {
     return this.#open.length - this.#first - this.#done.size - this.#abandonedCount
   }
 
-  /** The offset before which everything is done, where the next record to hand over is that at `position`. */
+  /** Returns the offset before which all records are processed, given the next offset to deliver. */
   handledUpTo(position: number): number {
     return this.#open[this.#first] ?? position
   }

@@ -10,7 +10,7 @@ import { RecordSource, type Taken } from './record-source.ts'
 
 const ANSWER_BYTES = 65_536
 
-/** Two partitions whose records came in one answer, which lies in memory of a pool. */
+/** Sets up two partitions whose records share one pooled response buffer. */
 function answered() {
   const pool = new MemoryPool(1_000_000)
   const answer = pool.take(ANSWER_BYTES)
@@ -33,7 +33,7 @@ function answered() {
   return { pool, source, nextBatch }
 }
 
-it('has the memory of an answer back once all of its batches are released', () => {
+it('returns a response buffer to the pool after all its batches are released', () => {
   const { pool, nextBatch } = answered()
   const [first, second] = [nextBatch(), nextBatch()]
   expect([first, second].map(({ recordCount }) => recordCount)).toEqual([2, 2])
@@ -46,7 +46,7 @@ it('has the memory of an answer back once all of its batches are released', () =
   expect(pool.freeBytes).toBe(ANSWER_BYTES)
 })
 
-it('names a batch that is released while its records are gone through', () => {
+it('throws if a batch is released during iteration', () => {
   const batch = answered().nextBatch()
   const readOn = () => {
     for (const _record of batch) batch.release()
@@ -54,7 +54,7 @@ it('names a batch that is released while its records are gone through', () => {
   expect(readOn).toThrow('the batch of t-0 at offset 0 was released')
 })
 
-it('leaves memory to the collector of garbage where a record was taken by itself', () => {
+it('does not reuse a buffer from which a single record was delivered', () => {
   const { pool, source, nextBatch } = answered()
   const { item } = source.takeRecord() as Taken<{ value: Uint8Array }>
   for (const batch of [nextBatch(), nextBatch()]) batch.release()

@@ -5,14 +5,14 @@ import type { AssignedPartition } from './assigned-partition.ts'
 import type { OpenBatch } from './fetched-chunk.ts'
 import type { Progress } from './progress.ts'
 
-/** Something that was handed over, and what has to hear that it is done. */
+/** A delivered record or batch, with the state to update when it is processed. */
 export interface Taken<Item> {
   readonly item: Item
   readonly partition: AssignedPartition
   readonly progress: Progress
-  /** Where it begins. */
+  /** The offset of its first record. */
   readonly offset: number
-  /** Of a record, where the source was told to keep them. */
+  /** The record's raw key and value, if `keepsBytes` is set. */
   readonly bytes?: RecordBytes | undefined
 }
 
@@ -20,28 +20,28 @@ export type MaybeTaken<Item> = Taken<Item> | undefined | Promise<Taken<Item> | u
 
 export interface RecordSourceOptions<K, V> {
   readonly decoderOf: (topic: string) => RecordDecoder<K, V>
-  /** After so many records of one partition it is the turn of another. */
+  /** The number of records to take from one partition before switching to another. */
   readonly turnRecords: number
-  /** There is room for more. */
+  /** Called when buffer space is freed. */
   readonly onRoom: () => void
   /** A deserializer failed for a transient reason, and the partition is rewound. Without this callback the error is thrown. */
   readonly onUnavailable?: (partition: AssignedPartition, error: DeserializerUnavailableError) => void
 }
 
-/** What decompression may add to one batch that is handed over, once there is something in it. */
+/** A delivered batch ends once its decompressed size exceeds this. */
 const INFLATED_BYTES_MAX = 16 * 1024 * 1024
 
 /**
- * Takes records and batches out of what was fetched, one partition after the other. It answers `undefined` when nothing is there, and
- * with a promise only where a codec or a deserializer does.
+ * Takes records and batches from the fetched data, rotating over partitions. Methods return `undefined` if nothing is
+ * buffered, and a promise only if a codec or deserializer is asynchronous.
  */
 export class RecordSource<K, V> {
   readonly #options: RecordSourceOptions<K, V>
-  /** In the order of their turns. */
+  /** The partitions in rotation order. */
   readonly #partitions = new Set<AssignedPartition>()
-  /** Whether records come with the bytes that they were made of. */
+  /** Whether to attach the raw key and value to each delivered record. */
   keepsBytes = false
-  /** Of the batches that were opened, for metrics. */
+  /** The total records in opened batches, for metrics. */
   recordCount = 0
   #current: AssignedPartition | undefined
   #turnCount = 0
@@ -59,7 +59,7 @@ export class RecordSource<K, V> {
     if (this.#current === partition) this.#current = undefined
   }
 
-  /** The next record. Rejects, or throws, where it cannot be read; the position stays there. */
+  /** Takes the next record. If it cannot be decoded, throws or rejects, and the position stays at that record. */
   takeRecord(): MaybeTaken<ConsumedRecord<K, V>> {
     for (;;) {
       const partition = this.#choose()
@@ -92,7 +92,7 @@ export class RecordSource<K, V> {
     }
   }
 
-  /** What is left of the next answer of a broker for one partition. */
+  /** Takes the remaining records of one partition's oldest fetch response. */
   takeBatch(): MaybeTaken<ConsumedBatch<K, V>> {
     const partition = this.#choose()
     if (partition === undefined) return undefined
@@ -101,7 +101,7 @@ export class RecordSource<K, V> {
     return this.#fill(partition, opened)
   }
 
-  /** The partition whose turn it is. */
+  /** Chooses the next partition to read from. */
   #choose(): AssignedPartition | undefined {
     const current = this.#current
     const isReadable = current?.isReadable === true
@@ -141,7 +141,7 @@ export class RecordSource<K, V> {
       return this.takeRecord()
     }
     partition.isOpening = false
-    // A seek or a rebalance came first: the record is not wanted here any more.
+    // A seek or a rebalance happened during deserialization, so discard the record.
     if (version !== partition.version) return this.takeRecord()
     if (partition.isLeaving || partition.isPaused) {
       partition.rewind()
@@ -152,7 +152,7 @@ export class RecordSource<K, V> {
     return record === undefined ? this.takeRecord() : this.#taken(partition, offset, record, bytes)
   }
 
-  /** Makes the partition read the failed record again. Returns if the failure is transient, and throws it otherwise. */
+  /** Rewinds the partition to the failed record. Returns if the failure is transient, and throws it otherwise. */
   #recover(partition: AssignedPartition, version: number, error: unknown): void {
     const { onUnavailable, onRoom } = this.#options
     const isCurrent = version === partition.version
@@ -163,7 +163,7 @@ export class RecordSource<K, V> {
     if (isCurrent) onUnavailable(partition, error)
   }
 
-  /** Goes to the next batch, or over to the next chunk. */
+  /** Advances to the next batch, or to the next chunk. */
   #open(partition: AssignedPartition): void | Promise<void> {
     const begin = (batch: OpenBatch | undefined): void => {
       if (batch === undefined) this.#endChunk(partition)
@@ -242,8 +242,8 @@ export class RecordSource<K, V> {
   }
 
   /**
-   * Does something with the partition that may take a promise, and goes on with `then` unless the partition has moved meanwhile.
-   * After an error reading begins again at the position.
+   * Runs a possibly asynchronous step and then calls `then`, unless the partition has moved in the meantime. After an
+   * error, the partition is rewound to its position.
    */
   #guarded<Value, Result>(
     partition: AssignedPartition,
@@ -273,7 +273,7 @@ export class RecordSource<K, V> {
   }
 }
 
-/** One after the other, so that a deserializer that has to ask for a schema asks once. */
+/** Decodes records sequentially, so that a deserializer fetches a missing schema only once. */
 async function decodeAll<K, V>(
   decoder: RecordDecoder<K, V>,
   batch: { readonly partition: number; readonly firstOffset: number; readonly opened: readonly OpenBatch[] },

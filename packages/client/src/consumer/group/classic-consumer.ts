@@ -25,12 +25,12 @@ export interface ClassicConsumerOptions extends Omit<GroupMemberOptions, 'protoc
   readonly rackId: string | null
 }
 
-/** How long a leader waits before it looks again for topics that are not there, at first and at most. */
+/** The backoff with which the group leader polls for subscribed topics that do not exist yet. */
 const MISSING_BACKOFF = { backoffMs: 500, backoffMaxMs: 10_000 }
 
 /**
- * A consumer in a classic group. Where all of its assignors are cooperative (KIP-429) it keeps its partitions while the group
- * rebalances, and gives up only what goes to another member; otherwise it gives up all of them before it joins again.
+ * A consumer in a classic group. If all its assignors are cooperative (KIP-429), it keeps its partitions during a
+ * rebalance and revokes only those that move. Otherwise it revokes all of them before it rejoins.
  */
 export class ClassicConsumer implements Membership, GroupProtocol {
   readonly type = 'consumer'
@@ -38,10 +38,10 @@ export class ClassicConsumer implements Membership, GroupProtocol {
   readonly #member: GroupMember
   readonly #isCooperative: boolean
   #owned: readonly TopicPartitions[] = []
-  /** What the last assignment gave, and when: sticky assignors want to know it after it was given up too. */
+  /** The last assignment and its generation. Sticky assignors need it even after the partitions were revoked. */
   #last: { readonly partitions: readonly TopicPartitions[]; readonly generationId: number } = noAssignment
   #committer: { readonly generation: Generation; readonly committer: Committer } | undefined
-  /** Topics and their sizes as they were in this round; another picture makes for another round. */
+  /** The subscribed topics at the last join. A change triggers a rebalance. */
   #joinedWith = ''
   #groupTopics: ReadonlySet<string> | undefined
   #ledWith = ''
@@ -104,7 +104,7 @@ export class ClassicConsumer implements Membership, GroupProtocol {
     const topics = this.#isCooperative ? new Set(subscription().topicsIn(cluster.metadata)) : new Set<string>()
     const given = this.#owned.filter(({ topic }) => !topics.has(topic))
     if (given.length === 0) return
-    await owner.giveUp(flat(given))
+    await owner.revoke(flat(given))
     this.#owned = this.#owned.filter((one) => !given.includes(one))
   }
 
@@ -119,7 +119,7 @@ export class ClassicConsumer implements Membership, GroupProtocol {
       await cluster.refresh({ topics: wanted.wantedMetadata })
     }
     const topics = wanted.topicsIn(cluster.metadata)
-    // Until it is known who leads the next round.
+    // Only the leader watches the group's topics, and the next leader is not known yet.
     this.#groupTopics = undefined
     this.#search?.cancel()
     this.#joinedWith = [...topics].sort().join()
@@ -147,7 +147,7 @@ export class ClassicConsumer implements Membership, GroupProtocol {
       return { memberId, groupInstanceId, ...told }
     })
     const wanted = new Set(subscriptions.flatMap(({ topics }) => topics))
-    // Other members may know of topics that this one has never heard of.
+    // Other members may subscribe to topics for which this client has no metadata.
     await cluster.refresh({ topics: wanted })
     this.#groupTopics = wanted
     this.#ledWith = sizesOf(wanted, cluster.metadata)
@@ -169,8 +169,8 @@ export class ClassicConsumer implements Membership, GroupProtocol {
     const given = before.filter((one) => !places.has(placeOf(one)))
     const kept = new Set(before.map(placeOf))
     if (given.length > 0) {
-      await owner.giveUp(given)
-      // The member that is to have them gets them in the round that this begins.
+      await owner.revoke(given)
+      // Rejoining starts the rebalance in which the new owner receives the revoked partitions.
       this.#member.rejoin('partitions were given up for other members')
     }
     this.#owned = partitions
@@ -178,7 +178,7 @@ export class ClassicConsumer implements Membership, GroupProtocol {
     await owner.take(now.filter((one) => !kept.has(placeOf(one))))
   }
 
-  /** Some clients that lead give every member the topics that they want themselves. */
+  /** Drops unsubscribed topics. Some clients, when they lead, assign their own topics to every member. */
   #subscribed(partitions: readonly TopicPartitions[]): readonly TopicPartitions[] {
     const { subscription, logger, groupId } = this.#options
     const wanted = subscription()
@@ -186,11 +186,14 @@ export class ClassicConsumer implements Membership, GroupProtocol {
       wanted.pattern === undefined ? wanted.names.includes(topic) : wanted.pattern.test(topic)
     const unwanted = partitions.filter((one) => !isWanted(one)).map(({ topic }) => topic)
     if (unwanted.length === 0) return partitions
-    logger?.warn({ groupId, topics: unwanted }, 'the leader of the group gave topics that are not subscribed to')
+    logger?.warn(
+      { groupId, topics: unwanted },
+      'the group leader assigned topics that this consumer does not subscribe to',
+    )
     return partitions.filter(isWanted)
   }
 
-  /** Joins again where the topics are not those any more that the group has shared out. */
+  /** Rejoins if the matching topics or their partition counts have changed since the last assignment. */
   #compare(now: MetadataSnapshot): void {
     const { generation } = this.#member
     if (generation === undefined) return
@@ -202,7 +205,7 @@ export class ClassicConsumer implements Membership, GroupProtocol {
     }
   }
 
-  /** The metadata of topics that are there is asked for from time to time anyway. */
+  /** Polls for topics that do not exist yet. Existing topics are covered by the periodic metadata refresh. */
   #searchMissing(): void {
     const { cluster } = this.#options
     this.#search?.cancel()
@@ -223,10 +226,13 @@ export class ClassicConsumer implements Membership, GroupProtocol {
 
 const noAssignment = { partitions: [], generationId: -1 } as const
 
-/** What members say in bytes of their own need not have the form that all others have; then they want what this one wants. */
+/**
+ * Decodes the metadata of a custom assignor. If it is not in the standard format, the member is assumed to subscribe to
+ * `topics`.
+ */
 function readSubscription(metadata: Uint8Array, topics: readonly string[]): Subscribed {
   try {
-    // Some say that they have a newer version and write the first.
+    // Some clients declare a newer version but write version 0.
     return decodeSubscription(metadata, 0)
   } catch (error) {
     if (!(error instanceof DecodeError)) throw error

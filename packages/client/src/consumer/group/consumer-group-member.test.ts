@@ -18,8 +18,10 @@ beforeEach(() => {
   events = []
 })
 
-/** The coordinator gives these partitions in its next answers; `undefined` changes nothing. */
-const scene = (answers, { wanted = ['t'], giveUp = async () => undefined } = {}) => {
+/**
+ * Starts a member whose coordinator sends these responses in order. A response without `partitions` changes nothing.
+ */
+const scene = (answers, { wanted = ['t'], revoke = async () => undefined } = {}) => {
   stub.answers.set(consumerGroupHeartbeatApi.key, () => {
     const { partitions, ...answer } = (answers.length > 1 ? answers.shift() : answers[0]) ?? {}
     const topicId = stub.metadata.topic('t').id
@@ -38,8 +40,8 @@ const scene = (answers, { wanted = ['t'], giveUp = async () => undefined } = {})
     subscription: () => new Subscription(wanted, { excludesInternal: true }),
     owner: {
       take: async (partitions) => void told('take', partitions),
-      giveUp: async (partitions) => {
-        await giveUp()
+      revoke: async (partitions) => {
+        await revoke()
         told('give up', partitions)
       },
       stopAll: () => events.push('stop'),
@@ -53,7 +55,7 @@ const scene = (answers, { wanted = ['t'], giveUp = async () => undefined } = {})
 const heartbeats = () => stub.asked.map(({ request }) => request)
 const owned = ({ topicPartitions }) => topicPartitions?.flatMap(({ partitions }) => partitions).join('') ?? null
 
-it('says everything once, and then what has changed', async () => {
+it('sends all fields in the first heartbeat and then only changes', async () => {
   const member = scene([{ partitions: [0, 1] }, {}])
   await world.until(() => events.length === 1)
   expect(member.committer).toMatchObject({ generationId: 1 })
@@ -69,13 +71,13 @@ it('says everything once, and then what has changed', async () => {
   expect(heartbeats().at(-1)).toMatchObject({ memberEpoch: -1 })
 })
 
-it('tells that it has given up a partition once that is true, and keeps its place meanwhile', async () => {
+it('acknowledges a revocation only after it completes, and keeps sending heartbeats meanwhile', async () => {
   let agree = () => undefined
-  const giveUp = () =>
+  const revoke = () =>
     new Promise((resolve) => {
       agree = resolve
     })
-  scene([{ partitions: [0, 1] }, { partitions: [1, 2], memberEpoch: 2 }, { memberEpoch: 2 }], { giveUp })
+  scene([{ partitions: [0, 1] }, { partitions: [1, 2], memberEpoch: 2 }, { memberEpoch: 2 }], { revoke })
   await world.advance(3_500)
   expect(events).toEqual(['take 01'])
   expect(heartbeats().slice(2).map(owned)).toEqual([null, null, null])
@@ -86,7 +88,7 @@ it('tells that it has given up a partition once that is true, and keeps its plac
   expect(heartbeats().map(owned)).toContain('12')
 })
 
-it('loses everything when it is fenced, and joins anew', async () => {
+it('loses its partitions when it is fenced, and rejoins', async () => {
   scene([
     { partitions: [0] },
     { errorCode: errorCodes.FENCED_MEMBER_EPOCH },
@@ -98,13 +100,13 @@ it('loses everything when it is fenced, and joins anew', async () => {
   expect(heartbeats()[2]).toMatchObject({ memberEpoch: 0, topicPartitions: [] })
 })
 
-it('hands patterns to the coordinator, which wants them to match whole names', async () => {
+it('converts a pattern to one that matches entire topic names for the coordinator', async () => {
   scene([{}], { wanted: /^orders\./i })
   await world.until(() => heartbeats().length > 0)
   expect(heartbeats()[0]).toMatchObject({ subscribedTopicNames: [], subscribedTopicRegex: '(?i).*(?:^orders\\.).*' })
 })
 
-it('ends with an error that does not pass, and says what the coordinator said', async () => {
+it("fails on a fatal error with the coordinator's message", async () => {
   scene([{ errorCode: errorCodes.UNSUPPORTED_ASSIGNOR, errorMessage: 'there is only range' }])
   await world.until(() => events.length > 0)
   expect(events).toEqual(['group g: there is only range'])

@@ -23,7 +23,7 @@ export interface ConsumerGroupMemberOptions {
   readonly groupInstanceId?: string | undefined
   readonly rackId: string | null
   readonly sessionTimeoutMs: number
-  /** How long the coordinator waits for partitions that this member is to give up. */
+  /** How long the coordinator waits for this member to revoke partitions. */
   readonly rebalanceTimeoutMs: number
   readonly remoteAssignor?: string | undefined
   readonly subscription: () => Subscription
@@ -35,13 +35,13 @@ type TopicIds = readonly { readonly topicId: Uuid; readonly partitions: readonly
 
 const LEAVES = -1
 const LEAVES_FOR_A_WHILE = -2
-/** From here on a member chooses its id itself, and may subscribe to a pattern. */
+/** The first heartbeat version with client-generated member ids and pattern subscriptions. */
 const PATTERNS_FROM = 1
 const ID_BYTES = 16
 
 /**
- * A consumer in a group of the consumer protocol (KIP-848): the coordinator shares the partitions out, and each heartbeat tells it what
- * this member has and brings what it is to have. Only what moves is given up; the other partitions are read on.
+ * A member of a consumer-protocol group (KIP-848). The coordinator computes the assignment. Each heartbeat reports the
+ * owned partitions and returns the target assignment. Only partitions that move are revoked.
  */
 export class ConsumerGroupMember implements Membership {
   readonly #options: ConsumerGroupMemberOptions
@@ -52,7 +52,7 @@ export class ConsumerGroupMember implements Membership {
   #owned: readonly TopicPartition[] = []
   #target: TopicIds = []
   #isReconciling = false
-  #told = ''
+  #lastSent = ''
 
   constructor(options: ConsumerGroupMemberOptions) {
     this.#options = options
@@ -74,7 +74,7 @@ export class ConsumerGroupMember implements Membership {
 
   start(): void {
     if (this.#heartbeats.isRunning) return
-    this.#beginAnew()
+    this.#resetMembership()
     this.#heartbeats.start()
   }
 
@@ -88,7 +88,7 @@ export class ConsumerGroupMember implements Membership {
 
   learn(errorName: ErrorName, committer: Committer): void {
     if (committer !== this.#committer) return
-    // The epoch has moved on with a heartbeat whose answer is on its way.
+    // The response to a heartbeat in flight carries a newer epoch.
     if (errorName === 'STALE_MEMBER_EPOCH') this.#heartbeats.beatNow()
     else if (errorName === 'UNKNOWN_MEMBER_ID' || errorName === 'FENCED_MEMBER_EPOCH') this.#lose(errorName)
   }
@@ -97,7 +97,7 @@ export class ConsumerGroupMember implements Membership {
     this.#heartbeats.beatNow()
   }
 
-  #beginAnew(): void {
+  #resetMembership(): void {
     this.#epoch = 0
     this.#committer = undefined
     this.#owned = []
@@ -133,7 +133,7 @@ export class ConsumerGroupMember implements Membership {
     }
   }
 
-  /** Everything in the first heartbeat and after a failure, and otherwise only what has changed. */
+  /** Builds a heartbeat: all fields when joining or after a failure, and otherwise only those that changed. */
   #request(version: number) {
     const { groupId, groupInstanceId = null, rackId, rebalanceTimeoutMs, remoteAssignor, subscription } = this.#options
     const { pattern, names } = subscription()
@@ -150,8 +150,8 @@ export class ConsumerGroupMember implements Membership {
     }
     const topicPartitions = this.#ownedIds()
     const what = JSON.stringify([wanted, topicPartitions])
-    const isNews = what !== this.#told
-    this.#told = what
+    const isNews = what !== this.#lastSent
+    this.#lastSent = what
     const state = { memberEpoch: this.#epoch, instanceId: groupInstanceId }
     const isFull = this.#epoch === 0 || this.#heartbeats.isRetrying
     if (!isFull && !isNews) return { ...who, ...state }
@@ -187,12 +187,12 @@ export class ConsumerGroupMember implements Membership {
     throw new KafkaError(errorName, `group ${this.#options.groupId}: ${message ?? errorName}`)
   }
 
-  /** Others may have what this member had. It begins anew under the same id. */
+  /** Drops all partitions, which other members may already own, and rejoins with the same member id. */
   #lose(errorName: ErrorName): void {
     const { groupId, logger, owner } = this.#options
-    logger?.warn({ groupId, memberId: this.#memberId, errorName }, 'lost its place in the group')
+    logger?.warn({ groupId, memberId: this.#memberId, errorName }, 'the member was removed from its group')
     this.#heartbeats.suspend()
-    this.#beginAnew()
+    this.#resetMembership()
     owner.stopAll()
     owner.loseAll().then(
       () => this.#heartbeats.beatNow(),
@@ -200,7 +200,7 @@ export class ConsumerGroupMember implements Membership {
     )
   }
 
-  /** Gives up and takes until the member has what the coordinator wants it to have. Heartbeats go on meanwhile. */
+  /** Revokes and adds partitions until the assignment matches the target. Heartbeats continue meanwhile. */
   #reconcile(): void {
     if (this.#isReconciling) return
     this.#isReconciling = true
@@ -220,7 +220,7 @@ export class ConsumerGroupMember implements Membership {
       const places = new Set(wanted.map(placeOf))
       const given = this.#owned.filter((one) => !places.has(placeOf(one)))
       if (given.length > 0) {
-        await owner.giveUp(given)
+        await owner.revoke(given)
         this.#owned = this.#owned.filter((one) => !given.includes(one))
         this.#heartbeats.beatNow()
         if (target !== this.#target || !this.#heartbeats.isRunning) continue
@@ -233,7 +233,7 @@ export class ConsumerGroupMember implements Membership {
     }
   }
 
-  /** Topics come by their ids, and one that was created just now may not be known yet. */
+  /** Resolves the target's topic ids to names, and refreshes metadata for topics that were just created. */
   async #named(target: TopicIds): Promise<TopicPartition[]> {
     const { cluster, subscription } = this.#options
     for (let failureCount = 1; ; failureCount += 1) {
@@ -245,7 +245,7 @@ export class ConsumerGroupMember implements Membership {
       } catch (error) {
         if (!isRetriableError(error) || cluster.isClosed) throw error
       }
-      // It may have been deleted since; the coordinator will say so.
+      // If the topic has been deleted, the coordinator will send a new target.
       if (missing.some(({ topicId }) => cluster.metadata.topicById(topicId) === undefined)) {
         await cluster.clock.sleep(backoffAfter(failureCount))
       }
@@ -257,7 +257,7 @@ export class ConsumerGroupMember implements Membership {
   }
 }
 
-/** The coordinator wants a pattern to match a whole name, where ours looks for it anywhere. */
+/** Converts a pattern for the coordinator, which matches entire names, whereas a `RegExp` matches substrings. */
 function serverPattern({ source, flags }: RegExp): string {
   return `${flags.includes('i') ? '(?i)' : ''}.*(?:${source}).*`
 }

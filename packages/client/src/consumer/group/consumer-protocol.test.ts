@@ -23,7 +23,7 @@ const subscriptions = [
 ]
 const assignment = '000000010001610000000300000000000000010000000200000000'
 
-it('writes the subscriptions that Kafka writes, and reads them', () => {
+it('encodes and decodes subscriptions as Kafka does', () => {
   expect([0, 1, 2, 3].map((version) => hex(encodeSubscription(subscription, version)))).toEqual(subscriptions)
   const read = decodeSubscription(Buffer.from(subscriptions[3], 'hex'))
   expect(hex(encodeSubscription(read))).toBe(subscriptions[3])
@@ -33,12 +33,12 @@ it('writes the subscriptions that Kafka writes, and reads them', () => {
   })
 })
 
-it('reads what a version to come has added behind what is known', () => {
+it('ignores the extra fields of a future version', () => {
   const bytes = Buffer.from(`0009${subscriptions[3].slice(4)}ffff`, 'hex')
   expect(decodeSubscription(bytes)).toMatchObject({ generationId: 5, rackId: 'r1' })
 })
 
-it('writes and reads assignments, and takes no bytes for no partitions', () => {
+it('encodes and decodes assignments, and reads empty bytes as no partitions', () => {
   const value = { partitions: [{ topic: 'a', partitions: [0, 1, 2] }], userData: new Uint8Array(0) }
   expect([0, 3].map((version) => hex(encodeAssignment(value, version)))).toEqual([
     `0000${assignment}`,
@@ -48,6 +48,6 @@ it('writes and reads assignments, and takes no bytes for no partitions', () => {
   expect(decodeAssignment(new Uint8Array(0))).toEqual({ partitions: [], userData: null })
 })
 
-it.each(['', '00', 'ffff0000', '0001000f424000'])('refuses %j', (text) => {
+it.each(['', '00', 'ffff0000', '0001000f424000'])('rejects %j', (text) => {
   expect(() => decodeSubscription(Buffer.from(text, 'hex'))).toThrow(DecodeError)
 })

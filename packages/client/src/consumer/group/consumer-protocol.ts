@@ -1,12 +1,12 @@
 /**
- * What consumers of a classic group tell each other inside of JoinGroup and SyncGroup: a version, and behind it a message
- * of that version. Each version begins as the one before it, so what a newer member adds is passed over.
+ * The subscriptions and assignments that classic consumers embed in JoinGroup and SyncGroup: a version followed by a
+ * message. Each version only appends fields, so the additions of a newer member are ignored.
  */
 import { DecodeError, type MessageCodec, Reader, Writer } from '@ottla/protocol'
 import { consumerProtocolAssignment, consumerProtocolSubscription } from '@ottla/protocol/records'
 import { compareText, type MemberSubscription, type TopicPartitions } from '../assignors/assignor.ts'
 
-/** Two bytes of metadata may become an object of a hundred. */
+/** Limits the decoded elements, because two bytes of metadata can become an object of a hundred bytes. */
 const ELEMENTS_MAX = 1_000_000
 
 export type Subscription = Omit<MemberSubscription, 'memberId' | 'groupInstanceId'>
@@ -27,7 +27,7 @@ export function encodeSubscription(
   return writer.finish()
 }
 
-/** Throws a `DecodeError` for bytes that are something else. */
+/** Throws a `DecodeError` if the bytes are not a subscription. */
 export function decodeSubscription(bytes: Uint8Array, versionMax?: number): Subscription {
   return decode(consumerProtocolSubscription, bytes, versionMax)
 }
@@ -42,7 +42,7 @@ export function encodeAssignment(
   return writer.finish()
 }
 
-/** No bytes at all stand for no partitions: a coordinator answers so for a member that the leader forgot. */
+/** Empty bytes mean no partitions. The coordinator sends them to a member that the leader omitted. */
 export function decodeAssignment(bytes: Uint8Array): AssignedPartitions {
   if (bytes.length === 0) return { partitions: [], userData: null }
   const { assignedPartitions, userData } = decode(consumerProtocolAssignment, bytes)

@@ -4,18 +4,18 @@ import type { Connection } from '../../connection/connection.ts'
 import { ClientError } from '../../errors.ts'
 import type { CoordinatorLink } from './group-protocol.ts'
 
-/** Longer than most rebalances, which then cost no further request. */
+/** Longer than most rebalances, so that they need no probe. */
 const PROBE_INTERVAL_MS = 5_000
 
 /**
- * The coordinator of a group as the cluster knows it. What waits for other members goes on a connection of this member alone;
- * `name` tells members of one client apart.
+ * Creates the link to a group's coordinator. Requests that wait for other members use a connection private to this
+ * member; `name` distinguishes the members of one client.
  */
 export function coordinatorLink(cluster: Cluster, groupId: string, name: string): CoordinatorLink & { close(): void } {
   const waiting = `coordinator:${name}` as const
   return {
     async send(api, request, { isUrgent = false, timeoutMs, versionMax } = {}) {
-      // What else would be tried again and again has to end with the client.
+      // Throw a non-retriable error, so that retry loops end when the client closes.
       if (cluster.isClosed) throw new ClientError('closed', 'the client was closed')
       const purpose = isUrgent ? 'coordinator' : waiting
       const { nodeId, connection } = await cluster.coordinator('group', groupId, { purpose })
@@ -32,8 +32,8 @@ export function coordinatorLink(cluster: Cluster, groupId: string, name: string)
 }
 
 /**
- * A join may wait for minutes by right, and a machine that loses power closes no connection. So the broker is asked on another
- * connection whether it is still there; if not, the waiting connection is closed. Returns the function that ends the probing.
+ * A join may legitimately wait for minutes, and a machine that loses power closes no connections. This probes the
+ * broker on another connection and closes the waiting one if the probe fails. Returns a function that stops probing.
  */
 function probeWhileWaiting(cluster: Cluster, nodeId: number, waiting: Connection): () => void {
   let isOver = false
@@ -42,7 +42,7 @@ function probeWhileWaiting(cluster: Cluster, nodeId: number, waiting: Connection
   async function probe(): Promise<void> {
     try {
       const connection = await cluster.connection(nodeId, 'coordinator')
-      // The oldest version, which names no client software.
+      // Version 0 needs no client software name.
       await connection.send(apiVersionsApi, {}, { versionMax: 0 })
       if (!isOver) timer = probeLater()
     } catch (error) {

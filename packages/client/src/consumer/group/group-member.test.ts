@@ -6,7 +6,7 @@ import { expect, it } from 'vitest'
 import { ConnectionError } from '../../connection/connection-error.ts'
 import { GroupMember } from './group-member.ts'
 
-/** A coordinator whose answers are the test's: each is taken from the list of its API, and the last one stays. */
+/** Sets up a scripted coordinator. Each API's responses are used in order, and the last one repeats. */
 function scene(answers = {}, options = {}) {
   const world = new World(1)
   const asked = []
@@ -57,7 +57,7 @@ function scene(answers = {}, options = {}) {
 const failing = (errorName, more = {}) => ({ errorCode: errorCodes[errorName], ...more })
 const isStable = (member) => () => member.state === 'stable'
 
-it('takes its id, joins, leads, shares out and keeps its place', async () => {
+it('obtains a member id, joins as leader, assigns and sends heartbeats', async () => {
   const members = ['m-1', 'm-2'].map((memberId) => ({ memberId, metadata: new Uint8Array(0), groupInstanceId: null }))
   const { world, member, asked, events, names } = scene({
     [joinGroupApi.key]: [failing('MEMBER_ID_REQUIRED'), { leader: 'm-1', members }],
@@ -74,7 +74,7 @@ it('takes its id, joins, leads, shares out and keeps its place', async () => {
   expect(names().slice(3)).toEqual(['Heartbeat', 'Heartbeat', 'Heartbeat'])
 })
 
-it('joins again when the group rebalances, and keeps its place while it gives up what it had', async () => {
+it('rejoins on a rebalance, and keeps sending heartbeats while it prepares', async () => {
   let finish = () => undefined
   let isAsked = false
   const prepareJoin = () =>
@@ -98,7 +98,7 @@ it('joins again when the group rebalances, and keeps its place while it gives up
   expect(names().slice(-2)).toEqual(['Join', 'Sync'])
 })
 
-it('tells at once that its place is lost, and joins as a new member', async () => {
+it('reports lost membership immediately and joins as a new member', async () => {
   const { world, member, asked, events } = scene({
     [heartbeatApi.key]: [failing('UNKNOWN_MEMBER_ID'), { errorCode: 0 }],
   })
@@ -109,7 +109,7 @@ it('tells at once that its place is lost, and joins as a new member', async () =
   expect(asked[3]).toMatchObject({ api: 'JoinGroup', memberId: '' })
 })
 
-it('takes itself for lost when it has no answer for longer than a session', async () => {
+it('assumes that its membership is lost after a session timeout without responses', async () => {
   const { world, member, events, asked } = scene({
     [heartbeatApi.key]: [{ errorCode: 0 }, () => new Promise(() => undefined)],
   })
@@ -119,11 +119,11 @@ it('takes itself for lost when it has no answer for longer than a session', asyn
   expect(events).not.toContain('lost')
   await world.advance(2_000)
   expect(events).toContain('lost')
-  // The coordinator may be the same one, and know the member still.
+  // The coordinator may still know the member, so it rejoins with the same id.
   expect(asked.at(-2)).toMatchObject({ api: 'JoinGroup', memberId: 'm-1' })
 })
 
-it('ignores what the group says of a generation that is over', async () => {
+it('ignores errors from an earlier generation', async () => {
   const { world, member, events } = scene()
   member.start()
   await world.until(isStable(member))
@@ -133,7 +133,7 @@ it('ignores what the group says of a generation that is over', async () => {
   expect(events).toContain('lost')
 })
 
-it('looks for the coordinator again where it has moved or cannot be reached', async () => {
+it('looks up the coordinator again if it has moved or is unreachable', async () => {
   const { world, member, events, names } = scene({
     [joinGroupApi.key]: [failing('NOT_COORDINATOR'), new ConnectionError('closed', 'gone'), {}],
     [syncGroupApi.key]: [failing('COORDINATOR_NOT_AVAILABLE'), { assignment: new Uint8Array([7]) }],
@@ -144,7 +144,7 @@ it('looks for the coordinator again where it has moved or cannot be reached', as
   expect(events.filter((event) => event === 'forget')).toHaveLength(3)
 })
 
-it('says once that a new cluster has no coordinator yet, and joins for the reason that it had', async () => {
+it('logs once that a new cluster has no coordinator, and keeps its join reason', async () => {
   const lines = []
   const log = (fields, text) => void lines.push([text, fields.reason ?? fields.error.errorName])
   const none = new KafkaError('COORDINATOR_NOT_AVAILABLE', 'coordinator of group g')
@@ -162,7 +162,7 @@ it('says once that a new cluster has no coordinator yet, and joins for the reaso
   expect(reasons).toEqual(Array(5).fill('the member starts'))
 })
 
-it('warns where a group stays out of reach', async () => {
+it('warns if the group stays unreachable', async () => {
   const warnings = []
   const logger = { debug: () => undefined, warn: (fields) => void warnings.push(fields.error.message) }
   const refused = new ConnectionError('unreachable', 'nobody there')
@@ -173,7 +173,7 @@ it('warns where a group stays out of reach', async () => {
 })
 
 it.each(['FENCED_INSTANCE_ID', 'GROUP_AUTHORIZATION_FAILED', 'INCONSISTENT_GROUP_PROTOCOL'])(
-  'ends with %s, in a join and in a heartbeat',
+  'fails on %s in a join or a heartbeat',
   async (errorName) => {
     for (const api of [joinGroupApi, heartbeatApi]) {
       const { world, member, events } = scene({ [api.key]: [failing(errorName)] })
@@ -186,7 +186,7 @@ it.each(['FENCED_INSTANCE_ID', 'GROUP_AUTHORIZATION_FAILED', 'INCONSISTENT_GROUP
   },
 )
 
-it('leaves at once, past a join that waits for others', async () => {
+it('leaves immediately while a join is waiting for other members', async () => {
   const { world, member, asked } = scene({
     [joinGroupApi.key]: [failing('MEMBER_ID_REQUIRED'), () => new Promise(() => undefined)],
   })
@@ -197,7 +197,7 @@ it('leaves at once, past a join that waits for others', async () => {
   await world.until(() => member.state === 'out')
 })
 
-it('only falls silent as a static member', async () => {
+it('sends no LeaveGroup as a static member', async () => {
   const { world, member, names } = scene({}, { member: { groupInstanceId: 'i' } })
   member.start()
   await world.until(isStable(member))

@@ -13,12 +13,13 @@ import { within } from '../../within.ts'
 import type { CoordinatorLink, Generation, GroupProtocol } from './group-protocol.ts'
 import { logFailure } from './log-failure.ts'
 
+/** The settings and protocol of a classic group member. */
 export interface GroupMemberOptions {
   readonly groupId: string
-  /** Static membership (KIP-345): a restart within the session time-out changes nothing in the group. */
+  /** Enables static membership (KIP-345): a restart within the session timeout causes no rebalance. */
   readonly groupInstanceId?: string | undefined
   readonly sessionTimeoutMs: number
-  /** How long the others wait for this member to join again. */
+  /** How long the group waits for this member to rejoin. */
   readonly rebalanceTimeoutMs: number
   readonly heartbeatIntervalMs: number
   readonly protocol: GroupProtocol
@@ -26,34 +27,36 @@ export interface GroupMemberOptions {
   readonly clock: Clock
   readonly backoff?: BackoffOptions
   readonly logger?: Logger | undefined
-  /** The member is out for good: the group refuses it, or its protocol threw. */
+  /** Called when the member stops after a fatal group error or an exception from its protocol. */
   readonly onFailed: (error: unknown) => void
 }
 
 /**
- * What a member is doing:
+ * The state of a classic group member:
  *
- *   out ──▶ preparing ──▶ joining ──▶ assigning ──▶ syncing ──▶ settling ──▶ stable
- *               ▲             │           │            │            │           │
- *               └─────────────┴───────────┴────────────┴────────────┴───────────┘   another round
+ * ```
+ * out ──▶ preparing ──▶ joining ──▶ assigning ──▶ syncing ──▶ settling ──▶ stable
+ *             ▲             │           │            │            │           │
+ *             └─────────────┴───────────┴────────────┴────────────┴───────────┘   rebalance
+ * ```
  *
- * `assigning` is for the one that leads. Heartbeats go out in every state in which the member has a generation but `joining`
- * and `syncing`: there the request that waits stands for them.
+ * Only the group leader enters `assigning`. A member with a generation sends heartbeats in every state except `joining`
+ * and `syncing`, in which the pending request keeps its session alive.
  */
 export type MemberState = 'out' | 'preparing' | 'joining' | 'assigning' | 'syncing' | 'settling' | 'stable'
 
-/** Longer than the broker itself waits for the members. */
+/** Added to the rebalance timeout, so that the broker's wait for members ends before the request times out. */
 const JOIN_EXTRA_MS = 5_000
-/** A busy coordinator gets this long for a heartbeat, as far as the session lasts. */
-const HEARTBEAT_PATIENCE_MS = 10_000
-/** From here on, a request takes several members out. */
+/** The minimum time that a busy coordinator gets for a heartbeat, capped by the session timeout. */
+const HEARTBEAT_TIMEOUT_MS_MIN = 10_000
+/** The first LeaveGroup version that takes a list of members. */
 const LEAVE_MANY_FROM = 3
-/** A reason is for people who read logs. */
+/** The maximum length of a join or leave reason, which the coordinator only logs. */
 const REASON_CHARACTERS_MAX = 255
 
-/** Errors after which the same member asks again, and after which it first looks for the coordinator. */
-const passing: ReadonlySet<ErrorName> = new Set(['COORDINATOR_LOAD_IN_PROGRESS', 'REBALANCE_IN_PROGRESS'])
-const moved: ReadonlySet<ErrorName> = new Set(['NOT_COORDINATOR', 'COORDINATOR_NOT_AVAILABLE'])
+/** Errors that are retried with the same coordinator, and errors that need a new coordinator lookup. */
+const retriedInPlace: ReadonlySet<ErrorName> = new Set(['COORDINATOR_LOAD_IN_PROGRESS', 'REBALANCE_IN_PROGRESS'])
+const coordinatorMoved: ReadonlySet<ErrorName> = new Set(['NOT_COORDINATOR', 'COORDINATOR_NOT_AVAILABLE'])
 
 /** The errors of a commit that concern the membership. Others, such as a deleted topic, concern only that commit. */
 const aboutMembership: ReadonlySet<ErrorName> = new Set([
@@ -61,29 +64,29 @@ const aboutMembership: ReadonlySet<ErrorName> = new Set([
   'UNKNOWN_MEMBER_ID',
   'ILLEGAL_GENERATION',
   'FENCED_INSTANCE_ID',
-  ...moved,
+  ...coordinatorMoved,
 ])
 /** How long `leave` waits for the member id. Brokers before Kafka 2.2 send it only when the rebalance is complete. */
 const MEMBER_ID_WAIT_MS = 5_000
 
 /**
- * One member of a classic group, whatever the group is for: joins, syncs, keeps its place by heartbeats, joins again when the group
- * rebalances, and leaves.
+ * A member of a classic group of any protocol type. It joins, syncs, sends heartbeats, rejoins on a rebalance, and
+ * leaves.
  */
 export class GroupMember {
   readonly #options: GroupMemberOptions
   #state: MemberState = 'out'
   #memberId = ''
   #generation: Generation | undefined
-  /** Set while another round is due. */
+  /** The reason for the next join; `undefined` if no rejoin is needed. */
   #reason: string | undefined
   #isLost = false
   #isLeaving = true
-  #life: Promise<void> = Promise.resolve()
+  #rebalances: Promise<void> = Promise.resolve()
   #wake: () => void = () => undefined
   #heartbeat: Timer | undefined
   #session: Timer | undefined
-  /** Attempts in a row, of joins and of heartbeats, to which the coordinator has given no answer to go on with. */
+  /** The number of consecutive failed joins and heartbeats. */
   #failureCount = 0
   /** The join that is in flight. `memberId` resolves with the id in its response, once the request has been sent. */
   #joining: { isCancelled: boolean; memberId?: Promise<string> } | undefined
@@ -96,37 +99,37 @@ export class GroupMember {
     return this.#state
   }
 
-  /** Undefined while the member is not in the group. */
+  /** The current generation; `undefined` while the member is not in the group. */
   get generation(): Generation | undefined {
     return this.#generation
   }
 
-  /** Joins, and stays until `leave`. */
+  /** Joins the group and stays in it until `leave`. */
   start(): void {
     if (!this.#isLeaving) return
     this.#isLeaving = false
     this.#reason = 'the member starts'
-    this.#life = this.#life.then(() => this.#live())
+    this.#rebalances = this.#rebalances.then(() => this.#runRebalances())
   }
 
-  /** Has the member join again, because what it wants or is has changed. */
+  /** Requests a rejoin, for example because the subscription has changed. */
   rejoin(reason: string): void {
     this.#reason ??= reason
     this.#wake()
   }
 
-  /** What the group answered to something that was asked in a generation, such as a commit. */
+  /** Handles the error of another request made in a generation, such as an offset commit. */
   learn(errorName: ErrorName, generation: Generation): void {
-    if (this.#isCurrent(generation) && aboutMembership.has(errorName)) this.#answered(errorName, generation)
+    if (this.#isCurrent(generation) && aboutMembership.has(errorName)) this.#onMemberError(errorName, generation)
   }
 
   /**
-   * Leaves the group at once, whatever the member is doing. A static member only falls silent, so that it finds its place when it comes
-   * back, unless `isForGood`.
+   * Leaves the group immediately, in any state. Unless `isForGood` is set, a static member only stops its heartbeats,
+   * so that it keeps its assignment if it returns.
    */
   async leave(reason: string, { isForGood = false } = {}): Promise<void> {
-    // A member that has failed still has its id, and the group would wait for it until its session ends.
-    if (this.#isLeaving && this.#memberId === '') return this.#life
+    // A failed member still has its id and must leave, or the group would wait for its session to expire.
+    if (this.#isLeaving && this.#memberId === '') return this.#rebalances
     this.#isLeaving = true
     this.#stopHeartbeats()
     let memberId = this.#memberId
@@ -138,7 +141,8 @@ export class GroupMember {
     const { groupInstanceId, logger, groupId, clock } = this.#options
     if (groupInstanceId !== undefined && !isForGood) return
     try {
-      // The coordinator has made an id for the first join, and holds up every rebalance until that member joins or leaves.
+      // The coordinator has created an id for the first join, and delays every rebalance until that member joins or
+      // leaves.
       if (memberId === '' && joining?.memberId !== undefined) {
         await within(
           clock,
@@ -148,13 +152,13 @@ export class GroupMember {
       }
       if (memberId !== '') await this.#sendLeave(memberId, reason)
     } catch (error) {
-      // The coordinator takes the member out when its session ends.
+      // The coordinator removes the member when its session expires.
       logger?.debug({ groupId, memberId, error }, 'could not leave the group')
     }
   }
 
-  /** From the first join to the end, round after round. */
-  async #live(): Promise<void> {
+  /** Runs one rebalance after another until the member leaves or fails. */
+  async #runRebalances(): Promise<void> {
     try {
       while (!this.#isLeaving) {
         await this.#tryRebalance()
@@ -174,14 +178,14 @@ export class GroupMember {
     }
   }
 
-  /** What the protocol does may need brokers too, and they may be back at the next attempt. */
+  /** Runs one rebalance. The protocol's callbacks may contact brokers too, so their retriable errors are retried. */
   async #tryRebalance(): Promise<void> {
     try {
       await this.#rebalance()
     } catch (error) {
       if (!isRetriableError(error)) throw error
       this.#reason ??= 'the last attempt failed'
-      await this.#pause(error)
+      await this.#backOff(error)
     }
   }
 
@@ -194,7 +198,7 @@ export class GroupMember {
       logger?.debug({ groupId, memberId: this.#memberId, reason: this.#reason }, 'joins the group')
     }
     await protocol.prepareJoin?.({ generation: this.#generation, isLost })
-    // A member that was put out while it prepared has more to give up.
+    // If the membership was lost during `prepareJoin`, it must run again with `isLost`.
     if (this.#isLost) return
     const joined = await this.#join()
     if (joined === undefined) return
@@ -202,35 +206,35 @@ export class GroupMember {
     if (assignment === undefined) return
     this.#state = 'settling'
     this.#scheduleHeartbeat()
-    this.#heard(this.#options.clock.monotonicMs())
+    this.#restartSession(this.#options.clock.monotonicMs())
     const generation = this.#generation
     if (generation === undefined) return
     await protocol.onAssigned(assignment, generation)
     if (!this.#isLeaving) this.#state = 'stable'
   }
 
-  /** Undefined where there is no round to go on with. */
+  /** Sends JoinGroup. Returns `undefined` if the join failed or the member is leaving. */
   async #join(): Promise<JoinGroupResponse | undefined> {
     const { protocol } = this.#options
     const reason = this.#reason?.slice(0, REASON_CHARACTERS_MAX) ?? null
     const protocols = [...(await protocol.protocols())]
     if (this.#isLeaving) return undefined
-    // What changes from here on is not in this round.
+    // Any change from now on needs another rebalance.
     this.#reason = undefined
     this.#state = 'joining'
     this.#stopHeartbeats()
     const response = await this.#ask(() => this.#sendJoin(protocols, reason))
     this.#joining = undefined
     if (response === undefined) {
-      // It joins for the reason that it had, however often it has to ask.
+      // Keep the original reason for the retry.
       this.#reason ??= reason ?? undefined
       return undefined
     }
     if (response.errorCode !== 0) {
       const errorName = errorNameOf(response.errorCode)
-      // A first join only gives the member its id, so that one that never comes back leaves nothing behind (KIP-394).
+      // The first join only returns a member id, so that a client that never returns leaves no state behind (KIP-394).
       if (errorName === 'MEMBER_ID_REQUIRED') this.#memberId = response.memberId
-      else await this.#refused(errorName)
+      else await this.#onJoinError(errorName)
       this.#reason ??= reason ?? 'the last attempt failed'
       return undefined
     }
@@ -268,7 +272,7 @@ export class GroupMember {
     const generation = this.#generation as Generation
     const { memberId, generationId, protocolName } = generation
     let assignments: { memberId: string; assignment: Uint8Array }[] = []
-    // A static member that comes back may lead a group whose assignment is to stay (KIP-814).
+    // A returning static leader may be told to keep the existing assignment (KIP-814).
     if (joined.leader === memberId && !joined.skipAssignment) {
       this.#state = 'assigning'
       this.#scheduleHeartbeat()
@@ -298,11 +302,11 @@ export class GroupMember {
     )
     if (response?.errorCode === 0) return response.assignment
     this.#reason ??= response === undefined ? 'the coordinator could not be asked' : 'the group began another round'
-    if (response !== undefined) await this.#refused(errorNameOf(response.errorCode))
+    if (response !== undefined) await this.#onJoinError(errorNameOf(response.errorCode))
     return undefined
   }
 
-  /** Undefined where the connection failed, and where the member left meanwhile. */
+  /** Sends a request. Returns `undefined` if the connection failed or the member left in the meantime. */
   async #ask<Response>(send: () => Promise<Response>): Promise<Response | undefined> {
     try {
       const response = await Promise.race([send(), this.#left()])
@@ -311,7 +315,7 @@ export class GroupMember {
       if (this.#isLeaving) return undefined
       if (!isRetriableError(error)) throw error
       this.#options.link.forget()
-      await this.#pause(error)
+      await this.#backOff(error)
       return undefined
     }
   }
@@ -326,19 +330,19 @@ export class GroupMember {
     return undefined
   }
 
-  /** Makes the next attempt possible, or throws where there can be none. */
-  async #refused(errorName: ErrorName): Promise<void> {
+  /** Prepares the retry after a join or sync error, or throws if the error is fatal. */
+  async #onJoinError(errorName: ErrorName): Promise<void> {
     const { groupId, link } = this.#options
     if (errorName === 'UNKNOWN_MEMBER_ID' || errorName === 'ILLEGAL_GENERATION') this.#lose(errorName)
-    else if (moved.has(errorName)) {
+    else if (coordinatorMoved.has(errorName)) {
       link.forget()
-      await this.#pause(errorName)
-    } else if (errorName === 'COORDINATOR_LOAD_IN_PROGRESS') await this.#pause(errorName)
+      await this.#backOff(errorName)
+    } else if (errorName === 'COORDINATOR_LOAD_IN_PROGRESS') await this.#backOff(errorName)
     else if (errorName !== 'REBALANCE_IN_PROGRESS') throw new KafkaError(errorName, `group ${groupId}: ${errorName}`)
   }
 
-  /** Before another attempt. `error` is what the last one ended with, or only its name. */
-  async #pause(error: unknown): Promise<void> {
+  /** Logs a failure and backs off. `error` is the last attempt's error or its name. */
+  async #backOff(error: unknown): Promise<void> {
     const { clock, logger, groupId } = this.#options
     const delayMs = this.#nextDelay()
     logFailure(logger, this.#failureCount, { groupId, error })
@@ -350,15 +354,15 @@ export class GroupMember {
     return backoffAfter(this.#failureCount, this.#options.backoff)
   }
 
-  /** While the member joins, the group may be in the next generation already, and say of this one that it is over. */
+  /** Whether errors for this generation still apply. During a join the group may already have moved to the next one. */
   #isCurrent(generation: Generation): boolean {
     return generation === this.#generation && this.#state !== 'joining' && this.#state !== 'syncing'
   }
 
-  /** The coordinator does not know the member, or not in this generation: others may have what it had. */
+  /** Handles lost membership: other members may already own this member's assignment. */
   #lose(errorName: ErrorName): void {
     const { groupId, logger, protocol } = this.#options
-    logger?.warn({ groupId, memberId: this.#memberId, errorName }, 'lost its place in the group')
+    logger?.warn({ groupId, memberId: this.#memberId, errorName }, 'the member was removed from its group')
     if (errorName === 'UNKNOWN_MEMBER_ID') this.#memberId = ''
     this.#stopHeartbeats()
     const wasIn = this.#generation !== undefined
@@ -374,10 +378,10 @@ export class GroupMember {
   }
 
   /**
-   * The coordinator heard of the member at this time or later. A member that it does not hear of for longer than a session is out, and
-   * must know that by itself: the member that gets its partitions begins to read them, and no answer tells.
+   * Restarts the session timer from a time at which the coordinator last heard from the member. The member must detect
+   * expiry itself, because another member takes over its partitions and no response reports that.
    */
-  #heard(sinceMs: number): void {
+  #restartSession(sinceMs: number): void {
     const { clock, sessionTimeoutMs } = this.#options
     this.#session?.cancel()
     const leftMs = Math.max(0, sinceMs + sessionTimeoutMs - clock.monotonicMs())
@@ -413,27 +417,27 @@ export class GroupMember {
       link.forget()
       isAnswered = false
     }
-    // By now the member may be in another round, or out.
+    // The member may have rejoined or left while the heartbeat was in flight.
     if (!this.#isCurrent(generation)) return
-    if (isAnswered) this.#heard(sentMs)
-    const isFailure = !isAnswered || (errorName !== undefined && moved.has(errorName))
+    if (isAnswered) this.#restartSession(sentMs)
+    const isFailure = !isAnswered || (errorName !== undefined && coordinatorMoved.has(errorName))
     if (!isFailure) this.#failureCount = 0
     this.#scheduleHeartbeat(isFailure ? Math.min(this.#nextDelay(), heartbeatIntervalMs) : heartbeatIntervalMs)
-    if (errorName !== undefined) this.#answered(errorName, generation)
+    if (errorName !== undefined) this.#onMemberError(errorName, generation)
   }
 
-  /** What an error that the group gave to one of its members means for the member. */
-  #answered(errorName: ErrorName, { memberId }: Generation): void {
+  /** Handles the error of a heartbeat or commit. */
+  #onMemberError(errorName: ErrorName, { memberId }: Generation): void {
     const { groupId, link } = this.#options
     if (errorName === 'REBALANCE_IN_PROGRESS') this.rejoin('the group rebalances')
     else if (errorName === 'UNKNOWN_MEMBER_ID' || errorName === 'ILLEGAL_GENERATION') this.#lose(errorName)
-    else if (moved.has(errorName)) link.forget()
-    else if (!passing.has(errorName)) {
+    else if (coordinatorMoved.has(errorName)) link.forget()
+    else if (!retriedInPlace.has(errorName)) {
       this.#fail(new KafkaError(errorName, `member ${memberId} of group ${groupId}: ${errorName}`))
     }
   }
 
-  /** From outside of the rounds: they end, and say why. */
+  /** Stops the member from outside the rebalance loop and reports the error. */
   #fail(error: unknown): void {
     if (this.#isLeaving) return
     this.#isLeaving = true
@@ -456,7 +460,7 @@ export class GroupMember {
   }
 }
 
-/** Half of the session is left to find the successor of a coordinator that has fallen silent. */
+/** Leaves half of the session timeout for finding the successor of an unresponsive coordinator. */
 function heartbeatTimeoutMs(sessionTimeoutMs: number): number {
-  return Math.min(sessionTimeoutMs, Math.max(sessionTimeoutMs / 2, HEARTBEAT_PATIENCE_MS))
+  return Math.min(sessionTimeoutMs, Math.max(sessionTimeoutMs / 2, HEARTBEAT_TIMEOUT_MS_MIN))
 }

@@ -1,64 +1,68 @@
 import type { ApiSpec, MessageInput } from '@ottla/protocol'
 
-/** Who a member is in a round of its group: what the coordinator wants to see in everything that the member asks of it. */
+/** A member's identity in one generation of its group, which the coordinator checks in every request. */
 export interface Generation {
   readonly memberId: string
   readonly generationId: number
-  /** The protocol that all members have in common. */
+  /** The protocol that the coordinator selected for the group. */
   readonly protocolName: string
 }
 
-/** What one member said when it joined. */
+/** The metadata that one member sent in JoinGroup. */
 export interface JoinedMember {
   readonly memberId: string
   readonly groupInstanceId: string | null
   readonly metadata: Uint8Array
 }
 
-/** What the leader of a round shares out. */
+/** The input of the group leader's assignment. */
 export interface Round extends Generation {
   readonly members: readonly JoinedMember[]
 }
 
 /**
- * What makes a group one of consumers, of Connect's workers, of schema registries: what its members say when they join, and
- * what the one that leads makes of it. The member waits for each of these, and its heartbeats go on meanwhile.
+ * The application-specific part of a classic group, such as consumers, Connect workers or schema registries: the
+ * metadata that members send, and how the leader assigns work. The member awaits each callback and keeps sending
+ * heartbeats meanwhile.
  */
 export interface GroupProtocol {
-  /** `consumer`, `connect`, `sr`, ... All members have the same. */
+  /** The protocol type, such as `consumer`, `connect` or `sr`. It must be the same for all members. */
   readonly type: string
   /**
-   * Gives up what may not be kept while the group rebalances. `isLost` says that the member is not in the group any more: others
-   * may already have what it had.
+   * Revokes whatever the member may not keep during a rebalance. If `isLost` is set, the member has been removed from
+   * the group and others may already own its assignment.
    */
   prepareJoin?(options: { readonly generation: Generation | undefined; readonly isLost: boolean }): void | Promise<void>
-  /** The names of what this member can do, best first, each with what it tells the others. */
+  /** Returns the supported protocols with their metadata, in order of preference. */
   protocols(): MaybePromise<readonly { readonly name: string; readonly metadata: Uint8Array }[]>
-  /** Shares out. Members without an entry get no bytes. Only where this member leads. */
+  /** Computes the assignments; called only on the group leader. Members without an entry receive empty bytes. */
   assign(round: Round): MaybePromise<ReadonlyMap<string, Uint8Array>>
-  /** Takes up what the leader gave this member. */
+  /** Applies this member's assignment. */
   onAssigned(assignment: Uint8Array, generation: Generation): void | Promise<void>
-  /** At once when the member learns that it is out: `prepareJoin` comes later, and may have to wait. */
+  /** Called as soon as the member learns that it was removed. `prepareJoin` follows, but may be delayed. */
   onLost?(): void
 }
 
 export type MaybePromise<T> = T | Promise<T>
 
-/** The way to the coordinator of one group. Rejects with a `ConnectionError`, or a `KafkaError` where there is none. */
+/**
+ * Sends requests to a group's coordinator. Rejects with a `ConnectionError`, or with a `KafkaError` if there is no
+ * coordinator.
+ */
 export interface CoordinatorLink {
-  /** `request` gives what is to be sent in the version that both sides know. */
+  /** Sends the request that `request` builds for the negotiated version. */
   send<Request, Response>(
     api: ApiSpec<Request, Response>,
     request: (version: number) => MessageInput<Request>,
     options?: CoordinatorSendOptions,
   ): Promise<Response>
-  /** The coordinator may be another one by now. */
+  /** Drops the cached coordinator, so that the next request looks it up again. */
   forget(): void
 }
 
 export interface CoordinatorSendOptions {
   readonly timeoutMs?: number
   readonly versionMax?: number
-  /** Takes a way past requests that wait for other members. */
+  /** Uses a connection that is not blocked by a pending JoinGroup or SyncGroup. */
   readonly isUrgent?: boolean
 }

@@ -61,7 +61,7 @@ it('sends one heartbeat at a time, at the interval of the coordinator', async ()
   expect([await after(900), await after(200)]).toEqual([[], ['beat']])
 })
 
-it('does not spin when the coordinator names no interval', async () => {
+it('does not spin if the coordinator sends no interval', async () => {
   const { after, respond } = setUp()
   await after(1)
   expect(await respond(0, 0)).toEqual(['accepted'])

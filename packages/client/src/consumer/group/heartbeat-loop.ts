@@ -21,14 +21,14 @@ export interface HeartbeatLoopOptions<Request, Response> {
    * `beatNow`. A retriable error is retried after a backoff; any other error stops the loop.
    */
   readonly beat: () => Promise<number | undefined>
-  /** The loop has stopped. `start` starts it again. */
+  /** Called when the loop stops on an error. `start` restarts it. */
   readonly onFailed: (error: unknown) => void
 }
 
-/** Used until the coordinator names an interval. */
+/** The heartbeat interval until the coordinator sends one. */
 const DEFAULT_INTERVAL_MS = 3_000
 const LEAVE_ATTEMPTS = 3
-/** The same coordinator may accept a later heartbeat. An instance id is free again when its previous session has ended. */
+/** Errors that are retried with the same coordinator. An instance id is released when its previous session expires. */
 const retriedInPlace: ReadonlySet<ErrorName> = new Set(['COORDINATOR_LOAD_IN_PROGRESS', 'UNRELEASED_INSTANCE_ID'])
 
 /**
@@ -44,7 +44,7 @@ export class HeartbeatLoop<Request, Response extends HeartbeatResponse> {
   #beating: Promise<void> | undefined
   #leaving: Promise<void> | undefined
   #isDue = false
-  /** The coordinator assigns work with the first heartbeat, even if the response is lost or the member fails. */
+  /** Whether a leave is needed. The coordinator assigns work at the first heartbeat, even if its response is lost. */
   #mayBeKnown = false
   #failureCount = 0
   #acceptedSentMs = 0
@@ -58,7 +58,7 @@ export class HeartbeatLoop<Request, Response extends HeartbeatResponse> {
     return this.#run !== undefined
   }
 
-  /** The last heartbeat failed, so the coordinator may not know what it contained. */
+  /** Whether the last heartbeat failed, so that the coordinator may not have received its fields. */
   get isRetrying(): boolean {
     return this.#failureCount > 0
   }
@@ -91,7 +91,7 @@ export class HeartbeatLoop<Request, Response extends HeartbeatResponse> {
     await this.#beating
   }
 
-  /** Returns the result of `apply`, which is not called if the loop has stopped meanwhile. */
+  /** Sends a heartbeat and returns the result of `apply`, which is not called if the loop has stopped meanwhile. */
   async send(
     request: (version: number) => MessageInput<Request>,
     apply: (response: Response) => number | undefined,

@@ -1,9 +1,12 @@
 import type { Logger } from '@ottla/platform'
 
-/** A new cluster first makes the topic that keeps its groups, which takes seconds; with all pauses this is some ten. */
+/**
+ * The failures before a warning, about ten seconds with backoff. A new cluster needs a few seconds to create its
+ * offsets topic.
+ */
 const WARN_AFTER = 15
 
-/** Tells of the first failure in a row to get an answer out of a group, and warns of a group that stays like that. */
+/** Logs the first of consecutive failures to reach a group at debug level, and warns if they persist. */
 export function logFailure(
   logger: Logger | undefined,
   failureCount: number,

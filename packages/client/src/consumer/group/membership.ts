@@ -2,27 +2,32 @@ import type { ErrorName } from '@ottla/protocol'
 import type { Committer } from '../offsets/group-offsets.ts'
 import type { TopicPartition } from '../offsets/topic-partition.ts'
 
-/** The place of a consumer in its group, whichever protocol the group has. */
+/** A consumer's group membership, independent of the group protocol. */
 export interface Membership {
-  /** Joins, and takes part until `leave`. */
+  /** Joins the group and stays in it until `leave`. */
   start(): void
-  /** A static member keeps its place unless it leaves `isForGood`. */
+  /** Leaves the group. A static member keeps its assignment unless `isForGood` is set. */
   leave(reason: string, options?: { readonly isForGood?: boolean }): Promise<void>
-  /** What a commit has to name; `undefined` while the consumer is not in the group. The same object as long as it is valid. */
+  /**
+   * The identity for offset commits; `undefined` while not in the group. It is the same object for as long as it is
+   * valid.
+   */
   readonly committer: Committer | undefined
-  /** What the group answered to a commit in the name of `committer`. */
+  /** Handles the error of a commit that was made as `committer`. */
   learn(errorName: ErrorName, committer: Committer): void
-  /** The consumer wants other topics. */
+  /** Notifies the group that the subscription has changed. */
   resubscribe(): void
 }
 
-/** What the group gives to a consumer and takes from it. The membership waits for each promise before it says that it is done. */
+/** Applies assignment changes to a consumer. The membership awaits each call before it acknowledges the change. */
 export interface AssignmentOwner {
   take(partitions: readonly TopicPartition[]): Promise<void>
-  /** Nothing is read any more, everything handled is committed, and the program has agreed, once this resolves. */
-  giveUp(partitions: readonly TopicPartition[]): Promise<void>
-  /** At once: another member may be reading them already. */
+  /**
+   * Revokes partitions. Resolves after delivery has stopped, processed offsets are committed and `onRevoked` has run.
+   */
+  revoke(partitions: readonly TopicPartition[]): Promise<void>
+  /** Stops all partitions immediately, because another member may already be consuming them. */
   stopAll(): void
-  /** After `stopAll`: the program has been told. */
+  /** Removes the partitions that `stopAll` stopped, and calls `onLost`. */
   loseAll(): Promise<void>
 }

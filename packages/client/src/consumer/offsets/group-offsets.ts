@@ -3,30 +3,30 @@ import { offsetCommitApi, offsetFetchApi } from '@ottla/protocol/messages'
 import type { CoordinatorLink } from '../group/group-protocol.ts'
 import { byTopic, placeOf, type TopicPartition } from './topic-partition.ts'
 
-/** An offset as a group keeps it: the next record to read, the epoch of the one before, and a text of one's own. */
+/** A committed offset: the next offset to consume, the leader epoch of the previous record, and custom metadata. */
 export interface GroupOffset {
   readonly offset: number
   readonly leaderEpoch: number
   readonly metadata: string
 }
 
-/** Who commits: the group takes nothing from a member whose time is over. */
+/** The member identity of a commit, with which the coordinator rejects commits from stale members. */
 export interface Committer {
   readonly memberId: string
-  /** Of a classic group, or the member's epoch in a group of the consumer protocol. */
+  /** The generation of a classic group, or the member epoch in a consumer-protocol group. */
   readonly generationId: number
   readonly groupInstanceId: string | null
 }
 
-/** Both go by topic name up to here, and by topic id from the next version on. */
+/** The last OffsetFetch and OffsetCommit version that identifies topics by name. */
 const NAMES_UP_TO = 9
-/** From here on, many groups are asked for at once. */
+/** The first OffsetFetch version that takes a list of groups. */
 const GROUPS_FROM = 8
 
-/** A reader of assigned partitions, which is not a member. */
+/** The commit identity of a consumer with a manual assignment, which is not a group member. */
 export const outsider: Committer = { memberId: '', generationId: -1, groupInstanceId: null }
 
-/** What a group has committed for some partitions, by `placeOf`; those without an offset are left out. */
+/** Fetches a group's committed offsets, keyed by `placeOf`. Omits partitions without a commit. */
 export async function fetchGroupOffsets(
   link: CoordinatorLink,
   groupId: string,
@@ -38,7 +38,7 @@ export async function fetchGroupOffsets(
   }))
   const response = await link.send(
     offsetFetchApi,
-    // Offsets that a transaction is about to change would be read twice, or not at all (KIP-447).
+    // Wait for pending transactional commits, or records could be consumed twice or not at all (KIP-447).
     (version) =>
       version >= GROUPS_FROM
         ? { groups: [{ groupId, topics }], requireStable: true }
@@ -59,7 +59,7 @@ export async function fetchGroupOffsets(
   return found
 }
 
-/** Commits, and gives the error of each partition that has one, by `placeOf`. */
+/** Commits offsets and returns the errors of failed partitions, keyed by `placeOf`. */
 export async function commitGroupOffsets(
   link: CoordinatorLink,
   groupId: string,

@@ -4,17 +4,17 @@ import type { Cluster, PersistOptions } from '../../cluster.ts'
 import { isRetriableError } from '../../errors.ts'
 import { byTopic, placeOf, type TopicPartition } from './topic-partition.ts'
 
-/** Stand for an end of the log in place of a time. */
+/** The special ListOffsets timestamps for the end and the start of the log. */
 export const LATEST = -1
 export const EARLIEST = -2
 
 export interface WantedOffset extends TopicPartition {
-  /** The first record at or after this time, or one of the ends. */
+  /** A time in milliseconds, `EARLIEST` or `LATEST`. */
   readonly timestamp: number
 }
 
 export interface FoundOffset {
-  /** -1 where no record is that young. */
+  /** The offset, or -1 if no record is that recent. */
   readonly offset: number
   readonly leaderEpoch: number
 }
@@ -24,8 +24,8 @@ export interface ListOffsetsOptions extends PersistOptions {
 }
 
 /**
- * Asks the leaders for offsets by time; the result goes by `placeOf`. Goes on with those that failed for as long as
- * their errors pass, and rejects with the last one.
+ * Looks up offsets by timestamp at the leaders, keyed by `placeOf`. Retries partitions with retriable errors until the
+ * timeout, and then rejects with the last error.
  */
 export async function listOffsets(
   cluster: Cluster,
@@ -52,7 +52,7 @@ export async function listOffsets(
     if (failures.length === 0) return
     const final = failures.find((error) => !isRetriableError(error))
     if (final !== undefined) throw final
-    // The leaders may have changed, and the next attempt looks at what is known.
+    // The leaders may have changed, and the next attempt uses the cached metadata.
     await cluster.refresh({ topics, signal: options.signal })
     throw failures[0]
   }, options)

@@ -13,17 +13,17 @@ export interface OffsetCommitterOptions {
   readonly link: CoordinatorLink
   readonly groupId: string
   readonly timeoutMs: number
-  /** `undefined` for a consumer that assigns partitions to itself. */
+  /** Returns `undefined` for a consumer with a manual assignment. */
   readonly membership: () => Membership | undefined
   readonly assigned: (partition: TopicPartition) => AssignedPartition | undefined
 }
 
 export type OffsetToCommit = TopicPartition & GroupOffset
 
-/** Errors after which the coordinator has to be looked for. */
+/** Errors that require a new coordinator lookup. */
 const moved: ReadonlySet<ErrorName> = new Set(['NOT_COORDINATOR', 'COORDINATOR_NOT_AVAILABLE'])
 
-/** Commits in the name of the group's member: one request after the other, so that an older offset never comes last. */
+/** Commits offsets for a consumer, one request at a time, so that an older offset never overwrites a newer one. */
 export class OffsetCommitter {
   readonly #options: OffsetCommitterOptions
   readonly #commits = new Lane()
@@ -32,10 +32,10 @@ export class OffsetCommitter {
     this.#options = options
   }
 
-  /** Commits how far everything is handled, where that has changed. A deleted topic has nothing to commit and is no error. */
+  /** Commits the processed offsets that have changed. A deleted topic is skipped without an error. */
   commitHandled(partitions: readonly AssignedPartition[]): Promise<void> {
     return this.#commits.runExclusive(async () => {
-      // Looked at when its turn has come: more may be handled by then.
+      // Read the offsets inside the mutex, because more records may have been processed while waiting.
       const changed = partitions.flatMap((partition) => {
         const { handledOffset: offset, committedOffset, topic, position, positionEpoch } = partition
         if (offset === undefined || offset === committedOffset) return []
@@ -57,7 +57,7 @@ export class OffsetCommitter {
 
   commit(offsets: readonly OffsetToCommit[]): Promise<void> {
     return this.#commits.runExclusive(async () => {
-      // Where the program is ahead of what is handled by now, the next commit of that must not take it back.
+      // If the application commits ahead of the processed offset, the next auto-commit must not move it back.
       const behind = offsets.flatMap((one) => {
         const partition = this.#options.assigned(one)
         const handledOffset = partition?.handledOffset
@@ -73,7 +73,10 @@ export class OffsetCommitter {
     return new KafkaError(errorName, `commit of ${topic}-${partition} in group ${this.#options.groupId}: ${errorName}`)
   }
 
-  /** Returns the offsets whose topic does not exist. Records were read from it, so it is gone and retries would not help. */
+  /**
+   * Commits with retries, and returns the offsets of deleted topics. Those topics existed before, so retries would not
+   * help.
+   */
   async #commit(offsets: readonly OffsetToCommit[]): Promise<ReadonlySet<OffsetToCommit>> {
     const deleted = new Set<OffsetToCommit>()
     const { cluster, link, groupId, timeoutMs, membership, assigned } = this.#options
@@ -104,11 +107,11 @@ export class OffsetCommitter {
       },
       {
         timeoutMs,
-        // A heartbeat that is on its way brings the epoch that counts now.
+        // STALE_MEMBER_EPOCH is retried, because a heartbeat in flight returns the current epoch.
         isRetriable: (error) => {
           const errorName = error instanceof KafkaError ? error.errorName : undefined
           const isStale = errorName === 'STALE_MEMBER_EPOCH'
-          // What has gone to another member meanwhile is that member's to commit.
+          // Do not retry partitions that have moved to another member.
           if (member !== undefined) missing = missing.filter((one) => assigned(one) !== undefined)
           return missing.length > 0 && (isStale || isRetriableError(error))
         },

@@ -13,6 +13,6 @@ it.each([
   ['by_duration:1h', undefined],
   ['newest', undefined],
   [7, undefined],
-])('reads %j', (input, expected) => {
+])('parses %j', (input, expected) => {
   expect(parseOffsetReset(input)).toEqual(expected)
 })

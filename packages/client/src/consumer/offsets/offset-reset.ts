@@ -1,20 +1,20 @@
 import { parseDurationMs } from '@ottla/java-compat/duration'
 
-/** Where to begin when there is no offset to go on from. */
+/** Where to start consuming if there is no valid offset. */
 export type OffsetReset =
   | { readonly kind: 'earliest' }
   | { readonly kind: 'latest' }
   | { readonly kind: 'none' }
-  /** At the first record that is no older than this. */
+  /** Starts at the first record that is no older than the duration. */
   | { readonly kind: 'duration'; readonly durationMs: number }
 
-/** As the setting has it; the duration is one of ISO 8601, such as `by_duration:PT1H`. */
+/** A value of `auto.offset.reset`. The duration is in ISO 8601, such as `by_duration:PT1H`. */
 export type OffsetResetText = 'earliest' | 'latest' | 'none' | `by_duration:${string}`
 
 const kinds = ['earliest', 'latest', 'none'] as const
 const durationPrefix = 'by_duration:'
 
-/** Reads `auto.offset.reset`; `undefined` for what is not a valid one. */
+/** Parses `auto.offset.reset`. Returns `undefined` if the value is invalid. */
 export function parseOffsetReset(input: unknown): OffsetReset | undefined {
   if (typeof input !== 'string') return undefined
   const text = input.trim()

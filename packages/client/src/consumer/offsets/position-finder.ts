@@ -11,21 +11,24 @@ import { placeOf } from './topic-partition.ts'
 
 export interface PositionFinderOptions {
   readonly cluster: Cluster
-  /** Where there is no group, there are no offsets to go on from. */
+  /** The group whose committed offsets to start from, if any. */
   readonly group: { readonly link: CoordinatorLink; readonly groupId: string } | undefined
   readonly resetOf: (topic: string) => OffsetReset
   readonly isCommittedOnly: boolean
   readonly timeoutMs: number
   readonly partitions: () => readonly AssignedPartition[]
-  /** Partitions have a position and can be fetched. */
+  /** Called when partitions have received a position and can be fetched. */
   readonly onFound: () => void
   readonly onFailed: (error: unknown) => void
 }
 
-/** Finds where to begin: at what the group has committed, or else where `auto.offset.reset` says. */
+/**
+ * Finds the start position of partitions: the group's committed offset, or otherwise the one that `auto.offset.reset`
+ * selects.
+ */
 export class PositionFinder {
   readonly #options: PositionFinderOptions
-  /** Those whose position was not in the log any more: what the group has committed is no better. */
+  /** Partitions whose position was out of range. They skip the committed offset, which would be out of range too. */
   readonly #lost = new WeakSet<AssignedPartition>()
   #search: Promise<void> | undefined
   #isClosed = false
@@ -34,7 +37,7 @@ export class PositionFinder {
     this.#options = options
   }
 
-  /** Resolves when no assigned partition is without a position; the errors that can be are told to `onFailed`. */
+  /** Resolves when all assigned partitions have a position. Fatal errors go to `onFailed`. */
   find(): Promise<void> {
     this.#search ??= this.#run().finally(() => {
       this.#search = undefined
@@ -42,21 +45,24 @@ export class PositionFinder {
     return this.#search
   }
 
-  /** The position is out of the log, or the log was truncated below it. */
+  /** Handles a position that is out of range, or a log that was truncated below the position. */
   reset(partition: AssignedPartition, truncatedTo?: number): void {
     const { resetOf, onFailed, cluster } = this.#options
     const { topic, partition: number, position } = partition
     const reset = resetOf(topic)
     const place = { topic, partition: number, offset: position }
     if (reset.kind === 'none') {
-      const why = truncatedTo === undefined ? 'is not in the log' : `was truncated: the log parts at ${truncatedTo}`
+      const why = truncatedTo === undefined ? 'is not in the log' : `was truncated: the log diverges at ${truncatedTo}`
       const text = `${partition} at offset ${position} ${why}, and auto.offset.reset is none`
       partition.moveTo(undefined)
       onFailed(new ClientError('invalid-state', text, { cause: new KafkaError('OFFSET_OUT_OF_RANGE', text) }))
       return
     }
     if (truncatedTo !== undefined) {
-      cluster.logger?.warn({ ...place, truncatedTo }, 'the log was truncated; reading goes on where it parts')
+      cluster.logger?.warn(
+        { ...place, truncatedTo },
+        'the log was truncated; continuing at the offset where it diverges',
+      )
       partition.moveTo(truncatedTo)
       this.#options.onFound()
       return
@@ -96,7 +102,7 @@ export class PositionFinder {
     const { cluster, group, onFound } = this.#options
     const versions = new Map(missing.map((partition) => [partition, partition.version]))
     const place = (partition: AssignedPartition, offset: number, leaderEpoch: number) => {
-      // The program may have sought meanwhile.
+      // The application may have called seek in the meantime.
       if (versions.get(partition) === partition.version) partition.moveTo(offset, leaderEpoch)
     }
     const asked = missing.filter((partition) => !this.#lost.has(partition))
@@ -145,7 +151,7 @@ export class PositionFinder {
     const isRetriable = (error: unknown) => isRetriableError(error) && !isUnknownTopic(error)
     const found = await listOffsets(cluster, wanted, { timeoutMs, isCommittedOnly, isRetriable })
     const tooOld = without.filter((partition) => found.get(placeOf(partition))!.offset < 0)
-    // No record is that young: whatever comes next is.
+    // Partitions without such a recent record start at the end.
     const ends = await listOffsets(
       cluster,
       tooOld.map(({ topic, partition }) => ({ topic, partition, timestamp: LATEST })),

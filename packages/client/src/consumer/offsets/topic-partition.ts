@@ -1,15 +1,15 @@
-/** One partition by name. */
+/** Identifies a partition by topic name and partition number. */
 export interface TopicPartition {
   readonly topic: string
   readonly partition: number
 }
 
-/** What a map goes by: the partition first, as a topic may hold anything but a space. */
+/** Returns a partition's map key. A topic name cannot contain a space, so the key is unique. */
 export function placeOf({ topic, partition }: TopicPartition): string {
   return `${partition} ${topic}`
 }
 
-/** Items in lists by topic, as most requests have them. */
+/** Groups items by topic, as most requests require. */
 export function byTopic<One extends TopicPartition, Item>(
   partitions: Iterable<One>,
   itemOf: (one: One) => Item,

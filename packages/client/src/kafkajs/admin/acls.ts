@@ -1,15 +1,15 @@
 import { createAclsApi, deleteAclsApi, describeAclsApi } from '@ottla/protocol/messages'
 import { AclOperationTypes, AclPermissionTypes, AclResourceTypes, ResourcePatternTypes } from '../enumerations.ts'
 import type { AclEntry, AclFilter, Admin } from '../types/admin.ts'
-import { type AdminContext, demand, demandEach } from './admin-context.ts'
+import { type AdminContext, checkArgument, checkEach } from './admin-context.ts'
 import { throwFirst } from './topics.ts'
 
 export function aclMethods(context: AdminContext): Pick<Admin, 'createAcls' | 'describeAcls' | 'deleteAcls'> {
   return {
     async createAcls({ acl }) {
-      demand(Array.isArray(acl), `Invalid ACL array ${acl}`)
-      demand(acl.length > 0, 'Empty ACL array')
-      demandEntries(acl, 'ACL array', (value) => typeof value === 'string')
+      checkArgument(Array.isArray(acl), `Invalid ACL array ${acl}`)
+      checkArgument(acl.length > 0, 'Empty ACL array')
+      checkEntries(acl, 'ACL array', (value) => typeof value === 'string')
       return context.atController(async (controller) => {
         const { results } = await controller.send(createAclsApi, { creations: acl })
         throwFirst(results)
@@ -18,7 +18,7 @@ export function aclMethods(context: AdminContext): Pick<Admin, 'createAcls' | 'd
     },
 
     async describeAcls(filter) {
-      demandFilter(filter)
+      checkFilter(filter)
       return context.atController(async (controller) => {
         const { errorCode, errorMessage, resources } = await controller.send(describeAclsApi, filterToSend(filter))
         throwFirst([{ errorCode, errorMessage }])
@@ -34,9 +34,9 @@ export function aclMethods(context: AdminContext): Pick<Admin, 'createAcls' | 'd
     },
 
     async deleteAcls({ filters }) {
-      demand(Array.isArray(filters), `Invalid ACL Filter array ${filters}`)
-      demand(filters.length > 0, 'Empty ACL Filter array')
-      demandEntries(filters, 'ACL Filter array', isOptionalString)
+      checkArgument(Array.isArray(filters), `Invalid ACL Filter array ${filters}`)
+      checkArgument(filters.length > 0, 'Empty ACL Filter array')
+      checkEntries(filters, 'ACL Filter array', isOptionalString)
       return context.atController(async (controller) => {
         const { filterResults } = await controller.send(deleteAclsApi, { filters: filters.map(filterToSend) })
         throwFirst([...filterResults, ...filterResults.flatMap(({ matchingAcls }) => matchingAcls)])
@@ -55,7 +55,7 @@ export function aclMethods(context: AdminContext): Pick<Admin, 'createAcls' | 'd
   }
 }
 
-/** What a filter leaves out matches everything. */
+/** Converts a filter for the request. An omitted field matches everything. */
 function filterToSend({ resourceType, resourceName, resourcePatternType, principal, host, ...rest }: AclFilter) {
   return {
     resourceTypeFilter: resourceType,
@@ -69,7 +69,7 @@ function filterToSend({ resourceType, resourceName, resourcePatternType, princip
 }
 
 const stringFields = ['principal', 'host', 'resourceName'] as const
-/** In the order in which KafkaJS checks them, with their names in its messages. */
+/** The enum fields in the order in which KafkaJS validates them, with the names that its messages use. */
 const enumFields = [
   ['operation', 'operation', AclOperationTypes],
   ['resourcePatternType', 'resource pattern', ResourcePatternTypes],
@@ -81,15 +81,15 @@ function isOptionalString(value: unknown): boolean {
   return value === undefined || typeof value === 'string'
 }
 
-function demandEntries(entries: readonly (AclEntry | AclFilter)[], noun: string, isValid: (value: unknown) => boolean) {
+function checkEntries(entries: readonly (AclEntry | AclFilter)[], noun: string, isValid: (value: unknown) => boolean) {
   for (const field of stringFields) {
-    demand(
+    checkArgument(
       entries.every((entry) => isValid(entry[field])),
       `Invalid ${noun}, the ${field}s have to be a valid string`,
     )
   }
   for (const [field, name, values] of enumFields) {
-    demandEach(
+    checkEach(
       entries,
       (entry) => Object.values(values).includes(entry[field]),
       (entry) => `Invalid ${name} type ${entry[field]}: ${JSON.stringify(entry)}`,
@@ -97,12 +97,12 @@ function demandEntries(entries: readonly (AclEntry | AclFilter)[], noun: string,
   }
 }
 
-function demandFilter(filter: AclFilter): void {
+function checkFilter(filter: AclFilter): void {
   for (const field of stringFields) {
-    demand(isOptionalString(filter[field]), `Invalid ${field}, the ${field} have to be a valid string`)
+    checkArgument(isOptionalString(filter[field]), `Invalid ${field}, the ${field} have to be a valid string`)
   }
   for (const [field, name, values] of enumFields) {
     const shown = field === 'resourcePatternType' ? `${name} filter` : name
-    demand(Object.values(values).includes(filter[field]), `Invalid ${shown} type ${filter[field]}`)
+    checkArgument(Object.values(values).includes(filter[field]), `Invalid ${shown} type ${filter[field]}`)
   }
 }

@@ -3,18 +3,18 @@ import type { Connection } from '../../connection/connection.ts'
 import type { CoreLink } from '../core-link.ts'
 import { KafkaJSConnectionError, KafkaJSNonRetriableError, KafkaJSRequestTimeoutError } from '../errors.ts'
 
-/** Answers that are others a moment later, when an election is over or a coordinator has loaded its groups. */
-const passing = new Set([
+/** Error types that clear up when an election completes or a coordinator has loaded its groups. */
+const transientTypes = new Set([
   ...['NOT_CONTROLLER', 'LEADER_NOT_AVAILABLE', 'NOT_LEADER_FOR_PARTITION'],
   ...['NOT_COORDINATOR_FOR_GROUP', 'GROUP_COORDINATOR_NOT_AVAILABLE', 'GROUP_LOAD_IN_PROGRESS'],
 ])
 
-function isPassing(error: Error & { readonly type?: string }): boolean {
+function isTransient(error: Error & { readonly type?: string }): boolean {
   if (error instanceof KafkaJSConnectionError || error instanceof KafkaJSRequestTimeoutError) return true
-  return passing.has(error.type ?? '')
+  return transientTypes.has(error.type ?? '')
 }
 
-/** What the methods of an admin share. */
+/** The retry and routing logic that the admin's methods share. */
 export class AdminContext {
   readonly #link: CoreLink
 
@@ -22,12 +22,12 @@ export class AdminContext {
     this.#link = link
   }
 
-  /** Runs an attempt again while brokers cannot be reached, or are busy with themselves. */
+  /** Runs an attempt, and retries it after connection failures and transient broker errors. */
   retrying<T>(attempt: (client: Client) => Promise<T>): Promise<T> {
-    return this.#link.retrying(attempt, isPassing)
+    return this.#link.retrying(attempt, isTransient)
   }
 
-  /** The same for what only the controller does, unless brokers hand it on. */
+  /** Like `retrying`, on a connection to the controller, or to any broker if the controller is unknown. */
   atController<T>(attempt: (controller: Connection, client: Client) => Promise<T>): Promise<T> {
     return this.retrying(async (client) => {
       await client.metadata.refresh(await client.anyConnection(), [])
@@ -38,27 +38,27 @@ export class AdminContext {
   }
 }
 
-/** Names what is wrong with an argument. */
-export function demand(isRight: boolean, text: string): asserts isRight {
+/** Throws a `KafkaJSNonRetriableError` with this message if an argument check fails. */
+export function checkArgument(isRight: boolean, text: string): asserts isRight {
   if (!isRight) throw new KafkaJSNonRetriableError(text)
 }
 
-/** Checks that `entries` is an array in which each entry names another topic. `noun` is the name of the array in messages. */
-export function demandTopics(entries: unknown, noun = 'topics'): void {
-  demand(Array.isArray(entries), `Invalid ${noun} array ${entries}`)
+/** Checks that `entries` is an array of distinct topics. `noun` is the name of the array in messages. */
+export function checkTopics(entries: unknown, noun = 'topics'): void {
+  checkArgument(Array.isArray(entries), `Invalid ${noun} array ${entries}`)
   const names = entries.map((entry: { readonly topic?: unknown }) => entry?.topic)
-  demand(
+  checkArgument(
     names.every((name) => typeof name === 'string'),
     `Invalid ${noun} array, the topic names have to be a valid string`,
   )
-  demand(
+  checkArgument(
     new Set(names).size === names.length,
     `Invalid ${noun} array, it cannot have multiple entries for the same topic`,
   )
 }
 
 /** Throws with the message for the first entry that is not valid. */
-export function demandEach<Entry>(
+export function checkEach<Entry>(
   entries: readonly Entry[],
   isValid: (entry: Entry) => boolean,
   describe: (entry: Entry) => string,

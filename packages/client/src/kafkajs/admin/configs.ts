@@ -3,7 +3,7 @@ import type { Connection } from '../../connection/connection.ts'
 import { ConfigResourceTypes } from '../enumerations.ts'
 import { KafkaJSBrokerNotFound } from '../errors.ts'
 import type { Admin, ConfigEntries } from '../types/admin.ts'
-import { type AdminContext, demand, demandEach } from './admin-context.ts'
+import { type AdminContext, checkArgument, checkEach } from './admin-context.ts'
 import { throwFirst } from './topics.ts'
 
 interface Resource {
@@ -17,7 +17,7 @@ interface Answer {
 }
 
 export function configMethods(context: AdminContext): Pick<Admin, 'describeConfigs' | 'alterConfigs'> {
-  /** A broker knows its own settings, and the controller those of topics. One answer for each resource, in their order. */
+  /** Sends broker resources to their broker and all others to the controller. Returns the results in input order. */
   const atBrokers = async <One extends Resource, Result extends Answer>(
     resources: readonly One[],
     ask: (connection: Connection, resources: readonly One[]) => Promise<Result[]>,
@@ -39,11 +39,11 @@ export function configMethods(context: AdminContext): Pick<Admin, 'describeConfi
 
   return {
     async describeConfigs({ resources, includeSynonyms = false }) {
-      demandResources(resources)
+      checkResources(resources)
       for (const one of resources) {
         const { configNames } = one
         const isRight = configNames === undefined || configNames === null || Array.isArray(configNames)
-        demand(isRight, `Invalid resource configNames ${configNames}: ${JSON.stringify(one)}`)
+        checkArgument(isRight, `Invalid resource configNames ${configNames}: ${JSON.stringify(one)}`)
       }
       const described = await atBrokers(resources, async (connection, asked) => {
         const { results } = await connection.send(describeConfigsApi, {
@@ -82,13 +82,13 @@ export function configMethods(context: AdminContext): Pick<Admin, 'describeConfi
     },
 
     async alterConfigs({ resources, validateOnly = false }) {
-      demandResources(resources)
-      demandEach(
+      checkResources(resources)
+      checkEach(
         resources,
         ({ configEntries }) => Array.isArray(configEntries),
         (one) => `Invalid resource configEntries ${one.configEntries}: ${JSON.stringify(one)}`,
       )
-      demandEach(
+      checkEach(
         resources,
         (one) => one.configEntries.every(({ name, value }) => typeof name === 'string' && typeof value === 'string'),
         (one) => `Invalid resource config value: ${JSON.stringify(one)}`,
@@ -113,16 +113,16 @@ export function configMethods(context: AdminContext): Pick<Admin, 'describeConfi
 const DEFAULT = 5
 const brokerTypes: readonly ConfigResourceTypes[] = [ConfigResourceTypes.BROKER, ConfigResourceTypes.BROKER_LOGGER]
 
-function demandResources(resources: readonly Resource[]): void {
-  demand(Array.isArray(resources), `Invalid resources array ${resources}`)
-  demand(resources.length > 0, 'Resources array cannot be empty')
+function checkResources(resources: readonly Resource[]): void {
+  checkArgument(Array.isArray(resources), `Invalid resources array ${resources}`)
+  checkArgument(resources.length > 0, 'Resources array cannot be empty')
   const types: readonly unknown[] = Object.values(ConfigResourceTypes)
-  demandEach(
+  checkEach(
     resources,
     ({ type }) => types.includes(type),
     (one) => `Invalid resource type ${one.type}: ${JSON.stringify(one)}`,
   )
-  demandEach(
+  checkEach(
     resources,
     ({ name }) => typeof name === 'string' && name !== '',
     (one) => `Invalid resource name ${one.name}: ${JSON.stringify(one)}`,

@@ -4,7 +4,7 @@ import { describeGroup } from '../cluster/group-description.ts'
 import { KafkaJSDeleteGroupsError } from '../errors.ts'
 import { protocolErrorOf } from '../translate-error.ts'
 import type { Admin, DeleteGroupsResult } from '../types/admin.ts'
-import { type AdminContext, demand } from './admin-context.ts'
+import { type AdminContext, checkArgument } from './admin-context.ts'
 
 export function groupMethods(context: AdminContext): Pick<Admin, 'listGroups' | 'describeGroups' | 'deleteGroups'> {
   return {
@@ -20,9 +20,9 @@ export function groupMethods(context: AdminContext): Pick<Admin, 'listGroups' | 
     },
 
     async deleteGroups(groupIds) {
-      demand(Array.isArray(groupIds), `Invalid groupIds array ${groupIds}`)
-      // KafkaJS prints the result of its check where the name should be.
-      demand(
+      checkArgument(Array.isArray(groupIds), `Invalid groupIds array ${groupIds}`)
+      // KafkaJS's message contains the result of its check instead of the name.
+      checkArgument(
         groupIds.every((groupId) => typeof groupId === 'string'),
         'Invalid groupId name: true',
       )
@@ -32,7 +32,7 @@ export function groupMethods(context: AdminContext): Pick<Admin, 'listGroups' | 
           const { results } = await connection.send(deleteGroupsApi, { groupsNames: [groupId] })
           const { errorCode } = results[0]!
           const error = protocolErrorOf(errorCode)
-          // Worth another attempt: the group may have another coordinator by now.
+          // Retry, because the group may have a new coordinator.
           if (error?.retriable === true) throw error
           return { groupId, errorCode, ...(error !== undefined && { error }) }
         })

@@ -5,7 +5,7 @@ import { describeGroup } from '../cluster/group-description.ts'
 import { checkedSeek } from '../consumer/offsets-to-commit.ts'
 import type { Admin, FetchOffsetsPartition } from '../types/admin.ts'
 import type { PartitionOffset } from '../types/messages.ts'
-import { type AdminContext, demand } from './admin-context.ts'
+import { type AdminContext, checkArgument } from './admin-context.ts'
 
 type OffsetMethods = Pick<
   Admin,
@@ -16,9 +16,9 @@ const LOOKUP_MS = 30_000
 
 export function offsetMethods(context: AdminContext): OffsetMethods {
   const resetOffsets: Admin['resetOffsets'] = async ({ groupId, topic, earliest = false }) => {
-    demandGroupAndTopic(groupId, topic)
+    checkGroupAndTopic(groupId, topic)
     await context.retrying(async (client) => {
-      await demandEmpty(client, groupId)
+      await checkGroupEmpty(client, groupId)
       const offsets = await offsetsAt(client, topic, earliest ? EARLIEST : LATEST)
       await client.admin.groups.commit(
         groupId,
@@ -32,8 +32,8 @@ export function offsetMethods(context: AdminContext): OffsetMethods {
 
     async fetchOffsets({ groupId, topics: given, resolveOffsets = false }) {
       const topics = given || []
-      demand(Boolean(groupId), `Invalid groupId ${groupId}`)
-      demand(Array.isArray(topics), 'Expected topics array to be set')
+      checkArgument(Boolean(groupId), `Invalid groupId ${groupId}`)
+      checkArgument(Array.isArray(topics), 'Expected topics array to be set')
       return context.retrying(async (client) => {
         const committed = await client.admin.groups.committed(groupId)
         const found = new Map<string, FetchOffsetsPartition[]>(topics.map((topic) => [topic, []]))
@@ -43,7 +43,7 @@ export function offsetMethods(context: AdminContext): OffsetMethods {
           found.set(topic, partitions)
           partitions.push({ partition, offset: String(offset), metadata: metadata || null })
         }
-        // A topic that was asked for has all of its partitions, -1 for those without an offset.
+        // A requested topic lists all its partitions, with -1 for those without a commit.
         for (const topic of topics) {
           const known = found.get(topic)!
           const { partitions } = await client.topic(topic)
@@ -61,7 +61,7 @@ export function offsetMethods(context: AdminContext): OffsetMethods {
     },
 
     async fetchTopicOffsets(topic) {
-      demand(typeof topic === 'string' && topic !== '', `Invalid topic ${topic}`)
+      checkArgument(typeof topic === 'string' && topic !== '', `Invalid topic ${topic}`)
       return context.retrying(async (client) => {
         const [ends, begins] = await Promise.all([offsetsAt(client, topic, LATEST), offsetsAt(client, topic, EARLIEST)])
         return ends.map(({ partition, offset }, index) => {
@@ -71,12 +71,15 @@ export function offsetMethods(context: AdminContext): OffsetMethods {
     },
 
     async fetchTopicOffsetsByTimestamp(topic, timestamp) {
-      demand(typeof topic === 'string' && topic !== '', `Invalid topic ${topic}`)
+      checkArgument(typeof topic === 'string' && topic !== '', `Invalid topic ${topic}`)
       const timestampMs = Number(timestamp ?? LATEST)
-      demand(Number.isFinite(timestampMs), `Invalid timestamp, expected milliseconds since 1970 received ${timestamp}`)
+      checkArgument(
+        Number.isFinite(timestampMs),
+        `Invalid timestamp, expected milliseconds since 1970 received ${timestamp}`,
+      )
       return context.retrying(async (client) => {
         const found = await offsetsAt(client, topic, timestampMs)
-        // No record is that young.
+        // Partitions without such a recent record report their end offset.
         const ends = found.some(({ offset }) => offset < 0) ? await offsetsAt(client, topic, LATEST) : found
         return found.map(({ partition, offset }, index): PartitionOffset => {
           return { partition, offset: String(offset < 0 ? ends[index]!.offset : offset) }
@@ -85,22 +88,22 @@ export function offsetMethods(context: AdminContext): OffsetMethods {
     },
 
     async setOffsets({ groupId, topic, partitions }) {
-      demandGroupAndTopic(groupId, topic)
-      demand(Array.isArray(partitions) && partitions.length > 0, 'Invalid partitions')
+      checkGroupAndTopic(groupId, topic)
+      checkArgument(Array.isArray(partitions) && partitions.length > 0, 'Invalid partitions')
       const resolved = partitions.map((one) => {
         const { partition, offset } = checkedSeek({ topic, ...one })
         return { partition, offset: String(offset), metadata: null }
       })
       await context.retrying(async (client) => {
         await client.topic(topic)
-        await demandEmpty(client, groupId)
+        await checkGroupEmpty(client, groupId)
         await resolve(client, { groupId, topic, partitions: resolved, commitsAll: true })
       })
     },
   }
 }
 
-/** Puts offsets in the place of those that stand for an end of the partition, and commits them. */
+/** Replaces the special `EARLIEST` and `LATEST` values with real offsets, and commits them. */
 async function resolve(
   client: Client,
   {
@@ -128,7 +131,7 @@ async function resolve(
     } else if (!commitsAll) continue
     changed.push({ topic, partition, offset })
   }
-  if (changed.length > 0 && !commitsAll) await demandEmpty(client, groupId)
+  if (changed.length > 0 && !commitsAll) await checkGroupEmpty(client, groupId)
   if (changed.length > 0) await client.admin.groups.commit(groupId, changed)
 }
 
@@ -139,16 +142,16 @@ async function offsetsAt(client: Client, topic: string, timestamp: number) {
   return partitions.map(({ partition }) => ({ partition, offset: found.get(placeOf({ topic, partition }))!.offset }))
 }
 
-/** Members would go on from where they are, and commit that. */
-async function demandEmpty(client: Client, groupId: string): Promise<void> {
+/** Rejects a group with members, because they would overwrite the new offsets with their own. */
+async function checkGroupEmpty(client: Client, groupId: string): Promise<void> {
   const { state } = await describeGroup(client, groupId)
-  demand(
+  checkArgument(
     state === 'Empty' || state === 'Dead',
     `The consumer group must have no running instances, current state: ${state}`,
   )
 }
 
-function demandGroupAndTopic(groupId: string, topic: string): void {
-  demand(Boolean(groupId), `Invalid groupId ${groupId}`)
-  demand(typeof topic === 'string' && topic !== '', `Invalid topic ${topic}`)
+function checkGroupAndTopic(groupId: string, topic: string): void {
+  checkArgument(Boolean(groupId), `Invalid groupId ${groupId}`)
+  checkArgument(typeof topic === 'string' && topic !== '', `Invalid topic ${topic}`)
 }

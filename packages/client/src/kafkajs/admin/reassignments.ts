@@ -2,7 +2,7 @@ import { alterPartitionReassignmentsApi, listPartitionReassignmentsApi } from '@
 import { KafkaJSAggregateError, KafkaJSAlterPartitionReassignmentsError } from '../errors.ts'
 import { protocolErrorOf } from '../translate-error.ts'
 import type { Admin } from '../types/admin.ts'
-import { type AdminContext, demand, demandTopics } from './admin-context.ts'
+import { type AdminContext, checkArgument, checkTopics } from './admin-context.ts'
 import { throwFirst } from './topics.ts'
 
 type ReassignmentMethods = Pick<Admin, 'alterPartitionReassignments' | 'listPartitionReassignments'>
@@ -12,17 +12,17 @@ const TIMEOUT_MS = 5_000
 export function reassignmentMethods(context: AdminContext): ReassignmentMethods {
   return {
     async alterPartitionReassignments({ topics, timeout = TIMEOUT_MS }) {
-      demandTopics(topics)
+      checkTopics(topics)
       for (const { topic, partitionAssignment } of topics) {
-        demand(
+        checkArgument(
           Array.isArray(partitionAssignment),
           `Invalid partitions array: ${partitionAssignment} for topic: ${topic}`,
         )
         for (const { partition, replicas } of partitionAssignment) {
-          demand(isIndex(partition), `Invalid partitions index: ${partition} for topic: ${topic}`)
+          checkArgument(isIndex(partition), `Invalid partitions index: ${partition} for topic: ${topic}`)
           const invalid = `Invalid replica assignment: ${replicas} for topic: ${topic} on partition: ${partition}`
-          demand(Array.isArray(replicas), invalid)
-          demand(replicas.every(isIndex), `${invalid}. Replicas must be a non negative number`)
+          checkArgument(Array.isArray(replicas), invalid)
+          checkArgument(replicas.every(isIndex), `${invalid}. Replicas must be a non negative number`)
         }
       }
       const request = topics.map(({ topic: name, partitionAssignment }) => ({
@@ -48,11 +48,11 @@ export function reassignmentMethods(context: AdminContext): ReassignmentMethods 
 
     async listPartitionReassignments({ topics, timeout = TIMEOUT_MS } = {}) {
       if (topics) {
-        demandTopics(topics)
+        checkTopics(topics)
         for (const { topic, partitions } of topics) {
           const invalid = `Invalid partition array: ${partitions} for topic: ${topic}`
-          demand(Array.isArray(partitions), invalid)
-          demand(
+          checkArgument(Array.isArray(partitions), invalid)
+          checkArgument(
             partitions.every(isIndex),
             `${invalid}. The partition indices have to be a valid number greater than 0.`,
           )
@@ -66,7 +66,8 @@ export function reassignmentMethods(context: AdminContext): ReassignmentMethods 
         throwFirst([answer])
         return {
           topics: answer.topics.map(({ name, partitions }) => ({
-            // KafkaJS declares the first of each two names, and gives the second.
+            // KafkaJS's types declare `topic` and `partitionIndex`, but it returns `name` and `partition`, so both are
+            // set.
             topic: name,
             name,
             partitions: partitions.map((one) => ({ ...one, partition: one.partitionIndex })),

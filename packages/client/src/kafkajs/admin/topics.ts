@@ -12,7 +12,7 @@ import { partitionMetadataOf } from '../partition-metadata.ts'
 import { clampSetting } from '../setting-ranges.ts'
 import { kafkaJSErrorOf, protocolErrorOf } from '../translate-error.ts'
 import type { Admin, ITopicConfig } from '../types/admin.ts'
-import { type AdminContext, demand, demandEach, demandTopics } from './admin-context.ts'
+import { type AdminContext, checkArgument, checkEach, checkTopics } from './admin-context.ts'
 
 type TopicMethods = Pick<
   Admin,
@@ -29,8 +29,8 @@ export function topicMethods(context: AdminContext): TopicMethods {
 
     async fetchTopicMetadata(options) {
       const topics = options?.topics || []
-      demand(Array.isArray(topics), `Invalid topics array ${topics}`)
-      demandEach(
+      checkArgument(Array.isArray(topics), `Invalid topics array ${topics}`)
+      checkEach(
         topics,
         (topic) => typeof topic === 'string' && topic !== '',
         (topic) => `Invalid topic ${topic}`,
@@ -50,8 +50,8 @@ export function topicMethods(context: AdminContext): TopicMethods {
 
     async createTopics({ topics, validateOnly = false, waitForLeaders = true, timeout: given = TIMEOUT_MS }) {
       const timeout = clampSetting(given)
-      demandTopics(topics)
-      for (const topic of topics) demandConfigEntries(topic)
+      checkTopics(topics)
+      for (const topic of topics) checkConfigEntries(topic)
       return context.atController(async (controller, { cluster }) => {
         const request = { topics: topics.map(topicToCreate), validateOnly, timeoutMs: timeout }
         const { topics: results } = await controller.send(createTopicsApi, request, {
@@ -74,8 +74,8 @@ export function topicMethods(context: AdminContext): TopicMethods {
     },
 
     async createPartitions({ topicPartitions, validateOnly = false, timeout = TIMEOUT_MS }) {
-      demandTopics(topicPartitions, 'topic partitions')
-      demand(topicPartitions.length > 0, 'Empty topic partitions array')
+      checkTopics(topicPartitions, 'topic partitions')
+      checkArgument(topicPartitions.length > 0, 'Empty topic partitions array')
       return context.atController(async (controller, { metadata }) => {
         const topics = topicPartitions.map(({ topic: name, count, assignments }) => ({
           name,
@@ -90,8 +90,8 @@ export function topicMethods(context: AdminContext): TopicMethods {
     },
 
     async deleteTopics({ topics, timeout = TIMEOUT_MS }) {
-      demand(Array.isArray(topics), `Invalid topics array ${topics}`)
-      demand(
+      checkArgument(Array.isArray(topics), `Invalid topics array ${topics}`)
+      checkArgument(
         topics.every((topic) => typeof topic === 'string'),
         'Invalid topics array, the names must be a valid string',
       )
@@ -104,8 +104,8 @@ export function topicMethods(context: AdminContext): TopicMethods {
     },
 
     async deleteTopicRecords({ topic, partitions }) {
-      demand(typeof topic === 'string' && topic !== '', `Invalid topic "${topic}"`)
-      demand(Array.isArray(partitions) && partitions.length > 0, 'Invalid partitions')
+      checkArgument(typeof topic === 'string' && topic !== '', `Invalid topic "${topic}"`)
+      checkArgument(Array.isArray(partitions) && partitions.length > 0, 'Invalid partitions')
       for (const { offset } of partitions) offsetOf(offset)
       let missing = partitions
       await context.retrying(async (client) => {
@@ -133,7 +133,7 @@ export function topicMethods(context: AdminContext): TopicMethods {
         )
         const errors = outcomes.flat()
         if (errors.length === 0) return
-        // What is done is done, and another attempt is for the others.
+        // Retry only the partitions that failed.
         missing = errors
         client.metadata.forget(topic)
         const error = new KafkaJSDeleteTopicRecordsError({ partitions: errors })
@@ -152,14 +152,17 @@ export function throwFirst(
   }
 }
 
-function demandConfigEntries({ topic, configEntries }: ITopicConfig): void {
+function checkConfigEntries({ topic, configEntries }: ITopicConfig): void {
   const invalid = `Invalid configEntries for topic "${topic}"`
   const entries = configEntries ?? []
-  demand(Array.isArray(entries), `${invalid}, must be an array`)
+  checkArgument(Array.isArray(entries), `${invalid}, must be an array`)
   for (const [index, entry] of entries.entries()) {
-    demand(typeof entry === 'object' && entry !== null, `${invalid}. Entry ${index} must be an object`)
+    checkArgument(typeof entry === 'object' && entry !== null, `${invalid}. Entry ${index} must be an object`)
     for (const field of ['name', 'value'] as const) {
-      demand(typeof entry[field] === 'string', `${invalid}. Entry ${index} must have a valid "${field}" property`)
+      checkArgument(
+        typeof entry[field] === 'string',
+        `${invalid}. Entry ${index} must have a valid "${field}" property`,
+      )
     }
   }
 }
@@ -174,7 +177,7 @@ function topicToCreate({
   const isAssigned = replicaAssignment.length > 0
   return {
     name: topic,
-    // The broker's own numbers where they are left out.
+    // -1 selects the broker's default.
     numPartitions: isAssigned ? -1 : (numPartitions ?? -1),
     replicationFactor: isAssigned ? -1 : (replicationFactor ?? -1),
     assignments: replicaAssignment.map(({ partition, replicas }) => ({

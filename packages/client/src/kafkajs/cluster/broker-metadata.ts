@@ -2,7 +2,7 @@ import type { Client } from '../../client.ts'
 import { partitionMetadataOf } from '../partition-metadata.ts'
 import type { BrokerMetadata } from '../types/assigner.ts'
 
-/** What is known of brokers and topics, as KafkaJS describes it. */
+/** Converts the cached metadata to KafkaJS's format. */
 export function brokerMetadata({ cluster }: Client): BrokerMetadata {
   const { brokers, topics } = cluster.metadata
   return {

@@ -12,12 +12,12 @@ import { fetchMessages } from './fetch-messages.ts'
 import { groupDescription } from './group-description.ts'
 import { produceMessages } from './produce-messages.ts'
 
-/** Both go by topic name up to here. */
+/** The last OffsetFetch and OffsetCommit version that identifies topics by name. */
 const NAMES_UP_TO = 9
-/** From here on, many groups are asked for at once. */
+/** The first OffsetFetch version that takes a list of groups. */
 const GROUPS_FROM = 8
 
-/** One broker as assigners get it. Its connection is opened when it is needed, and closed with the consumer. */
+/** KafkaJS's `Broker` object for custom assigners. Its connection opens on demand and closes with the consumer. */
 export function brokerView(link: CoreLink, nodeId: number): Broker {
   const client = (): Client => link.client
   const connection = () => client().connectionTo(nodeId)

@@ -12,7 +12,7 @@ import { brokerView } from './broker-view.ts'
 
 const LOOKUP_MS = 30_000
 
-/** The cluster as assigners get it. Connections and metadata are those of the consumer that they work for. */
+/** KafkaJS's `Cluster` object for custom assigners. It uses the consumer's connections and metadata. */
 export function clusterView(link: CoreLink, { isCommittedOnly }: { readonly isCommittedOnly: boolean }): Cluster {
   const client = (): Client => link.client
   const partitionsOf = (name: string) => {
@@ -41,7 +41,7 @@ export function clusterView(link: CoreLink, { isCommittedOnly }: { readonly isCo
     isConnected: () => link.isConnected,
     connect: async () => void (await link.connect()),
     disconnect: () => link.disconnect(),
-    // A connection that has broken is opened again when it is needed next.
+    // Nothing to do: a broken connection is reopened on demand.
     removeBroker: () => undefined,
     getNodeIds: () => [...client().cluster.metadata.brokers.keys()],
     metadata: async () => {

@@ -10,11 +10,11 @@ import type { KafkaMessage } from '../types/messages.ts'
 
 type FetchOptions = Parameters<Broker['fetch']>[0]
 
-/** Later versions name topics by their ids. */
+/** The last Fetch version that identifies topics by name. */
 const NAMES_UP_TO = 12
 const READ_COMMITTED = 1
 
-/** Reads from one broker, with nothing remembered on either side. */
+/** Sends one Fetch request without a fetch session. */
 export async function fetchMessages(connection: Connection, options: FetchOptions) {
   const { topics, maxWaitTime = 5_000, minBytes = 1, maxBytes = 10_485_760, rackId = '' } = options
   const request = {
@@ -46,7 +46,7 @@ export async function fetchMessages(connection: Connection, options: FetchOption
   return { throttleTime: response.throttleTimeMs, errorCode: 0, responses: await Promise.all(responses) }
 }
 
-/** All that the broker has sent, which may begin before the offset that was asked for. */
+/** Decodes all fetched messages, including any before the requested offset. */
 async function messagesIn(bytes: Uint8Array, topic: string, partition: number): Promise<KafkaMessage[]> {
   const chunk = new FetchedChunk(bytes, { topic, partition, offset: 0, aborted: undefined, isCrcChecked: true })
   const decoder = new RecordDecoder(topic, { key: buffers, value: buffers, undecodable: 'stop' })

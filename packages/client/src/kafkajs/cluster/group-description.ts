@@ -6,7 +6,7 @@ import type { ConsumerGroupState, GroupDescription } from '../types/admin.ts'
 
 type Described = DescribeGroupsResponse['groups'][number]
 
-/** A group as its coordinator describes it; `Dead` where there is none of that name. */
+/** Describes a group at its coordinator. An unknown group has the state `Dead`. */
 export async function describeGroup(client: Client, groupId: string): Promise<GroupDescription> {
   const { connection } = await coordinatorOf(client, 'group', groupId)
   const { groups } = await connection.send(describeGroupsApi, { groups: [groupId] })
@@ -18,7 +18,7 @@ export async function describeGroup(client: Client, groupId: string): Promise<Gr
 
 export function groupDescription(group: Described): GroupDescription & { errorCode: number } {
   const { groupId, groupState, protocolType, protocolData: protocol, members } = group
-  // Brokers say so since Kafka 4; before that the state was enough.
+  // Kafka 4 returns GROUP_ID_NOT_FOUND for an unknown group, but KafkaJS expects only the state `Dead`.
   const errorCode = group.errorCode === errorCodes.GROUP_ID_NOT_FOUND ? 0 : group.errorCode
   return {
     errorCode,

@@ -8,7 +8,7 @@ import type { Broker } from '../types/assigner.ts'
 
 type ProduceOptions = Parameters<Broker['produce']>[0]
 
-/** Writes messages whose partitions are chosen. They go to the leaders, whichever broker was asked. */
+/** Writes messages to explicit partitions. They go to the leaders, whichever `Broker` object was called. */
 export async function produceMessages(client: Client, options: ProduceOptions) {
   const { topicData, acks = -1, compression = 0, transactionalId } = options
   if (transactionalId !== undefined) throw new KafkaJSNotImplemented('Transactions are for producers, not for brokers')

@@ -3,10 +3,7 @@ import type { Assignment, ISerializer, MemberAssignment, MemberMetadata } from '
 
 const noBytes = Buffer.alloc(0)
 
-/**
- * What members of a group tell each other, in the form in which KafkaJS writes it: version 0 of Kafka's own messages, with empty user
- * data in place of none.
- */
+/** Encodes member metadata as KafkaJS does: version 0 of Kafka's format, with empty instead of null user data. */
 const memberMetadata: ISerializer<MemberMetadata> = {
   encode({ version, topics, userData = noBytes }) {
     const writer = new Writer()
@@ -39,7 +36,7 @@ const memberAssignment: ISerializer<MemberAssignment> = {
     return bufferOf(writer.finish())
   },
   decode(buffer) {
-    // A member that gets nothing gets no bytes at all.
+    // A member without partitions receives empty bytes.
     if (buffer.length < 2) return null
     const reader = new Reader(buffer)
     const version = reader.int16()
@@ -52,6 +49,7 @@ const memberAssignment: ISerializer<MemberAssignment> = {
   },
 }
 
+/** The encoders of member metadata and assignments, for custom assigners. */
 export const AssignerProtocol = { MemberMetadata: memberMetadata, MemberAssignment: memberAssignment }
 
 function bufferOf(bytes: Uint8Array): Buffer {

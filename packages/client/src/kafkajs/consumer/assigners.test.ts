@@ -21,14 +21,14 @@ async function assign(wanted: Record<string, string[]>, topics: string[]) {
   )
 }
 
-it('writes the bytes that KafkaJS writes', () => {
+it('encodes the same bytes as KafkaJS', () => {
   expect(assigner.protocol({ topics: ['b', 'a'] }).metadata.toString('hex')).toBe('00000000000200016200016100000000')
   const bytes = MemberAssignment.encode({ version: 0, assignment: { t: [1] }, userData: Buffer.alloc(0) })
   expect(bytes.toString('hex')).toBe('000000000001000174000000010000000100000000')
   expect(MemberAssignment.decode(Buffer.alloc(0))).toBeNull()
 })
 
-it('shares the partitions of all topics out in turn', async () => {
+it('assigns the partitions of all topics in turn', async () => {
   const topics = ['a', 'b', 'c']
   expect(await assign({ two: topics, one: topics }, topics)).toEqual({
     one: { a: [0, 2], b: [1] },
@@ -36,7 +36,7 @@ it('shares the partitions of all topics out in turn', async () => {
   })
 })
 
-it('gives each member the topics that it wants, those included that the leader does not know', async () => {
+it('assigns each member its own topics, even those that the leader does not subscribe to', async () => {
   expect(await assign({ one: ['a'], two: ['a', 'b'], three: ['c'] }, ['a'])).toEqual({
     one: { a: [0, 2] },
     two: { a: [1], b: [0, 1] },

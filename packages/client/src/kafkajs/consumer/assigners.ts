@@ -7,8 +7,8 @@ import { AssignerProtocol } from './assigner-protocol.ts'
 const { MemberMetadata, MemberAssignment } = AssignerProtocol
 
 /**
- * All partitions in turn, one to each member that wants the topic. Where all members want the same topics, as they do in most groups, it
- * is what KafkaJS gives them, byte for byte, so that either may lead.
+ * Assigns all partitions in turn to the members that subscribe to their topic. If all members have the same
+ * subscription, the result matches KafkaJS's byte for byte, so either client may lead a mixed group.
  */
 const roundRobin: PartitionAssigner = ({ cluster }) => ({
   name: 'RoundRobinAssigner',
@@ -48,9 +48,10 @@ const roundRobin: PartitionAssigner = ({ cluster }) => ({
 
 const noBytes = Buffer.alloc(0)
 
+/** The built-in partition assigners. */
 export const PartitionAssigners = { roundRobin }
 
-/** Assigners in the form of the client's core. */
+/** Adapts KafkaJS assigners to the core client's `Assignor` interface. */
 export function assignorsOf(
   assigners: readonly PartitionAssigner[] | undefined,
   context: { readonly cluster: Cluster; readonly groupId: string; readonly logger: Logger },

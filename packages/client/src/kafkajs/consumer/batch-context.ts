@@ -34,7 +34,7 @@ export class BatchContexts {
     this.#batches = consumed.recordBatches
   }
 
-  /** Offsets must be asked for in ascending order. */
+  /** Returns the context of the record at `offset`. Offsets must be passed in ascending order. */
   at(offset: number): BatchContext | undefined {
     while (offset >= this.#nextOffset && this.#index + 1 < this.#batches.length) {
       this.#index += 1

@@ -6,7 +6,7 @@ import { tracedRecords } from '../../consumer/traced-reading.ts'
 import type { Tracing } from '../../tracing/tracing.ts'
 import { KafkaJSError, KafkaJSNonRetriableError } from '../errors.ts'
 import type { EventEmitter } from '../event-emitter.ts'
-import { mayRetry, Pauses, type RetrySettings } from '../retry.ts'
+import { Backoff, mayRetry, type RetrySettings } from '../retry.ts'
 import type { Logger } from '../types/config.ts'
 import type { ConsumerConfig, ConsumerRunConfig, EachBatchHandler, EachMessageHandler } from '../types/consumer.ts'
 import type { ConsumerEvents } from '../types/events.ts'
@@ -15,8 +15,8 @@ import { batchOf } from './batch.ts'
 import { BatchContexts } from './batch-context.ts'
 import { Handling, isRebalanceError, rebalanceError } from './handling.ts'
 import { type BufferRecord, messageOf } from './message.ts'
-import { type OffsetBook, offsetsByTopic } from './offset-book.ts'
 import type { OffsetCommits } from './offset-commits.ts'
+import { type OffsetTracker, offsetsByTopic } from './offset-tracker.ts'
 import { coreOffsets, offsetOf } from './offsets-to-commit.ts'
 import type { RunControls } from './run-controls.ts'
 
@@ -30,28 +30,28 @@ export interface BatchRunnerOptions {
   readonly logger: Logger
   readonly emitter: EventEmitter
   readonly events: ConsumerEvents
-  readonly book: OffsetBook
+  readonly tracker: OffsetTracker
   readonly commits: OffsetCommits
   readonly controls: RunControls
   readonly rootLogger: Logger
   readonly tracing: Tracing | undefined
 }
 
-/** Without a turn of the event loop for so long, nothing that came in was looked at, and no heartbeat could leave. */
+/** The longest time to run handlers without yielding to the event loop, which responses and heartbeats need. */
 const TURN_MS = 10
 /** Without a handler the same messages are fetched again and again, as in KafkaJS. This keeps that from spinning. */
 const UNHANDLED_WAIT_MS = 1_000
 
 /**
- * Hands batches to the program's `eachMessage` or `eachBatch`. What a handler fails at is tried again from the first message that is not
- * resolved, while other partitions go on; when no attempt is left, `handle` rejects.
+ * Delivers batches to the application's `eachMessage` or `eachBatch`. If a handler throws, it is retried from the first
+ * unresolved message while other partitions continue. `handle` rejects when the retries are exhausted.
  */
 export class BatchRunner {
   readonly #options: BatchRunnerOptions
   readonly #active = new Set<Handling>()
   #isRunning = true
   #turnedMs = 0
-  /** Those who wait for a commit. */
+  /** Callbacks that end the wait for a commit when the runner stops. */
   readonly #committing = new Set<() => void>()
 
   constructor(options: BatchRunnerOptions) {
@@ -66,49 +66,49 @@ export class BatchRunner {
     return this.#isRunning
   }
 
-  /** Handlers come to their end after the message that they are at. */
+  /** Stops all handlers after their current message. */
   stop(): void {
     this.#isRunning = false
     for (const resolve of this.#committing) resolve()
     for (const handling of this.#active) handling.wake()
   }
 
-  /** Since when one of the handlers has shown no sign of life; `undefined` while there is none. */
+  /** The oldest last-progress time among the running handlers; `undefined` if none is running. */
   get busySince(): number | undefined {
     let since: number | undefined
-    for (const { signMs } of this.#active) since = Math.min(since ?? signMs, signMs)
+    for (const { progressMs } of this.#active) since = Math.min(since ?? progressMs, progressMs)
     return since
   }
 
   async handle(consumed: ConsumedBatch<Buffer, Buffer>): Promise<void> {
-    const { book, clock } = this.#options
-    const entry = book.open(consumed, consumed.firstOffset)
+    const { tracker, clock } = this.#options
+    const entry = tracker.open(consumed, consumed.firstOffset)
     const handling = new Handling(consumed, entry, clock.monotonicMs())
     this.#active.add(handling)
     try {
-      const ended = this.#tell(handling)
-      await this.#persist(handling)
+      const ended = this.#emitBatchEvents(handling)
+      await this.#runWithRetries(handling)
       ended()
       await this.#commit(handling)
     } catch (error) {
-      // The others come to their end as well.
+      // Stop the other handlers too.
       this.stop()
       throw error
     } finally {
       this.#active.delete(handling)
-      // What is left comes again from its first message on.
+      // Rewind to the first unresolved message, so that the rest is delivered again.
       if (!handling.isWhole && !handling.isSought && !handling.isLost) this.#giveBack(handling)
     }
   }
 
-  #mayGoOn({ isSought, isLeaving }: Handling): boolean {
+  #mayContinue({ isSought, isLeaving }: Handling): boolean {
     return this.#isRunning && !isSought && !isLeaving
   }
 
-  async #persist(handling: Handling): Promise<void> {
+  async #runWithRetries(handling: Handling): Promise<void> {
     const { retry, random, rootLogger, settings } = this.#options
-    let pauses = new Pauses(retry, random)
-    while (this.#mayGoOn(handling)) {
+    let backoff = new Backoff(retry, random)
+    while (this.#mayContinue(handling)) {
       const before = handling.nextOffset
       try {
         if (settings.eachMessage) await this.#eachMessage(handling, settings.eachMessage)
@@ -123,11 +123,11 @@ export class BatchRunner {
         const handler = settings.eachMessage ? 'eachMessage' : 'eachBatch'
         rootLogger.namespace('Runner').error(`Error when calling ${handler}`, { ...place, stack: error.stack, error })
         if (!mayRetry(error)) throw new KafkaJSNonRetriableError(error, { cause: error.cause ?? error })
-        if (nextOffset > before) pauses = new Pauses(retry, random)
-        if (pauses.isOver) throw pauses.exceeded(error)
+        if (nextOffset > before) backoff = new Backoff(retry, random)
+        if (backoff.isOver) throw backoff.exceeded(error)
         await this.#commit(handling)
-        if (!this.#mayGoOn(handling)) return
-        await this.#wait(handling, pauses.next())
+        if (!this.#mayContinue(handling)) return
+        await this.#wait(handling, backoff.next())
       }
     }
   }
@@ -139,7 +139,7 @@ export class BatchRunner {
     const timer = clock.setTimer(delayMs, () => handling.wake(), { holdsProcess: true })
     await woken
     timer.cancel()
-    handling.signMs = clock.monotonicMs()
+    handling.progressMs = clock.monotonicMs()
   }
 
   async #eachMessage(handling: Handling, eachMessage: EachMessageHandler): Promise<void> {
@@ -152,21 +152,21 @@ export class BatchRunner {
     const tracing = this.#options.tracing?.isOn === true ? this.#options.tracing : undefined
     for (const record of consumed) {
       if (record.offset < handling.nextOffset) continue
-      if (!this.#mayGoOn(handling) || paused.has(topic, partition)) return
+      if (!this.#mayContinue(handling) || paused.has(topic, partition)) return
       const handle = () =>
         eachMessage({ topic, partition, message: messageOf(record, contexts.at(record.offset)), heartbeat, pause })
       const result = tracing === undefined ? handle() : tracing.process(tracedRecords(record), config.groupId, handle)
       if (isPromise(result)) await result
       handling.resolveUpTo(record.offset + 1)
-      handling.signMs = clock.monotonicMs()
-      if (handling.signMs - this.#turnedMs > TURN_MS) await this.#turn()
+      handling.progressMs = clock.monotonicMs()
+      if (handling.progressMs - this.#turnedMs > TURN_MS) await this.#turn()
       if (settings.autoCommit !== false && commits.isDue) await this.#commit(handling)
     }
     handling.resolveAll()
   }
 
   async #eachBatch(handling: Handling, eachBatch: EachBatchHandler): Promise<void> {
-    const { book, commits, settings } = this.#options
+    const { tracker, commits, settings } = this.#options
     const { topic, partition, nextOffset } = handling
     const batch = batchOf(handling.consumed, nextOffset)
     const lastOffset = batch.messages.at(-1)?.offset
@@ -178,7 +178,7 @@ export class BatchRunner {
     await eachBatch({
       batch,
       resolveOffset: (offset) => {
-        // Behind the last message there may be what ends a transaction, which no handler gets to see.
+        // A transaction marker may follow the last message, so resolving that message resolves the whole batch.
         const next = String(offset) === lastOffset ? handling.consumed.nextOffset : Math.max(0, offsetOf(offset) + 1)
         if (this.#active.has(handling)) handling.moveTo(next)
         else this.#resolveLate(handling, next)
@@ -189,18 +189,18 @@ export class BatchRunner {
         if (offsets !== undefined) await commits.commitThese(coreOffsets(offsets))
         else if (commits.isDue) await commits.commit()
       },
-      uncommittedOffsets: () => offsetsByTopic(book.uncommitted.map((one) => ({ ...one, offset: one.resolved }))),
+      uncommittedOffsets: () => offsetsByTopic(tracker.uncommitted.map((one) => ({ ...one, offset: one.resolved }))),
       isRunning: () => !told(!this.#isRunning),
       isStale: () => told(handling.isSought || handling.isLost),
     })
-    // A handler that was told to stop has probably done so.
+    // A handler that saw `isRunning()` false or `isStale()` true has probably skipped messages, so do not auto-resolve.
     if (settings.eachBatchAutoResolve !== false && !wasToldToStop) handling.resolveAll()
   }
 
   /** A handler may pause its partition, return, and resolve its messages when work in the background has finished. */
   #resolveLate(handling: Handling, nextOffset: number): void {
     const { entry } = handling
-    if (!this.#isRunning || !this.#options.book.isCurrent(entry) || nextOffset <= entry.resolved) return
+    if (!this.#isRunning || !this.#options.tracker.isCurrent(entry) || nextOffset <= entry.resolved) return
     const successor = [...this.#active].find((one) => one.entry === entry)
     if (successor !== undefined) {
       successor.moveTo(nextOffset)
@@ -210,10 +210,13 @@ export class BatchRunner {
     this.#giveBack(handling)
   }
 
-  /** Heartbeats leave by themselves. This one says that the handler goes on, and tells it when it should not. */
+  /**
+   * Implements `heartbeat()`. Real heartbeats run in the background; this records progress and throws during a
+   * rebalance.
+   */
   async #heartbeat(handling: Handling): Promise<void> {
-    handling.signMs = this.#options.clock.monotonicMs()
-    if (handling.signMs - this.#turnedMs > TURN_MS) await this.#turn()
+    handling.progressMs = this.#options.clock.monotonicMs()
+    if (handling.progressMs - this.#turnedMs > TURN_MS) await this.#turn()
     if (handling.isLeaving) throw rebalanceError()
   }
 
@@ -230,7 +233,7 @@ export class BatchRunner {
     return () => controls.resume(topics)
   }
 
-  /** What is resolved. Before a partition leaves, and at the end, the consumer commits by itself. */
+  /** Commits the resolved offsets. On revocation and on stop, the core consumer commits instead. */
   async #commit(handling: Handling): Promise<void> {
     const { settings, commits, logger } = this.#options
     if (settings.autoCommit === false || handling.isLeaving || !this.#isRunning) return
@@ -238,12 +241,12 @@ export class BatchRunner {
       await this.#untilStopped(commits.commit())
     } catch (error) {
       if (!handling.isLeaving && !mayRetry(error)) throw error
-      // The next commit covers the same.
+      // The next commit will include these offsets.
       logger.warn(`Could not commit offsets: ${(error as Error).message}`)
     }
   }
 
-  /** A stop does not wait for a cluster that is down. */
+  /** Waits for a commit unless the runner stops first, so that an unreachable cluster cannot block a stop. */
   #untilStopped(committing: Promise<void>): Promise<void> {
     return new Promise((resolve, reject) => {
       this.#committing.add(resolve)
@@ -253,12 +256,12 @@ export class BatchRunner {
 
   #giveBack({ topic, partition, nextOffset }: Handling): void {
     const { core, logger } = this.#options
-    // It rejects where the partition has gone.
+    // The seek rejects if the partition is no longer assigned.
     core.seek({ topic, partition }, nextOffset).catch((error: Error) => logger.debug(error.message))
   }
 
-  /** Gives what tells that the batch is done. */
-  #tell({ topic, partition, consumed }: Handling): () => void {
+  /** Emits START_BATCH_PROCESS and returns a function that emits END_BATCH_PROCESS. */
+  #emitBatchEvents({ topic, partition, consumed }: Handling): () => void {
     const { emitter, events, clock } = this.#options
     if (!emitter.has(events.START_BATCH_PROCESS) && !emitter.has(events.END_BATCH_PROCESS)) return () => undefined
     const sinceMs = clock.monotonicMs()

@@ -4,7 +4,7 @@ import type { KafkaMessage } from '../types/messages.ts'
 import { BatchContexts } from './batch-context.ts'
 import { messageOf } from './message.ts'
 
-/** What is left of a batch from an offset on, as handlers get it. */
+/** Builds the KafkaJS `Batch` of the messages from `fromOffset` on. */
 export function batchOf(consumed: ConsumedBatch<Buffer, Buffer>, fromOffset: number): Batch {
   const { topic, partition, highWatermark, nextOffset } = consumed
   const messages: KafkaMessage[] = []
@@ -13,7 +13,7 @@ export function batchOf(consumed: ConsumedBatch<Buffer, Buffer>, fromOffset: num
     if (record.offset >= fromOffset) messages.push(messageOf(record, contexts.at(record.offset)))
   }
   const firstOffset = messages[0]?.offset ?? null
-  // Behind the last message there may be what ends a transaction.
+  // The last offset may be a transaction marker that follows the last message.
   const lastOffset = nextOffset - 1
   return {
     topic,

@@ -22,13 +22,13 @@ export interface ConsumerRunOptions
   readonly link: CoreLink
   readonly config: ConsumerConfig
   readonly settings: ConsumerRunConfig
-  /** Topics, and whether each is read from its beginning where the group has no offset. */
+  /** The subscribed topics, each with its `fromBeginning` flag. */
   readonly topics: ReadonlyMap<string, boolean>
 }
 
-/** How long a handler may go on without a sign of life before others get its partitions. KafkaJS has no such setting. */
+/** How long a handler may make no progress before the consumer leaves its group. KafkaJS has no such setting. */
 const SILENCE_MS_MAX = 300_000
-/** How often what no handler sees, such as the ends of transactions, is committed. */
+/** How often to commit offsets that no handler sees, such as transaction markers. */
 const IDLE_COMMIT_MS = 5_000
 /** In KafkaJS an interval of 0 means "at every opportunity". The core uses timers, which must not spin. */
 const INTERVAL_MS_MIN = 50
@@ -45,7 +45,7 @@ export class ConsumerRun {
   #idleTimer: Timer | undefined
   #isStopped = false
   #onJoined: () => void = () => undefined
-  /** Resolves once the consumer has its first partitions, or knows that it gets none. */
+  /** Resolves after the first assignment, even an empty one. */
   readonly joined: Promise<void>
 
   constructor(options: ConsumerRunOptions) {
@@ -54,9 +54,9 @@ export class ConsumerRun {
       this.#onJoined = resolve
     })
     this.#core = this.#makeCore()
-    const { settings, clock, book } = options
+    const { settings, clock, tracker } = options
     const { autoCommitInterval = null, autoCommitThreshold = null } = settings
-    const commits = new OffsetCommits({ core: this.#core, book, clock, autoCommitInterval, autoCommitThreshold })
+    const commits = new OffsetCommits({ core: this.#core, tracker, clock, autoCommitInterval, autoCommitThreshold })
     this.#runner = new BatchRunner({
       ...options,
       core: this.#core,
@@ -65,7 +65,7 @@ export class ConsumerRun {
     })
   }
 
-  /** Resolves when the consumer was stopped, and rejects with what it cannot go on after. */
+  /** Consumes until the consumer is stopped. Rejects with the error that crashes it. */
   async consume(): Promise<void> {
     const { partitionsConsumedConcurrently: concurrency = 1 } = this.#options.settings
     const { topics, settings, logger } = this.#options
@@ -75,14 +75,14 @@ export class ConsumerRun {
     }
     await this.#core.run({
       concurrency: clampSetting(concurrency ?? 1, 1),
-      // Each message has a span of its own then.
+      // With `eachMessage`, each message gets its own span instead of the batch.
       isTraced: !this.#options.settings.eachMessage,
       eachBatch: (batch) => this.#runner.handle(batch),
       busySince: () => this.#runner.busySince,
     })
   }
 
-  /** The caller that waits for `joined` is told something else. */
+  /** Resolves `joined` without an assignment, after a crash has been reported. */
   waitNoLonger(): void {
     this.#onJoined()
   }
@@ -91,7 +91,7 @@ export class ConsumerRun {
     return this.#core
   }
 
-  /** Waits for the messages that handlers are at, commits, and leaves the group. */
+  /** Waits for the current messages, commits, and leaves the group. */
   async stop(): Promise<void> {
     this.#isStopped = true
     this.#idleTimer?.cancel()
@@ -101,7 +101,7 @@ export class ConsumerRun {
 
   /** Applies the pending seek of a partition, if it is assigned. */
   applySeek(partition: TopicPartition): void {
-    const { controls, book, logger } = this.#options
+    const { controls, tracker, logger } = this.#options
     const seek = controls.seeks.get(partition)
     if (seek === undefined || !this.#has(partition)) return
     const warn = (error: Error) => logger.warn(`Could not seek: ${error.message}`, { ...partition, ...seek })
@@ -112,7 +112,7 @@ export class ConsumerRun {
       }
       handling.seek()
     }
-    book.forget([partition])
+    tracker.forget([partition])
     if (seek.offset < 0) void this.#resolveSeek(partition, seek)
     else {
       controls.seeks.delete(partition)
@@ -180,7 +180,7 @@ export class ConsumerRun {
   }
 
   #makeCore(): CoreConsumer<BufferRecord> {
-    const { link, config, settings, topics, logger, book } = this.#options
+    const { link, config, settings, topics, logger, tracker } = this.#options
     const {
       groupId,
       sessionTimeout = 30_000,
@@ -221,10 +221,10 @@ export class ConsumerRun {
       onLeaving: (partitions) => {
         for (const handling of this.#handlingsOf(partitions)) handling.leave()
       },
-      onRevoked: (partitions) => book.forget(partitions),
+      onRevoked: (partitions) => tracker.forget(partitions),
       onLost: (partitions) => {
         for (const handling of this.#handlingsOf(partitions)) handling.isLost = true
-        book.forget(partitions)
+        tracker.forget(partitions)
       },
     }) as CoreConsumer<BufferRecord>
   }

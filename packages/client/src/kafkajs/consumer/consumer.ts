@@ -8,10 +8,10 @@ import { retrySettings } from '../retry.ts'
 import type { KafkaConfig, Logger } from '../types/config.ts'
 import type { Consumer, ConsumerConfig } from '../types/consumer.ts'
 import type { ConsumerEvents } from '../types/events.ts'
-import { ConsumerLife } from './consumer-life.ts'
+import { ConsumerLifecycle } from './consumer-lifecycle.ts'
 import { GroupEvents } from './group-events.ts'
 import type { GroupReaders } from './group-readers.ts'
-import { OffsetBook } from './offset-book.ts'
+import { OffsetTracker } from './offset-tracker.ts'
 import { checkedSeek, offsetToCommit } from './offsets-to-commit.ts'
 import type { TopicsToPause } from './paused-partitions.ts'
 import { Topics } from './topics.ts'
@@ -57,7 +57,7 @@ export function createConsumer(context: ConsumerContext, config: ConsumerConfig)
   const retry = retrySettings(context.config.retry, config.retry)
   const logger = context.logger.namespace('Consumer')
   const emitter = new EventEmitter({ names: { ...events }, owner: 'consumer', clock, logger })
-  const book = new OffsetBook()
+  const tracker = new OffsetTracker()
   const topics = new Topics()
   const ofRequests = requestEvents(emitter, events, clock)
   const ofGroup = new GroupEvents({
@@ -66,7 +66,7 @@ export function createConsumer(context: ConsumerContext, config: ConsumerConfig)
     clock,
     logger,
     groupId,
-    book,
+    tracker,
     metadata: () => (link.isConnected ? link.client.cluster.metadata : undefined),
     topics: () => topics.names,
   })
@@ -86,7 +86,7 @@ export function createConsumer(context: ConsumerContext, config: ConsumerConfig)
       onTimedOut: (exchange) => ofRequests.onTimedOut(exchange),
     },
   })
-  const life = new ConsumerLife({
+  const lifecycle = new ConsumerLifecycle({
     link,
     config,
     retry,
@@ -95,7 +95,7 @@ export function createConsumer(context: ConsumerContext, config: ConsumerConfig)
     logger,
     emitter,
     events,
-    book,
+    tracker,
     topics,
     readers: context.readers,
     rootLogger: context.logger,
@@ -110,18 +110,18 @@ export function createConsumer(context: ConsumerContext, config: ConsumerConfig)
       await link.connect()
       emitter.emit(events.CONNECT)
     },
-    disconnect: () => life.disconnect(),
-    stop: () => life.stop(),
+    disconnect: () => lifecycle.disconnect(),
+    stop: () => lifecycle.stop(),
     async subscribe(subscription) {
-      if (life.current !== undefined) {
+      if (lifecycle.current !== undefined) {
         throw new KafkaJSNonRetriableError('Cannot subscribe to topic while consumer is running')
       }
       await topics.subscribe(subscription, link, config.allowAutoTopicCreation ?? true)
     },
-    run: (settings) => life.run(settings ?? {}),
+    run: (settings) => lifecycle.run(settings ?? {}),
     async commitOffsets(offsets = []) {
       const checked = offsets.map(offsetToCommit)
-      const controls = life.demandCurrent()
+      const controls = lifecycle.requireCurrent()
       if (checked.length === 0) return
       await controls.started
       const { run } = controls
@@ -130,17 +130,17 @@ export function createConsumer(context: ConsumerContext, config: ConsumerConfig)
     },
     seek(given) {
       const { offset, ...partition } = checkedSeek(given)
-      life.demandCurrent().seek(partition, offset)
+      lifecycle.requireCurrent().seek(partition, offset)
     },
     pause(given = []) {
       const checked = checkedTopics(given, 'pause')
-      life.demandCurrent().pause(checked)
+      lifecycle.requireCurrent().pause(checked)
     },
     resume(given = []) {
       const checked = checkedTopics(given, 'resume')
-      life.demandCurrent().resume(checked)
+      lifecycle.requireCurrent().resume(checked)
     },
-    paused: () => life.current?.run?.paused ?? [],
+    paused: () => lifecycle.current?.run?.paused ?? [],
     describeGroup: () => link.retrying((client) => describeGroup(client, groupId)),
   }
 }

@@ -21,7 +21,7 @@ import type { MetadataSnapshot } from '../../metadata-snapshot.ts'
 import type { EventEmitter } from '../event-emitter.ts'
 import type { Logger } from '../types/config.ts'
 import type { ConsumerEvents } from '../types/events.ts'
-import { type OffsetBook, offsetsByTopic } from './offset-book.ts'
+import { type OffsetTracker, offsetsByTopic } from './offset-tracker.ts'
 
 export interface GroupEventsOptions {
   readonly emitter: EventEmitter
@@ -29,21 +29,21 @@ export interface GroupEventsOptions {
   readonly clock: Clock
   readonly logger: Logger
   readonly groupId: string
-  readonly book: OffsetBook
-  /** `undefined` while the consumer disconnects. */
+  readonly tracker: OffsetTracker
+  /** Returns the cluster metadata, or `undefined` while the consumer is disconnected. */
   readonly metadata: () => MetadataSnapshot | undefined
   readonly topics: () => readonly string[]
 }
 
 const rebalancing: ReadonlySet<string> = new Set(['REBALANCE_IN_PROGRESS', 'ILLEGAL_GENERATION'])
 
-/** Tells what happens to a consumer in its group, by what it asks brokers and what they answer. */
+/** Derives KafkaJS's group and fetch events from a consumer's requests and responses. */
 export class GroupEvents implements ExchangeObserver {
   readonly #options: GroupEventsOptions
   #joinSinceMs: number | undefined
   #joined: JoinGroupResponse | undefined
-  /** The generation whose end was told. */
-  #toldGeneration = -1
+  /** The last generation for which REBALANCING was emitted. */
+  #reportedGeneration = -1
   readonly #manualCommits = new Set<readonly OffsetToCommit[]>()
 
   constructor(options: GroupEventsOptions) {
@@ -100,7 +100,7 @@ export class GroupEvents implements ExchangeObserver {
   }
 
   #onCommitted(request: OffsetCommitRequest, response: OffsetCommitResponse): void {
-    const { emitter, events, groupId, book } = this.#options
+    const { emitter, events, groupId, tracker } = this.#options
     const { memberId, generationIdOrMemberEpoch: groupGenerationId } = request
     const refused = new Set<string>()
     for (const { name, partitions } of response.topics) {
@@ -115,7 +115,7 @@ export class GroupEvents implements ExchangeObserver {
         refused.has(`${partition} ${topic}`) ? [] : [{ topic, partition, offset }],
       ),
     )
-    for (const one of committed) book.setCommitted(one, one.offset)
+    for (const one of committed) tracker.setCommitted(one, one.offset)
     if (committed.length === 0 || !emitter.has(events.COMMIT_OFFSETS)) return
     const manual = [...this.#manualCommits].flat()
     const topics = offsetsByTopic(committed).topics.map(({ topic, partitions }) => ({
@@ -131,8 +131,8 @@ export class GroupEvents implements ExchangeObserver {
 
   #onRefused(errorCode: number, memberId: string, generationId: number): void {
     const { emitter, events, groupId, logger } = this.#options
-    if (generationId <= this.#toldGeneration || !rebalancing.has(errorNameOf(errorCode))) return
-    this.#toldGeneration = generationId
+    if (generationId <= this.#reportedGeneration || !rebalancing.has(errorNameOf(errorCode))) return
+    this.#reportedGeneration = generationId
     logger.info('The group is rebalancing, re-joining', { groupId, memberId })
     emitter.emit(events.REBALANCING, { groupId, memberId })
   }

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
 import { GroupReaders } from './group-readers.ts'
-import { OffsetBook } from './offset-book.ts'
+import { OffsetTracker } from './offset-tracker.ts'
 
 const reader = (memberId: string, partition: number) => ({
   assigned: [{ topic: 't', partition }],
@@ -8,14 +8,14 @@ const reader = (memberId: string, partition: number) => ({
 })
 const offsets = [{ topic: 't', partition: 1 }]
 
-it('names the member that has read the partition, and nobody where the group has no member here', () => {
+it('returns the member that owns the partition, or only the group id if no member is local', () => {
   const readers = new GroupReaders()
   expect(readers.memberFor('g', offsets)).toEqual({ groupId: 'g' })
   const [first, second] = [reader('first', 0), reader('second', 1)]
-  readers.add('g', first, new OffsetBook())
-  // It has had the partition before, or it would not have read it.
+  readers.add('g', first, new OffsetTracker())
+  // A consumer that read from the partition must have owned it, so it has been reassigned.
   expect(() => readers.memberFor('g', offsets)).toThrow('t-1 is not assigned to a consumer of group g here any more')
-  readers.add('g', second, new OffsetBook())
+  readers.add('g', second, new OffsetTracker())
   expect(readers.memberFor('g', offsets)).toMatchObject({ memberId: 'second' })
   readers.delete('g', first)
   readers.delete('g', second)

@@ -2,20 +2,20 @@ import type { Consumer, OffsetToCommit } from '../../consumer/consumer.ts'
 import type { TopicPartition } from '../../consumer/offsets/topic-partition.ts'
 import { ClientError } from '../../errors.ts'
 import type { TransactionGroup } from '../../producer/transaction-requests.ts'
-import type { OffsetBook } from './offset-book.ts'
+import type { OffsetTracker } from './offset-tracker.ts'
 
 type Reader = Pick<Consumer, 'assigned' | 'groupMember'>
 
 /**
- * The running consumers of one `Kafka`. A transaction of KafkaJS names only the group whose offsets it commits. Where one of its
- * members is here, its place in the group is named as well, so that nothing is committed for partitions that others have by now.
+ * The running consumers of one `Kafka` instance. KafkaJS's `sendOffsets` takes only a group id. If a member of that
+ * group runs here, its identity is sent too, so that offsets of reassigned partitions are not committed.
  */
 export class GroupReaders {
-  readonly #readers = new Map<string, Map<Reader, OffsetBook>>()
+  readonly #readers = new Map<string, Map<Reader, OffsetTracker>>()
 
-  add(groupId: string, reader: Reader, book: OffsetBook): void {
+  add(groupId: string, reader: Reader, tracker: OffsetTracker): void {
     const readers = this.#readers.get(groupId) ?? new Map()
-    this.#readers.set(groupId, readers.set(reader, book))
+    this.#readers.set(groupId, readers.set(reader, tracker))
   }
 
   delete(groupId: string, reader: Reader): void {
@@ -24,14 +24,17 @@ export class GroupReaders {
     if (readers?.size === 0) this.#readers.delete(groupId)
   }
 
-  /** Takes offsets that a transaction has committed out of `uncommittedOffsets()`. */
+  /** Removes the offsets that a transaction has committed from `uncommittedOffsets()`. */
   setCommitted(groupId: string, offsets: readonly OffsetToCommit[]): void {
-    for (const book of this.#readers.get(groupId)?.values() ?? []) {
-      for (const one of offsets) book.setCommitted(one, one.offset)
+    for (const tracker of this.#readers.get(groupId)?.values() ?? []) {
+      for (const one of offsets) tracker.setCommitted(one, one.offset)
     }
   }
 
-  /** Throws a `ClientError` for a partition that none of them has any more, or where its reader is not in the group at the moment. */
+  /**
+   * Returns the member identity for a transactional commit. Throws a `ClientError` if no local consumer owns a
+   * partition, or if the owner is not currently in the group.
+   */
   memberFor(groupId: string, partitions: readonly TopicPartition[]): TransactionGroup {
     const readers = [...(this.#readers.get(groupId)?.keys() ?? [])]
     if (readers.length === 0) return { groupId }

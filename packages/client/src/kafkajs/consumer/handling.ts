@@ -1,9 +1,9 @@
 import type { ConsumedBatch } from '../../consumer/consumed-batch.ts'
 import type { TopicPartition } from '../../consumer/offsets/topic-partition.ts'
 import { KafkaJSProtocolError } from '../errors.ts'
-import type { OffsetEntry } from './offset-book.ts'
+import type { OffsetEntry } from './offset-tracker.ts'
 
-/** One batch that the program's handler is at work on. */
+/** The state of one batch that a handler is processing. */
 export class Handling implements TopicPartition {
   readonly topic: string
   readonly partition: number
@@ -11,13 +11,13 @@ export class Handling implements TopicPartition {
   readonly entry: OffsetEntry
   /** The offset of the next message to handle. */
   nextOffset: number
-  /** When the handler has last shown that it goes on. */
-  signMs: number
-  /** The program reads on elsewhere: what is left of the batch is void. */
+  /** When the handler last made progress. */
+  progressMs: number
+  /** Whether the application has called `seek`, which invalidates the rest of the batch. */
   isSought = false
-  /** The partition is to go to another member, or has gone. */
+  /** Whether the partition is being revoked or has been revoked. */
   isLeaving = false
-  /** Another member may have it by now. */
+  /** Whether the partition was lost, so that another member may already own it. */
   isLost = false
   #wake: () => void = () => undefined
 
@@ -27,19 +27,19 @@ export class Handling implements TopicPartition {
     this.consumed = consumed
     this.entry = entry
     this.nextOffset = consumed.firstOffset
-    this.signMs = nowMs
+    this.progressMs = nowMs
   }
 
   get isWhole(): boolean {
     return this.nextOffset >= this.consumed.nextOffset
   }
 
-  /** Everything before this offset is handled. */
+  /** Marks all messages before this offset as resolved. */
   resolveUpTo(nextOffset: number): void {
     if (nextOffset > this.nextOffset) this.moveTo(nextOffset)
   }
 
-  /** Like `resolveUpTo`, but a lower offset takes back what was resolved, so those messages come again. */
+  /** Like `resolveUpTo`, but a lower offset unresolves messages, so that they are delivered again. */
   moveTo(nextOffset: number): void {
     this.nextOffset = nextOffset
     this.entry.resolved = nextOffset
@@ -49,7 +49,7 @@ export class Handling implements TopicPartition {
     this.resolveUpTo(this.consumed.nextOffset)
   }
 
-  /** The consumer need not wait for what the handler has left. */
+  /** Marks the partition as being revoked, so that the rest of the batch is not processed. */
   leave(): void {
     this.isLeaving = true
     this.#wake()
@@ -60,12 +60,12 @@ export class Handling implements TopicPartition {
     this.#wake()
   }
 
-  /** Ends a pause between two attempts. */
+  /** Ends the backoff between two attempts. */
   wake(): void {
     this.#wake()
   }
 
-  /** Resolves when something has happened that makes another attempt pointless. */
+  /** Resolves at the next `wake`, `seek` or `leave`. */
   woken(): Promise<void> {
     return new Promise((resolve) => {
       this.#wake = resolve
@@ -73,10 +73,10 @@ export class Handling implements TopicPartition {
   }
 }
 
-/** What `heartbeat` rejects with in a handler, so that it comes to its end. */
+/** The error with which `heartbeat()` rejects during a rebalance, so that the handler stops. */
 export function rebalanceError(): KafkaJSProtocolError {
   const type = 'REBALANCE_IN_PROGRESS'
-  const message = 'The group rebalances: messages that are not resolved come again, here or at another member'
+  const message = 'The group is rebalancing: unresolved messages will be delivered again, to this or another member'
   return new KafkaJSProtocolError({ type, message, code: 27, retriable: false } as unknown as Error)
 }
 

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import { messageOf } from './message.ts'
 
-it('has a list of values for a header that comes several times, whatever its name', () => {
+it('returns an array for a repeated header, and accepts any header name', () => {
   const headers = [
     { key: 'a', value: new Uint8Array([1]) },
     { key: '__proto__', value: new Uint8Array([2]) },

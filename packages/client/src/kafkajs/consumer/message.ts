@@ -4,7 +4,7 @@ import type { Deserializer } from '../../serde/index.ts'
 import type { IHeaders, KafkaMessage } from '../types/messages.ts'
 import type { BatchContext } from './batch-context.ts'
 
-/** Bytes as a `Buffer`, where they lie. */
+/** Deserializes bytes to a `Buffer` without copying. */
 export const buffers: Deserializer<Buffer> = { isImmediate: true, deserialize: bufferOf }
 
 export type BufferRecord = ConsumedRecord<Buffer, Buffer>
@@ -28,14 +28,14 @@ export function messageOf(
   return message
 }
 
-/** A name that comes several times has a list. */
+/** Converts headers to an object. A repeated name maps to an array. */
 function headersOf(headers: readonly RecordHeader[]): IHeaders {
   const found: Record<string, Buffer | Buffer[]> = {}
   for (const { key, value: bytes } of headers) {
     const value = bytes === null ? (null as unknown as Buffer) : bufferOf(bytes)
     const before = Object.hasOwn(found, key) ? found[key] : undefined
     const all = before === undefined ? value : Array.isArray(before) ? [...before, value] : [before, value]
-    // Names come from the producer of the record, and this one would set the prototype.
+    // The producer controls header names, and assigning this one would set the prototype.
     if (key === '__proto__') Object.defineProperty(found, key, { value: all, enumerable: true, configurable: true })
     else found[key] = all
   }

@@ -1,16 +1,16 @@
 import type { Clock } from '@ottla/platform'
 import type { Consumer as CoreConsumer, OffsetToCommit } from '../../consumer/consumer.ts'
-import type { OffsetBook } from './offset-book.ts'
+import type { OffsetTracker } from './offset-tracker.ts'
 
 export interface OffsetCommitsOptions {
   readonly core: Pick<CoreConsumer, 'commit'>
-  readonly book: OffsetBook
+  readonly tracker: OffsetTracker
   readonly clock: Clock
   readonly autoCommitInterval: number | null
   readonly autoCommitThreshold: number | null
 }
 
-/** Commits what is resolved. Handlers that ask at the same time share one request. */
+/** Commits resolved offsets. Concurrent handlers share one request. */
 export class OffsetCommits {
   readonly #options: OffsetCommitsOptions
   #last: Promise<void> = Promise.resolve()
@@ -22,13 +22,17 @@ export class OffsetCommits {
     this.#committedMs = options.clock.monotonicMs()
   }
 
-  /** All that is resolved by the time at which the request leaves. */
+  /** Commits all offsets that are resolved when the request is sent. */
   commit(): Promise<void> {
     this.#next ??= this.#last.then(() => {
       this.#next = undefined
-      const { core, book, clock } = this.#options
+      const { core, tracker, clock } = this.#options
       this.#committedMs = clock.monotonicMs()
-      const offsets = book.uncommitted.map(({ topic, partition, resolved: offset }) => ({ topic, partition, offset }))
+      const offsets = tracker.uncommitted.map(({ topic, partition, resolved: offset }) => ({
+        topic,
+        partition,
+        offset,
+      }))
       const committing = offsets.length === 0 ? Promise.resolve() : core.commit(offsets)
       this.#last = committing.catch(() => undefined)
       return committing
@@ -40,10 +44,10 @@ export class OffsetCommits {
     return this.#options.core.commit(offsets)
   }
 
-  /** Whether the settings for commits within a batch say that it is time. */
+  /** Whether `autoCommitInterval` or `autoCommitThreshold` requires a commit now. */
   get isDue(): boolean {
-    const { autoCommitInterval, autoCommitThreshold, clock, book } = this.#options
+    const { autoCommitInterval, autoCommitThreshold, clock, tracker } = this.#options
     if (autoCommitInterval !== null && clock.monotonicMs() >= this.#committedMs + autoCommitInterval) return true
-    return autoCommitThreshold !== null && book.uncommittedCount >= autoCommitThreshold
+    return autoCommitThreshold !== null && tracker.uncommittedCount >= autoCommitThreshold
   }
 }

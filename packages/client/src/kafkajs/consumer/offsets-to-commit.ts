@@ -3,7 +3,7 @@ import { EARLIEST } from '../../consumer/offsets/list-offsets.ts'
 import { KafkaJSNonRetriableError } from '../errors.ts'
 import type { Offsets, TopicPartitionOffset, TopicPartitionOffsetAndMetadata } from '../types/messages.ts'
 
-/** Throws for what is not an offset of a partition. */
+/** Validates and converts an offset for a commit. */
 export function offsetToCommit(given: TopicPartitionOffsetAndMetadata): OffsetToCommit {
   const { metadata } = given
   const { topic, partition } = checkedPartition(given)

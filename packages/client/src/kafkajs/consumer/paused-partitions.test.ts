@@ -3,7 +3,7 @@ import { PausedPartitions } from './paused-partitions.ts'
 
 const assigned = [0, 1, 2].map((partition) => ({ topic: 't', partition }))
 
-it('keeps apart what is paused as a whole and what is paused alone', () => {
+it('distinguishes paused topics from paused partitions', () => {
   const paused = new PausedPartitions()
   const now = () => paused.among(assigned).flatMap(({ partitions }) => partitions)
   paused.pause([{ topic: 't', partitions: [1] }])

@@ -2,17 +2,17 @@ import type { TopicPartitions } from '../types/messages.ts'
 
 export interface TopicsToPause {
   readonly topic: string
-  /** All of them where it is left out, those included that come later. */
+  /** Defaults to all partitions, including those assigned later. */
   readonly partitions?: readonly number[] | undefined
 }
 
 interface PausedTopic {
   readonly isWhole: boolean
-  /** Those that are otherwise than the topic. */
+  /** The partitions whose pause state differs from the topic's. */
   readonly exceptions: ReadonlySet<number>
 }
 
-/** What the program wants to have paused, whether or not the consumer has these partitions at the moment. */
+/** The partitions that the application has paused, whether or not they are currently assigned. */
 export class PausedPartitions {
   readonly #topics = new Map<string, PausedTopic>()
 
@@ -29,7 +29,7 @@ export class PausedPartitions {
     return found !== undefined && found.isWhole !== found.exceptions.has(partition)
   }
 
-  /** Those of the assigned partitions that are paused. */
+  /** Returns the assigned partitions that are paused. */
   among(assigned: readonly { readonly topic: string; readonly partition: number }[]): TopicPartitions[] {
     const found = new Map<string, number[]>()
     for (const { topic, partition } of assigned) {

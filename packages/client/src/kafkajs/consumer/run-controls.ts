@@ -15,7 +15,7 @@ interface ControlledRun {
 export class RunControls<Run extends ControlledRun = ControlledRun> {
   readonly seeks = new Seeks()
   readonly paused = new PausedPartitions()
-  /** `undefined` until the consumer has connected. */
+  /** The active run; `undefined` until the consumer has connected. */
   run: Run | undefined
   /** Resolves when the consumer has joined its group, or has failed or stopped before that. */
   started: Promise<void> = Promise.resolve()
@@ -25,7 +25,7 @@ export class RunControls<Run extends ControlledRun = ControlledRun> {
     this.#logger = logger
   }
 
-  /** `offset` may be `EARLIEST` or `LATEST`. */
+  /** Records a seek and applies it if possible. `offset` may be `EARLIEST` or `LATEST`. */
   seek(partition: TopicPartition, offset: number): void {
     this.seeks.set(partition, offset)
     this.run?.applySeek(partition)

@@ -8,7 +8,10 @@ export class Seeks {
     this.#offsets.set(placeOf(partition), { offset })
   }
 
-  /** Returns another object after each `set`, so that a lookup can tell that a later seek has replaced its own. */
+  /**
+   * Returns the pending seek. Each `set` creates a new object, so that a lookup can detect that a later seek replaced
+   * it.
+   */
   get(partition: TopicPartition): { readonly offset: number } | undefined {
     return this.#offsets.get(placeOf(partition))
   }

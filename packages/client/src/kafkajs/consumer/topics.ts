@@ -5,9 +5,9 @@ import type { ConsumerSubscribeTopic, ConsumerSubscribeTopics } from '../types/c
 
 type Subscription = ConsumerSubscribeTopics | ConsumerSubscribeTopic
 
-/** What a consumer has subscribed to. */
+/** The topics that a consumer has subscribed to. */
 export class Topics {
-  /** By name: whether it is read from its beginning where the group has no offset. */
+  /** For each topic, whether to start at the earliest offset if the group has no commit. */
   readonly fromBeginning = new Map<string, boolean>()
   readonly #pending = new Set<Promise<void>>()
 
@@ -31,7 +31,7 @@ export class Topics {
     }
   }
 
-  /** A pattern stands for the topics that are there now. Those that are only named are created, where the broker does that. */
+  /** Expands patterns to the topics that exist now, and auto-creates named topics if the broker allows it. */
   async #add(
     subscription: Subscription,
     { cluster, allowsCreation }: { readonly cluster: Cluster; readonly allowsCreation: boolean },

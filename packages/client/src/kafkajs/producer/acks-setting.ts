@@ -1,7 +1,7 @@
 import { KafkaError } from '@ottla/protocol'
 import { kafkaJSErrorOf } from '../translate-error.ts'
 
-/** How many replicas have to have a message before it counts as written: all of them (-1), the leader, or none. */
+/** Converts KafkaJS's numeric `acks` to the core producer's setting. */
 export function acksSetting(acks: number): 'all' | '0' | '1' {
   if (acks === -1) return 'all'
   if (acks === 0) return '0'

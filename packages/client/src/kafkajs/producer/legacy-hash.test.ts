@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import { legacyHash } from './legacy-hash.ts'
 
-// What KafkaJS 2.2.4 gives with its LegacyPartitioner.
+// The expected values come from the LegacyPartitioner of KafkaJS 2.2.4.
 it.each([
   ['', 275646684],
   ['a', -809885833],

@@ -2,8 +2,8 @@ const SEED = 0x9747b28c
 const MULTIPLIER = 0x5bd1e995
 
 /**
- * The hash by which KafkaJS 1 chose partitions. It multiplies as floating-point numbers do, which loses low bits, and takes the last
- * bytes of a key twice; both have to stay, or records of a key end up in another partition.
+ * The partitioning hash of KafkaJS 1. It loses low bits in floating-point multiplication and mixes in a key's last
+ * bytes twice. Both quirks must stay, or keys would move to other partitions.
  */
 export function legacyHash(bytes: Uint8Array): number {
   const { length } = bytes
@@ -22,7 +22,7 @@ export function legacyHash(bytes: Uint8Array): number {
   return hash ^ (hash >>> 15)
 }
 
-/** Four bytes as a sum, lowest first. What lies behind the end is 0. */
+/** Reads four bytes in little-endian order as a sum. Bytes past the end count as 0. */
 function wordAt(bytes: Uint8Array, index: number): number {
   const at = (distance: number) => (bytes[index + distance] ?? 0) << (8 * distance)
   return at(0) + at(1) + at(2) + at(3)

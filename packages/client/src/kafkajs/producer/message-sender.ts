@@ -5,7 +5,7 @@ import { isRetriableError } from '../../errors.ts'
 import type { Producer as CoreProducer } from '../../producer/producer.ts'
 import { KafkaJSNonRetriableError } from '../errors.ts'
 import { partitionMetadataOf } from '../partition-metadata.ts'
-import { asFinal, exceeded, patienceMs, type RetrySettings } from '../retry.ts'
+import { asFinal, exceeded, type RetrySettings, totalBackoffMs } from '../retry.ts'
 import { kafkaJSErrorOf } from '../translate-error.ts'
 import type {
   ICustomPartitioner,
@@ -19,23 +19,23 @@ import { metadataOf } from './record-metadata.ts'
 import { recordToSend } from './record-to-send.ts'
 
 export interface MessageSenderOptions {
-  /** Throws where messages cannot be sent now. */
+  /** Returns the connected client, or throws if messages cannot be sent now. */
   readonly client: () => Client
   readonly partitioner: ReturnType<ICustomPartitioner>
   readonly retry: RetrySettings
   readonly allowAutoTopicCreation: boolean
-  /** Acknowledgements by the leader alone, or none, would leave it open what the broker has. */
+  /** Whether to reject `acks` other than -1, as idempotent and transactional producers must. */
   readonly demandsAllAcks: boolean
-  /** Sees to it that a promise ends when no broker can be reached any more. */
+  /** Wraps a send so that it rejects if the cluster becomes unreachable. */
   readonly watched: <T>(sending: Promise<T>) => Promise<T>
-  /** The producer that waits for these acknowledgements. */
+  /** Returns the core producer for this `acks` value and timeout. */
   readonly producerFor: (acks: number, timeoutMs: number) => CoreProducer
 }
 
-/** A topic that is being created takes a moment, however short the pauses between attempts are. */
+/** The minimum wait for a topic that is being auto-created, however short the retry settings are. */
 const CREATION_MS = 5_000
 
-/** `send` and `sendBatch`, of a producer or of a transaction. */
+/** Implements `send` and `sendBatch` for producers and transactions. */
 export class MessageSender {
   readonly #options: MessageSenderOptions
 
@@ -78,7 +78,7 @@ export class MessageSender {
     }
   }
 
-  /** The messages by topic, for a topic may be named several times. */
+  /** Validates messages and merges them by topic, since a topic may appear more than once. */
   #checked(topicMessages: readonly TopicMessages[]): Map<string, readonly Message[]> {
     const byTopic = new Map<string, readonly Message[]>()
     for (const { topic, messages } of topicMessages) {
@@ -101,12 +101,12 @@ export class MessageSender {
     const known = cluster.metadata.topic(topic)
     const metadata = known?.partitions.length
       ? known
-      : await cluster.topic(topic, { timeoutMs: Math.max(patienceMs(retry), CREATION_MS), allowAutoTopicCreation })
+      : await cluster.topic(topic, { timeoutMs: Math.max(totalBackoffMs(retry), CREATION_MS), allowAutoTopicCreation })
     const partitionMetadata = partitionMetadataOf(metadata)
     return messages.map((message) => recordToSend(message, partitioner({ topic, partitionMetadata, message })))
   }
 
-  /** The core has tried again for as long as the settings allow. */
+  /** Converts the error of a send that the core producer has already retried. */
   #failed(cause: unknown): Error {
     const error = kafkaJSErrorOf(cause)
     if ((error as NodeJS.ErrnoException).code === 'ERR_INVALID_ARG_TYPE') return error

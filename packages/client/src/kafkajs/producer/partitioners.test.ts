@@ -13,7 +13,7 @@ it('spreads messages without a key over the partitions that have a leader', () =
   expect(places.slice(0, 3)).toEqual(places.slice(3))
 })
 
-it('takes the partition that a message names, and has a key in the same one always', () => {
+it("uses a message's explicit partition, and always maps a key to the same partition", () => {
   const partitionMetadata = partitions([1, 1, 1, 1, 1, 1, 1])
   for (const create of [Partitioners.DefaultPartitioner, Partitioners.LegacyPartitioner]) {
     const place = (message: object) => create()({ topic: 't', partitionMetadata, message: { value: 'v', ...message } })

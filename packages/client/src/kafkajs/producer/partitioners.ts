@@ -7,7 +7,8 @@ import { legacyHash } from './legacy-hash.ts'
 type Hash = (key: Uint8Array) => number
 
 /**
- * The partition that a message names, or else one by its key, or else each in turn that has a leader.
+ * Creates a partitioner that uses a message's explicit partition, otherwise its key's hash, and otherwise each
+ * partition with a leader in turn.
  */
 export function partitionerBy(hash: Hash, random: Random = new NodeRandom()): ICustomPartitioner {
   return () => {
@@ -36,10 +37,11 @@ function bytesOf(key: Buffer | string): Uint8Array {
 const defaultPartitioner: DefaultPartitioner = partitionerBy(murmur2)
 const legacyPartitioner: LegacyPartitioner = partitionerBy(legacyHash)
 
+/** The built-in partitioners, for a producer's `createPartitioner` option. */
 export const Partitioners = {
-  /** The partitions that Java's client chooses for keys. */
+  /** Maps keys to the same partitions as the Java client. */
   DefaultPartitioner: defaultPartitioner,
-  /** The partitions that KafkaJS chose before version 2. */
+  /** Maps keys to the same partitions as KafkaJS before version 2. */
   LegacyPartitioner: legacyPartitioner,
   /** @deprecated The name that `DefaultPartitioner` had before version 2. */
   JavaCompatiblePartitioner: defaultPartitioner,

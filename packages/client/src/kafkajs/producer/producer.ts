@@ -6,7 +6,7 @@ import { CoreLink, requestTimeoutMs } from '../core-link.ts'
 import { KafkaJSError, KafkaJSNonRetriableError } from '../errors.ts'
 import { EventEmitter } from '../event-emitter.ts'
 import { requestEvents } from '../request-events.ts'
-import { patienceMs, type RetrySettings, retrySettings, TIMER_MS_MAX } from '../retry.ts'
+import { type RetrySettings, retrySettings, TIMER_MS_MAX, totalBackoffMs } from '../retry.ts'
 import { clampSetting } from '../setting-ranges.ts'
 import type { KafkaConfig, Logger } from '../types/config.ts'
 import type { ProducerEvents } from '../types/events.ts'
@@ -32,7 +32,7 @@ const events: ProducerEvents = {
   REQUEST_QUEUE_SIZE: 'producer.network.request_queue_size',
 }
 
-/** More than a broker remembers of an idempotent producer. */
+/** A broker remembers only the last five batches of an idempotent producer. */
 const IN_FLIGHT_MAX = 5
 
 export function createProducer(context: ProducerContext, given: ProducerConfig = {}): Producer {
@@ -67,7 +67,7 @@ export function createProducer(context: ProducerContext, given: ProducerConfig =
     transactions?.giveUp(error)
   })
   let waitingCount = 0
-  /** A cluster that is down has to be told of as soon as with KafkaJS: a caller that sends may have a user waiting. */
+  /** Fails a send on an unreachable cluster as early as KafkaJS does, because a user may be waiting for the caller. */
   const watched = async <T>(sending: Promise<T>): Promise<T> => {
     waitingCount += 1
     silence.start()
@@ -124,11 +124,11 @@ export function createProducer(context: ProducerContext, given: ProducerConfig =
   }
 }
 
-/** KafkaJS gives the acknowledgements with each message, the client's core with each producer. */
+/** Keeps one core producer per `acks` and timeout, which KafkaJS sets per send and the core sets per producer. */
 class CoreProducers {
   readonly #client: () => Client
   readonly #settings: ReturnType<typeof coreSettings> & { readonly enableIdempotence: boolean }
-  /** Of `#owner`: a client that was disconnected has closed its own. */
+  /** The producers of `#owner`. They are replaced after a reconnect, because the old client closed them. */
   #producers = new Map<string, CoreProducer>()
   #owner: Client | undefined
 
@@ -137,7 +137,7 @@ class CoreProducers {
     this.#settings = settings
   }
 
-  /** Rejects all that waits for an acknowledgement. */
+  /** Rejects all unacknowledged sends. */
   giveUp(error: Error): void {
     for (const producer of this.#producers.values()) producer.giveUp(error)
   }
@@ -165,15 +165,15 @@ class CoreProducers {
 
 function coreSettings(config: KafkaConfig, retry: RetrySettings) {
   const timeoutMs = requestTimeoutMs(config)
-  // Each attempt may take as long as a request, but one that is refused takes no time.
-  const patience = clampSetting(patienceMs(retry) + timeoutMs)
+  // Allow the total backoff plus one request timeout, since rejected attempts take almost no time.
+  const deadlineMs = clampSetting(totalBackoffMs(retry) + timeoutMs)
   return {
     lingerMs: 0,
-    // KafkaJS leaves it to the broker how large a message may be.
+    // KafkaJS leaves the message size limit to the broker.
     maxRequestSize: TIMER_MS_MAX,
     requestTimeoutMs: timeoutMs,
-    deliveryTimeoutMs: patience,
-    maxBlockMs: patience,
+    deliveryTimeoutMs: deadlineMs,
+    maxBlockMs: deadlineMs,
     retries: clampSetting(retry.retries),
     retryBackoffMs: clampSetting(retry.initialRetryTime),
     retryBackoffMaxMs: clampSetting(retry.maxRetryTime),

@@ -1,7 +1,7 @@
 import type { ProducedBatch } from '../../producer/pending-send.ts'
 import type { RecordMetadata } from '../types/messages.ts'
 
-/** One entry for each partition, whatever number of batches its records were in. */
+/** Builds one `RecordMetadata` per partition from that partition's first batch. */
 export function metadataOf(topicName: string, batches: readonly ProducedBatch[]): RecordMetadata[] {
   const found = new Map<number, RecordMetadata>()
   for (const { partition, offset, appendTimeMs, logStartOffset } of batches) {

@@ -2,7 +2,7 @@ import type { HeaderValue, RecordToSend } from '../../producer/queued-send.ts'
 import { KafkaJSNonRetriableError } from '../errors.ts'
 import type { IHeaders, Message } from '../types/messages.ts'
 
-/** A message in the form of the client's core. */
+/** Converts a KafkaJS message to a core record. */
 export function recordToSend({ key, value, headers, timestamp }: Message, partition: number): RecordToSend {
   return {
     key: checkedBytes(key),
@@ -14,7 +14,7 @@ export function recordToSend({ key, value, headers, timestamp }: Message, partit
   }
 }
 
-/** A list stands for several headers of that name; one without a value is left out. */
+/** Converts headers. An array becomes repeated headers, and an `undefined` value is omitted. */
 function headersToSend(headers: IHeaders): { key: string; value: HeaderValue }[] {
   return Object.entries(headers).flatMap(([key, value]) => {
     if (Array.isArray(value)) return value.map((one) => ({ key, value: checkedBytes(one) }))

@@ -15,7 +15,7 @@ export interface TransactionsOptions extends Omit<MessageSenderOptions, 'produce
   readonly readers: GroupReaders
 }
 
-/** The transactions of one producer, one after the other. */
+/** Runs the transactions of one producer, one at a time. */
 export class Transactions {
   readonly #options: TransactionsOptions
   readonly #sender: MessageSender
@@ -39,7 +39,7 @@ export class Transactions {
     const before = this.#open
     this.#open = open
     try {
-      // A commit that failed has left its transaction open.
+      // A failed commit has left the previous transaction open.
       if (before?.hasFailed === true) await core.abort()
       await core.begin()
     } catch (error) {
@@ -49,12 +49,12 @@ export class Transactions {
     return open.methods
   }
 
-  /** Rejects all that waits for an acknowledgement; the transaction has to be aborted then. */
+  /** Rejects all unacknowledged sends. The transaction must then be aborted. */
   giveUp(error: Error): void {
     this.#producer?.giveUp(error)
   }
 
-  /** One for as long as the producer is connected: it keeps its epoch from one transaction to the next. */
+  /** The core producer. It lasts until disconnect, so that its epoch carries over between transactions. */
   get #core(): CoreProducer {
     const client = this.#options.client()
     if (this.#producer === undefined || this.#client !== client) {
@@ -79,7 +79,7 @@ class OpenTransaction {
     this.#readers = readers
   }
 
-  /** Another one may begin. */
+  /** Whether a new transaction may begin. */
   get isOver(): boolean {
     return this.#state === 'ended' || this.#state === 'failed'
   }
@@ -95,7 +95,7 @@ class OpenTransaction {
         this.#whileActive(() => this.#sender.sendBatch(batch)),
       sendOffsets: (offsets) => this.#whileActive(() => this.#sendOffsets(offsets)),
       commit: () => this.#whileActive(() => this.#end(() => this.#commit())),
-      // After a commit that failed it is the only way on.
+      // Abort is also allowed after a failed commit, as the only way to continue.
       abort: () => this.#whileActive(() => this.#end(() => this.#core.abort()), true),
       isActive: () => this.#state === 'active',
     }

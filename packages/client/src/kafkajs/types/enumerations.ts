@@ -1,6 +1,6 @@
 /**
- * The enumerations as KafkaJS declares them: real ones to the compiler, so that any number fits and a switch can be complete.
- * `../enumerations.ts` has the values.
+ * Declares KafkaJS's enums as real enums, so that any number is assignable and a switch can be exhaustive.
+ * `../enumerations.ts` exports each as a runtime object, a type, and a namespace of member types.
  */
 export declare enum CompressionTypes {
   None = 0,

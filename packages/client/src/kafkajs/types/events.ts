@@ -1,5 +1,6 @@
 import type { TopicOffsets } from './messages.ts'
 
+/** An event as a listener receives it. */
 export interface InstrumentationEvent<Payload> {
   id: string
   type: string
@@ -7,17 +8,21 @@ export interface InstrumentationEvent<Payload> {
   payload: Payload
 }
 
+/** Removes the listener that `on` added. */
 export type RemoveInstrumentationEventListener<_Name> = () => void
 
-/** The names of events, and what a listener for each gets. */
+/** A source of instrumentation events. `Events` maps each event name to the type that its listeners receive. */
 export interface EventSource<Events> {
+  /** Adds a listener and returns a function that removes it. Throws for an unknown event name. */
   on<Name extends keyof Events>(
     eventName: Name,
     listener: (event: Events[Name]) => void,
   ): RemoveInstrumentationEventListener<Name>
 }
 
+/** Emitted after connecting. */
 export type ConnectEvent = InstrumentationEvent<null>
+/** Emitted after disconnecting. */
 export type DisconnectEvent = InstrumentationEvent<null>
 
 interface SentRequest {
@@ -32,8 +37,11 @@ interface SentRequest {
   sentAt: number
 }
 
+/** Emitted for each completed request. */
 export type RequestEvent = InstrumentationEvent<SentRequest & { duration: number; size: number }>
+/** Emitted when a request times out. */
 export type RequestTimeoutEvent = InstrumentationEvent<SentRequest>
+/** Never emitted, because requests do not queue. */
 export type RequestQueueSizeEvent = InstrumentationEvent<{ broker: string; clientId: string; queueSize: number }>
 
 type ClientEvents<Client extends string> = {
@@ -44,8 +52,11 @@ type ClientEvents<Client extends string> = {
   REQUEST_QUEUE_SIZE: `${Client}.network.request_queue_size`
 }
 
+/** The event names of a producer. */
 export type ProducerEvents = ClientEvents<'producer'>
+/** The event names of an admin. */
 export type AdminEvents = ClientEvents<'admin'>
+/** The event names of a consumer. */
 export type ConsumerEvents = ClientEvents<'consumer'> & {
   HEARTBEAT: 'consumer.heartbeat'
   COMMIT_OFFSETS: 'consumer.commit_offsets'
@@ -66,8 +77,11 @@ type EventsOf<Client extends string> = {
   [Name in `${Client}.network.request_timeout`]: RequestTimeoutEvent
 } & { [Name in `${Client}.network.request_queue_size`]: RequestQueueSizeEvent }
 
+/** Maps a producer's event names to their event types. */
 export type EventsOfProducer = EventsOf<'producer'>
+/** Maps an admin's event names to their event types. */
 export type EventsOfAdmin = EventsOf<'admin'>
+/** Maps a consumer's event names to their event types. */
 export type EventsOfConsumer = EventsOf<'consumer'> & {
   'consumer.heartbeat': ConsumerHeartbeatEvent
   'consumer.commit_offsets': ConsumerCommitOffsetsEvent
@@ -87,14 +101,18 @@ interface InGroup {
   memberId: string
 }
 
+/** A member's partition numbers by topic. */
 export interface IMemberAssignment {
   [key: string]: number[]
 }
 
+/** Emitted after each successful heartbeat. */
 export type ConsumerHeartbeatEvent = InstrumentationEvent<InGroup & { groupGenerationId: number }>
+/** Emitted after offsets are committed. */
 export type ConsumerCommitOffsetsEvent = InstrumentationEvent<
   InGroup & { groupGenerationId: number; topics: TopicOffsets[] }
 >
+/** Emitted when the consumer receives its assignment. */
 export type ConsumerGroupJoinEvent = InstrumentationEvent<
   InGroup & {
     duration: number
@@ -104,7 +122,9 @@ export type ConsumerGroupJoinEvent = InstrumentationEvent<
     memberAssignment: IMemberAssignment
   }
 >
+/** Emitted when a fetch is sent. */
 export type ConsumerFetchStartEvent = InstrumentationEvent<{ nodeId: number }>
+/** Emitted when a fetch completes. */
 export type ConsumerFetchEvent = InstrumentationEvent<{ numberOfBatches: number; duration: number; nodeId: number }>
 
 interface ProcessedBatch {
@@ -118,11 +138,18 @@ interface ProcessedBatch {
   lastOffset: string
 }
 
+/** Emitted before a batch is passed to the handler. */
 export type ConsumerStartBatchProcessEvent = InstrumentationEvent<ProcessedBatch>
+/** Emitted after the handler has finished a batch. */
 export type ConsumerEndBatchProcessEvent = InstrumentationEvent<ProcessedBatch & { duration: number }>
+/** Emitted when the consumer fails. `restart` says whether it will continue. */
 export type ConsumerCrashEvent = InstrumentationEvent<{ error: Error; groupId: string; restart: boolean }>
+/** Emitted when the consumer learns that its group is rebalancing. */
 export type ConsumerRebalancingEvent = InstrumentationEvent<InGroup>
-/** KafkaJS spells it so. */
+/**
+ * Emitted if the group leader assigns topics that this consumer does not subscribe to. The misspelled name is
+ * KafkaJS's.
+ */
 export type ConsumerReceivedUnsubcribedTopicsEvent = InstrumentationEvent<
   InGroup & {
     generationId: number

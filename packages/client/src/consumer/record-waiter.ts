@@ -2,11 +2,11 @@ import { type Clock, nextTurn } from '@ottla/platform'
 import { recoveryOf } from '../errors.ts'
 import { isPromise } from './record-decoder.ts'
 
-/** After so long without a turn of the event loop it gets one, whatever there is to hand over. */
+/** The longest time to deliver buffered records without yielding to the event loop. */
 const TURN_MS = 10
 
-/** Where a program waits for records: until there are some, the consumer ends, or something fails. */
-export class Supply {
+/** Makes the application wait until records arrive, the consumer ends, or a failure occurs. */
+export class RecordWaiter {
   readonly #clock: Clock
   readonly #waiting = new Set<() => void>()
   #turnedMs = 0
@@ -19,27 +19,27 @@ export class Supply {
     this.#clock = clock
   }
 
-  /** How long a program has waited for records up to now. */
+  /** The total time that the application has waited for records. */
   get idleMs(): number {
     return this.#idleMs + (this.#idleSinceMs === undefined ? 0 : this.#clock.monotonicMs() - this.#idleSinceMs)
   }
 
-  /** Nothing more is handed over. */
+  /** Whether the consumer is closing, so that no more records are delivered. */
   get isEnding(): boolean {
     return this.#isEnding
   }
 
-  /** Whether there will never be anything more to hand over. */
+  /** Whether the consumer is closing or has failed fatally. */
   get isOver(): boolean {
     return this.#isEnding || (this.#failure !== undefined && recoveryOf(this.#failure.error) === 'fatal')
   }
 
-  /** Whether records that are there may be handed over without a look at anything else. */
+  /** Whether the fast path may deliver a buffered record: there is no failure, no close, and no yield is due. */
   isFlowing(nowMs: number): boolean {
     return nowMs - this.#turnedMs < TURN_MS && this.#failure === undefined && !this.#isEnding
   }
 
-  /** What `take` gives once there is something; `undefined` when the consumer ends, or at the deadline. */
+  /** Waits until `take` returns an item. Resolves with `undefined` when the consumer ends or the deadline passes. */
   async next<Item>(
     take: () => Item | undefined | Promise<Item | undefined>,
     deadlineMs?: number,
@@ -56,11 +56,11 @@ export class Supply {
       if (taken !== undefined) return taken
       const leftMs = deadlineMs === undefined ? undefined : deadlineMs - this.#clock.monotonicMs()
       if (leftMs !== undefined && leftMs <= 0) return undefined
-      await this.#news(leftMs)
+      await this.#waitForWake(leftMs)
     }
   }
 
-  /** Has everybody who waits look again. */
+  /** Makes all pending `next` calls try again. */
   wake(): void {
     if (this.#waiting.size === 0) return
     const waiting = [...this.#waiting]
@@ -78,7 +78,7 @@ export class Supply {
     this.wake()
   }
 
-  /** An error is told once, for it may pass; one after which nothing can go on is told again and again. */
+  /** Throws the pending failure. A fatal error is thrown on every call, and any other error only once. */
   throwIfFailed(): void {
     const failure = this.#failure
     if (failure === undefined) return
@@ -86,14 +86,14 @@ export class Supply {
     throw failure.error
   }
 
-  /** Records that are there already would keep timers and sockets waiting for as long as there are more. */
+  /** Yields to the event loop, because a stream of buffered records would otherwise starve timers and sockets. */
   async turn(): Promise<undefined> {
     await nextTurn(this.#clock)
     this.#turnedMs = this.#clock.monotonicMs()
     return undefined
   }
 
-  #news(timeoutMs: number | undefined): Promise<void> {
+  #waitForWake(timeoutMs: number | undefined): Promise<void> {
     this.#idleSinceMs = this.#clock.monotonicMs()
     return new Promise((resolve) => {
       const timer = timeoutMs === undefined ? undefined : this.#clock.setTimer(timeoutMs, () => this.wake())

@@ -3,45 +3,47 @@ import type { Connection } from '../connection/connection.ts'
 import { type Identity, NO_IDENTITY } from './identity.ts'
 import type { ProducerBatch } from './producer-batch.ts'
 
-export type LaneBatch = ProducerBatch<PartitionLane>
+export type QueuedBatch = ProducerBatch<PartitionQueue>
 
-/** A broker may have forgotten a producer that it has not heard of for so long. */
+/** A broker may have expired the state of a producer that has been idle for this long. */
 const FORGOTTEN_AFTER_MS = 60_000
 
 /**
- * The batches for one partition, in order. It decides which one may be sent next, and keeps the sequence whatever
- * happens to those that are under way:
+ * The ordered batches of one partition. It decides which batch may be sent next, and preserves the sequence through
+ * failures:
  *
- * - After a failure nothing is sent until all that is under way has come back; then the failed ones go first, in order.
- * - The first batch to a leader, under an epoch, or after a failure or a long pause, travels alone. A broker that does not
- *   know a producer takes any sequence from it: were the first batch refused for a moment and the second taken, the
- *   first could never be written.
- * - A batch keeps its identity and sequence until it is certain that the broker does not have it.
+ * - After a failure, nothing is sent until all batches in flight complete. Then the failed ones go first, in order.
+ * - The first batch to a new leader, under a new epoch, or after a failure or idle period is sent alone. A broker
+ *   accepts any sequence from an unknown producer, so if it accepted the second batch, it would reject the first.
+ * - A batch keeps its epoch and sequence until it is certain that the broker does not have it.
  */
-export class PartitionLane {
+export class PartitionQueue {
   readonly topic: string
   readonly partition: number
-  readonly waiting: LaneBatch[] = []
-  readonly inFlight: LaneBatch[] = []
-  /** Came back with an error that passes, or without an answer. */
-  readonly failed: LaneBatch[] = []
-  /** Of what is in flight. */
+  readonly waiting: QueuedBatch[] = []
+  readonly inFlight: QueuedBatch[] = []
+  /** The batches that failed with a retriable error or without a response. */
+  readonly failed: QueuedBatch[] = []
+  /** The connection of the batches in flight. */
   connection: Connection | undefined
   identity: Identity | undefined
-  /** No batch before this time. */
+  /** The earliest time of the next send. */
   retryAtMs = 0
   failureCount = 0
   /** Why no request could be sent since the last one: no connection, no leader or no producer id. */
   obstacle: unknown
-  /** Nothing may be sent: a batch is being split, or it is open which batches the broker has. */
+  /** Whether sending is blocked while a batch is split or the broker's last sequence is looked up. */
   isHeld = false
-  /** The broker refuses a batch that it may have: it has to be asked once nothing is under way. */
+  /**
+   * Whether the broker rejected a batch that it may have written. Its last sequence is looked up once nothing is in
+   * flight.
+   */
   isInDoubt = false
   #nextSequence = 0
-  /** The broker has taken a batch with this identity on this connection. */
+  /** Whether the broker has accepted a batch with this identity on this connection, so that pipelining is safe. */
   #isProven = false
   #lastTakenMs = 0
-  /** A batch was refused for good, so the sequence has a gap that no batch will fill. */
+  /** Whether a batch has failed permanently and left a gap in the sequence. */
   #isBroken = false
 
   constructor(topic: string, partition: number) {
@@ -53,18 +55,18 @@ export class PartitionLane {
     return `${this.topic}-${this.partition}`
   }
 
-  /** How many batches are not with the broker yet, for the choice of a partition. */
+  /** The number of unacknowledged batches, which adaptive partitioning uses. */
   get queuedCount(): number {
     return this.waiting.length + this.inFlight.length
   }
 
-  get openBatch(): LaneBatch | undefined {
+  get openBatch(): QueuedBatch | undefined {
     const last = this.waiting[this.waiting.length - 1]
     return last?.isOpen ? last : undefined
   }
 
-  /** The batch that may be sent now to the broker behind `connection`. */
-  next(connection: Connection, nowMs: number, isIdempotent: boolean): LaneBatch | undefined {
+  /** Returns the batch that may be sent on `connection` now, if any. */
+  next(connection: Connection, nowMs: number, isIdempotent: boolean): QueuedBatch | undefined {
     const [head] = this.waiting
     if (head === undefined || !head.isDue || head.isCompressing || this.isHeld) return undefined
     if (this.failed.length > 0 || this.retryAtMs > nowMs) return undefined
@@ -75,13 +77,16 @@ export class PartitionLane {
     return this.connection === connection && (this.#isProven || !isIdempotent) ? head : undefined
   }
 
-  /** Whether the head may be sent while `current` is the identity: a new one does not mix with batches under an older. */
+  /**
+   * Whether the first batch may be sent under the identity `current`. Batches of two epochs are never in flight
+   * together.
+   */
   canAdopt(current: Identity): boolean {
     return this.waiting[0]?.identity !== undefined || this.identity === current || this.inFlight.length === 0
   }
 
-  /** Takes the head out of the queue; a batch that is sent for the first time gets its place in the sequence. */
-  send(batch: LaneBatch, connection: Connection, current: Identity): void {
+  /** Moves the first batch into flight, and assigns its sequence on the first attempt. */
+  send(batch: QueuedBatch, connection: Connection, current: Identity): void {
     if (batch.identity === undefined) {
       if (this.identity !== current) {
         this.identity = current
@@ -102,40 +107,44 @@ export class PartitionLane {
   }
 
   /**
-   * The broker has the batch. Gives those before it of which that was open: it would not have taken this one without them.
+   * Records an acknowledged batch. Returns the earlier batches of unknown outcome, which the broker must have written
+   * too.
    */
-  taken(batch: LaneBatch, nowMs: number): LaneBatch[] {
+  taken(batch: QueuedBatch, nowMs: number): QueuedBatch[] {
     this.#return(batch)
     this.#isProven = this.failed.length === 0
     this.#lastTakenMs = nowMs
     this.failureCount = 0
     if (this.#isProven || batch.baseSequence < 0) return []
-    const written = this.failed.filter((before) => before.hasUnknownFate && before.identity === batch.identity)
+    const written = this.failed.filter((before) => before.hasUnknownOutcome && before.identity === batch.identity)
     for (const before of written) this.failed.splice(this.failed.indexOf(before), 1)
     return written
   }
 
-  /** The leader may know nothing of this producer. */
+  /** Makes the next batch travel alone, because the leader may not know this producer. */
   distrust(): void {
     this.#isProven = false
   }
 
-  /** To be sent again, before all that follows it. */
-  again(batch: LaneBatch): void {
+  /** Queues a batch for a retry ahead of all later batches. */
+  again(batch: QueuedBatch): void {
     this.#return(batch)
     this.#isProven = false
     this.failed.push(batch)
   }
 
-  /** It will not be sent again. `isRefused`: the broker does not have it, so the sequence has a gap now. */
-  drop(batch: LaneBatch, isRefused: boolean): void {
+  /**
+   * Removes a batch permanently. `isRefused` means that the broker does not have it, which leaves a gap in the
+   * sequence.
+   */
+  drop(batch: QueuedBatch, isRefused: boolean): void {
     this.#return(batch)
     this.#isProven = false
     if (isRefused && batch.identity !== undefined && batch.identity !== NO_IDENTITY) this.#isBroken = true
   }
 
-  /** Smaller batches take the place of one that came back, and its part of the sequence. */
-  split(batch: LaneBatch, parts: readonly LaneBatch[]): void {
+  /** Replaces a rejected batch with smaller ones that take over its sequence numbers. */
+  split(batch: QueuedBatch, parts: readonly QueuedBatch[]): void {
     this.#return(batch)
     this.#isProven = false
     let sequence = batch.baseSequence
@@ -147,41 +156,41 @@ export class PartitionLane {
     this.failed.push(...parts)
   }
 
-  /** Takes out a batch that was given up; false where it is under way, and comes back by itself. */
-  expire(batch: LaneBatch): boolean {
+  /** Removes an expired batch. Returns false if it is in flight, in which case its response removes it. */
+  expire(batch: QueuedBatch): boolean {
     if (this.inFlight.includes(batch)) return false
     for (const queue of [this.waiting, this.failed]) {
       const index = queue.indexOf(batch)
       if (index >= 0) queue.splice(index, 1)
     }
-    // What follows tells whether the broker had it: it takes the next in sequence only then.
-    this.drop(batch, !batch.hasUnknownFate)
+    // If the outcome is unknown, the next batch settles it: the broker accepts that one only if it has this one.
+    this.drop(batch, !batch.hasUnknownOutcome)
     return true
   }
 
-  /** Takes out the batches that the broker has, which are those up to the one that ends with this sequence. */
-  takeWritten(lastSequence: number | undefined): LaneBatch[] {
+  /** Removes and returns the batches that the broker has written, up to the one that ends at `lastSequence`. */
+  takeWritten(lastSequence: number | undefined): QueuedBatch[] {
     this.waiting.unshift(...this.failed.splice(0))
-    const isLast = ({ baseSequence, recordCount }: LaneBatch) =>
+    const isLast = ({ baseSequence, recordCount }: QueuedBatch) =>
       baseSequence >= 0 && sequenceAfter(baseSequence, recordCount - 1) === lastSequence
     return this.waiting.splice(0, this.waiting.findIndex(isLast) + 1)
   }
 
-  /** Takes out the batches that the broker may have or not. */
-  takeDoubtful(): LaneBatch[] {
+  /** Removes and returns the batches whose outcome is unknown. */
+  takeDoubtful(): QueuedBatch[] {
     const all = [...this.failed.splice(0), ...this.waiting.splice(0)]
-    this.waiting.push(...all.filter(({ hasUnknownFate }) => !hasUnknownFate))
-    return all.filter(({ hasUnknownFate }) => hasUnknownFate)
+    this.waiting.push(...all.filter(({ hasUnknownOutcome }) => !hasUnknownOutcome))
+    return all.filter(({ hasUnknownOutcome }) => hasUnknownOutcome)
   }
 
-  /** The broker expects another sequence than the oldest batch has, and does not have that batch. */
+  /** Marks a gap in the sequence: the broker rejected the oldest batch's sequence and does not have that batch. */
   break(): void {
     this.#isBroken = true
   }
 
   /**
-   * To be called when something has come back: with nothing under way any more, what failed takes its place again. Gives the
-   * identity under which the sequence has a gap, if it has one; the batches get new sequences then.
+   * Requeues the failed batches once nothing is in flight. If the sequence has a gap, clears the batches' sequences and
+   * returns the identity whose epoch must be bumped.
    */
   recover(): Identity | undefined {
     if (this.inFlight.length > 0 || this.isHeld) return undefined
@@ -193,17 +202,17 @@ export class PartitionLane {
     for (const batch of this.waiting) {
       batch.identity = undefined
       batch.baseSequence = -1
-      batch.hasUnknownFate = false
+      batch.hasUnknownOutcome = false
     }
     return left
   }
 
-  /** A new transaction of the same identity goes on with the sequence; whatever was left of the last one is gone. */
-  clear(): LaneBatch[] {
+  /** Removes and returns all queued batches. The sequence continues in the next transaction of the same identity. */
+  clear(): QueuedBatch[] {
     return [...this.failed.splice(0), ...this.waiting.splice(0)]
   }
 
-  #return(batch: LaneBatch): void {
+  #return(batch: QueuedBatch): void {
     const index = this.inFlight.indexOf(batch)
     if (index >= 0) this.inFlight.splice(index, 1)
   }

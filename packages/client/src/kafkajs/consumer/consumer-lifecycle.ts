@@ -9,21 +9,21 @@ import type { GroupReaders } from './group-readers.ts'
 import { RunControls } from './run-controls.ts'
 import type { Topics } from './topics.ts'
 
-export interface ConsumerLifeOptions extends Omit<ConsumerRunOptions, 'settings' | 'controls' | 'topics'> {
+export interface ConsumerLifecycleOptions extends Omit<ConsumerRunOptions, 'settings' | 'controls' | 'topics'> {
   readonly topics: Topics
   readonly readers: GroupReaders
   readonly restartOnFailure: ((error: Error) => Promise<boolean>) | undefined
 }
 
-/** Runs a consumer, and again after a failure that may pass. */
-export class ConsumerLife {
-  readonly #options: ConsumerLifeOptions
+/** Starts and stops a consumer, and restarts it after a retriable crash. */
+export class ConsumerLifecycle {
+  readonly #options: ConsumerLifecycleOptions
   #current: RunControls<ConsumerRun> | undefined
   #restart: Timer | undefined
   #stopping: Promise<void> | undefined
   #watch: SilenceWatch | undefined
 
-  constructor(options: ConsumerLifeOptions) {
+  constructor(options: ConsumerLifecycleOptions) {
     this.#options = options
   }
 
@@ -31,12 +31,12 @@ export class ConsumerLife {
     return this.#current
   }
 
-  demandCurrent(): RunControls<ConsumerRun> {
+  requireCurrent(): RunControls<ConsumerRun> {
     if (this.#current !== undefined) return this.#current
     throw new KafkaJSNonRetriableError('Consumer group was not initialized, consumer#run must be called first')
   }
 
-  /** Resolves when the consumer is in its group, or could not get there, which CRASH tells. */
+  /** Resolves when the consumer has joined its group, or has failed to join and emitted CRASH. */
   async run(settings: ConsumerRunConfig): Promise<void> {
     if (this.#current === undefined) {
       await this.#start(settings)
@@ -46,7 +46,7 @@ export class ConsumerLife {
     logger.warn('consumer#run was called, but the consumer is already running', { groupId: config.groupId })
   }
 
-  /** Calls at the same time share one. */
+  /** Stops the consumer. Concurrent calls share one stop. */
   stop(): Promise<void> {
     this.#stopping ??= this.#stop().finally(() => {
       this.#stopping = undefined
@@ -103,7 +103,7 @@ export class ConsumerLife {
       return
     }
     controls.run = run
-    this.#options.readers.add(config.groupId, run.core, this.#options.book)
+    this.#options.readers.add(config.groupId, run.core, this.#options.tracker)
     this.#watch = link.watchSilence((error) => void this.#onSilence(run, kafkaJSErrorOf(error)))
     this.#watch.start()
     const consuming = run.consume().catch((error: unknown) => this.#onCrash(kafkaJSErrorOf(error), settings))
@@ -116,7 +116,7 @@ export class ConsumerLife {
     const { retryCount, retryTime: wantedMs } = error as Partial<KafkaJSNumberOfRetriesExceeded>
     this.#logCrash(error)
     await this.#disconnectAfterCrash()
-    const restart = mayPass(error) && (await this.#allowsRestart(error))
+    const restart = mayRestart(error) && (await this.#allowsRestart(error))
     emitter.emit(events.CRASH, { error, groupId, restart })
     if (!restart) return
     const retryTime = wantedMs ?? retry.initialRetryTime
@@ -125,8 +125,9 @@ export class ConsumerLife {
   }
 
   /**
-   * No broker answers. KafkaJS would crash and restart, as another member that waits until the group has forgotten the first. What it tells
-   * is told here too, but the consumer goes on as the member that it is once a broker is back.
+   * Handles an unreachable cluster. KafkaJS would crash and rejoin as a new member, which must wait for the old
+   * member's session to expire. This emits the same events, but the consumer continues as the same member when a broker
+   * returns.
    */
   async #onSilence(run: ConsumerRun, cause: Error): Promise<void> {
     const { link, emitter, events, config, retry } = this.#options
@@ -135,7 +136,7 @@ export class ConsumerLife {
     const restart = await this.#allowsRestart(error)
     if (run !== this.#current?.run) return
     if (!restart) {
-      // There is no coordinator to commit to or to take leave of.
+      // Close the connections first: there is no coordinator to commit to or to leave.
       await link.client.cluster.close()
       await this.#disconnectAfterCrash()
     }
@@ -147,7 +148,7 @@ export class ConsumerLife {
     if (run === this.#current?.run) emitter.emit(events.CONNECT)
   }
 
-  /** No caller waits for what goes wrong here, and must not keep the program from hearing of the crash. */
+  /** Only logs a failure: no caller awaits it, and the CRASH event must still be emitted. */
   async #disconnectAfterCrash(): Promise<void> {
     try {
       await this.disconnect()
@@ -176,8 +177,8 @@ export class ConsumerLife {
   }
 }
 
-/** What has been tried often enough may succeed later; of everything else its first cause decides. */
-function mayPass(error: Error): boolean {
+/** Whether to restart after an error. Exhausted retries always qualify; otherwise the root cause must be retriable. */
+function mayRestart(error: Error): boolean {
   if (error instanceof KafkaJSNumberOfRetriesExceeded) return true
   let first: unknown = error
   while ((first as Error).cause instanceof Error) first = (first as Error).cause

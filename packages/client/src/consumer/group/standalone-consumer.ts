@@ -5,23 +5,23 @@ import { placeOf, type TopicPartition } from '../offsets/topic-partition.ts'
 import type { Subscription } from '../subscription.ts'
 import type { AssignmentOwner, Membership } from './membership.ts'
 
-export interface LoneConsumerOptions {
+export interface StandaloneConsumerOptions {
   readonly cluster: Cluster
   readonly owner: AssignmentOwner
   readonly subscription: () => Subscription
   readonly onFailed: (error: unknown) => void
 }
 
-/** A consumer without a group: it has all partitions of its topics, those included that come later. */
-export class LoneConsumer implements Membership {
+/** The membership of a consumer without a group. It owns all partitions of its topics, including those added later. */
+export class StandaloneConsumer implements Membership {
   readonly committer = undefined
-  readonly #options: LoneConsumerOptions
+  readonly #options: StandaloneConsumerOptions
   #owned: readonly TopicPartition[] = []
   #stopListening: (() => void) | undefined
   #isSettling = false
   #isDue = false
 
-  constructor(options: LoneConsumerOptions) {
+  constructor(options: StandaloneConsumerOptions) {
     this.#options = options
   }
 
@@ -61,7 +61,7 @@ export class LoneConsumer implements Membership {
     this.#settle()
   }
 
-  /** One change after the other. */
+  /** Updates the assignment, one change at a time. */
   #settle(): void {
     this.#isDue = true
     if (this.#isSettling) return
@@ -86,7 +86,7 @@ export class LoneConsumer implements Membership {
       const given = this.#owned.filter((one) => !places.has(placeOf(one)))
       const taken = wanted.filter((one) => !before.has(placeOf(one)))
       this.#owned = wanted
-      if (given.length > 0) await owner.giveUp(given)
+      if (given.length > 0) await owner.revoke(given)
       if (taken.length > 0) await owner.take(taken)
     }
   }

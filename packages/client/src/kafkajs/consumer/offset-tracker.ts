@@ -1,17 +1,17 @@
 import { placeOf, type TopicPartition } from '../../consumer/offsets/topic-partition.ts'
 import type { OffsetsByTopicPartition, TopicOffsets } from '../types/messages.ts'
 
-/** How far one partition is handled, and how much of that the group knows. Offsets are those of the next message. */
+/** A partition's resolved and committed offsets. Both are the offset of the next message. */
 export interface OffsetEntry extends TopicPartition {
   resolved: number
   committed: number
 }
 
-/** The offsets of the partitions that a consumer has. */
-export class OffsetBook {
+/** Tracks the resolved and committed offsets of a consumer's partitions. */
+export class OffsetTracker {
   readonly #entries = new Map<string, OffsetEntry>()
 
-  /** The entry of a partition, which begins at `offset` where it is new. */
+  /** Returns a partition's entry, and creates it at `offset` if there is none. */
   open({ topic, partition }: TopicPartition, offset: number): OffsetEntry {
     const place = placeOf({ topic, partition })
     let entry = this.#entries.get(place)
@@ -22,12 +22,12 @@ export class OffsetBook {
     return entry
   }
 
-  /** False after a seek or the loss of the partition. */
+  /** Whether the entry is still valid. A seek or the loss of the partition invalidates it. */
   isCurrent(entry: OffsetEntry): boolean {
     return this.#entries.get(placeOf(entry)) === entry
   }
 
-  /** The group has it, whichever member committed it. */
+  /** Records a successful commit. */
   setCommitted(partition: TopicPartition, offset: number): void {
     const entry = this.#entries.get(placeOf(partition))
     if (entry !== undefined) entry.committed = offset
