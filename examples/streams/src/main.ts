@@ -43,7 +43,7 @@ const app = new KafkaStreams(example.topology(), {
   applicationServer: flags.port && `127.0.0.1:${flags.port}`,
   deserializationExceptionHandler: logAndContinue,
   deadLetterTopic,
-  // The tasks of a killed instance move after this time. Kafka's default is 45 seconds.
+  // The tasks of a killed instance move after the session timeout. Kafka's default is 45 seconds.
   consumer: { sessionTimeoutMs: 6000, heartbeatIntervalMs: 1000 },
   onStateChange: (state) => console.log(`${applicationId} is ${state}`),
 })
@@ -58,7 +58,7 @@ try {
 }
 
 async function createMissingTopics({ admin }: Client, names: readonly string[]): Promise<void> {
-  // Results carry the time of their events, and the READMEs use old dates.
+  // Retention is unlimited because results carry their event time, and the READMEs use old dates.
   const configs = { 'retention.ms': '-1' }
   for (const { error } of await admin.topics.create(names.map((name) => ({ name, partitions: 3, configs })))) {
     if (error !== undefined && error.errorName !== 'TOPIC_ALREADY_EXISTS') throw error

@@ -1,4 +1,4 @@
-/** Up to this length a loop is faster than a call into the engine. */
+/** Up to this length, copying in a loop is faster than a native call. */
 const LOOP_BYTES_MAX = 24
 
 export function readInt32(bytes: Uint8Array, at: number): number {
@@ -32,7 +32,7 @@ export function writeLatin1(text: string, target: Buffer, at: number): void {
   else for (let index = 0; index < text.length; index++) target[at + index] = text.charCodeAt(index)
 }
 
-/** A view costs as much as copying this many bytes in a loop. */
+/** Creating a buffer view costs about as much as copying this many bytes in a loop. */
 const RANGE_LOOP_BYTES_MAX = 64
 
 export function copyRange(source: Buffer, start: number, end: number, target: Uint8Array, at: number): void {

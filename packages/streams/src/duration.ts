@@ -1,9 +1,9 @@
-/** Milliseconds, or text such as `250ms`, `30s`, `5m`, `2h` and `7d`. */
+/** A duration in milliseconds, or a string such as `250ms`, `30s`, `5m`, `2h` or `7d`. */
 export type Duration = number | `${number}${'ms' | 's' | 'm' | 'h' | 'd'}`
 
 const unitsMs = { ms: 1, s: 1000, m: 60_000, h: 3_600_000, d: 86_400_000 } as const
 
-/** In milliseconds. `what` is what the error names. */
+/** Converts a duration to milliseconds. `what` names the option in the error message. */
 export function toMs(duration: Duration, what: string): number {
   if (typeof duration === 'number') {
     if (Number.isSafeInteger(duration) && duration >= 0) return duration

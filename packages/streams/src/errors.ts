@@ -1,12 +1,13 @@
 /**
- * What went wrong:
- * - `topology`: the program does not fit together, which its build tells
- * - `config`: a setting
- * - `serde`: bytes that are not a value, a value that has no bytes, or no serde at all
- * - `processing`: a function or processor of the program
- * - `state`: a store
+ * The category of a `StreamsError`:
+ *
+ * - `topology`: the topology is invalid, or does not match its topics
+ * - `config`: a setting is invalid
+ * - `serde`: serialization or deserialization failed, or a serde is missing
+ * - `processing`: a user function or processor failed
+ * - `state`: a state store failed, or the application is in the wrong state for the call
  * - `assignment`: the group could not assign tasks, or an instance has shut the application down
- * - `production`: a record that the brokers refuse
+ * - `production`: the brokers rejected a record
  * - `timeout`: no commit has succeeded within `task.timeout.ms`
  */
 export type StreamsErrorKind =
@@ -19,6 +20,7 @@ export type StreamsErrorKind =
   | 'production'
   | 'timeout'
 
+/** The error class of this package. `kind` is its category, and `cause` the underlying error, if any. */
 export class StreamsError extends Error {
   override readonly name = 'StreamsError'
   readonly kind: StreamsErrorKind

@@ -3,19 +3,46 @@ import type { RecordMetadata, StreamRecord } from './record.ts'
 import type { StateStore } from './state/state-store.ts'
 import type { StoreBuilder } from './state/store-builder.ts'
 
-/** A step of one's own. Each task has one of its own, made by the function that the topology was given. */
+/**
+ * A custom processing step. Each task creates its own instance with the supplier passed to the topology.
+ *
+ * @example
+ * ```ts
+ * import type { KeyValueStore, Processor, ProcessorContext } from '@ottla/streams'
+ *
+ * export function deduplicate(): Processor<string, string, string, string> {
+ *   let context: ProcessorContext<string, string>
+ *   let seen: KeyValueStore<string, string>
+ *   return {
+ *     init(given) {
+ *       context = given
+ *       seen = context.getStateStore<KeyValueStore<string, string>>('seen')
+ *     },
+ *     process(record) {
+ *       if (seen.get(record.key) === record.value) return
+ *       seen.put(record.key, record.value)
+ *       return context.forward(record)
+ *     },
+ *   }
+ * }
+ * ```
+ */
 export interface Processor<KIn, VIn, KOut = never, VOut = never> {
-  /** If it returns a promise, the first record waits for it. */
+  /** Called once before the first record. If it returns a promise, the first record waits for it. */
   init?(context: ProcessorContext<KOut, VOut>): void
-  /** The task goes on to the next record when the promise is there. */
+  /** Processes one record. If it returns a promise, the task waits for it before the next record. */
   process(record: StreamRecord<KIn, VIn>): MaybePromise<void>
+  /** Called when the task stops. */
   close?(): void
 }
 
-/** As `Processor`, for steps that leave the key as it is: what is behind them need not be partitioned anew. */
+/** A `Processor` that cannot change the key, so its output needs no repartitioning. */
 export interface FixedKeyProcessor<K, VIn, VOut = never> {
+  /** Called once before the first record. */
   init?(context: FixedKeyProcessorContext<K, VOut>): void
+  /** Processes one record. If it returns a promise, the task waits for it before the next record. */
   process(record: FixedKeyRecord<K, VIn>): MaybePromise<void>
+  /** Called when the task stops. */
   close?(): void
 }
 
@@ -29,54 +56,63 @@ export type FixedKeyRecord<K, V> = Omit<
   withHeaders(headers: StreamRecord<K, V>['headers']): FixedKeyRecord<K, V>
 }
 
-/** When a punctuation is due: every so many milliseconds of the records' time, or of the clock on the wall. */
+/** The schedule of a punctuation: every `every` milliseconds of stream time or wall-clock time. */
 export interface Schedule {
   readonly every: number
   readonly by: 'streamTime' | 'wallClock'
-  /** The first time; the next ones stay on its grid. */
+  /** The time of the first punctuation. Later ones are aligned to it. */
   readonly startAt?: number
 }
 
+/** A handle on a scheduled punctuation. */
 export interface Cancellable {
+  /** Stops the punctuation. */
   cancel(): void
 }
 
+/**
+ * The part of a processor's context that does not depend on its output types: metadata, time, stores and scheduling.
+ */
 export interface ProcessingContext {
   readonly applicationId: string
-  /** Subtopology and partition, as `0_3`. */
+  /** The id of the task: subtopology and partition, such as `0_3`. */
   readonly taskId: string
-  /** Of the record that is being worked on; undefined in a punctuation. */
+  /** The topic, partition and offset of the current record. Undefined in a punctuation. */
   readonly recordMetadata: RecordMetadata | undefined
-  /** Of the record, or punctuation, that is being worked on. */
+  /** The timestamp of the current record or punctuation. */
   readonly currentTimestampMs: number
-  /** The largest timestamp that the task has seen, -1 before the first record. */
+  /** The stream time: the largest timestamp that the task has seen, or -1 before the first record. */
   readonly currentStreamTimeMs: number
   readonly currentSystemTimeMs: number
-  /** A store that the step is connected to. */
+  /** Returns a state store that this processor is connected to. */
   getStateStore<S extends StateStore = StateStore>(name: string): S
+  /** Calls `punctuate` periodically, by stream time or wall-clock time, until it is cancelled. */
   schedule(schedule: Schedule, punctuate: (timestamp: number) => MaybePromise<void>): Cancellable
-  /** How often, by the clock, steps look for windows that have closed. */
+  /** How often, in wall-clock time, operators check for closed windows. */
   readonly emitIntervalMs: number
-  /** Asks for a commit soon. */
+  /** Requests a commit as soon as possible. */
   commit(): void
 }
 
+/** The context of a `Processor`. */
 export interface ProcessorContext<K, V> extends ProcessingContext {
   /**
-   * Sends a record to all children, or to the named one. It returns a promise if a later step is asynchronous. Waiting
-   * for it is optional: records keep their order, and the commit waits for them. Call it only while `process` or a
-   * punctuator runs.
+   * Forwards a record to all children, or to the named child. Returns a promise if a downstream step is asynchronous.
+   * Awaiting it is optional: records keep their order, and the commit waits for them. Call it only while `process` or a
+   * punctuator is running.
    */
   forward(record: StreamRecord<K, V>, child?: string): MaybePromise<void>
 }
 
+/** The context of a `FixedKeyProcessor`. */
 export interface FixedKeyProcessorContext<K, V> extends ProcessingContext {
+  /** Like `ProcessorContext.forward`, for a record with an unchanged key. */
   forward(record: FixedKeyRecord<K, V>, child?: string): MaybePromise<void>
 }
 
-/** What a step is connected to, and its name. */
+/** The name of a custom processor and the stores that it uses. */
 export interface ProcessorOptions {
   readonly name?: string | undefined
-  /** Stores by the name that the builder knows them by, or new ones. */
+  /** The stores to connect: names of stores already added, or builders of new ones. */
   readonly stores?: readonly (string | StoreBuilder)[]
 }

@@ -1,51 +1,55 @@
 import type { RecordHeader } from '@ottla/protocol/record'
 
-/** What a processor gets and forwards. It stays as it is: the `with...` methods give another one. */
+/** A record that a processor receives and forwards. It is immutable: the `with...` methods return a copy. */
 export class StreamRecord<K, V> {
   readonly key: K
   readonly value: V
   readonly timestamp: number
-  /** Shared with the other processors that get the record; who wants to change them copies them. */
+  /** The record's headers. The array is shared with other processors, so copy it before changing it. */
   readonly headers: RecordHeader[]
 
   constructor(key: K, value: V, timestamp: number, headers: RecordHeader[] = []) {
-    if (timestamp < 0) throw new RangeError(`a record cannot be of the time ${timestamp}`)
-    // A missing field of an object is `undefined`. Operators and Kafka only know null.
+    if (timestamp < 0) throw new RangeError(`a record cannot have the negative timestamp ${timestamp}`)
+    // A missing object field is `undefined`, but operators and Kafka only know null.
     this.key = key === undefined ? (null as K) : key
     this.value = value === undefined ? (null as V) : value
     this.timestamp = timestamp
     this.headers = headers
   }
 
+  /** Returns a copy with another key. */
   withKey<K2>(key: K2): StreamRecord<K2, V> {
     return new StreamRecord(key, this.value, this.timestamp, this.headers)
   }
 
+  /** Returns a copy with another value. */
   withValue<V2>(value: V2): StreamRecord<K, V2> {
     return new StreamRecord(this.key, value, this.timestamp, this.headers)
   }
 
+  /** Returns a copy with another timestamp, which must not be negative. */
   withTimestamp(timestamp: number): StreamRecord<K, V> {
     return new StreamRecord(this.key, this.value, timestamp, this.headers)
   }
 
+  /** Returns a copy with other headers. */
   withHeaders(headers: RecordHeader[]): StreamRecord<K, V> {
     return new StreamRecord(this.key, this.value, this.timestamp, headers)
   }
 }
 
-/** Where the record came from that is being worked on. */
+/** The topic, partition and offset of an input record. */
 export interface RecordMetadata {
   readonly topic: string
   readonly partition: number
   readonly offset: number
 }
 
-/** How the value of a key in a table changed. */
+/** An update of one key in a table. */
 export interface Change<V> {
   readonly newValue: V | null
-  /** Null too where no processor behind asked for old values. */
+  /** The previous value. Also null if no downstream processor has asked for old values. */
   readonly oldValue: V | null
-  /** False where a versioned table sorted a late record in behind a newer one. */
+  /** False for an out-of-order update of a versioned table. */
   readonly isLatest: boolean
 }

@@ -7,7 +7,7 @@ export function toBytes(data: Uint8Array | string): Uint8Array {
   return typeof data === 'string' ? Buffer.from(data) : data
 }
 
-/** The bytes of a value, for places that cannot wait. A null has none. */
+/** Serializes a value where a promise cannot be awaited, and throws if the serde returns one. Null stays null. */
 export function serializeNow<T>(
   serde: Serde<T>,
   value: T,
@@ -16,7 +16,7 @@ export function serializeNow<T>(
 ): Uint8Array | null {
   if (value === null || value === undefined) return null
   const data = serde.serialize(value, context, headers)
-  if (isPromise(data)) throw notAtOnce(data, context)
+  if (isPromise(data)) throw asyncSerdeError(data, context)
   return data === null ? null : toBytes(data)
 }
 
@@ -27,11 +27,11 @@ export function deserializeNow<T>(
   headers: readonly RecordHeader[] = [],
 ): T {
   const value = serde.deserialize(bytes, context, headers)
-  if (isPromise(value)) throw notAtOnce(value, context)
+  if (isPromise(value)) throw asyncSerdeError(value, context)
   return value
 }
 
-/** Like `serializeNow`, for places that can wait. */
+/** Like `serializeNow`, but allows an asynchronous serde. */
 export function serialize<T>(
   serde: Serde<T>,
   value: T | null,
@@ -42,7 +42,7 @@ export function serialize<T>(
   return whenReady(serde.serialize(value, context, headers), (data) => (data === null ? null : toBytes(data)))
 }
 
-/** Lets the serdes of a store load what they need to answer without promises. */
+/** Lets the serdes of a store load their schemas, so that later calls are synchronous. */
 export function prepareSerdes(
   topic: string,
   key: Serde<unknown>,
@@ -53,16 +53,16 @@ export function prepareSerdes(
   )
 }
 
-/** The properties that a serde takes over from the serde that it wraps. */
+/** Returns the properties that a wrapping serde inherits from the inner serde. */
 export function traitsOf(inner: Serde<unknown>): Pick<Serde<unknown>, 'isImmediate' | 'prepare'> {
   return { ...(inner.isImmediate && { isImmediate: true }), prepare: (context) => inner.prepare?.(context) }
 }
 
-export function notAtOnce(promise: Promise<unknown>, { topic, part }: SerdeContext): StreamsError {
-  // The caller gets the error below. A rejection must not also end the process.
+export function asyncSerdeError(promise: Promise<unknown>, { topic, part }: SerdeContext): StreamsError {
+  // The caller gets the error below, so a rejection of this promise must not be unhandled.
   promise.catch(() => {})
   return new StreamsError(
     'serde',
-    `the serde for the ${part}s of ${topic} gives a promise, which a store cannot wait for`,
+    `the serde for the ${part}s of ${topic} returned a promise, which a store cannot wait for`,
   )
 }

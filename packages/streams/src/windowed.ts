@@ -1,10 +1,13 @@
-/** A stretch of time, with its start and, but for sessions, without its end. */
+/**
+ * A time interval. The start is inclusive. The end is exclusive for time windows, and inclusive for sliding and session
+ * windows.
+ */
 export interface Window {
   readonly startMs: number
   readonly endMs: number
 }
 
-/** A key in one of its windows. */
+/** A key together with its window, as in the result of a windowed aggregate. */
 export class Windowed<K> {
   readonly key: K
   readonly window: Window
@@ -14,6 +17,7 @@ export class Windowed<K> {
     this.window = { startMs, endMs }
   }
 
+  /** Formats the key as Kafka Streams does: `[key@start/end]`. */
   toString(): string {
     return `[${String(this.key)}@${this.window.startMs}/${this.window.endMs}]`
   }

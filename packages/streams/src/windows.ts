@@ -1,27 +1,43 @@
 import { type Duration, toMs } from './duration.ts'
 import type { Window } from './windowed.ts'
 
-/** Windows that a record's time alone decides. */
+/** Windows whose bounds depend only on a record's timestamp. */
 export interface FixedWindows {
-  /** Until when late records still count, after the end of a window. */
+  /** The grace period: how long after a window's end late records are still accepted. */
   readonly graceMs: number
   readonly sizeMs: number
-  /** All windows that hold the time, the earliest first. */
+  /** Returns all windows that contain a timestamp, earliest first. */
   windowsFor(timestamp: number): Iterable<Window>
 }
 
-/** Windows of one size, side by side or, with `advanceBy`, overlapping. They begin at the epoch; the end is not in them. */
+/**
+ * Fixed-size windows: tumbling by default, or hopping with `advanceBy`. They are aligned to the epoch, and their end is
+ * exclusive.
+ *
+ * @example
+ * ```ts
+ * import { type KGroupedStream, TimeWindows } from '@ottla/streams'
+ *
+ * declare const clicks: KGroupedStream<string, string>
+ * const perMinute = clicks.windowedBy(TimeWindows.ofSizeAndGrace('1m', '10s')).count()
+ * const lastFiveMinutes = clicks.windowedBy(TimeWindows.ofSizeWithNoGrace('5m').advanceBy('1m')).count()
+ * ```
+ */
 export class TimeWindows implements FixedWindows {
   readonly sizeMs: number
   readonly advanceMs: number
   readonly graceMs: number
 
-  /** Records that come later than `grace` after the end of their window are left out. */
+  /**
+   * Creates tumbling windows. Records that arrive more than `grace` after their window's end, in stream time, are
+   * dropped.
+   */
   static ofSizeAndGrace(size: Duration, grace: Duration): TimeWindows {
     const sizeMs = positive(size, 'the size of a window')
     return new TimeWindows(sizeMs, sizeMs, toMs(grace, 'the grace of a window'))
   }
 
+  /** Creates tumbling windows that drop records once stream time has reached their end. */
   static ofSizeWithNoGrace(size: Duration): TimeWindows {
     return TimeWindows.ofSizeAndGrace(size, 0)
   }
@@ -32,7 +48,7 @@ export class TimeWindows implements FixedWindows {
     this.graceMs = graceMs
   }
 
-  /** The time between the starts of two windows, at most their size. */
+  /** Returns hopping windows that start every `advance`, which must not exceed their size. */
   advanceBy(advance: Duration): TimeWindows {
     const advanceMs = positive(advance, 'the advance of windows')
     if (advanceMs > this.sizeMs) {
@@ -41,6 +57,7 @@ export class TimeWindows implements FixedWindows {
     return new TimeWindows(this.sizeMs, advanceMs, this.graceMs)
   }
 
+  /** Returns all windows that contain a timestamp, earliest first. */
   windowsFor(timestamp: number): Iterable<Window> {
     const { sizeMs, advanceMs } = this
     const earliest = Math.floor(Math.max(0, timestamp - sizeMs + advanceMs) / advanceMs) * advanceMs
@@ -52,12 +69,13 @@ export class TimeWindows implements FixedWindows {
   }
 }
 
-/** One window for all that comes from a time on. */
+/** A single window that starts at a given time and never ends. */
 export class UnlimitedWindows implements FixedWindows {
   readonly startMs: number
   readonly sizeMs: number = Number.MAX_SAFE_INTEGER
   readonly graceMs = 0
 
+  /** Creates a window that starts at the epoch. */
   static of(): UnlimitedWindows {
     return new UnlimitedWindows(0)
   }
@@ -66,26 +84,41 @@ export class UnlimitedWindows implements FixedWindows {
     this.startMs = startMs
   }
 
+  /** Returns a window that starts at this timestamp. Earlier records are ignored. */
   startOn(startMs: number): UnlimitedWindows {
     if (!(startMs >= 0)) throw new RangeError(`${startMs} is not a valid start of a window`)
     return new UnlimitedWindows(startMs)
   }
 
+  /** Returns the window, unless the timestamp is before its start. */
   *windowsFor(timestamp: number): Iterable<Window> {
     if (timestamp >= this.startMs) yield { startMs: this.startMs, endMs: Number.MAX_SAFE_INTEGER }
   }
 }
 
-/** Windows around the records themselves: each holds records that are at most so far apart. Both ends are in them. */
+/**
+ * Windows that are aligned to the records: each contains records that are at most a time difference apart. Both bounds
+ * are inclusive.
+ *
+ * @example
+ * ```ts
+ * import { type KGroupedStream, SlidingWindows } from '@ottla/streams'
+ *
+ * declare const logins: KGroupedStream<string, string>
+ * const recent = logins.windowedBy(SlidingWindows.ofTimeDifferenceAndGrace('30s', '5s')).count()
+ * ```
+ */
 export class SlidingWindows {
   readonly differenceMs: number
   readonly graceMs: number
 
+  /** Creates sliding windows that accept late records for the grace period. */
   static ofTimeDifferenceAndGrace(difference: Duration, grace: Duration): SlidingWindows {
     const graceMs = toMs(grace, 'the grace of a window')
     return new SlidingWindows(toMs(difference, 'the time difference of sliding windows'), graceMs)
   }
 
+  /** Creates sliding windows without a grace period. */
   static ofTimeDifferenceWithNoGrace(difference: Duration): SlidingWindows {
     return SlidingWindows.ofTimeDifferenceAndGrace(difference, 0)
   }
@@ -96,15 +129,27 @@ export class SlidingWindows {
   }
 }
 
-/** Windows that last as long as records of their key keep coming. */
+/**
+ * Windows that grow as long as records of their key arrive within an inactivity gap.
+ *
+ * @example
+ * ```ts
+ * import { type KGroupedStream, SessionWindows } from '@ottla/streams'
+ *
+ * declare const clicks: KGroupedStream<string, string>
+ * const perVisit = clicks.windowedBy(SessionWindows.ofInactivityGapAndGrace('30m', '1m')).count()
+ * ```
+ */
 export class SessionWindows {
   readonly gapMs: number
   readonly graceMs: number
 
+  /** Creates session windows that accept late records for the grace period. */
   static ofInactivityGapAndGrace(gap: Duration, grace: Duration): SessionWindows {
     return new SessionWindows(toMs(gap, 'the inactivity gap of a session'), toMs(grace, 'the grace of a session'))
   }
 
+  /** Creates session windows without a grace period. */
   static ofInactivityGapWithNoGrace(gap: Duration): SessionWindows {
     return SessionWindows.ofInactivityGapAndGrace(gap, 0)
   }
@@ -118,21 +163,33 @@ export class SessionWindows {
 function positive(duration: Duration, what: string): number {
   const ms = toMs(duration, what)
   if (ms > 0) return ms
-  throw new RangeError(`${what} has to be more than nothing`)
+  throw new RangeError(`${what} has to be greater than zero`)
 }
 
-/** How far apart two records may be that are joined. */
+/**
+ * The window of a stream-stream join: how far apart the timestamps of two joined records may be.
+ *
+ * @example
+ * ```ts
+ * import { JoinWindows } from '@ottla/streams'
+ *
+ * // The right record must follow the left one by at most 15 minutes, and may arrive 5 minutes late.
+ * const window = JoinWindows.ofTimeDifferenceAndGrace('15m', '5m').before(0)
+ * ```
+ */
 export class JoinWindows {
-  /** How long before this side's record the other one may be, and how long after. */
+  /** How much earlier than the left record the right one may be. `afterMs` is how much later. */
   readonly beforeMs: number
   readonly afterMs: number
   readonly graceMs: number
 
+  /** Creates a symmetric join window that accepts late records for the grace period. */
   static ofTimeDifferenceAndGrace(difference: Duration, grace: Duration): JoinWindows {
     const differenceMs = toMs(difference, 'the time difference of a join')
     return new JoinWindows(differenceMs, differenceMs, toMs(grace, 'the grace of a join'))
   }
 
+  /** Creates a symmetric join window without a grace period. */
   static ofTimeDifferenceWithNoGrace(difference: Duration): JoinWindows {
     return JoinWindows.ofTimeDifferenceAndGrace(difference, 0)
   }
@@ -148,12 +205,12 @@ export class JoinWindows {
     return this.beforeMs + this.afterMs
   }
 
-  /** In milliseconds; below zero where the other record has to be later. */
+  /** Sets how many milliseconds earlier the right record may be. A negative value requires it to be later. */
   before(ms: number): JoinWindows {
     return new JoinWindows(ms, this.afterMs, this.graceMs)
   }
 
-  /** In milliseconds; below zero where the other record has to be earlier. */
+  /** Sets how many milliseconds later the right record may be. A negative value requires it to be earlier. */
   after(ms: number): JoinWindows {
     return new JoinWindows(this.beforeMs, ms, this.graceMs)
   }

@@ -2,7 +2,7 @@ import { TopologyTestDriver } from '@ottla/streams/testing'
 import { expect, test } from 'vitest'
 import { clicks, clicksPerMinute, topology } from './topology.ts'
 
-test('a minute has one result, with the late clicks that came within its grace', async () => {
+test('emits one result per minute, including late clicks within the grace period', async () => {
   const driver = new TopologyTestDriver(topology())
   const output = driver.createOutputTopic(clicksPerMinute)
   const click = (time: string) => driver.createInputTopic(clicks).pipeInput('/home', { at: `2025-06-01T${time}Z` })

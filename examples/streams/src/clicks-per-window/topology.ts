@@ -7,7 +7,7 @@ export interface PageMinute {
   readonly clicks: number
 }
 
-/** The key of both topics is the page. */
+/** Both topics are keyed by page. */
 export const clicks = topic('clicks', { key: string(), value: json<Timed>() })
 export const clicksPerMinute = topic('clicks-per-minute', { key: string(), value: json<PageMinute>() })
 

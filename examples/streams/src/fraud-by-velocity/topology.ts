@@ -14,13 +14,13 @@ export interface Charge extends Timed {
   readonly amount: number
 }
 
-/** The charges of a card in the minute up to `at`. */
+/** A summary of a card's charges in the minute up to `at`. */
 export interface Alert extends Timed {
   readonly charges: number
   readonly total: number
 }
 
-/** The key of both topics is the card. */
+/** Both topics are keyed by card. */
 export const charges = topic('charges', { key: string(), value: json<Charge>() })
 export const fraudAlerts = topic('fraud-alerts', { key: string(), value: json<Alert>() })
 

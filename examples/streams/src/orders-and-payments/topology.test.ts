@@ -4,7 +4,7 @@ import { orders, paidOrders, payments, topology, unpaidOrders } from './topology
 
 const at = (time: string) => `2025-06-01T${time}Z`
 
-test('an order is paid at once, and unpaid only after its window has closed', async () => {
+test('reports a paid order immediately, and an unpaid one only after its window has closed', async () => {
   const driver = new TopologyTestDriver(topology())
   const [order, payment] = [driver.createInputTopic(orders), driver.createInputTopic(payments)]
   const [paid, unpaid] = [driver.createOutputTopic(paidOrders), driver.createOutputTopic(unpaidOrders)]

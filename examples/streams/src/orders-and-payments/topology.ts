@@ -12,11 +12,11 @@ export interface Payment extends Timed {
 
 export interface Outcome {
   readonly total: number
-  /** Null if no payment came in time. */
+  /** The amount paid, or null if no payment arrived in time. */
   readonly paid: number | null
 }
 
-/** The key of all topics is the id of the order. */
+/** All topics are keyed by order id. */
 export const orders = topic('orders', { key: string(), value: json<Order>() })
 export const payments = topic('payments', { key: string(), value: json<Payment>() })
 export const paidOrders = topic('paid-orders', { key: string(), value: json<Outcome>() })

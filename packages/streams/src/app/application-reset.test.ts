@@ -24,7 +24,7 @@ afterAll(async () => {
 const topicNames = async (prefix: string) =>
   (await client.admin.listTopics()).flatMap(({ name }) => (name.startsWith(prefix) ? name : [])).sort()
 
-/** Its repartition topic and its store each meet one outage of their serde. */
+/** Builds a word count whose repartition topic and store each hit one serde outage. */
 function counting(applicationId: string) {
   const outages = new Set(['serialize', 'prepare'])
   const flaky: Serde<string> = {

@@ -4,10 +4,11 @@ import { KafkaError } from '@ottla/protocol'
 import { StreamsError } from '../errors.ts'
 import { matchesWhole, type Topology } from '../topology/topology.ts'
 
+/** Options of `KafkaStreams.reset`. */
 export interface ResetOptions {
   /**
-   * Where the input is read from afterwards: its start (the default), its end, or the first record from a time on.
-   * `none` commits no offsets, which removes the application from the cluster.
+   * Where the application resumes reading its input: the start (the default), the end, or the first record at or after
+   * a time. `none` commits no offsets, which removes the application from the cluster.
    */
   readonly to?: 'earliest' | 'latest' | 'none' | Date | undefined
   /** Returns the plan and changes nothing. */
@@ -16,6 +17,7 @@ export interface ResetOptions {
   readonly force?: boolean | undefined
 }
 
+/** Options of `resetApplication`. */
 export interface ApplicationResetOptions extends ResetOptions {
   readonly applicationId: string
   /** Names the internal and input topics exactly. Without it they are inferred from topic names and committed offsets. */
@@ -24,9 +26,12 @@ export interface ApplicationResetOptions extends ResetOptions {
   readonly inputTopics?: readonly string[] | undefined
 }
 
+/** The topics that a reset has deleted and the offsets that it has set, or would with `dryRun`. */
 export interface ResetResult {
   readonly deletedTopics: readonly string[]
-  /** Topics that look like internal topics of this application, but belong to a group with a longer id. */
+  /**
+   * Topics that are named like this application's internal topics, but belong to a group whose id starts with this id.
+   */
   readonly keptTopics: readonly string[]
   readonly offsets: readonly (TopicPartition & { readonly offset: number })[]
   /** False if the application has never run, or was removed before. */
@@ -35,16 +40,23 @@ export interface ResetResult {
 
 const OPTION_NAMES = ['applicationId', 'topology', 'inputTopics', 'to', 'dryRun', 'force']
 
-/** What follows the application id in the name of an internal topic. */
+/** Matches the part of an internal topic's name that follows the application id. */
 const INTERNAL_NAME =
   /^(.+-(changelog|repartition|subscription-(registration|response)-topic)|KTABLE-FK-JOIN-SUBSCRIPTION-(REGISTRATION|RESPONSE)-\d+-topic)$/
 
 /**
- * Makes a stopped application start over: deletes its changelogs, repartition topics and group, and sets the offsets of
- * its input. Input and output topics are not changed. If the call fails halfway, it can be repeated.
+ * Resets a stopped application: deletes its changelogs, repartition topics and group, and sets its input offsets. Input
+ * and output topics are not changed. If the call fails halfway, it can be repeated.
  *
  * @example
- * const { deletedTopics } = await resetApplication(client, { applicationId: 'revenue', topology })
+ * ```ts
+ * import type { Client } from '@ottla/client'
+ * import { resetApplication } from '@ottla/streams'
+ *
+ * declare const client: Client
+ * const { deletedTopics } = await resetApplication(client, { applicationId: 'revenue', dryRun: true })
+ * console.log(deletedTopics)
+ * ```
  */
 export async function resetApplication(client: Client, options: ApplicationResetOptions): Promise<ResetResult> {
   const { applicationId, to = 'earliest', dryRun = false, force = false } = options
@@ -79,7 +91,7 @@ export async function resetApplication(client: Client, options: ApplicationReset
   const offsets = to === 'none' ? [] : await Promise.all(partitions.map((one) => findOffset(client, one, to)))
   if (!dryRun) {
     if (hasMembers) succeeded(await groups.removeMembers(applicationId))
-    // The group goes last, because a repeated call infers the input topics from its offsets.
+    // The group is deleted last, because a repeated call infers the input topics from its offsets.
     if (internal.deletedTopics.length > 0) succeeded(await topics.delete(internal.deletedTopics))
     if (group !== undefined) await groups.delete(applicationId)
     if (offsets.length > 0) await groups.commit(applicationId, offsets)
@@ -117,7 +129,7 @@ async function inferTopics(
   const looksInternal = (topic: string, id: string) =>
     topic.startsWith(`${id}-`) && INTERNAL_NAME.test(topic.slice(id.length + 1))
   const read = new Set((await admin.groups.committed(applicationId)).map(({ topic }) => topic))
-  // Nothing commits offsets for a changelog, so such a topic is input whatever its name is.
+  // Offsets are never committed for a changelog, so a "-changelog" topic that has committed offsets is an input topic.
   const isInput = (topic: string) =>
     inputTopics.includes(topic) ||
     (read.has(topic) && (topic.endsWith('-changelog') || !looksInternal(topic, applicationId)))

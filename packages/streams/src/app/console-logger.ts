@@ -3,7 +3,7 @@ import { printLine } from '@ottla/platform/node'
 
 export type InstanceLogger = Pick<Logger, 'error' | 'warn' | 'info'>
 
-/** For a client without a logger. A failed thread or a skipped record must not go unnoticed. */
+/** The fallback for a client without a logger, so that a failed thread or a skipped record is still reported. */
 export const consoleLogger: InstanceLogger = {
   error: (fields, message) => printLine('error', lineOf(message, fields)),
   warn: (fields, message) => printLine('warn', lineOf(message, fields)),

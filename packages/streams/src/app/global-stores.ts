@@ -14,27 +14,27 @@ import { instanceHost } from './tasks/instance-host.ts'
 import { Wakeup } from './wakeup.ts'
 
 export const GLOBAL_TASK_ID = 'global_0'
-/** Records of one partition in one turn. */
+/** The maximum number of records processed from one partition per loop iteration. */
 const TURN_RECORDS_MAX = 4096
 
 interface GlobalPartition extends TopicPartition, ChangelogBounds {
   readonly store: string
-  /** Its entry in the checkpoint. */
+  /** The partition's key in the checkpoint. */
   readonly key: string
 }
 
 interface Reader extends GlobalPartition {
   readonly cursor: FeedCursor
-  /** Undefined once it has reached the end that the partition had at the start. */
+  /** The number of records restored so far. Undefined once the reader has reached the end offset seen at startup. */
   restoredCount: number | undefined
-  /** Set after a deserializer was unavailable. */
+  /** The retry state while a deserializer is unavailable. */
   outage?: { readonly failureCount: number; readonly retryAtMs: number } | undefined
 }
 
 /** Retention or truncation has removed the offset that a store has reached. */
 class LostPosition extends StreamsError {}
 
-/** Stores that every instance fills from whole topics, and keeps up to date. */
+/** Maintains the global stores, which every instance fills from all partitions of their topics. */
 export class GlobalStores {
   readonly #instance: Instance
   readonly #wakeup: Wakeup
@@ -57,24 +57,25 @@ export class GlobalStores {
     })
   }
 
-  /** The offset of the last record that a store has from each partition. */
+  /** Returns the offset of the last record that a store has received from each partition. */
   positionOf(name: string) {
     const readers = this.#readers.filter(({ store, cursor }) => store === name && cursor.offset! > 0)
     return readers.map(({ topic, partition, cursor }) => ({ topic, partition, offset: cursor.offset! - 1 }))
   }
 
   /**
-   * Runs until `stop`. Calls `onFilled` when the stores hold what the topics held at the start. It returns an error if
-   * the stores are damaged, and new ones have to replace them.
+   * Updates the stores until `stop` is called. Calls `onFilled` when they have reached the end offsets seen at startup.
+   * Returns an error if the stores are corrupt and must be rebuilt.
    */
   async run(onFilled: () => void): Promise<StreamsError | undefined> {
     try {
       await this.#open(await this.#instance.client.retrying(() => this.#lookUpPartitions()))
-      while (!this.#isStopping && this.#readers.some((one) => one.restoredCount !== undefined)) await this.#turn(true)
+      while (!this.#isStopping && this.#readers.some((one) => one.restoredCount !== undefined))
+        await this.#runOnce(true)
       await this.#opened!.task.prepareStores()
       for (const [name, store] of this.#opened!.task.stores) this.#instance.globalStores.set(name, store)
       onFilled()
-      while (!this.#isStopping) await this.#turn(!this.#instance.isPaused())
+      while (!this.#isStopping) await this.#runOnce(!this.#instance.isPaused())
       if (this.#unsavedSinceMs !== undefined) await this.#checkpoint()
       return undefined
     } catch (error) {
@@ -90,7 +91,10 @@ export class GlobalStores {
     this.#wakeup.wake()
   }
 
-  /** Call it after the stream threads have ended: their joins would read a closed store as empty. */
+  /**
+   * Closes the global stores. Call this after the stream threads have stopped: their joins would see a closed store as
+   * empty.
+   */
   async close(): Promise<void> {
     this.#instance.globalStores.clear()
     this.#opened?.task.close()
@@ -111,13 +115,14 @@ export class GlobalStores {
       const feed = this.#feeds.open(one, Math.max(state.offsetOf(one.key)?.offset ?? 0, one.startOffset))
       return { ...one, cursor: new FeedCursor(feed, one.endOffset), restoredCount: 0 }
     })
-    for (const reader of this.#readers) this.#tell('start', reader)
+    for (const reader of this.#readers) this.#reportRestore('start', reader)
   }
 
   async #openTask() {
     const { topology, directory, settings } = this.#instance
     const state = await directory!.openTask('global')
-    // Global processors have no sinks and no changelogs, and each instance would write the same dead letter.
+    // Output is discarded: global processors have no sinks or changelogs, and every instance would write the same dead
+    // letter.
     const output = { send: () => {}, isInterrupted: () => this.#isStopping }
     const host = { ...instanceHost(this.#instance, state, output), cacheMaxBytes: 0 }
     const nodes = subtopologiesOf(topology).flatMap((one) => (one.isGlobal ? one.nodes : []))
@@ -157,7 +162,7 @@ export class GlobalStores {
     return found
   }
 
-  async #turn(mayRead: boolean): Promise<void> {
+  async #runOnce(mayRead: boolean): Promise<void> {
     const { client, settings } = this.#instance
     const { task, state } = this.#opened!
     let count = 0
@@ -200,9 +205,9 @@ export class GlobalStores {
     }
     if (reader.restoredCount === undefined) return count
     reader.restoredCount += count
-    if (count > 0) this.#tell('batch', reader)
+    if (count > 0) this.#reportRestore('batch', reader)
     if (cursor.offset! >= reader.endOffset) {
-      this.#tell('end', reader)
+      this.#reportRestore('end', reader)
       reader.restoredCount = undefined
     }
     return count
@@ -217,7 +222,7 @@ export class GlobalStores {
     )
   }
 
-  #tell(
+  #reportRestore(
     kind: 'start' | 'batch' | 'end',
     { store, topic, partition, cursor, endOffset, restoredCount = 0 }: Reader,
   ): void {

@@ -8,7 +8,7 @@ import type { StreamsListeners } from './listeners.ts'
 import type { AppSettings } from './settings.ts'
 import type { TopicPlanner } from './topic-plan.ts'
 
-/** What the threads of a started instance share. */
+/** The state that all threads of a started instance share. */
 export interface Instance {
   readonly processId: string
   readonly clientId: string
@@ -21,7 +21,9 @@ export interface Instance {
   /** Undefined for a topology without stores. */
   readonly directory: StateDirectory | undefined
   readonly globalStores: Map<string, StateStore>
-  /** A task that moves between two threads opens only after the first has closed it. */
+  /**
+   * The tasks open in any thread. A task that moves between threads opens only after the previous thread has closed it.
+   */
   readonly openTasks: Set<TaskId>
   isPaused(): boolean
 }

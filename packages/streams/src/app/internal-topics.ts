@@ -2,24 +2,27 @@ import { type Client, isRetriableError } from '@ottla/client'
 import { KafkaError } from '@ottla/protocol'
 import { StreamsError } from '../errors.ts'
 import type { Instance } from './instance.ts'
-import type { TaskPlan, TopicToMake } from './topic-plan.ts'
+import type { InternalTopicSpec, TaskPlan } from './topic-plan.ts'
 
-/** Plans the tasks from fresh metadata, and creates the internal topics that they need. A streams group creates them itself. */
+/**
+ * Plans the tasks from fresh metadata and creates their internal topics. In a streams group the coordinator creates the
+ * topics instead.
+ */
 export async function prepareTopics({ client, planner, settings }: Instance): Promise<readonly TaskPlan[]> {
   const topics = await client.admin.topics.list()
   const existing = new Map(topics.map(({ name, partitions }) => [name, partitions.length]))
-  const { tasks, topicsToMake } = planner.plan(existing)
+  const { tasks, internalTopics } = planner.plan(existing)
   if (settings.groupProtocol === 'streams') return tasks
-  await makeTopics(client, topicsToMake, { existing, replicationFactor: settings.replicationFactor })
+  await makeTopics(client, internalTopics, { existing, replicationFactor: settings.replicationFactor })
   const timeoutMs = settings.consumer.defaultApiTimeoutMs
-  await Promise.all(topicsToMake.map(({ name }) => client.cluster.topic(name, { timeoutMs })))
+  await Promise.all(internalTopics.map(({ name }) => client.cluster.topic(name, { timeoutMs })))
   return tasks
 }
 
-/** Creates the topics that are not there yet. Those that are there have to have as many partitions as the tasks. */
+/** Creates missing internal topics. Throws if an existing one has the wrong partition count. */
 async function makeTopics(
   client: Client,
-  topics: readonly TopicToMake[],
+  topics: readonly InternalTopicSpec[],
   { existing, replicationFactor }: { existing: ReadonlyMap<string, number>; replicationFactor: number },
 ): Promise<void> {
   for (const { name, partitions } of topics) {
@@ -27,7 +30,7 @@ async function makeTopics(
     if (found === undefined || found === partitions) continue
     throw new StreamsError(
       'topology',
-      `the internal topic ${name} has ${found} partitions, where the application needs ${partitions}: reset the application to start over (ottla streams reset, or reset() of KafkaStreams)`,
+      `the internal topic ${name} has ${found} partitions, but the application needs ${partitions}: reset the application to start over (ottla streams reset, or reset() of KafkaStreams)`,
     )
   }
   const missing = topics.filter(({ name }) => !existing.has(name))
@@ -39,7 +42,7 @@ async function makeTopics(
     ...(replicationFactor > 0 && { replicationFactor }),
   }))
   for (const { topic, error } of await client.admin.topics.create(asked)) {
-    // Another instance may have been quicker.
+    // Another instance may have created the topic first.
     if (error === undefined || (error instanceof KafkaError && error.errorName === 'TOPIC_ALREADY_EXISTS')) continue
     if (isRetriableError(error)) throw error
     throw new StreamsError('topology', `could not create the internal topic ${topic}: ${error.message}`, {

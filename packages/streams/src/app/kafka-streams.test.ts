@@ -41,7 +41,7 @@ async function makeTopics({ lines, counts }, partitions = 3) {
   for (const { name } of [lines, counts]) await client.admin.createTopic({ name, partitions })
 }
 
-/** Reads results until the newest ones are what is wanted. */
+/** Reads the output until the latest counts equal the expected ones. */
 async function expectCounts({ counts }, wanted) {
   const found = {}
   const consumer = client.consumer({
@@ -59,7 +59,7 @@ async function expectCounts({ counts }, wanted) {
 }
 
 describe('an application on a broker', () => {
-  test('counts words, and goes on with its counts after a restart', async () => {
+  test('counts words and keeps its counts after a restart', async () => {
     const program = wordCount('restarted')
     await makeTopics(program)
     const options = { applicationId: 'restarted', bootstrapServers: broker.bootstrap, commitIntervalMs: 50, stateDir }
@@ -76,7 +76,7 @@ describe('an application on a broker', () => {
     await second.close()
   })
 
-  test('shares its tasks with another instance, exactly once', async () => {
+  test('shares tasks with another instance under exactly-once processing', async () => {
     const program = wordCount('shared')
     await makeTopics(program)
     const options = { applicationId: 'shared', client, processingGuarantee: 'exactly_once_v2', stateDir }
@@ -93,7 +93,7 @@ describe('an application on a broker', () => {
     await Promise.all([first.close(), second.close()])
   })
 
-  test('ends with the error of a record, or begins again where the program says so', async () => {
+  test("fails with a record's error, or replaces the thread if the handler asks for it", async () => {
     const input = topic('failing', { key: string(), value: string() })
     await client.admin.createTopic({ name: 'failing', partitions: 1 })
     await client.admin.createTopic({ name: 'failed', partitions: 1 })
@@ -130,9 +130,9 @@ describe('an application on a broker', () => {
     await app.close()
   })
 
-  test('names the topic that is not there', async () => {
+  test('reports a missing source topic by name', async () => {
     const app = new KafkaStreams(wordCount('absent').topology, { applicationId: 'absent', client, stateDir })
-    await expect(app.start()).rejects.toThrow('the topic absent-lines is not there: create it first')
+    await expect(app.start()).rejects.toThrow('the topic absent-lines does not exist: create it first')
     expect(app.state).toBe('failed')
   })
 })

@@ -13,25 +13,37 @@ import { type StoreLag, storeLags } from './monitoring/store-lags.ts'
 import { openStateDirectory, RunningInstance } from './running-instance.ts'
 import { type AppSettings, type StreamsOptions, toAppSettings } from './settings.ts'
 
+/** The settings and listeners of a `KafkaStreams` instance. */
 export interface KafkaStreamsOptions extends StreamsOptions, StreamsListeners {}
 
+/** Options for closing an instance. */
 export interface CloseOptions {
-  /** Makes static members give up their place, so that their tasks move at once. Other members always leave. */
+  /**
+   * Makes static members leave the group, so that their tasks move immediately. Dynamic members always leave. Default:
+   * false.
+   */
   readonly leaveGroup?: boolean
 }
 
 /**
- * Runs a topology on brokers. Instances with one `applicationId`, here or on other machines, share its tasks.
+ * Runs a topology against a cluster. All instances with the same `applicationId` share its tasks.
  *
- *     await using app = new KafkaStreams(builder.build(), { applicationId: 'revenue', bootstrapServers })
- *     await app.start()
+ * @example
+ * ```ts
+ * import { KafkaStreams, type Topology } from '@ottla/streams'
+ *
+ * declare const topology: Topology
+ * await using app = new KafkaStreams(topology, { applicationId: 'revenue', bootstrapServers: 'localhost:9092' })
+ * await app.start()
+ * await app.waitUntil('stopped')
+ * ```
  */
 export class KafkaStreams extends Queryable {
   readonly #topology: Topology
   readonly #options: KafkaStreamsOptions
   readonly #settings: AppSettings
   readonly #view: InstanceView
-  readonly #life: Lifecycle
+  readonly #lifecycle: Lifecycle
   #opening: Promise<RunningInstance> | undefined
   #running: RunningInstance | undefined
   #isPaused = false
@@ -41,7 +53,7 @@ export class KafkaStreams extends Queryable {
     this.#topology = topology
     this.#options = options
     this.#settings = toAppSettings(options)
-    this.#life = new Lifecycle({
+    this.#lifecycle = new Lifecycle({
       onStateChange: (state, before) => options.onStateChange?.(state, before),
       stop: async ({ leaveGroup }) => (await this.#opening)?.stop({ isForGood: leaveGroup }),
     })
@@ -49,46 +61,52 @@ export class KafkaStreams extends Queryable {
   }
 
   get state(): StreamsState {
-    return this.#life.state
+    return this.#lifecycle.state
   }
 
-  /** What ended the application, if something did. */
+  /** The error that stopped the application, if any. */
   get failure(): unknown {
-    return this.#life.failure?.error
+    return this.#lifecycle.failure?.error
   }
 
   get isPaused(): boolean {
     return this.#isPaused
   }
 
-  /** The active tasks that this instance is processing. */
+  /** The ids of the active tasks that this instance is processing. */
   get taskIds(): string[] {
     const running = this.#running?.pool.tasks.filter(({ role }) => role === 'active') ?? []
     return running.map(({ task }) => task.id).sort()
   }
 
-  /** Resolves when the topics exist, global stores are filled and the threads are started. Tasks follow with the first rebalance. */
+  /**
+   * Starts the instance. Resolves when the topics exist, global stores are restored and the threads have started. Tasks
+   * arrive with the first rebalance.
+   */
   start(): Promise<void> {
-    return this.#life.start(async () => {
+    return this.#lifecycle.start(async () => {
       this.#opening = RunningInstance.open({
         topology: this.#topology,
         options: this.#options,
         settings: this.#settings,
         isPaused: () => this.#isPaused,
         onChange: () => this.#update(),
-        onFailed: (error) => this.#life.fail(error),
+        onFailed: (error) => this.#lifecycle.fail(error),
       })
       this.#running = await this.#opening
-      if (!this.#life.isClosing) await this.#running.start()
+      if (!this.#lifecycle.isClosing) await this.#running.start()
     })
   }
 
-  /** Resolves when the instance is in this state. Rejects with its failure, or if it stops before it runs. */
+  /**
+   * Resolves when the instance reaches the state. Rejects if it fails, or if it stops while the caller waits for
+   * `running`.
+   */
   waitUntil(state: 'running' | 'stopped'): Promise<void> {
-    return this.#life.waitUntil(state)
+    return this.#lifecycle.waitUntil(state)
   }
 
-  /** The stores of this name that this instance has: one for each of its active tasks, or the global one. */
+  /** Returns the local stores with this name: one for each active task, or the global store. */
   stores<S extends StateStore = StateStore>(name: string): S[] {
     const current = this.#view.localStores(name).filter(({ role }) => role === 'active' || role === 'global')
     return current.map(({ store }) => store as S)
@@ -99,14 +117,18 @@ export class KafkaStreams extends Queryable {
     this.#isPaused = true
   }
 
+  /** Resumes processing after `pause`. */
   resume(): void {
     this.#isPaused = false
   }
 
-  /** Returns the name of the new thread, or undefined unless the instance is started and has tasks to share. */
+  /**
+   * Adds a stream thread and returns its name. Returns undefined if the instance is not started or the topology has
+   * only global stores.
+   */
   addStreamThread(): string | undefined {
     const canAdd =
-      !this.#life.isClosing && this.#running?.isStarted && this.#running.instance.planner.subtopologies.length > 0
+      !this.#lifecycle.isClosing && this.#running?.isStarted && this.#running.instance.planner.subtopologies.length > 0
     return canAdd ? this.#running?.pool.add() : undefined
   }
 
@@ -115,31 +137,32 @@ export class KafkaStreams extends Queryable {
     return this.#running?.pool.remove()
   }
 
+  /** Returns the state and tasks of each stream thread of this instance. */
   metadataForLocalThreads(): ThreadReport[] {
     return this.#running?.pool.threads.map(threadReport) ?? []
   }
 
-  /** How far each local store is behind its changelog. It asks the brokers for the end offsets. */
+  /** Returns how far each local store is behind its changelog. Fetches the end offsets from the brokers. */
   async allLocalStorePartitionLags(): Promise<StoreLag[]> {
     return this.#running === undefined ? [] : storeLags(this.#running)
   }
 
-  /** The current values, under Kafka's names. */
+  /** Returns the current metrics, under Kafka's names. */
   metrics(): StreamsMetric[] {
     return this.#running === undefined
       ? []
-      : readMetrics(this.#running, this.#life.state, this.#life.failure !== undefined)
+      : readMetrics(this.#running, this.#lifecycle.state, this.#lifecycle.failure !== undefined)
   }
 
-  /** The topology with its rates, and the local tasks with their lag, as plain data for a console. */
+  /** Returns the topology with its rates and the local tasks with their lag, as plain data for the console. */
   report(): ApplicationReport {
     return reportOf(this.#view, this.#running, this.#isPaused)
   }
 
   /** Deletes the local state, so that the next start restores it from the changelogs. The instance must not be running. */
   async cleanUp(): Promise<void> {
-    if (!['created', 'stopped', 'failed'].includes(this.#life.state)) {
-      throw new StreamsError('state', `an application that is ${this.#life.state} cannot clean up its state`)
+    if (!['created', 'stopped', 'failed'].includes(this.#lifecycle.state)) {
+      throw new StreamsError('state', `an application that is ${this.#lifecycle.state} cannot clean up its state`)
     }
     const { NodeClock, NodeRandom } = await import('@ottla/platform/node')
     const world = { clock: new NodeClock(), random: new NodeRandom(), disk: this.#options.disk }
@@ -148,15 +171,20 @@ export class KafkaStreams extends Queryable {
   }
 
   /**
-   * Makes the application start over: `resetApplication` for this topology, then `cleanUp`. All instances must be stopped.
+   * Resets the application: calls `resetApplication` for this topology, then `cleanUp`. All instances must be stopped.
    *
    * @example
+   * ```ts
+   * import type { KafkaStreams } from '@ottla/streams'
+   *
+   * declare const app: KafkaStreams
    * await app.reset()
    * await app.start()
+   * ```
    */
   async reset(options: ResetOptions = {}): Promise<ResetResult> {
-    if (!['created', 'stopped', 'failed'].includes(this.#life.state)) {
-      throw new StreamsError('state', `an application that is ${this.#life.state} cannot be reset`)
+    if (!['created', 'stopped', 'failed'].includes(this.#lifecycle.state)) {
+      throw new StreamsError('state', `an application that is ${this.#lifecycle.state} cannot be reset`)
     }
     const { client: given, bootstrapServers, connection } = this.#options
     const client = given ?? (await connect({ bootstrapServers, ...connection }))
@@ -170,9 +198,12 @@ export class KafkaStreams extends Queryable {
     }
   }
 
-  /** Commits, checkpoints the stores, leaves the group and closes the connections. A failure on the way is in `failure`. */
+  /**
+   * Commits, checkpoints the stores, leaves the group and closes the connections. An error during shutdown is stored in
+   * `failure`.
+   */
   close({ leaveGroup = false }: CloseOptions = {}): Promise<void> {
-    return this.#life.close({ leaveGroup })
+    return this.#lifecycle.close({ leaveGroup })
   }
 
   [Symbol.asyncDispose](): Promise<void> {
@@ -184,7 +215,7 @@ export class KafkaStreams extends Queryable {
   }
 
   #makeView(): InstanceView {
-    const stateOf = () => this.#life.state
+    const stateOf = () => this.#lifecycle.state
     return {
       applicationId: this.#settings.applicationId,
       topology: this.#topology,
@@ -195,12 +226,12 @@ export class KafkaStreams extends Queryable {
       localStores: (name) => this.#running?.localStores(name) ?? [],
       hosts: () => this.#running?.pool.hosts ?? [],
       inputOf: (store) => this.#running?.inputOf(store),
-      onChange: (listener) => this.#life.onChange(listener),
+      onChange: (listener) => this.#lifecycle.onChange(listener),
     }
   }
 
   #update(): void {
     const isRunning = this.#running?.isStarted && this.#running.pool.threads.every(({ state }) => state === 'RUNNING')
-    this.#life.update({ isRunning: isRunning === true })
+    this.#lifecycle.update({ isRunning: isRunning === true })
   }
 }

@@ -2,11 +2,11 @@ import { StreamsError } from '../errors.ts'
 import type { StreamsListeners, StreamsState } from './listeners.ts'
 
 export interface LifecycleParts extends Pick<StreamsListeners, 'onStateChange'> {
-  /** Releases everything. It is called once. */
+  /** Releases all resources. Called once. */
   stop(options: { readonly leaveGroup: boolean }): Promise<void>
 }
 
-/** The state of an application from its start to its end. The first failure closes it. */
+/** The state machine of an application. The first failure closes the application. */
 export class Lifecycle {
   state: StreamsState = 'created'
   failure: { readonly error: unknown } | undefined
@@ -22,7 +22,7 @@ export class Lifecycle {
     return this.#closing !== undefined
   }
 
-  /** A start that `close` interrupts resolves. One that fails rejects after everything is released. */
+  /** Runs the startup. Resolves if `close` interrupts it. If it fails, rejects after all resources are released. */
   async start(open: () => Promise<void>): Promise<void> {
     if (this.state !== 'created') throw new StreamsError('config', `an application that is ${this.state} cannot start`)
     try {
@@ -49,14 +49,16 @@ export class Lifecycle {
 
   close(options: { readonly leaveGroup: boolean }): Promise<void> {
     if (this.#closing === undefined) {
-      // The stop begins later, so that it finds `isClosing` set.
+      // Stopping is deferred by a microtask, so that `isClosing` is already true when it begins.
       this.#closing = Promise.resolve().then(() => this.#stop(options))
       this.#become('stopping')
     }
     return this.#closing
   }
 
-  /** Calls the listener at each update, also if the state stays the same. Returns a function that removes it. */
+  /**
+   * Calls the listener on each update, even if the state is unchanged. Returns a function that removes the listener.
+   */
   onChange(listener: () => void): () => void {
     this.#listeners.add(listener)
     return () => this.#listeners.delete(listener)

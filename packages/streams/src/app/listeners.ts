@@ -1,20 +1,22 @@
 import type { InstanceView } from '../runtime/instance-view.ts'
 
 /**
- * - `created`: before `start`
- * - `rebalancing`: a thread waits for its assignment, or restores an active task
- * - `running`: every thread processes all of its active tasks
- * - `stopping`, `stopped`: by `close`
- * - `failed`: by an error that `onFailure` did not let pass
+ * The state of an instance:
+ *
+ * - `created`: `start` has not been called
+ * - `rebalancing`: a thread is waiting for its assignment or restoring an active task
+ * - `running`: every thread is processing all of its active tasks
+ * - `stopping`, `stopped`: `close` was called
+ * - `failed`: an error has stopped the instance
  */
 export type StreamsState = InstanceView['state']
 
-/** What follows when a thread fails: another thread replaces it, this instance stops, or all instances stop. */
+/** The reaction to a failed thread: replace the thread, stop this instance, or stop all instances. */
 export type ThreadFailureResponse = 'replace-thread' | 'shutdown-client' | 'shutdown-application'
 
-/** The progress of one store in one partition of its changelog. */
+/** The restore progress of one store from one changelog partition. */
 export interface RestoreEvent {
-  /** `suspended`: the task has moved away or changed its role. A standby never reaches `end`. */
+  /** The phase. `suspended` means that the task has moved away or changed its role. A standby never reaches `end`. */
   readonly kind: 'start' | 'batch' | 'end' | 'suspended'
   readonly taskId: string
   readonly store: string
@@ -23,17 +25,18 @@ export interface RestoreEvent {
   /** The next offset to read. */
   readonly offset: number
   readonly endOffset: number
-  /** Records since `start`. */
+  /** The number of records restored since `start`. */
   readonly restoredCount: number
 }
 
+/** Callbacks for the state changes, failures and restoration of an instance. */
 export interface StreamsListeners {
   readonly onStateChange?: (state: StreamsState, before: StreamsState) => void
-  /** Called when a thread fails. Without it, this instance stops. */
+  /** Chooses the reaction to a failed thread. By default, this instance stops. */
   readonly onFailure?: (error: unknown) => ThreadFailureResponse
-  /** Follows the stores of active tasks as they are restored. */
+  /** Reports the restore progress of active tasks. */
   readonly onRestore?: (event: RestoreEvent) => void
-  /** Follows the stores of standby tasks and warm-up replicas. */
+  /** Reports the progress of standby and warm-up tasks. */
   readonly onStandbyUpdate?: (event: RestoreEvent) => void
 }
 

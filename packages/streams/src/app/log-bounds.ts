@@ -10,7 +10,10 @@ interface BoundOptions {
   readonly timeoutMs?: number
 }
 
-/** Looks up one bound of each partition. `end` includes open transactions, and `stable-end` stops at the first one. */
+/**
+ * Fetches the start or end offset of each partition. `end` is the high watermark and `stable-end` the last stable
+ * offset.
+ */
 export async function logBounds(
   { client, settings }: Instance,
   partitions: readonly TopicPartition[],

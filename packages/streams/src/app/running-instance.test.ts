@@ -42,7 +42,7 @@ class Scene {
     })
   }
 
-  /** Kills the process that runs on the machine, if there is one. */
+  /** Starts an instance on a machine, after killing the process that runs there, if any. */
   async start(machine: string, topology: Topology, options: Options = {}): Promise<KafkaStreams> {
     const platform = this.world.node(machine).restart()
     const client = new Client({ bootstrapServers: 'broker:9092', platform, metadataMaxAgeMs: 10_000 })
@@ -88,7 +88,7 @@ class Scene {
   }
 }
 
-/** Appends each value to those before it. `after` gets each result before the sink does. */
+/** Builds a topology that concatenates the values of each key. `after` is called with each result before the sink. */
 function concatenation(after: (result: string | null) => Promise<void> | void = () => {}): Topology {
   const builder = new StreamsBuilder()
   const all = builder
@@ -130,7 +130,7 @@ const refusingBad = {
   },
 }
 
-describe("Kafka's own bugs", () => {
+describe('regressions known from Kafka Streams', () => {
   test('KAFKA-9891: a standby never has the writes of a transaction that did not commit', () =>
     Scene.run(async (scene) => {
       const options = { ...exactlyOnce, numStandbyReplicas: 1, commitIntervalMs: 5000 }
@@ -150,7 +150,7 @@ describe("Kafka's own bugs", () => {
 
   test.each(['a kill', 'a failed thread'])('KAFKA-7192: %s leaves no uncommitted writes in the store', (end) =>
     Scene.run(async (scene) => {
-      // The tiny buffer sends uncommitted rows to files.
+      // The tiny write buffer forces uncommitted rows into files.
       const options: Options = { ...exactlyOnce, commitIntervalMs: 5000, stateWriteBufferBytes: 1 }
       const topology = concatenation(end === 'a kill' ? undefined : throwingOnce('abc'))
       let app = await scene.start('one', topology, { ...options, onFailure: () => 'replace-thread' })
@@ -165,7 +165,7 @@ describe("Kafka's own bugs", () => {
       await scene.write('in', 'c')
       await scene.expectRecords('out', ['a', 'ab', 'abc'])
       expect(stored(app)).toBe('abc')
-      // The committed rows came from the disk.
+      // The committed rows were loaded from disk, not restored from the changelog.
       expect(restored.filter(({ restoredCount }) => restoredCount > 0)).toEqual([])
     }),
   )
@@ -180,7 +180,7 @@ describe("Kafka's own bugs", () => {
       expect(await scene.read('app-all-changelog')).toEqual(['new', 'new'])
     }))
 
-  test('KAFKA-6502: the offsets of skipped records are committed, also if no other record follows', () =>
+  test('KAFKA-6502: the offsets of skipped records are committed even if no other record follows', () =>
     Scene.run(async (scene) => {
       await scene.start('one', copy(undefined, refusingBad), { deserializationExceptionHandler: logAndContinue })
       await scene.write('in', 'bad', 'bad')
@@ -209,7 +209,7 @@ describe('failures', () => {
     }),
   )
 
-  test('a handler gets the input record and writes its own dead letter, also when it fails the instance', () =>
+  test('a handler receives the input record and writes its own dead letter, even when it fails the instance', () =>
     Scene.run(async (scene) => {
       const handler = ({ taskId, offset, value }: FailedRecord) => ({
         response: 'fail' as const,
@@ -221,7 +221,7 @@ describe('failures', () => {
       expect(await scene.read('dead')).toEqual(['0_0 1 bad'])
     }))
 
-  test('a handler that gives no valid answer fails the instance and skips nothing', () =>
+  test('a handler that returns an invalid response fails the instance and skips nothing', () =>
     Scene.run(async (scene) => {
       const processingExceptionHandler = (async () => 'fail') as never
       const app = await scene.start('one', concatenation(throwingOnce('a')), { processingExceptionHandler })
@@ -309,7 +309,7 @@ describe('assignment', () => {
       expect(apps.map(rolesOf)).toEqual([['active'], [], ['standby']])
     }))
 
-  test('joined topics with different numbers of partitions are refused by name', () =>
+  test('joined topics with different partition counts are rejected by name', () =>
     Scene.run(async (scene) => {
       await scene.client.admin.createTopic({ name: 'wide', partitions: 3 })
       const builder = new StreamsBuilder({ defaults: text })
@@ -335,7 +335,7 @@ describe('a streams group', () => {
   const rolesOf = (app: KafkaStreams) => app.report().threads.flatMap(({ tasks }) => tasks.map(({ role }) => role))
   const withStandbys = { 'group.streams.num.standby.replicas': '1' }
 
-  test('promotes the standby of a killed instance, and tells queries where the key is', () =>
+  test('promotes the standby of a killed instance and reports the new host of a key', () =>
     Scene.run(
       async (scene) => {
         const restored: RestoreEvent[] = []
@@ -399,7 +399,7 @@ describe('a streams group', () => {
       expect([slow.state, await scene.read('out')]).toEqual(['running', ['a']])
     }))
 
-  test('passes shutdown-application on', () =>
+  test('forwards shutdown-application to the other instances', () =>
     Scene.run(async (scene) => {
       await scene.start('one', concatenation(throwingOnce('a')), {
         ...streams,
@@ -422,13 +422,13 @@ describe('a streams group', () => {
       await scene.expectRecords('out', ['a', 'b'])
     }))
 
-  test('says why its internal topics do not come', () =>
+  test('reports why its internal topics cannot be created', () =>
     Scene.run(async (scene) => {
       const starting = scene.start('one', concatenation(), { ...streams, replicationFactor: 3 })
       await expect(starting).rejects.toThrow(/Creating app-all-changelog failed/)
     }))
 
-  test('says what to do where the brokers serve none', () =>
+  test('explains what to do if the brokers do not support streams groups', () =>
     Scene.run((scene) => expect(scene.start('one', copy(), streams)).rejects.toThrow('enable streams.version=1'), 1, {
       'group.coordinator.rebalance.protocols': 'classic',
     }))
@@ -487,7 +487,7 @@ describe('operation', () => {
       expect(found('stream-record-cache-metrics hit-ratio-avg').value).toBe(0.75)
       expect(found('stream-state-metrics put-rate').tags).toMatchObject({ 'rocksdb-state-id': 'all', 'task-id': '0_0' })
       expect(found('stream-state-metrics put-rate').value).toBeGreaterThan(0)
-      // Simulated time stands still during a call. Without any timed call, the value would be NaN.
+      // Simulated time does not advance during a call, so the latency is 0. It would be NaN if no call had been timed.
       expect(found('stream-state-metrics put-latency-avg').value).toBe(0)
       expect(toPrometheus(app.metrics())).toContain(
         'kafka_streams_stream_thread_metrics_process_total{thread_id="a\\"b-StreamThread-1"} 4\n',

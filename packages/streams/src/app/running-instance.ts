@@ -21,21 +21,21 @@ export interface RunningInstanceParts extends PoolEvents {
 }
 
 const CLEANUP_INTERVAL_MS_MIN = 1000
-/** Keeps a disk that corrupts every file from causing a busy loop. */
+/** The delay before global stores are rebuilt, so that a disk that corrupts every file does not cause a busy loop. */
 const REBUILD_PAUSE_MS = 500
 
-/** Everything that an instance holds between its start and its stop. */
+/** The resources of an instance between start and stop. */
 export class RunningInstance {
   readonly instance: Instance
   readonly pool: ThreadPool
-  /** The topics exist, the global stores are filled, and the threads are started. */
+  /** True once the topics exist, the global stores are restored and the threads have started. */
   isStarted = false
   readonly #parts: RunningInstanceParts
-  /** By topic, for topics whose metadata the client has dropped for the moment. */
+  /** The last known partition count of each topic, used while the client has no metadata for it. */
   readonly #partitionCounts = new Map<string, number>()
   #globals: GlobalStores | undefined
   #globalsEnded: Promise<void> | undefined
-  /** The threads to start when the global stores are filled. */
+  /** The number of threads to start once the global stores are restored. */
   #threadCount = 0
   #cleanup: Timer | undefined
   #isStopping = false
@@ -77,7 +77,10 @@ export class RunningInstance {
     this.pool = new ThreadPool(instance, parts)
   }
 
-  /** Returns early if the instance is stopped meanwhile. */
+  /**
+   * Prepares the topics, restores global stores and starts the threads. Returns early if the instance is stopped
+   * meanwhile.
+   */
   async start(): Promise<void> {
     const { client, topology, planner, settings } = this.instance
     if (settings.groupProtocol === 'streams') checkStreamsGroupUse(this.instance)
@@ -146,7 +149,10 @@ export class RunningInstance {
     this.#parts.onChange()
   }
 
-  /** Processors hold on to global stores, so the threads stop while damaged ones are rebuilt. */
+  /**
+   * Maintains the global stores. Processors keep references to them, so the threads are stopped while corrupt stores
+   * are rebuilt.
+   */
   async #keepGlobalStores(onFilled: () => void): Promise<void> {
     const { client, logger } = this.instance
     while (!this.#isStopping) {
@@ -171,7 +177,7 @@ export class RunningInstance {
     if (directory === undefined) return
     this.#cleanup = client.clock.setTimer(Math.max(settings.stateCleanupDelayMs, CLEANUP_INTERVAL_MS_MIN), () => {
       this.#scheduleCleanup()
-      // During a rebalance, an idle task may be about to come back.
+      // Cleanup is skipped during a rebalance, which may assign an idle task to this instance again.
       if (!this.isStarted || this.pool.threads.some(({ state }) => state !== 'RUNNING')) return
       directory
         .removeIdleTasks(settings.stateCleanupDelayMs)

@@ -21,22 +21,22 @@ import { defaultTaskSettings, type TaskSettings } from '../runtime/settings.ts'
 import { listenerNames } from './listeners.ts'
 import { settingTable } from './setting-table.ts'
 
-/** Kafka's settings, in camelCase or under Kafka's own names, and the options that are objects or functions. */
+/** The options of a Streams application. Kafka's settings are accepted in camelCase or under their own names. */
 export interface StreamsOptions extends Partial<TaskSettings>, OptionsOf<typeof settingTable> {
-  /** Names the group of all instances, and prefixes the internal topics. */
+  /** The id of the application: its group id, and the prefix of its internal topics. */
   readonly applicationId: string
   readonly bootstrapServers?: ClientOptions['bootstrapServers']
   /** More options for `connect`, such as TLS, SASL and a logger. */
   readonly connection?: ClientOptions
-  /** In place of `bootstrapServers`: a client of the program's own, which stays open. */
+  /** An existing client to use instead of `bootstrapServers`. It is not closed with the application. */
   readonly client?: Client
   readonly consumer?: ConsumerOptions
   readonly producer?: ProducerOptions
-  /** Settings for all internal topics. Those of a store take precedence. */
+  /** Topic settings for all internal topics. A store's own settings take precedence. */
   readonly topicConfig?: Readonly<Record<string, string>>
-  /** Where this instance runs, such as `{ zone: 'a' }`. */
+  /** Tags that describe where this instance runs, such as `{ zone: 'a' }`. */
   readonly clientTags?: Readonly<Record<string, string>>
-  /** In place of the machine's disk, for simulations. */
+  /** A disk to use instead of the file system, for simulations. */
   readonly disk?: Disk
 }
 
@@ -57,17 +57,20 @@ const otherOptionNames = [
   ...['applicationId', 'bootstrapServers', 'connection', 'client', 'consumer', 'producer'],
   ...['topicConfig', 'clientTags', 'disk', ...taskOptionNames, ...listenerNames],
 ]
-/** Options of a consumer that are not settings. The application uses the first two and replaces the others. */
+/** Consumer options that are not Kafka settings. Streams honours the first two and overrides the others. */
 const consumerOptionNames = [
   ...['offsetResetOf', 'rebalanceTimeoutMs', 'topics', 'key', 'value', 'undecodable', 'signal'],
   ...['onAssigned', 'onLeaving', 'onRevoked', 'onLost'],
 ]
 /** Idle partitions share connections with busy ones, so a fetch must not wait long at the broker. */
 const FETCH_MAX_WAIT_MS = 100
-/** The open transaction of a crashed instance blocks the next owner of its tasks for this long. */
+/**
+ * The default transaction timeout. The open transaction of a crashed instance blocks the next owner of its tasks for
+ * this long.
+ */
 const TRANSACTION_TIMEOUT_MS = 10_000
 
-/** Throws a `StreamsError` that names the settings that are not valid. */
+/** Parses the options. Throws a `StreamsError` that names the invalid settings. */
 export function toAppSettings(options: StreamsOptions): AppSettings {
   try {
     const settings = parse(options)

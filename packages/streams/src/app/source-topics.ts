@@ -20,7 +20,7 @@ export class SourceTopics {
     }
   }
 
-  /** The topics whose metadata decides the tasks. */
+  /** The topics whose metadata determines the tasks. */
   get watched(): 'all' | string[] {
     return this.#patterns.size > 0 ? 'all' : [...this.#named.keys()]
   }
@@ -29,7 +29,10 @@ export class SourceTopics {
     return this.#topology.internalTopics.has(topic) ? `${this.#settings.applicationId}-${topic}` : topic
   }
 
-  /** Patterns match neither the brokers' internal topics nor the application's changelogs. */
+  /**
+   * Returns the source node that reads a topic. Patterns match neither Kafka's internal topics nor the application's
+   * changelogs.
+   */
   nodeOf(topic: string): SourceNode | undefined {
     const named = this.#named.get(topic)
     const isChangelog = topic.startsWith(`${this.#settings.applicationId}-`) && topic.endsWith('-changelog')
@@ -37,7 +40,7 @@ export class SourceTopics {
     return [...this.#patterns].find(([pattern]) => matchesWhole(pattern, topic))?.[1]
   }
 
-  /** The topics that these nodes name, and the existing ones that their patterns match. */
+  /** Returns the topics that these nodes name, and the existing topics that their patterns match. */
   of(nodes: readonly TopologyNode[], existing: ReadonlyMap<string, unknown>): string[] {
     return nodes.flatMap((node) => {
       if (node.kind !== 'source') return []
@@ -53,7 +56,7 @@ export class SourceTopics {
   }
 
   resetOf(topic: string): OffsetReset {
-    // Skipping records of a repartition topic would lose input that is committed already.
+    // Skipping records of a repartition topic would lose input whose offsets are already committed.
     if (this.isRepartition(topic)) return { kind: 'earliest' }
     const reset = this.nodeOf(topic)?.reset
     if (typeof reset === 'object') return { kind: 'duration', durationMs: reset.before }

@@ -7,7 +7,7 @@ import type { Topology } from '../topology/topology.ts'
 import type { AppSettings } from './settings.ts'
 import { SourceTopics } from './source-topics.ts'
 
-/** One partition's share of a subtopology. */
+/** The definition of a task: one subtopology applied to one partition number. */
 export interface TaskPlan {
   readonly id: TaskId
   readonly subtopology: Subtopology
@@ -18,12 +18,12 @@ export interface TaskPlan {
 
 export interface ChangelogPlan extends TopicPartition {
   readonly store: string
-  /** The input topic serves as the changelog, up to the committed offset. */
+  /** True if the input topic serves as the changelog, up to the committed offset. */
   readonly isSource: boolean
 }
 
-/** A topic that the application creates for itself. */
-export interface TopicToMake {
+/** An internal topic that the application creates. */
+export interface InternalTopicSpec {
   readonly name: string
   readonly partitions: number
   readonly configs: Readonly<Record<string, string>>
@@ -31,7 +31,7 @@ export interface TopicToMake {
 
 export interface TopicPlan {
   readonly tasks: readonly TaskPlan[]
-  readonly topicsToMake: readonly TopicToMake[]
+  readonly internalTopics: readonly InternalTopicSpec[]
 }
 
 export class MissingSourceTopic extends StreamsError {}
@@ -43,7 +43,7 @@ const timestampConfig = { 'message.timestamp.type': 'CreateTime' }
 /** Derives the tasks and the internal topics of an application from the partition counts of the existing topics. */
 export class TopicPlanner {
   readonly sources: SourceTopics
-  /** Without the global ones. */
+  /** The subtopologies, excluding those of global stores. */
   readonly subtopologies: readonly Subtopology[]
   readonly #topology: Topology
   readonly #settings: AppSettings
@@ -59,7 +59,7 @@ export class TopicPlanner {
     return { ...timestampConfig, ...repartitionConfigs, ...this.#settings.topicConfig }
   }
 
-  /** The partition counts that the program has chosen. */
+  /** Returns the partition counts that the user has set for repartition topics. */
   fixedRepartitionSizes(): Map<string, number> {
     const topics = [...this.#topology.internalTopics.values()]
     return new Map(
@@ -73,7 +73,7 @@ export class TopicPlanner {
     const sizes = this.#inputSizes(existing)
     const configs = this.repartitionConfigs
     const repartitions = [...sizes].filter(([name]) => this.sources.isRepartition(name))
-    const topicsToMake = repartitions.map(([name, partitions]): TopicToMake => ({ name, partitions, configs }))
+    const internalTopics = repartitions.map(([name, partitions]): InternalTopicSpec => ({ name, partitions, configs }))
     const tasks: TaskPlan[] = []
     for (const subtopology of this.subtopologies) {
       const topics = this.sources.of(subtopology.nodes, sizes)
@@ -84,10 +84,10 @@ export class TopicPlanner {
       }
       for (const { topic, isSource, spec } of this.changelogsOf(subtopology)) {
         if (!isSource && partitions > 0)
-          topicsToMake.push({ name: topic, partitions, configs: this.changelogConfigs(spec) })
+          internalTopics.push({ name: topic, partitions, configs: this.changelogConfigs(spec) })
       }
     }
-    return { tasks, topicsToMake }
+    return { tasks, internalTopics }
   }
 
   taskOf(subtopology: Subtopology, partition: number, topics: readonly string[]): TaskPlan {
@@ -114,7 +114,7 @@ export class TopicPlanner {
       if (this.sources.isRepartition(topic)) continue
       const size = existing.get(topic)
       if (size === undefined)
-        throw new MissingSourceTopic('topology', `the topic ${topic} is not there: create it first`)
+        throw new MissingSourceTopic('topology', `the topic ${topic} does not exist: create it first`)
       sizes.set(topic, size)
     }
     for (const [topic, size] of this.fixedRepartitionSizes()) sizes.set(topic, size)
@@ -124,7 +124,7 @@ export class TopicPlanner {
     return sizes
   }
 
-  /** A repartition topic is as large as the largest topic that its records come from. */
+  /** Gives each repartition topic the partition count of its largest upstream topic. */
   #deriveRepartitionSizes(sizes: Map<string, number>): void {
     const upstream = new Map<string, string[]>()
     for (const name of this.#topology.internalTopics.keys()) {
@@ -141,13 +141,13 @@ export class TopicPlanner {
           ),
         )
     }
-    // Foreign-key joins form cycles, so sizes spread one step in each pass.
+    // Foreign-key joins form cycles, so partition counts are propagated one step per pass.
     for (let pass = 0; pass < upstream.size; pass++) {
       for (const [topic, inputs] of upstream) sizes.set(topic, Math.max(1, ...inputs.map((one) => sizes.get(one) ?? 1)))
     }
   }
 
-  /** Groups that share a topic are merged. */
+  /** Returns the groups of topics that must be co-partitioned. Groups that share a topic are merged. */
   #copartitionedTopics(sizes: ReadonlyMap<string, number>): Set<Set<string>> {
     const groupOf = new Map<string, Set<string>>()
     for (const names of this.#topology.copartitioned) {
@@ -182,13 +182,13 @@ export class TopicPlanner {
   }
 }
 
-/** Joined repartition topics take the size of the topics whose size is fixed, or else of the largest. */
+/** Gives co-partitioned topics one partition count: that of the topics whose count is fixed, or else the largest. */
 function alignSizes(topics: readonly string[], sizes: Map<string, number>, fixed: ReadonlySet<string>): void {
   const given = topics.filter((topic) => fixed.has(topic))
   const deciding = (given.length > 0 ? given : topics).map((topic) => sizes.get(topic)!)
   if (given.length > 0 && new Set(deciding).size > 1) {
     const told = given.map((topic) => `${topic} has ${sizes.get(topic)} partitions`).join(', ')
-    throw new StreamsError('topology', `topics that are joined need as many partitions as each other: ${told}`)
+    throw new StreamsError('topology', `joined topics must have the same number of partitions: ${told}`)
   }
   for (const topic of topics) sizes.set(topic, Math.max(...deciding))
 }

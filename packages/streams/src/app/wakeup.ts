@@ -1,6 +1,6 @@
 import { type Clock, nextTurn } from '@ottla/platform'
 
-/** Where a loop rests between its turns, and how background work reaches it. */
+/** Lets a loop sleep between iterations until background work wakes it or reports an error. */
 export class Wakeup {
   readonly #clock: Clock
   #isWoken = false
@@ -21,7 +21,7 @@ export class Wakeup {
     this.wake()
   }
 
-  /** Waits for `wake` or the timeout, and throws what `fail` was given. Sockets and timers always get a turn. */
+  /** Waits for `wake` or the timeout, and throws an error passed to `fail`. Always yields to the event loop. */
   async rest(timeoutMs: number): Promise<void> {
     if (this.#isWoken || timeoutMs <= 0) await nextTurn(this.#clock)
     else await this.#sleep(timeoutMs)

@@ -7,7 +7,7 @@ import { assignorErrors, LATEST_VERSION } from './subscription-info.ts'
 import type { TaskId } from './task-id.ts'
 import { readList, readTaskId, writeList, writeTaskId } from './wire-lists.ts'
 
-/** The first version of each field. */
+/** The version in which each field was added. */
 const since = {
   hosts: 2,
   common: 3,
@@ -21,11 +21,11 @@ const LARGEST_LONG = Buffer.from('7fffffffffffffff', 'hex')
 
 export interface AssignmentInfo {
   readonly version: number
-  /** The newest version that all members support. */
+  /** The newest assignor version that all members support. */
   readonly commonVersion: number
   /** The task of each assigned partition, in the order of `comparePartitions`. */
   readonly activeTasks: readonly TaskId[]
-  /** Each with its input partitions. */
+  /** The standby tasks with their input partitions. */
   readonly standbyTasks: ReadonlyMap<TaskId, readonly TopicPartition[]>
   readonly hosts: readonly HostPartitions[]
   readonly errorCode: number
@@ -98,7 +98,7 @@ function writeHosts(writer: Writer, { version, hosts }: AssignmentInfo): void {
     })
   }
   for (const role of roles) {
-    // A host without tasks is listed too: a member that misses its own host starts another rebalance.
+    // A host without tasks is listed too, because a member that does not find its own host starts another rebalance.
     const listed = hosts.filter((host) => host[role].length > 0 || host.active.length + host.standby.length === 0)
     writeList(writer, listed, (one) => {
       writer.string(one.host.host)

@@ -2,20 +2,23 @@ import type { TopicPartition } from '@ottla/client'
 import { RUNNING } from './subscription-info.ts'
 import type { TaskId } from './task-id.ts'
 
-/** Instances that are worker threads of one process share this tag. They fail together, so standbys avoid them. */
+/**
+ * The client tag shared by instances that are worker threads of one process. They fail together, so standbys are placed
+ * elsewhere.
+ */
 export const PROCESS_TAG = 'ottla.process'
 
 export interface AssignableTask {
   readonly id: TaskId
   readonly subtopology: number
   readonly partitions: readonly TopicPartition[]
-  /** The sum of the end offsets of its changelogs; undefined for a task without changelogs. */
+  /** The sum of the task's changelog end offsets, or undefined if it has no changelogs. */
   readonly endOffsetSum: number | undefined
-  /** For each of its input and changelog partitions, the racks that have a replica. */
+  /** The racks that have a replica, for each input and changelog partition of the task. */
   readonly racks: readonly (readonly string[])[]
 }
 
-/** What an instance or one of its threads has before the rebalance. */
+/** The tasks and local state that an instance or thread has before the rebalance. */
 export interface TaskHolder {
   readonly ownedTasks: ReadonlySet<TaskId>
   readonly offsetSums: ReadonlyMap<TaskId, number>
@@ -39,16 +42,19 @@ export interface AssignmentSettings {
   readonly rackAwareAssignmentNonOverlapCost: number
 }
 
-/** The changelog records that the holder would have to restore. */
+/** Returns the number of changelog records that an instance or thread would have to restore for a task. */
 export function lagOf({ id, endOffsetSum = 0 }: AssignableTask, holder: TaskHolder): number {
   const sum = holder.offsetSums.get(id) ?? 0
   if (sum === RUNNING) return 0
-  // State beyond the end belongs to a changelog that was deleted, and will be wiped.
+  // State beyond the end offset comes from a deleted changelog and will be wiped.
   return sum < 0 || sum > endOffsetSum ? endOffsetSum : endOffsetSum - sum
 }
 
 export const COLD_MOVE_COST = 256
-/** With the logarithm of any lag added, two warm moves still cost less than a cold one. */
+/**
+ * The base cost of moving a task to an instance that has some of its state. Even with the logarithm of the lag added,
+ * two such moves cost less than a cold one.
+ */
 const WARM_MOVE_COST = 64
 
 export function moveCost(task: AssignableTask, holder: TaskHolder): number {

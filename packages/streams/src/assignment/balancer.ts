@@ -8,7 +8,7 @@ export class Balancer<Owner> {
     this.#shares = owners.map((owner) => ({ owner, capacity: capacityOf(owner), total: 0 }))
   }
 
-  /** Balance decides how many tasks each owner gets, and cost decides which. */
+  /** Assigns each task to an owner. Balance determines how many tasks each owner gets, and cost determines which. */
   spread<Task>(tasks: readonly Task[], costOf: (task: Task, owner: Owner) => number): Map<Task, Owner> {
     const costs = tasks.map((task) => this.#shares.map(({ owner }) => costOf(task, owner)))
     const placed = cheapestPlacement(costs, this.#takeQuotas(costs))
@@ -21,7 +21,8 @@ export class Balancer<Owner> {
       return { share, ownCosts, quota: 0 }
     })
     for (let left = costs.length; left > 0; left--) {
-      // Among equally loaded owners, the one whose next task is cheapest wins. An uneven task then stays where it is.
+      // Among equally loaded owners, prefer the one whose next task is cheapest, so that a leftover task stays where it
+      // is.
       const next = leastBy(candidates, ({ share, ownCosts, quota }) => [
         Math.floor(share.total / share.capacity),
         (share.total + 1) / share.capacity,
@@ -35,7 +36,7 @@ export class Balancer<Owner> {
   }
 }
 
-/** The first item with the lowest rank. Later numbers of a rank break ties. */
+/** Returns the first item with the lowest rank. Ranks are compared lexicographically. */
 export function leastBy<T>(items: Iterable<T>, rankOf: (item: T) => readonly number[]): T | undefined {
   let least: { readonly item: T; readonly rank: readonly number[] } | undefined
   for (const item of items) {

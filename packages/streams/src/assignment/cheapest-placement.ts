@@ -1,9 +1,10 @@
 /**
- * Places items into bins of fixed sizes at the lowest total cost, and returns the bin of each item.
- * `costs[item][bin]` is a whole number. The sizes must add up to at least the number of items.
+ * Places items into bins of fixed sizes at the lowest total cost, and returns the bin of each item. `costs[item][bin]`
+ * is an integer. The sizes must add up to at least the number of items.
  *
- * This is the Hungarian method with bins in place of columns. Each new item takes the cheapest chain of moves that ends in a bin
- * with room. Full bins carry a price that keeps every move non-negative, so Dijkstra's algorithm finds that chain.
+ * This is the Hungarian method with bins in place of columns. Each new item takes the cheapest chain of moves that ends
+ * in a bin with room. Full bins carry a price that keeps every move non-negative, so Dijkstra's algorithm finds that
+ * chain.
  */
 export function cheapestPlacement(costs: readonly (readonly number[])[], sizes: readonly number[]): number[] {
   const bins = sizes.map((size, index): Bin => ({ index, size, price: 0, items: new Set() }))

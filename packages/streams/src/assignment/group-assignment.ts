@@ -17,12 +17,12 @@ import { balanceGroups } from './target-layout.ts'
 import { assignTasks } from './task-assignor.ts'
 import type { TaskId } from './task-id.ts'
 
-/** A stream thread as it has joined the group. */
+/** A stream thread's subscription, as the group leader sees it. */
 export interface JoinedThread {
   readonly memberId: string
   readonly rack: string | null
   readonly ownedPartitions: readonly TopicPartition[]
-  /** Undefined if the leader cannot read it. Such a member gets no tasks. */
+  /** The decoded user data. Undefined if the leader cannot decode it; such a member gets no tasks. */
   readonly info: SubscriptionInfo | undefined
 }
 
@@ -34,12 +34,15 @@ export interface ThreadShare {
 }
 
 export interface GroupAssignment {
-  /** By member id. */
+  /** The tasks of each thread, by member id. */
   readonly shares: ReadonlyMap<string, ThreadShare>
   readonly hosts: readonly HostPartitions[]
 }
 
-/** The old owner rejoins as soon as it has revoked a task. The new owner does so after this delay, in case the old one restarted. */
+/**
+ * The delay after which the new owner of a task rejoins. The old owner rejoins as soon as it has revoked the task, but
+ * may have restarted instead.
+ */
 const HANDOVER_MS = 1000
 
 interface Thread extends JoinedThread, TaskHolder, ThreadShare {}
@@ -87,7 +90,7 @@ function giveActive(thread: Thread, task: AssignableTask, claimCount: number): v
     return
   }
   thread.rebalanceAfterMs = HANDOVER_MS
-  // Closing a warm replica for the one round would throw its in-memory stores away.
+  // Keep the task as a standby for this rebalance; closing it would discard its in-memory stores.
   if (isStateful(task) && thread.offsetSums.has(task.id)) thread.standby.push(task)
 }
 

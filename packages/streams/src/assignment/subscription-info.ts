@@ -7,12 +7,12 @@ import { readList, readTaskId, writeList, writeTaskId } from './wire-lists.ts'
 export const LATEST_VERSION = 11
 /** The offset sum of a running active task. */
 export const RUNNING = -2
-/** The offset sum of a standby task in versions that have no sums. */
+/** The offset sum assumed for a standby task in protocol versions that do not report sums. */
 const UNKNOWN_SUM = -3
 
 export const assignorErrors = { none: 0, missingSourceTopic: 1, assignmentFailed: 3, shutdownRequested: 4 } as const
 
-/** The first version of each field. */
+/** The version in which each field was added. */
 const since = { endpoint: 2, latest: 3, offsetSums: 7, uniqueField: 8, errorCode: 9, flatSums: 10, tags: 11 } as const
 
 export interface SubscriptionInfo {
@@ -20,11 +20,14 @@ export interface SubscriptionInfo {
   readonly latestVersion: number
   /** A UUID with dashes, the same for all threads of an instance. */
   readonly processId: string
-  /** `host:port`, or empty. */
+  /** The `application.server` of the instance as `host:port`, or an empty string. */
   readonly endpoint: string
   /** For each task with local state, the sum of its changelog offsets. */
   readonly offsetSums: ReadonlyMap<TaskId, number>
-  /** Changes with each join: the coordinator starts no rebalance for a follower whose bytes are the same. */
+  /**
+   * A counter that changes with each join, because the coordinator does not rebalance for a follower whose subscription
+   * is unchanged.
+   */
   readonly uniqueField: number
   readonly errorCode: number
   readonly clientTags: ReadonlyMap<string, string>
@@ -112,7 +115,7 @@ function readOffsetSums(reader: Reader, version: number): OffsetSum[] {
   if (version >= since.flatSums) {
     return readList(reader, () => {
       const sum: OffsetSum = [readTaskId(reader), reader.int64()]
-      // The name of the topology, which only an experimental API of Java's library sets.
+      // Skips the topology name, which only an experimental Java API sets.
       reader.nullableString()
       return sum
     })

@@ -10,15 +10,15 @@ import {
 import { Balancer, leastBy } from './balancer.ts'
 import { groupBy } from './group-by.ts'
 
-/** For each task the instance of the active task, followed by those of its standbys. */
+/** The instances that host each task: the active one first, then the standbys. */
 export type Layout = Map<AssignableTask, AssignableInstance[]>
 
-/** Outweighs the costs of traffic and moves. */
+/** The cost per tag that a standby shares with another copy of its task. It outweighs traffic and move costs. */
 const OVERLAP_COST = 2 ** 32
-/** Outweighs any number of shared tags. */
+/** The overlap score of two copies on the same instance. It outweighs any number of shared tags. */
 const SAME_INSTANCE_OVERLAP = 1024
 
-/** The balanced layout that the group converges to, whatever state still has to be restored for it. */
+/** Computes the balanced assignment that the group converges to, ignoring how much state has to be restored. */
 export function targetLayout(
   tasks: readonly AssignableTask[],
   instances: readonly AssignableInstance[],
@@ -34,7 +34,10 @@ export function targetLayout(
   return layout
 }
 
-/** The sets of tasks that are each spread evenly. Stateful ones come first, so they are balanced among themselves too. */
+/**
+ * Splits tasks into groups that are each spread evenly. Stateful tasks come first, so that they are also balanced among
+ * themselves.
+ */
 export function balanceGroups(tasks: readonly AssignableTask[], isBySubtopology: boolean): AssignableTask[][] {
   const kinds = [tasks.filter(isStateful), tasks.filter((task) => !isStateful(task))]
   if (!isBySubtopology) return kinds
@@ -64,7 +67,7 @@ function addStandbys(layout: Layout, instances: readonly AssignableInstance[], s
   }
 }
 
-/** The number of tags in which an instance equals one that has the task already. */
+/** Returns the number of tag values that an instance shares with instances that already host the task. */
 function overlap(
   instance: AssignableInstance,
   holders: readonly AssignableInstance[],

@@ -3,9 +3,9 @@ import { leastBy } from './balancer.ts'
 import { type Layout, targetLayout } from './target-layout.ts'
 
 export interface TaskAssignment {
-  /** Warm-up replicas are among the standbys. */
+  /** The instances of each task. Warm-up replicas are listed as standbys. */
   readonly layout: Layout
-  /** Some tasks are not at their target yet, and a later rebalance has to check their warm-ups. */
+  /** True if some tasks are not on their target instance yet, so a probing rebalance has to check their warm-ups. */
   readonly needsProbing: boolean
 }
 
@@ -22,7 +22,7 @@ export function assignTasks(
   if (settings.taskAssignor === 'sticky') return { layout, needsProbing: false }
   const deferrals = new Deferrals(instances, settings)
   const replicaCounts = new Map([...layout].map(([task, holders]) => [task, holders.length]))
-  // Active tasks get the limited warm-ups first.
+  // The number of warm-up replicas is limited, and active tasks get them first.
   for (const [task, holders] of layout) deferrals.deferActive(task, holders)
   for (const [task, holders] of layout) {
     for (let index = 1; index < replicaCounts.get(task)!; index++) deferrals.deferStandby(task, holders, index)
@@ -30,12 +30,12 @@ export function assignTasks(
   return { layout, needsProbing: deferrals.hasDeferred }
 }
 
-/** Replaces targets that are too far behind with instances that can stand in for them. */
+/** Temporarily replaces target instances whose state lags too much with instances that are more caught up. */
 class Deferrals {
   readonly #instances: readonly AssignableInstance[]
   readonly #acceptableLag: number
   readonly #standInCounts = new Map<AssignableInstance, number>()
-  /** Tasks whose target catches up as one of the regular standbys. */
+  /** Tasks whose target instance catches up as a regular standby instead of a warm-up replica. */
   readonly #swapped = new Set<AssignableTask>()
   #warmupsLeft: number
 

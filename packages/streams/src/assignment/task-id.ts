@@ -1,4 +1,4 @@
-/** Subtopology and partition, as `0_3`. */
+/** A task id: subtopology and partition, such as `0_3`. */
 export type TaskId = string
 
 export function taskIdOf(subtopology: number, partition: number): TaskId {

@@ -1,7 +1,10 @@
 import type { Reader, Writer } from '@ottla/protocol'
 import { parseTaskId, type TaskId, taskIdOf } from './task-id.ts'
 
-/** No list element in the assignor's messages is smaller, which bounds what a corrupt length can allocate. */
+/**
+ * The smallest size of a list element in the assignor's messages. It limits the allocation that a corrupt length can
+ * cause.
+ */
 const ELEMENT_BYTES_MIN = 4
 
 export function readList<T>(reader: Reader, read: () => T): T[] {

@@ -20,7 +20,7 @@ export class BlockCache {
     this.#slotCountMax = Math.max(1, Math.floor(maxBytes / BLOCK_BYTES))
   }
 
-  /** Returns a slot without an owner, evicting a block if necessary. */
+  /** Returns a free cache slot, evicting a block if necessary. */
   takeSlot(): CacheSlot {
     if (this.#slots.length < this.#slotCountMax) {
       const slot = { bytes: Buffer.allocUnsafeSlow(BLOCK_BYTES), wasUsed: false, owner: undefined, index: 0 }

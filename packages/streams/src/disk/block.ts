@@ -9,7 +9,7 @@ import { allocate, copyRange, readInt32, writeInt32 } from '../bytes.ts'
 import { TOMBSTONE } from '../state/rows/memory-rows.ts'
 import type { RowKey } from '../state/rows/rows.ts'
 
-/** Only a block with a single entry is larger. */
+/** The size limit of a block. Only a block with a single large entry exceeds it. */
 export const BLOCK_BYTES = 4096
 export const BLOCK_HEADER_SIZE = 12
 export const ENTRY_HEADER_SIZE = 8
@@ -19,7 +19,7 @@ export const TOMBSTONE_SIZE = -1
 const COUNT_AT = 4
 const DIRECTORY_AT = 8
 
-/** Writes the directory and the header around the entries. */
+/** Completes a block by writing its entry directory and header. */
 export function sealBlock(block: Buffer, entries: readonly number[]): void {
   let position = block.length - entries.length * DIRECTORY_ENTRY_SIZE
   writeInt32(block, COUNT_AT, entries.length)
@@ -54,7 +54,7 @@ export function keyOf(block: Buffer, entry: number): RowKey {
   return block.toString('latin1', entry + ENTRY_HEADER_SIZE, keyEnd(block, entry))
 }
 
-/** Returns a copy, because the cache reuses the memory of the block. */
+/** Returns a copy of an entry's value, because the cache reuses the block's memory. */
 export function copyValue(block: Buffer, entry: number): Uint8Array {
   const size = valueSize(block, entry)
   if (size === TOMBSTONE_SIZE) return TOMBSTONE
@@ -64,7 +64,7 @@ export function copyValue(block: Buffer, entry: number): Uint8Array {
   return value
 }
 
-/** Negative if the key of the entry sorts before `key`, zero if they are equal. */
+/** Compares an entry's key with `key`: negative if the entry sorts first, zero if they are equal. */
 export function compareKey(block: Buffer, entry: number, key: RowKey): number {
   const size = readInt32(block, entry)
   const shared = Math.min(size, key.length)

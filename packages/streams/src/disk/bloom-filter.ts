@@ -2,15 +2,15 @@ import type { RowKey } from '../state/rows/rows.ts'
 
 const BITS_PER_KEY = 12
 const PROBE_COUNT = 6
-/** All bits of a key lie in one line of the processor's cache. */
+/** The size of a CPU cache line. All filter bits of a key are in one line. */
 const LINE_BYTES = 64
-/** Leaves the 9 bits that select a bit of a line. */
+/** The shift that leaves 9 bits of the hash, which select one bit of a cache line. */
 const PROBE_SHIFT = 23
 const PROBE_MULTIPLIER = 0x9e3779b1
 const FNV_BASIS = 0x811c9dc5 | 0
 const FNV_PRIME = 0x01000193
 
-/** Rules out about 99% of the keys that a file does not have, without reading the file. */
+/** A Bloom filter that rules out about 99% of absent keys without reading the file. */
 export class BloomFilter {
   readonly bits: Uint8Array
   readonly #lineCount: number
@@ -49,14 +49,14 @@ export class BloomFilter {
   }
 }
 
-/** FNV-1a. */
+/** Hashes a key with FNV-1a. */
 export function hashKey(key: RowKey): number {
   let hash = FNV_BASIS
   for (let index = 0; index < key.length; index++) hash = Math.imul(hash ^ key.charCodeAt(index), FNV_PRIME)
   return hash
 }
 
-/** Equals `hashKey` of the same bytes. */
+/** Hashes a key given as bytes. The result equals that of `hashKey`. */
 export function hashBytes(bytes: Uint8Array, start: number, end: number): number {
   let hash = FNV_BASIS
   for (let index = start; index < end; index++) hash = Math.imul(hash ^ bytes[index]!, FNV_PRIME)

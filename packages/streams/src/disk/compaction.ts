@@ -5,11 +5,11 @@ import type { SortedFileWriter } from './sorted-file-writer.ts'
 
 /** A file is rewritten once the newer files together are this many times its size. */
 const SIZE_RATIO = 2.5
-/** Smaller files count as this size, so that they do not accumulate. */
+/** Compaction treats smaller files as this size, so that they do not accumulate. */
 const FILE_BYTES_MIN = 256 * 1024
 const READ_BYTES = 512 * 1024
 
-/** Chooses the files to merge: none, or some at the front of `files`, which has the newest first. */
+/** Chooses the files to merge: a possibly empty prefix of `files`, which is ordered newest first. */
 export function planCompaction(files: readonly SortedFile[]): SortedFile[] {
   let newerBytes = 0
   let newerTombstones = 0
@@ -31,7 +31,10 @@ export interface MergeOptions {
   isCancelled(): boolean
 }
 
-/** Writes the newest entry of each key. `files` has the newest first. A cancelled merge leaves the output incomplete. */
+/**
+ * Merges files, ordered newest first, keeping the newest entry of each key. A cancelled merge leaves the output
+ * incomplete.
+ */
 export async function mergeFiles(
   files: readonly SortedFile[],
   writer: SortedFileWriter,
@@ -47,7 +50,7 @@ export async function mergeFiles(
   }
 }
 
-/** Merges until an input needs a read or the output needs a write. */
+/** Merges buffered entries until an input buffer is empty or the output buffer is full. */
 function mergeBuffered(scans: readonly FileScan[], writer: SortedFileWriter, keepsTombstones: boolean): void {
   while (!writer.isFull) {
     let least = scans[0]!
@@ -86,7 +89,7 @@ class FileScan {
     this.#nextBlock()
   }
 
-  /** Returns false when the buffered entries are used up. */
+  /** Moves to the next entry. Returns false when the buffered entries are used up. */
   advance(): boolean {
     this.#entryIndex++
     if (this.#entryIndex === entryCount(this.block)) this.#nextBlock()

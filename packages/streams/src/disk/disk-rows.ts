@@ -7,24 +7,27 @@ import { RangeCursor } from './range-cursor.ts'
 import type { SortedFile } from './sorted-file.ts'
 import type { TaskFiles } from './task-files.ts'
 
-/** Tables with more entries estimate their size, because counting would hold the event loop. */
+/** Tables with more entries only estimate their size, because counting would block the event loop. */
 const COUNTED_ENTRIES_MAX = 100_000
 /** With more files than this, the task waits for compaction. */
 const FILE_COUNT_MAX = 16
 
-/** A log-structured merge tree without a log of its own: the changelog topic has what the last checkpoint lacks. */
+/**
+ * A log-structured merge tree. It needs no write-ahead log, because the changelog has all writes since the last
+ * checkpoint.
+ */
 export class DiskRows implements RowTable {
   readonly marks: Record<string, number>
-  /** The newest first. Replaced on each change, which tells cursors to seek again. */
+  /** The sorted files, newest first. The array is replaced on each change, which makes cursors seek again. */
   files: readonly SortedFile[]
   isDropped = false
   readonly #folder: TaskFiles
-  /** The first buffer takes writes. The others wait to be written to files, the newest first. */
+  /** The write buffers, newest first. The first receives writes; the others are waiting to be flushed. */
   readonly #buffers = [new MemoryRows()]
   readonly #merging = new Set<SortedFile>()
-  /** The exact size, maintained once a caller has asked for it. */
+  /** The exact row count, maintained once a caller has asked for it. */
   #count: number | undefined
-  /** No row has a smaller key. Stores that work as queues would otherwise scan all their tombstones on each read. */
+  /** A lower bound on all live keys. Without it, stores used as queues would scan all their tombstones on each read. */
   #floor: RowKey = ''
 
   constructor(folder: TaskFiles, files: readonly SortedFile[] = [], marks: Readonly<Record<string, number>> = {}) {
@@ -86,7 +89,10 @@ export class DiskRows implements RowTable {
     }
   }
 
-  /** Starts a new write buffer at once, and writes the old one to a file. A failure goes to the task. */
+  /**
+   * Switches to a new write buffer immediately and writes the old one to a file. An error is recorded in the task's
+   * `failure`.
+   */
   async flush(): Promise<void> {
     const buffer = this.#buffers[0]!
     if (buffer.size === 0) return buffer.close()
@@ -106,7 +112,7 @@ export class DiskRows implements RowTable {
     void this.#folder.enqueue(() => this.#folder.release(this.files.filter((file) => !this.#merging.has(file))))
   }
 
-  /** The rows outlive their store, because the task may still take a checkpoint. */
+  /** Does nothing: the rows must outlive their store, because the task may still take a checkpoint. */
   close(): void {}
 
   #newestEntry(key: RowKey): Uint8Array | undefined {

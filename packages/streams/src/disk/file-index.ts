@@ -2,11 +2,11 @@ import { Reader, Writer } from '@ottla/protocol'
 import { fromRowKey, type RowKey, toRowKey } from '../state/rows/rows.ts'
 import { BloomFilter } from './bloom-filter.ts'
 
-/** The end of a sorted file, which stays in memory while the file is open. */
+/** The index at the end of a sorted file. It stays in memory while the file is open. */
 export interface FileIndex {
   /** The last key of each block. */
   readonly lastKeys: RowKey[]
-  /** Where each block starts, and then where the last one ends. */
+  /** The start position of each block, followed by the end of the last block. */
   readonly positions: number[]
   readonly filter: BloomFilter
 }

@@ -3,19 +3,19 @@ import { StreamsError } from '../errors.ts'
 
 export const DEFAULT_FOLDER = 'ottla-streams'
 
-/** The folder that one instance has for itself until it calls `release`. */
+/** The state directory that one instance owns until it calls `release`. */
 export interface InstanceFolder {
   readonly disk: Disk
   readonly path: string
   release(): void
 }
 
-/** The folders in use on disks that callers supply. Such a disk belongs to one process. */
+/** The directories in use on caller-supplied disks. Such a disk belongs to one process, so no file lock is needed. */
 const claimedPaths = new WeakMap<Disk, Set<string>>()
-/** Shared, because each `NodeDisk` starts threads for fsync. */
+/** One `NodeDisk` shared by all instances, because each one starts threads for fsync. */
 let machineDisk: Disk | undefined
 
-/** Locks the first free folder of an application, so that several instances can share one `stateDir`. */
+/** Locks the first free instance directory of an application, so that several instances can share one `stateDir`. */
 export async function lockFolder(
   applicationId: string,
   stateDir: string | undefined,
@@ -39,7 +39,7 @@ export async function lockFolder(
   }
 }
 
-/** Like `lockFolder`, on a disk of the caller. */
+/** Like `lockFolder`, but on a caller-supplied disk. */
 export function claimFolder(disk: Disk, applicationId: string, stateDir = `/${DEFAULT_FOLDER}`): InstanceFolder {
   const claimed = claimedPaths.get(disk) ?? new Set()
   claimedPaths.set(disk, claimed)

@@ -10,20 +10,20 @@ const FORMAT = 'ottla-streams-state 1'
 export interface CheckpointedOffset {
   /** The next offset to read from the changelog. */
   readonly offset: number
-  /** Tells the changelog from an earlier topic of the same name. */
+  /** The changelog's topic id, which distinguishes it from a deleted topic of the same name. */
   readonly topicId?: string | undefined
 }
 
-/** How much of its changelog each store contains, by the name of the store. */
+/** The changelog offset that each store has reached, by store name. */
 export type Checkpoint = ReadonlyMap<string, CheckpointedOffset>
 
-/** The content of a task's checkpoint file. It names rows and offsets together, so they always agree. */
+/** The content of a task's checkpoint file. It lists data files and offsets together, so they are always consistent. */
 export interface Manifest {
   readonly offsets: readonly (readonly [store: string, CheckpointedOffset])[]
   readonly tables: readonly {
     readonly name: string
     readonly marks: Readonly<Record<string, number>>
-    /** The newest first. */
+    /** The table's files, newest first. */
     readonly files: readonly FileSummary[]
   }[]
 }
@@ -32,7 +32,7 @@ export function filesOf(manifest: Manifest): FileSummary[] {
   return manifest.tables.flatMap(({ files }) => files)
 }
 
-/** A task without a checkpoint file is empty. */
+/** Reads a task's checkpoint file. Returns an empty manifest if there is none. */
 export async function readManifest(disk: Disk, folder: string): Promise<Manifest> {
   const path = `${folder}/${MANIFEST_FILE}`
   const bytes = await readIfPresent(disk, path)
@@ -48,7 +48,10 @@ export function writeManifest(disk: Disk, folder: string, manifest: Manifest): P
   return replaceFile(disk, folder, MANIFEST_FILE, `${FORMAT}\n${checksumOf(json)}\n${json}\n`)
 }
 
-/** Removes the checkpoint first, so that a crash cannot pair it with later files of the same names. */
+/**
+ * Deletes a task's directory. The checkpoint goes first, so that after a crash it cannot refer to later files with the
+ * same names.
+ */
 export async function removeTaskFolder(disk: Disk, folder: string): Promise<void> {
   if ((await disk.stat(folder)) === undefined) return
   await disk.remove(`${folder}/${MANIFEST_FILE}`)

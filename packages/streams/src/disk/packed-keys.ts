@@ -1,17 +1,20 @@
 import { writeLatin1 } from '../bytes.ts'
 import type { RowKey } from '../state/rows/rows.ts'
 
-/** One for the end of a key, and one for each byte. */
+/** The number of radix sort buckets: one for the end of a key, and one for each byte value. */
 const BUCKET_COUNT = 257
 const INSERTION_SORT_MAX = 24
 
-/** Keys whose first `depth` bytes are equal. */
+/** A range of keys whose first `depth` bytes are equal. */
 type Group = readonly [start: number, end: number, depth: number]
 
-/** Distinct keys in one buffer. A radix sort on it is several times faster than sorting strings all over the heap. */
+/**
+ * Distinct keys packed into one buffer. A radix sort on it is several times faster than sorting strings scattered over
+ * the heap.
+ */
 export class PackedKeys {
   readonly bytes: Buffer
-  /** Where each key starts, and then where the last one ends. */
+  /** The start position of each key, followed by the end of the last key. */
   readonly starts: Uint32Array
 
   constructor(keys: readonly RowKey[]) {
@@ -21,7 +24,7 @@ export class PackedKeys {
     for (let index = 0; index < keys.length; index++) writeLatin1(keys[index]!, this.bytes, this.starts[index]!)
   }
 
-  /** The indexes of the keys, in the order of their bytes. */
+  /** Returns the indexes of the keys in ascending byte order. */
   sortedOrder(): Uint32Array {
     const order = new Uint32Array(this.starts.length - 1).map((_, index) => index)
     const scratch = new Uint32Array(order.length)

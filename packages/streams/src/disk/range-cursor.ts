@@ -17,7 +17,10 @@ export class RangeCursor {
     this.#range = range
   }
 
-  /** Both lists have the newest first. `files` is a new array whenever the files have changed. */
+  /**
+   * Returns the next row. Both lists are ordered newest first. `files` must be a new array whenever the files have
+   * changed.
+   */
   next(buffers: readonly MemoryRows[], files: readonly SortedFile[]): [RowKey, Uint8Array] | undefined {
     if (files !== this.#files) this.#seek(files)
     let key: RowKey | undefined
@@ -53,14 +56,16 @@ export class RangeCursor {
 }
 
 class FileCursor {
-  /** Undefined after the last entry. */
+  /** The current key, or undefined after the last entry. */
   key: RowKey | undefined
   readonly #file: SortedFile
   readonly #isReverse: boolean
   #blockIndex: number
   #entryIndex = 0
 
-  /** Starts at or after `start`, or in reverse before it. Undefined stands for the end of the file. */
+  /**
+   * Positions the cursor at or after `start`, or before it in reverse. An undefined `start` means the end of the file.
+   */
   constructor(file: SortedFile, start: RowKey | undefined, isReverse: boolean) {
     this.#file = file
     this.#isReverse = isReverse

@@ -9,7 +9,7 @@ export async function readIfPresent(disk: Disk, path: string): Promise<Buffer | 
   }
 }
 
-/** After a crash the file has either its old or its new content. */
+/** Replaces a file atomically: after a crash it has either its old or its new content. */
 export async function replaceFile(disk: Disk, folder: string, name: string, text: string): Promise<void> {
   const temporary = await disk.open(`${folder}/${name}.tmp`, 'create')
   try {

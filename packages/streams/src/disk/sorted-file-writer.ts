@@ -19,7 +19,7 @@ import { encodeIndex, type FileIndex } from './file-index.ts'
 import { PackedKeys } from './packed-keys.ts'
 import { SortedFile } from './sorted-file.ts'
 
-/** Bounds both the memory of a writer and the time for which it holds the event loop. */
+/** The size of one write. It limits the writer's memory and how long it blocks the event loop. */
 const WRITE_BYTES = 1000 * 1024
 
 /** Writes a sorted file. The caller adds entries in key order, and awaits `drain` whenever `isFull`. */

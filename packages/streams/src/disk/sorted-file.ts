@@ -7,13 +7,13 @@ import type { BlockCache, CachedBlocks } from './block-cache.ts'
 import { decodeIndex, type FileIndex } from './file-index.ts'
 import { StateFailure } from './state-failure.ts'
 
-/** What a checkpoint records about a sorted file. */
+/** The metadata of a sorted file that is stored in the checkpoint. */
 export interface FileSummary {
   readonly id: number
   readonly sizeBytes: number
   readonly indexAt: number
   readonly indexCrc: number
-  /** Includes tombstones. */
+  /** The number of entries, including tombstones. */
   readonly entryCount: number
   readonly tombstoneCount: number
 }
@@ -46,7 +46,7 @@ export class SortedFile {
     return this.index.lastKeys.length
   }
 
-  /** Returns `TOMBSTONE` if the file records that the key was deleted. */
+  /** Looks up a key. Returns `TOMBSTONE` if the file records its deletion. */
   get(key: RowKey, hash: number): Uint8Array | undefined {
     if (!this.index.filter.mayHave(hash)) return undefined
     const blockIndex = this.seekBlock(key)
@@ -61,7 +61,7 @@ export class SortedFile {
     return firstAtLeast(this.index.lastKeys, key)
   }
 
-  /** The bytes are valid only until the next block of any file is read. */
+  /** Reads a block through the cache. The bytes are valid only until the next block of any file is read. */
   block(index: number): Buffer {
     const cached = this.#cached[index]
     if (cached !== undefined) {

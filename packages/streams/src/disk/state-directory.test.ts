@@ -103,7 +103,7 @@ test('a store that changed its layout restores from the beginning, and its old f
   expect(readdirSync(folder)).toEqual(['checkpoint'])
 })
 
-test('a state directory that cannot be created is refused by name', async () => {
+test('reports the path of a state directory that cannot be created', async () => {
   writeFileSync(join(stateDir, 'app'), '')
   await expect(open()).rejects.toThrow(/^state\.dir: .*app/)
 })

@@ -11,12 +11,12 @@ import { WriteBuffers } from './write-buffers.ts'
 
 export interface StateDirectoryOptions {
   readonly applicationId: string
-  /** The default is a private folder in the system's temporary folder. */
+  /** The base directory. The default is a private directory in the system's temporary directory. */
   readonly stateDir?: string | undefined
   readonly clock: Clock
   readonly random: Random
   readonly logger?: Pick<Logger, 'warn'> | undefined
-  /** The default is the disk of the machine, with a lock against other processes. */
+  /** The disk to use. The default is the file system, with a lock against other processes. */
   readonly disk?: Disk | undefined
   /** Memory for rows that are not yet in a file, for all tasks together. */
   readonly writeBufferBytes?: number | undefined
@@ -31,17 +31,17 @@ const PROCESS_ID_SIZE = 16
 const TASK_ID = /^\d+_\d+$/
 const GLOBAL_TASK = 'global'
 
-/** The local state of one instance: a folder for each task, which one owner at a time may open. */
+/** The local state of one instance: a directory for each task, which only one owner at a time may open. */
 export class StateDirectory {
   readonly path: string
-  /** Survives restarts, so that the assignor recognises the instance. */
+  /** The id of the instance. It survives restarts, so that the assignor recognises the instance. */
   readonly processId: Uint8Array
   readonly #options: StateDirectoryOptions
   readonly #folder: InstanceFolder
   readonly #cache: BlockCache
   readonly #writeBuffers: WriteBuffers
-  /** Keeps a clean-up from deleting a task while it opens. */
-  readonly #lane = new Lane()
+  /** A mutex that keeps cleanup from deleting a task while it is being opened. */
+  readonly #mutex = new Lane()
   readonly #open = new Map<string, TaskState>()
   readonly #closedAtMs = new Map<string, number>()
   readonly #startMs: number
@@ -130,7 +130,7 @@ export class StateDirectory {
 
   /** Closes the open tasks without a checkpoint, and releases the lock. */
   close(): Promise<void> {
-    this.#closing ??= this.#lane.runExclusive(async () => {
+    this.#closing ??= this.#mutex.runExclusive(async () => {
       try {
         await Promise.all([...this.#open.values()].map((state) => state.close()))
       } finally {
@@ -142,7 +142,7 @@ export class StateDirectory {
 
   async #exclusively<T>(work: () => Promise<T>): Promise<T> {
     if (this.#closing !== undefined) throw new StreamsError('state', `the state directory ${this.path} is closed`)
-    return this.#lane.runExclusive(work)
+    return this.#mutex.runExclusive(work)
   }
 
   async #openTask(taskId: string): Promise<TaskState> {

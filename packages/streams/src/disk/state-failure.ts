@@ -1,8 +1,11 @@
 import { StreamsError } from '../errors.ts'
 
-/** The files of a task cannot be read or written. No exception handler may skip the record that noticed it. */
+/** The files of a task cannot be read or written. Exception handlers cannot skip the record that hit this error. */
 export class StateFailure extends StreamsError {
-  /** The files are damaged. Closing the task's state deletes them, and the changelogs rebuild it. */
+  /**
+   * True if the files are corrupt. Closing the task's state then deletes them, and the state is restored from the
+   * changelogs.
+   */
   readonly isCorruption: boolean
 
   static corrupt(path: string, reason: string): StateFailure {

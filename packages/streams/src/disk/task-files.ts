@@ -5,15 +5,15 @@ import { type FileSummary, SortedFile } from './sorted-file.ts'
 import { SortedFileWriter } from './sorted-file-writer.ts'
 import { StateFailure } from './state-failure.ts'
 
-/** The folder of one task. A file that the last checkpoint names stays until the next checkpoint is durable. */
+/** The files of one task. A file listed in the last checkpoint is kept until the next checkpoint is durable. */
 export class TaskFiles {
   readonly path: string
-  /** The first failure. Nothing is written or deleted after it. */
+  /** The first I/O error. Nothing is written or deleted after it. */
   failure: StateFailure | undefined
   isClosed = false
   readonly #disk: Disk
   readonly #cache: BlockCache
-  readonly #lane = new Lane()
+  readonly #mutex = new Lane()
   readonly #background = new Set<Promise<void>>()
   readonly #handles = new Map<number, DiskFile>()
   #checkpointed = new Set<number>()
@@ -30,12 +30,12 @@ export class TaskFiles {
     return this.failure
   }
 
-  /** Runs flushes, checkpoints and deletions in the order of the calls. An error goes to `failure`. */
+  /** Runs flushes, checkpoints and deletions in call order. An error is stored in `failure`. */
   enqueue(work: () => Promise<void>): Promise<void> {
-    return this.#lane.runExclusive(() => this.#attempt(work))
+    return this.#mutex.runExclusive(() => this.#attempt(work))
   }
 
-  /** Runs a compaction beside the queue. An error goes to `failure`. */
+  /** Runs a compaction concurrently with the queue. An error is stored in `failure`. */
   inBackground(work: () => Promise<void>): void {
     const running = this.#attempt(work).finally(() => this.#background.delete(running))
     this.#background.add(running)
@@ -56,7 +56,7 @@ export class TaskFiles {
     return SortedFile.load(handle, summary, this.#cache)
   }
 
-  /** Removes what was written after the checkpoint that has been loaded. */
+  /** Deletes files that were written after the loaded checkpoint. */
   async removeLeftovers(): Promise<void> {
     const loaded = new Set([...this.#checkpointed].map((id) => this.#pathOf(id)))
     for (const { name } of await this.#disk.list(this.path)) {
@@ -98,7 +98,7 @@ export class TaskFiles {
   async close(): Promise<void> {
     this.isClosed = true
     await Promise.all(this.#background)
-    await this.#lane.idle()
+    await this.#mutex.idle()
     await Promise.all([...this.#handles.values()].map((handle) => handle.close()))
     this.#handles.clear()
   }

@@ -22,11 +22,11 @@ export interface TaskStateParts {
 export class TaskState {
   readonly #parts: TaskStateParts
   readonly #files: TaskFiles
-  /** By name: `STORE` or `STORE/PART`. */
+  /** The open tables by name: `STORE` or `STORE/PART`. */
   readonly #tables = new Map<string, DiskRows>()
-  /** Tables of the checkpoint that no store has asked for. The next checkpoint deletes them. */
+  /** Checkpointed tables that no store has opened. The next checkpoint deletes them. */
   readonly #unclaimed = new Map<string, DiskRows>()
-  /** Stores whose rows the checkpoint has. */
+  /** The stores whose rows are in the checkpoint. */
   readonly #savedStores = new Set<string>()
   #offsets: Checkpoint = new Map()
   #closing: Promise<void> | undefined
@@ -61,7 +61,10 @@ export class TaskState {
     return table
   }
 
-  /** Where the restore of a store continues, or undefined for the beginning. Call it after the stores are built. */
+  /**
+   * Returns the offset at which restoring a store resumes, or undefined for the beginning. Call it after the stores are
+   * built.
+   */
   offsetOf(store: string): CheckpointedOffset | undefined {
     return this.#savedStores.has(storeOf(store)) ? this.#offsets.get(store) : undefined
   }
@@ -83,7 +86,7 @@ export class TaskState {
     const saved = [...offsets].filter(([store]) => stores.has(storeOf(store)))
     const snapshot = [...this.#tables].map(([name, table]) => ({ name, table, marks: { ...table.marks } }))
     for (const { table } of snapshot) void table.flush()
-    // At this place in the queue, the files have all earlier writes and none of the later ones.
+    // At this position in the queue, the files contain all earlier writes and no later ones.
     await this.#files.enqueue(() => {
       const tables = snapshot.map(({ name, table, marks }) => ({
         name,
@@ -97,13 +100,13 @@ export class TaskState {
     for (const store of stores) this.#savedStores.add(store)
   }
 
-  /** Discards the writes since the last checkpoint. Corrupt state is deleted. */
+  /** Closes the state and discards the writes since the last checkpoint. Corrupt state is deleted. */
   close(): Promise<void> {
     this.#closing ??= this.#close(false)
     return this.#closing
   }
 
-  /** Closes the state and deletes it. It has no effect after `close`, when the folder may have a new owner. */
+  /** Closes and deletes the state. Has no effect after `close`, when the directory may have a new owner. */
   wipe(): Promise<void> {
     this.#closing ??= this.#close(true)
     return this.#closing

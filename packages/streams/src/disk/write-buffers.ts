@@ -26,7 +26,7 @@ export class WriteBuffers {
     this.#tables.delete(table)
   }
 
-  /** Flushes the largest buffers until the rest fits. */
+  /** Flushes the largest write buffers until the total is within the limit. */
   async makeRoom(): Promise<void> {
     while (this.isFull) {
       const largest = [...this.#tables].reduce((a, b) => (b.bufferedBytes > a.bufferedBytes ? b : a))

@@ -15,7 +15,7 @@ const change = fc.record({
 })
 
 test.each(['joinByForeignKey', 'leftJoinByForeignKey'] as const)(
-  '%s gives what a look at both tables would',
+  '%s produces the same result as joining the final tables',
   async (join) => {
     await fc.assert(
       fc.asyncProperty(fc.array(change, { maxLength: 25 }), async (changes) => {

@@ -12,11 +12,11 @@ import type { Materialized, Named } from './options.ts'
 import { storeNameOf, tableStore } from './stores.ts'
 import type { TablePart } from './table-part.ts'
 
-/** How the topics between two tables are written that are joined by a foreign key. */
+/** Options for the internal topics of a foreign-key join. */
 export interface TableJoined<K, F> extends Named {
-  /** As the topic of the left table is partitioned, if not by Kafka's default. */
+  /** The partitioner of the left table's topic, if it is not Kafka's default. */
   readonly partitioner?: StreamPartitioner<K, unknown> | undefined
-  /** As the topic of the right table is. */
+  /** The partitioner of the right table's topic, if it is not Kafka's default. */
   readonly otherPartitioner?: StreamPartitioner<F, unknown> | undefined
 }
 

@@ -2,58 +2,79 @@ import type { Serde } from '@ottla/client'
 import { type Duration, toMs } from '../duration.ts'
 import type { OffsetReset, StreamPartitioner, TimestampExtractor } from '../topology/topology-node.ts'
 
-/** The name of a step. It shows in descriptions and metrics, and in the names of topics that the step needs. */
+/**
+ * Names a processor node. The name appears in topology descriptions, metrics and the names of the node's internal
+ * topics.
+ */
 export interface Named {
   readonly name?: string | undefined
 }
 
+/**
+ * The key and value serdes of a step. An omitted one is inherited from upstream if possible, or else is the builder's
+ * default.
+ */
 export interface Serdes<K, V> {
   readonly key?: Serde<K> | undefined
   readonly value?: Serde<V> | undefined
 }
 
+/** Options for reading a topic. `timestamps` overrides the default timestamp extractor. */
 export interface Consumed<K, V> extends Named, Serdes<K, V> {
-  /** Where to begin without committed offsets; the setting `auto.offset.reset` if left out. */
+  /** Where to start if there are no committed offsets. The default is the `auto.offset.reset` setting. */
   readonly reset?: OffsetReset | undefined
   readonly timestamps?: TimestampExtractor<K, V> | undefined
 }
 
+/** Options for writing to a topic. `partitioner` overrides the producer's choice of partition. */
 export interface Produced<K, V> extends Named, Serdes<K, V> {
   readonly partitioner?: StreamPartitioner<K, V> | undefined
 }
 
+/** Options of `KStream.repartition`. */
 export interface Repartitioned<K, V> extends Produced<K, V> {
-  /** As many as the topics have that the records come from, if left out. */
+  /** The partition count of the repartition topic. The default is that of the largest upstream topic. */
   readonly partitions?: number | undefined
 }
 
-/** How a table or an aggregate is kept. */
+/** Options for the state store of a table or an aggregate. */
 export interface Materialized<K, V> extends Serdes<K, V> {
-  /** Names the store and its changelog; only stores with a name can be asked from outside. */
+  /** The name of the store and its changelog. Only named stores can be queried. */
   readonly store?: string | undefined
-  /** Keeps it in memory alone; it is read from the changelog after a start. */
+  /** Keeps the store only in memory. It is restored from the changelog at each start. */
   readonly isInMemory?: boolean | undefined
-  /** Keeps only this many keys per task, in memory, and evicts the least recently used. Not for windows or a history. */
+  /**
+   * Keeps at most this many keys per task, in memory, and evicts the least recently used. Not allowed with windows or
+   * `history`.
+   */
   readonly maxEntries?: number | undefined
-  /** False sends on every change, not just the last one of each key at a commit. */
+  /**
+   * Set to false to forward every update. By default, the cache forwards only the last update of each key at a commit
+   * or eviction.
+   */
   readonly isCached?: boolean | undefined
-  /** False for no changelog, which loses the store with the machine; or settings of its topic. */
+  /**
+   * The changelog's topic settings, or false to disable the changelog. Without one, the store is lost with its machine.
+   */
   readonly logging?: boolean | Readonly<Record<string, string>> | undefined
-  /** Keeps what values were before, as far back as this: joins then find what held at the time of a record. Needs `store`. */
+  /**
+   * Makes the store versioned, with this history retention. Joins then use the value as of the record's timestamp.
+   * Requires `store`.
+   */
   readonly history?: Duration | undefined
-  /** How long a window stays; at least its size and grace. */
+  /** How long windows are retained. Must be at least the window size plus the grace period. */
   readonly retention?: Duration | undefined
 }
 
-/** Many methods take a name alone in place of options. */
+/** Returns the node name from options, which many methods also accept as a plain string. */
 export function nameOf(options: Named | string | undefined): string | undefined {
   return typeof options === 'string' ? options : options?.name
 }
 
-/** Whether windows send on each change, or one result when they close. */
+/** Whether a windowed aggregate emits every update, or one final result when the window closes. */
 export type EmitStrategy = 'onWindowUpdate' | 'onWindowClose'
 
-/** How long a store keeps its windows: as the program says, which has to be long enough for late records. */
+/** Returns the retention of a window store. Throws if the configured one is too short for late records. */
 export function retentionOf(
   store: string,
   { retention }: { readonly retention?: Duration | undefined },

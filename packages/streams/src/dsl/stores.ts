@@ -10,7 +10,7 @@ import { versionedKeyValueStore } from '../state/versioned-store.ts'
 import type { Topology } from '../topology/topology.ts'
 import type { Materialized } from './options.ts'
 
-/** Whether the program said anything of how to keep a table. */
+/** Returns whether the user has set any store option. */
 export function isMaterialized(options: object): boolean {
   const { store, key, value, isInMemory, isCached, logging, retention, maxEntries } = options as Materialized<
     never,
@@ -21,17 +21,17 @@ export function isMaterialized(options: object): boolean {
   )
 }
 
-/** How far back a table knows what its values were. */
+/** Returns the history retention of a versioned table in milliseconds. */
 export function historyOf({ history }: { readonly history?: Duration | undefined }): number | undefined {
   return history === undefined ? undefined : toMs(history, 'the history of a table')
 }
 
-/** The name that the program gave the store, or the next one of that prefix. */
+/** Returns the store name that the user chose, or generates one with the prefix. */
 export function storeNameOf(graph: Graph, prefix: string, options: { readonly store?: string | undefined }): string {
   return options.store ?? graph.nameStore(prefix)
 }
 
-/** A store for the values of a table; `part` has the serdes that stand in where the program names none. */
+/** Creates the store builder for a table. `part` supplies the serdes that the options leave out. */
 export function tableStore<K, V>(
   topology: Topology,
   name: string,
@@ -45,13 +45,13 @@ export function tableStore<K, V>(
     value: topology.serdeFor(`the store ${name}`, 'value', options.value ?? part.value) as Serde<V>,
   }
   const { history } = options
-  if (history !== undefined) refuseMaxEntries(name, options)
+  if (history !== undefined) rejectMaxEntries(name, options)
   return history === undefined
     ? KeyValueTableStore.builder(name, store, formatOf(topology, store))
     : versionedKeyValueStore(name, Object.assign({ history }, store))
 }
 
-/** As in Kafka, `dsl.store.format` does not apply to stores in memory. */
+/** Returns the store format. As in Kafka, `dsl.store.format` does not apply to in-memory stores. */
 export function formatOf(
   topology: Topology,
   { isInMemory }: { readonly isInMemory?: boolean | undefined },
@@ -59,7 +59,7 @@ export function formatOf(
   return isInMemory ? undefined : topology.storeDefaults.format
 }
 
-export function refuseMaxEntries(store: string, { maxEntries }: { readonly maxEntries?: number | undefined }): void {
+export function rejectMaxEntries(store: string, { maxEntries }: { readonly maxEntries?: number | undefined }): void {
   if (maxEntries === undefined) return
   throw new StreamsError('topology', `${store}: a store with windows or a history cannot have maxEntries`)
 }

@@ -18,15 +18,15 @@ import type { Topology } from '../topology/topology.ts'
 import type { Windowed } from '../windowed.ts'
 import { type FixedWindows, type SessionWindows, SlidingWindows } from '../windows.ts'
 import { type EmitStrategy, type Materialized, type Named, retentionOf } from './options.ts'
-import { formatOf, historyOf, refuseMaxEntries, storeNameOf, tableStore } from './stores.ts'
+import { formatOf, historyOf, rejectMaxEntries, storeNameOf, tableStore } from './stores.ts'
 import type { StreamGroup } from './stream-group.ts'
 import { processorNode } from './stream-part.ts'
 import type { TablePart } from './table-part.ts'
 
-/** An aggregate's step, its store and its key, whatever kind of windows it has. */
+/** The operator, store and key serde of an aggregate, for any kind of window. */
 export interface AggregateKind<K, V, KOut, A> {
   readonly key: Serde<KOut> | undefined
-  /** As in `TablePart`. */
+  /** The grace period of a windowed aggregate; see `TablePart`. */
   readonly graceMs?: number
   operatorOf(
     store: string,
@@ -40,7 +40,10 @@ export interface AggregateSerdes<K, A> {
   readonly value: Serde<A> | undefined
 }
 
-/** One aggregate for each key. `begin` gives undefined where the first value is the aggregate itself. */
+/**
+ * Defines an aggregate without windows. `begin` returns undefined if the first value becomes the aggregate, as in
+ * `reduce`.
+ */
 export function withoutWindows<K, V, A>(
   begin: (value: V) => A | undefined,
   options: Materialized<K, A>,
@@ -113,7 +116,10 @@ export function withSessions<K, V, A>(
   }
 }
 
-/** Kafka does not cache sliding windows and sessions that emit on close, which shows in their changelogs. */
+/**
+ * Disables the cache for sliding and session windows that emit on close. Kafka does the same, and it affects their
+ * changelogs.
+ */
 function uncachedIfFinal(emit: EmitStrategy): { readonly isCached?: false } {
   return emit === 'onWindowClose' ? { isCached: false } : {}
 }
@@ -124,7 +130,7 @@ function storeOptionsOf<K, A>(
   options: Materialized<K, A>,
   { key, value }: AggregateSerdes<K, A>,
 ): StoreOptions<K, A> {
-  refuseMaxEntries(store, options)
+  rejectMaxEntries(store, options)
   return {
     isCached: options.isCached ?? true,
     isInMemory: options.isInMemory ?? topology.storeDefaults.isInMemory,
@@ -134,7 +140,7 @@ function storeOptionsOf<K, A>(
   }
 }
 
-/** The aggregate of one grouped stream. */
+/** Adds the aggregation of one grouped stream to the graph. */
 export function aggregateStream<K, V, KOut, A>(
   group: StreamGroup<K, V>,
   prefix: string,
@@ -171,7 +177,10 @@ export interface CogroupedGroup<K, A> {
   readonly add: Aggregator<K, unknown, A>
 }
 
-/** One aggregate of several grouped streams: a step for each, and a last one that brings their changes together. */
+/**
+ * Adds a cogroup to the graph: one aggregate node for each stream, all sharing a store, and a node that merges their
+ * updates.
+ */
 export function aggregateTogether<K, KOut, A>(
   groups: readonly CogroupedGroup<K, A>[],
   kind: AggregateKind<K, unknown, KOut, A>,

@@ -1,10 +1,10 @@
 import { useUpRepartitionNumbers } from '../graph/repartition.ts'
 import { partitionedByKey, type StreamPart } from './stream-part.ts'
 
-/** What the builder knows of a grouped stream. */
+/** The build-time state of a grouped stream. */
 export class StreamGroup<K, V> {
   readonly part: StreamPart<K, V>
-  /** Of the topic that brings the records of a key together, if it takes one. */
+  /** The name of the repartition topic, if the user chose one. */
   readonly name: string | undefined
   #keyed: StreamPart<K, V> | undefined
 
@@ -13,7 +13,10 @@ export class StreamGroup<K, V> {
     this.name = name
   }
 
-  /** The stream as aggregates need it. One topic with a name of its own serves all aggregates of the group. */
+  /**
+   * Returns the stream partitioned by key for an aggregate. A named repartition topic is shared by all aggregates of
+   * the group.
+   */
   partitionedFor(store: string): StreamPart<K, V> {
     const { part, name } = this
     if (name === undefined || this.#keyed === undefined) this.#keyed = partitionedByKey(part, name ?? store)

@@ -20,7 +20,7 @@ function run(build: (builder: StreamsBuilder) => void) {
   }
 }
 
-test('two streams meet within their window, and what met nothing leaves when it closes', async () => {
+test('joins two streams within their window and emits unmatched records when it closes', async () => {
   const {
     left: l,
     right: r,
@@ -41,7 +41,7 @@ test('two streams meet within their window, and what met nothing leaves when it 
   expect(results()).toEqual(['l2+null'])
 })
 
-test('a stream is joined with what the table holds at that moment', async () => {
+test('joins a stream with the current value of a table', async () => {
   const {
     left: l,
     right: r,
@@ -55,7 +55,7 @@ test('a stream is joined with what the table holds at that moment', async () => 
   expect(results()).toEqual(['l1+null', 'l2+r1', 'l3+null'])
 })
 
-test('a global table is found by any key', async () => {
+test('joins a global table by any key', async () => {
   const {
     left: l,
     right: r,
@@ -72,7 +72,7 @@ test('a global table is found by any key', async () => {
   expect(results()).toEqual(['x+found'])
 })
 
-test('the join of two tables follows both, deletes included', async () => {
+test('a table-table join follows updates and deletes on both sides', async () => {
   const {
     left: l,
     right: r,

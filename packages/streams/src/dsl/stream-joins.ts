@@ -11,14 +11,17 @@ import type { JoinWindows } from '../windows.ts'
 import type { Named } from './options.ts'
 import { partitionedForJoin, type StreamPart } from './stream-part.ts'
 
-/** How the records of both streams are kept until their windows close. */
+/** Options for a stream-stream join, whose window stores keep the records of both sides. */
 export interface StreamJoined<K, L, R> extends Named {
   readonly key?: Serde<K> | undefined
   readonly value?: Serde<L> | undefined
   readonly otherValue?: Serde<R> | undefined
-  /** Names the stores and their changelogs. */
+  /** The base name of the join's stores and their changelogs. */
   readonly store?: string | undefined
-  /** The exact names of the two window stores, for an application that gave store suppliers in Java. */
+  /**
+   * The exact name of the left window store, for an application that passed store suppliers in Java. `otherStore` names
+   * the right one.
+   */
   readonly thisStore?: string | undefined
   readonly otherStore?: string | undefined
   readonly isInMemory?: boolean | undefined
@@ -67,7 +70,7 @@ export function joinStreams<K, L, R, J>(
   const unmatched = isLeftOuter ? shared : undefined
   const side = { windows, unmatched, join: join as ValueJoiner<K, unknown, unknown, unknown> }
 
-  /** Each store is made once, by whichever step is written first. */
+  /** The store builders by name. Each is created once, by whichever node is added to the topology first. */
   const builders = new Map<string, StoreBuilder>()
   const storeNamed = (topology: Topology, wanted: string): StoreBuilder => {
     const known = builders.get(wanted)

@@ -6,16 +6,16 @@ import { newRepartition, useUpRepartitionNumbers } from '../graph/repartition.ts
 import type { Processor } from '../processor.ts'
 import type { StoreBuilder } from '../state/store-builder.ts'
 
-/** What the builder knows of a stream. */
+/** The build-time state of a stream. */
 export interface StreamPart<K, V> {
   readonly graph: Graph
   readonly node: GraphNode
-  /** Undefined where the type changed and the program has not said how to write it. */
+  /** The key serde. Undefined if the key type has changed and the user has not supplied a serde. */
   readonly key: Serde<K> | undefined
   readonly value: Serde<V> | undefined
-  /** The key changed: records of one key may lie in several partitions. */
+  /** True if the key has changed, so that records with the same key may be in different partitions. */
   readonly isRekeyed: boolean
-  /** The sources that its records come from, whose topics need as many partitions as those that it is joined with. */
+  /** The source nodes that feed this stream. Their topics must be co-partitioned with those of any join partner. */
   readonly sources: ReadonlySet<string>
 }
 
@@ -23,7 +23,7 @@ export interface StepOptions extends NodeTraits {
   readonly stores?: readonly (string | StoreBuilder)[]
 }
 
-/** A step with one processor. */
+/** Creates a graph node with one processor. */
 export function processorNode<KIn, VIn, KOut, VOut>(
   name: string,
   make: () => Processor<KIn, VIn, KOut, VOut>,
@@ -33,8 +33,8 @@ export function processorNode<KIn, VIn, KOut, VOut>(
 }
 
 /**
- * The stream as stores and joins need it: all records of a key in one partition. After a change of the key that takes a
- * topic, named after `name`.
+ * Returns the stream with all records of a key in one partition, as stores and joins require. If the key has changed,
+ * this adds a repartition topic named after `name`.
  */
 export function partitionedByKey<K, V>(part: StreamPart<K, V>, name: string): StreamPart<K, V> {
   if (!part.isRekeyed) return part
@@ -50,7 +50,10 @@ export function partitionedByKey<K, V>(part: StreamPart<K, V>, name: string): St
 
 const repartitionsForJoins = new WeakMap<object, Pick<StreamPart<never, never>, 'node' | 'sources'>>()
 
-/** Like `partitionedByKey`. All joins of a stream that have no name share one topic, which is named after its step. */
+/**
+ * Like `partitionedByKey`, but all unnamed joins of a stream share one repartition topic, named after the stream's
+ * node.
+ */
 export function partitionedForJoin<K, V>(
   part: StreamPart<K, V>,
   serdes: Pick<StreamPart<K, V>, 'key' | 'value'>,

@@ -57,35 +57,55 @@ import { aggregateTable } from './table-aggregates.ts'
 import { type InnerJoined, type Joined, joinTables, joinWithGlobalTable, joinWithTable } from './table-joins.ts'
 import type { GlobalTablePart, GroupedTablePart, TablePart } from './table-part.ts'
 
-// Streams become tables and tables streams: their classes are one idea, and stand in one file. What they do stands in others.
+// The DSL classes share one file because they refer to each other. Their logic is in the neighbouring files.
 
 /**
- * An endless sequence of records. What looks at a record or makes a value gets `(value, key)`; what makes a key gets
- * `(key, value)`. Functions may be asynchronous: the records of a key keep their order.
+ * An unbounded sequence of records.
+ *
+ * Callbacks that inspect a record or compute a value receive `(value, key)`; those that compute a key receive `(key,
+ * value)`. Callbacks may be asynchronous, and records keep their order.
+ *
+ * @example
+ * ```ts
+ * import { json, string, topic } from '@ottla/client'
+ * import { StreamsBuilder } from '@ottla/streams'
+ *
+ * const orders = topic('orders', { key: string(), value: json<{ customer: string; total: number }>() })
+ * const builder = new StreamsBuilder()
+ * builder
+ *   .stream(orders)
+ *   .filter((order) => order.total > 100)
+ *   .selectKey((_id, order) => order.customer, { key: string() })
+ *   .to('large-orders')
+ * ```
  */
 export class KStream<K, V> {
-  /** What the builder knows of it. */
+  /** The build-time state of the stream. For internal use. */
   readonly part: StreamPart<K, V>
 
   constructor(part: StreamPart<K, V>) {
     this.part = part
   }
 
+  /** Keeps the records that match the predicate. A type guard narrows the value type. */
   filter<V2 extends V>(predicate: (value: V, key: K) => value is V2, named?: Named): KStream<K, V2>
   filter(predicate: ValueMapper<K, V, boolean>, named?: Named): KStream<K, V>
   filter(predicate: ValueMapper<K, V, boolean>, named?: Named): KStream<K, V> {
     return this.#same('KSTREAM-FILTER-', named, () => filtering(predicate, true))
   }
 
+  /** Drops the records that match the predicate. */
   filterNot(predicate: ValueMapper<K, V, boolean>, named?: Named): KStream<K, V> {
     return this.#same('KSTREAM-FILTER-', named, () => filtering(predicate, false))
   }
 
+  /** Maps each value and keeps the key. Pass `value` to set the serde of the new values. */
   mapValues<V2>(mapper: ValueMapper<K, V, V2>, options?: Named & { value?: Serde<V2> | undefined }): KStream<K, V2> {
     const node = this.#step('KSTREAM-MAPVALUES-', options, () => mappingValues(mapper), { changesValue: true })
     return this.#with<K, V2>({ node, value: options?.value })
   }
 
+  /** Maps each value to zero or more values with the same key. */
   flatMapValues<V2>(
     mapper: ValueMapper<K, V, Iterable<V2>>,
     options?: Named & { value?: Serde<V2> | undefined },
@@ -94,17 +114,20 @@ export class KStream<K, V> {
     return this.#with<K, V2>({ node, value: options?.value })
   }
 
+  /** Gives each record a new key. A later join or aggregate repartitions the stream. */
   selectKey<K2>(mapper: KeyValueMapper<K, V, K2>, options?: Named & { key?: Serde<K2> | undefined }): KStream<K2, V> {
     const node = this.#step('KSTREAM-KEY-SELECT-', options, () => selectingKey(mapper), { changesKey: true })
     return this.#with<K2, V>({ node, key: options?.key, value: this.part.value, isRekeyed: true })
   }
 
+  /** Maps each record to a new `[key, value]` pair. A later join or aggregate repartitions the stream. */
   map<K2, V2>(mapper: KeyValueMapper<K, V, Pair<K2, V2>>, options?: Named & Serdes<K2, V2>): KStream<K2, V2> {
     const traits = { changesKey: true, changesValue: true }
     const node = this.#step('KSTREAM-MAP-', options, () => mapping(mapper), traits)
     return this.#with<K2, V2>({ node, key: options?.key, value: options?.value, isRekeyed: true })
   }
 
+  /** Maps each record to zero or more `[key, value]` pairs. A later join or aggregate repartitions the stream. */
   flatMap<K2, V2>(
     mapper: KeyValueMapper<K, V, Iterable<Pair<K2, V2>>>,
     options?: Named & Serdes<K2, V2>,
@@ -114,12 +137,12 @@ export class KStream<K, V> {
     return this.#with<K2, V2>({ node, key: options?.key, value: options?.value, isRekeyed: true })
   }
 
-  /** Looks at each record on its way. */
+  /** Calls a function for each record and passes the record on unchanged. */
   peek(look: ValueMapper<K, V, void>, named?: Named): KStream<K, V> {
     return this.#same('KSTREAM-PEEK-', named, () => peeking(look))
   }
 
-  /** The end of the way: acts on each record. */
+  /** Calls a function for each record. This is a terminal operation. */
   foreach(act: ValueMapper<K, V, void>, named?: Named): void {
     this.#step('KSTREAM-FOREACH-', named, () =>
       operator<K, V, never, never>(
@@ -130,7 +153,7 @@ export class KStream<K, V> {
     )
   }
 
-  /** Writes each record as a line of text, to the terminal if no other way is given. */
+  /** Prints each record as one line, by default with `console.log`. This is a terminal operation. */
   print(options: PrintOptions<K, V> = {}): void {
     const { label = this.part.node.name, write = console.log } = options
     const mapper = synchronous('the mapper of print', options.mapper ?? defaultLine)
@@ -143,7 +166,7 @@ export class KStream<K, V> {
     )
   }
 
-  /** Both streams in one. The records of each keep their order. */
+  /** Merges two streams. The records of each stream keep their order. */
   merge<V2>(other: KStream<K, V2>, named?: Named): KStream<K, V | V2> {
     const { graph, node, isRekeyed, sources } = this.part
     const changesKey = isRekeyed || other.part.isRekeyed
@@ -158,18 +181,26 @@ export class KStream<K, V> {
   }
 
   /**
-   * Begins to split the stream:
+   * Splits the stream into branches. Each record goes to the first branch whose predicate matches.
    *
-   *     const { large, rest } = orders
-   *       .split()
-   *       .branch((order) => order.total > 100, { name: 'large' })
-   *       .defaultBranch({ name: 'rest' })
+   * @example
+   * ```ts
+   * import type { KStream } from '@ottla/streams'
+   *
+   * declare const orders: KStream<string, { total: number }>
+   * const { large, rest } = orders
+   *   .split()
+   *   .branch((order) => order.total > 100, { name: 'large' })
+   *   .defaultBranch({ name: 'rest' })
+   * large.to('large-orders')
+   * rest.to('other-orders')
+   * ```
    */
   split(named: Named = {}): BranchedKStream<K, V> {
     return new BranchedKStream(this.part, named)
   }
 
-  /** Writes to a topic, and reads from it again: all records of a key come to one partition. */
+  /** Routes the stream through an internal topic, so that all records with the same key are in one partition. */
   repartition(options: Repartitioned<K, V> = {}): KStream<K, V> {
     const { graph, node } = this.part
     const { key = this.part.key, value = this.part.value, partitions, partitioner } = options
@@ -188,7 +219,7 @@ export class KStream<K, V> {
     return this.#with<K, V>({ node: repartition, key, value, isRekeyed: false, sources: new Set([repartition.name]) })
   }
 
-  /** Writes each record to a topic, or to the one that a function chooses. */
+  /** Writes each record to a topic, or to the topic that a function chooses for it. This is a terminal operation. */
   to(topic: string | Topic<K, V> | TopicNameExtractor<K, V>, options: Produced<K, V> = {}): void {
     const { graph, node } = this.part
     const typed = typeof topic === 'object' ? topic : undefined
@@ -203,17 +234,18 @@ export class KStream<K, V> {
     )
   }
 
-  /** The newest value of each key. A null deletes. */
+  /** Converts the stream to a table of the latest value of each key. A null value deletes the key. */
   toTable(options: Materialized<K, NonNullable<V>> & Named = {}): KTable<K, NonNullable<V>> {
     return new KTable(streamToTable(this.part, options))
   }
 
+  /** Groups records by their current key, for aggregation. The stream is repartitioned only if its key has changed. */
   groupByKey(options: Serdes<K, V> & Named = {}): KGroupedStream<K, V> {
     const { key = this.part.key, value = this.part.value } = options
     return new KGroupedStream(new StreamGroup({ ...this.part, key, value }, options.name))
   }
 
-  /** Groups by another key; `options` may be the serde of that key alone. */
+  /** Groups records by a new key, which adds a repartition topic. `options` may be just the serde of that key. */
   groupBy<K2>(
     mapper: KeyValueMapper<K, V, K2>,
     options: Serde<K2> | (Serdes<K2, V> & Named) = {},
@@ -233,7 +265,27 @@ export class KStream<K, V> {
     )
   }
 
-  /** Joins each record with those of the same key that are near enough in time, or with what a table holds for it. */
+  /**
+   * Performs an inner join: with the records of another stream that have the same key and fall into the join window,
+   * with a table's value for the same key, or with a global table's value for a derived key. Unless the other side is a
+   * global table, both inputs must be co-partitioned.
+   *
+   * @example
+   * ```ts
+   * import { JoinWindows, type KStream, type KTable } from '@ottla/streams'
+   *
+   * declare const orders: KStream<string, { total: number }>
+   * declare const payments: KStream<string, { amount: number }>
+   * declare const regions: KTable<string, string>
+   *
+   * const paid = orders.join(
+   *   payments,
+   *   (order, payment) => ({ due: order.total - payment.amount }),
+   *   JoinWindows.ofTimeDifferenceAndGrace('1h', '5m'),
+   * )
+   * const withRegion = orders.join(regions, (order, region) => ({ ...order, region }))
+   * ```
+   */
   join<R, J>(
     other: KStream<K, R>,
     joiner: ValueJoiner<K, V, R, J>,
@@ -251,7 +303,10 @@ export class KStream<K, V> {
     return this.#join('inner', parts)
   }
 
-  /** As `join`; where there is nothing to join with, the other value is null. */
+  /**
+   * Like `join`, but a record without a match is joined with null. In a stream-stream join, that happens when its
+   * window closes.
+   */
   leftJoin<R, J>(
     other: KStream<K, R>,
     joiner: ValueJoiner<K, V, R | null, J>,
@@ -269,7 +324,7 @@ export class KStream<K, V> {
     return this.#join('left', parts)
   }
 
-  /** As `leftJoin`, for the records of both streams. */
+  /** Like `leftJoin` of two streams, but unmatched records of both streams are joined with null. */
   outerJoin<R, J>(
     other: KStream<K, R>,
     joiner: ValueJoiner<K, V | null, R | null, J>,
@@ -279,7 +334,7 @@ export class KStream<K, V> {
     return new KStream(joinStreams('outer', this.part, other.part, joiner, windows, options))
   }
 
-  /** A step of one's own, which may forward records of any key. */
+  /** Applies a custom processor. It may change the key, so a later join or aggregate repartitions the stream. */
   process<K2, V2>(
     make: () => Processor<K, V, K2, V2>,
     options: ProcessorOptions & Serdes<K2, V2> = {},
@@ -291,7 +346,7 @@ export class KStream<K, V> {
     return this.#with<K2, V2>({ node, key: options.key, value: options.value, isRekeyed: true })
   }
 
-  /** A step of one's own that leaves the key as it is. */
+  /** Applies a custom processor that cannot change the key, so no repartitioning is needed afterwards. */
   processValues<V2>(
     make: () => FixedKeyProcessor<K, V, V2>,
     options: ProcessorOptions & { readonly value?: Serde<V2> | undefined } = {},
@@ -306,7 +361,7 @@ export class KStream<K, V> {
     return this.#with<K, V2>({ node, value: options.value })
   }
 
-  /** What follows the other side are functions, then windows or options, as the overloads say. */
+  /** Dispatches the join overloads by the type of the other side. */
   #join(kind: 'inner' | 'left', [other, first, second, third]: readonly unknown[]): never {
     const [functionOrJoiner, options] = [first as never, (third ?? {}) as Named]
     if (other instanceof KStream) {
@@ -336,15 +391,16 @@ export class KStream<K, V> {
     return graph.add([node], processorNode(graph.nameStep(prefix, nameOf(named)), make, options))
   }
 
-  /** The key's serde stays unless another one, or none, is named; a value's has to be named. */
+  /** Derives a new stream. It inherits the key serde unless `changed` overrides it, but never the value serde. */
   #with<K2, V2>(changed: { node: GraphNode } & Partial<StreamPart<K2, V2>>): KStream<K2, V2> {
     const { key } = this.part as unknown as StreamPart<K2, V2>
     return new KStream<K2, V2>({ ...this.part, key, value: undefined, ...changed })
   }
 }
 
+/** Options of `KStream.print`. `mapper` formats a record, and `write` outputs the line. */
 export interface PrintOptions<K, V> extends Named {
-  /** Stands in front of each line; the name of the step before if left out. */
+  /** The prefix of each line. The default is the name of the upstream node. */
   readonly label?: string
   readonly mapper?: (value: V, key: K) => string
   readonly write?: (line: string) => void
@@ -355,14 +411,18 @@ function defaultLine(value: unknown, key: unknown): string {
   return `${text(key)}, ${text(value)}`
 }
 
+/** Options of one branch of a split. */
 export interface Branched<K, V, N extends string> {
-  /** By which the stream is found. */
+  /** The key of this branch in the resulting `Branches`. */
   readonly name?: N
-  /** Goes on with the branch right here. What it returns stands under the name; nothing does if it returns nothing. */
+  /**
+   * Continues the branch inline. The returned stream is stored under the branch's name; if nothing is returned, the
+   * branch is omitted.
+   */
   readonly with?: (stream: KStream<K, V>) => KStream<K, V> | undefined
 }
 
-/** The streams of a split by their names; those without one by their number from 1, the default branch by 0. */
+/** The streams of a split by name. Unnamed branches are numbered from 1, and the default branch is 0. */
 export type Branches<K, V, N extends string> = Readonly<Record<N, KStream<K, V>>>
 
 interface Taken<K, V> {
@@ -370,7 +430,7 @@ interface Taken<K, V> {
   readonly predicate: ValueMapper<K, V, boolean>
 }
 
-/** A stream that is being split: each record goes to the first branch that wants it. */
+/** A stream that is being split. Each record goes to the first branch whose predicate matches. */
 export class BranchedKStream<K, V, N extends string = never> {
   readonly #part: StreamPart<K, V>
   readonly #taken: Taken<K, V>[] = []
@@ -386,6 +446,7 @@ export class BranchedKStream<K, V, N extends string = never> {
     this.#part = { ...part, node }
   }
 
+  /** Adds a branch for the records that match the predicate and no earlier branch. */
   branch<M extends string = `${number}`>(
     predicate: ValueMapper<K, V, boolean>,
     branched: Branched<K, V, M> = {},
@@ -394,13 +455,13 @@ export class BranchedKStream<K, V, N extends string = never> {
     return this as BranchedKStream<K, V, N | M>
   }
 
-  /** Takes the records that no other branch wants. */
+  /** Adds a branch for records that match no predicate, and returns all branches. */
   defaultBranch<M extends string = '0'>(branched: Branched<K, V, M> = {}): Branches<K, V, N | M> {
     this.#take(() => true, '0', branched)
     return this.noDefaultBranch() as Branches<K, V, N | M>
   }
 
-  /** Drops the records that no branch wants. */
+  /** Returns the branches. Records that match no predicate are dropped. */
   noDefaultBranch(): Branches<K, V, N> {
     return this.#streams as Branches<K, V, N>
   }
@@ -418,46 +479,62 @@ export class BranchedKStream<K, V, N extends string = never> {
 }
 
 /**
- * The newest value of each key, and the stream of its changes. Its functions look values up as well as change them, so they
- * answer at once, without a promise. They are not asked about deletes.
+ * A table: the latest value of each key, and the stream of its updates.
+ *
+ * Callbacks must be synchronous, because they also run during lookups. They are not called for deletes.
+ *
+ * @example
+ * ```ts
+ * import { int64, string } from '@ottla/client'
+ * import type { KTable } from '@ottla/streams'
+ *
+ * declare const users: KTable<string, { country: string }>
+ * users
+ *   .groupBy((_id, user) => [user.country, 1], { key: string(), value: int64() })
+ *   .count({ store: 'users-per-country' })
+ *   .toStream()
+ *   .to('users-per-country')
+ * ```
  */
 export class KTable<K, V> {
-  /** What the builder knows of it. */
+  /** The build-time state of the table. For internal use. */
   readonly part: TablePart<K, V>
 
   constructor(part: TablePart<K, V>) {
     this.part = part
   }
 
-  /** By which the table's store is asked from outside. */
+  /** The store name for interactive queries, or undefined if the table has no named store. */
   get queryableStoreName(): string | undefined {
     return this.part.store
   }
 
-  /** A value that does not fit is deleted from the result. */
+  /** Keeps the rows that match the predicate. A row that stops matching is deleted from the result. */
   filter(predicate: (value: V, key: K) => boolean, options: Materialized<K, V> & Named = {}): KTable<K, V> {
     const fits = synchronous('the predicate of a table', predicate)
     const map = (key: K, value: V) => (fits(value, key) ? value : null)
     return this.#map('KTABLE-FILTER-', { map, isFilter: true }, options, this.part.value)
   }
 
+  /** Removes the rows that match the predicate. */
   filterNot(predicate: (value: V, key: K) => boolean, options: Materialized<K, V> & Named = {}): KTable<K, V> {
     const fits = synchronous('the predicate of a table', predicate)
     return this.filter((value, key) => !fits(value, key), options)
   }
 
-  /** A null deletes the key from the result. */
+  /** Maps each value. Returning null deletes the key from the result. */
   mapValues<R>(mapper: (value: V, key: K) => R | null, options: Materialized<K, R> & Named = {}): KTable<K, R> {
     const map = synchronousOrNull('the mapper of a table', (key: K, value: V) => mapper(value, key))
     return this.#map('KTABLE-MAPVALUES-', { map, isFilter: false }, options)
   }
 
-  // This overload comes first, because every function has a `name` and so would pass for `Named`.
+  // Converts the table to the stream of its updates, optionally with a new key. A delete becomes a record with a null
+  // value.
   toStream<K2>(
     mapper: KeyValueMapper<K, V | null, K2>,
     options?: Named & { key?: Serde<K2> | undefined },
   ): KStream<K2, V | null>
-  /** The changes as records; a delete has the value null. */
+  /** Converts the table to the stream of its updates. A delete becomes a record with a null value. */
   toStream(named?: Named): KStream<K, V | null>
   toStream<K2>(
     first: Named | KeyValueMapper<K, V | null, K2> = {} as Named,
@@ -480,7 +557,7 @@ export class KTable<K, V> {
       : stream
   }
 
-  /** Groups by another key, with the value that counts there. */
+  /** Groups the table by a new key. The mapper returns that key and the value to aggregate. */
   groupBy<K2, V2>(
     mapper: (key: K, value: V) => Pair<K2, V2>,
     options: Serdes<K2, V2> & Named = {},
@@ -493,7 +570,7 @@ export class KTable<K, V> {
     return new KGroupedTable({ graph, node: step, key: options.key, value: options.value, name: options.name })
   }
 
-  /** A value for each key that both tables have. */
+  /** Performs an inner join by key: the result has the keys that are in both tables. */
   join<R, J>(
     other: KTable<K, R>,
     joiner: (left: V, right: R, key: K) => J | null,
@@ -504,7 +581,7 @@ export class KTable<K, V> {
     )
   }
 
-  /** A value for each key of this table; the other one may have none. */
+  /** Performs a left join by key: the result has the keys of this table, and the right value may be null. */
   leftJoin<R, J>(
     other: KTable<K, R>,
     joiner: (left: V, right: R | null, key: K) => J | null,
@@ -515,7 +592,7 @@ export class KTable<K, V> {
     )
   }
 
-  /** A value for each key that either table has. */
+  /** Performs an outer join by key: the result has the keys that are in either table. */
   outerJoin<R, J>(
     other: KTable<K, R>,
     joiner: (left: V | null, right: R | null, key: K) => J | null,
@@ -524,7 +601,26 @@ export class KTable<K, V> {
     return new KTable(joinTables('outer', this.part, other.part, joiner, options))
   }
 
-  /** Joins each row with the one of the other table that `foreignKeyOf` says it points to. */
+  /**
+   * Joins each row with the row of the other table whose key `foreignKeyOf` returns. The result keeps this table's key,
+   * and the tables need not be co-partitioned.
+   *
+   * @example
+   * ```ts
+   * import { json } from '@ottla/client'
+   * import type { KTable } from '@ottla/streams'
+   *
+   * declare const orders: KTable<string, { customerId: string; total: number }>
+   * declare const customers: KTable<string, { name: string }>
+   *
+   * const invoices = orders.joinByForeignKey(
+   *   customers,
+   *   (order) => order.customerId,
+   *   (order, customer) => ({ name: customer.name, total: order.total }),
+   *   { value: json<{ name: string; total: number }>() },
+   * )
+   * ```
+   */
   joinByForeignKey<F, R, J>(
     other: KTable<F, R>,
     foreignKeyOf: (value: V, key: K) => F | null,
@@ -535,7 +631,7 @@ export class KTable<K, V> {
     return new KTable(joinByForeignKey(false, this.part, other.part, foreignKeyOf, join, options))
   }
 
-  /** As `joinByForeignKey`; the other value is null for rows that point to nothing. */
+  /** Like `joinByForeignKey`, but a row without a match is joined with null. */
   leftJoinByForeignKey<F, R, J>(
     other: KTable<F, R>,
     foreignKeyOf: (value: V, key: K) => F | null,
@@ -545,12 +641,28 @@ export class KTable<K, V> {
     return new KTable(joinByForeignKey(true, this.part, other.part, foreignKeyOf, joiner, options))
   }
 
-  /** Holds changes back, so that fewer go on: the last one of each key in a while, or the result of each window. */
+  /**
+   * Buffers updates, and emits only the latest update of each key per interval, or the final result of each window.
+   *
+   * @example
+   * ```ts
+   * import { type KGroupedStream, TimeWindows } from '@ottla/streams'
+   *
+   * declare const clicks: KGroupedStream<string, string>
+   * const finalCounts = clicks
+   *   .windowedBy(TimeWindows.ofSizeAndGrace('1m', '10s'))
+   *   .count()
+   *   .suppress({ until: 'windowCloses' })
+   * ```
+   */
   suppress(options: Suppressed): KTable<K, V> {
     return new KTable(suppressTable(this.part, options))
   }
 
-  /** Makes new values with a context: for what `mapValues` cannot see. The table has to answer for any key at any time. */
+  /**
+   * Maps values with access to stores and record metadata. Unless the result is materialized, the transformer also runs
+   * for lookups.
+   */
   transformValues<R>(
     make: () => ValueTransformer<K, V, R>,
     options: Materialized<K, R> & Named & Pick<ProcessorOptions, 'stores'> = {},
@@ -575,7 +687,7 @@ export class KTable<K, V> {
     })
   }
 
-  /** A step without a store of its own reads the versions of the table before it. */
+  /** Returns whether a derived table is versioned. Without its own store, it inherits that from this table. */
   #isVersionedAfter({ store, history }: Pick<Materialized<K, never>, 'store' | 'history'>): boolean {
     return store === undefined ? (this.part.isVersioned ?? this.part.historyMs !== undefined) : history !== undefined
   }
@@ -587,7 +699,7 @@ export class KTable<K, V> {
     value?: Serde<R> | undefined,
   ): KTable<K, R> {
     const { graph, node, key } = this.part
-    // A store without a name is of no use here, but Kafka's library counts it.
+    // An unnamed store is not created here, but Kafka Streams consumes a number for it.
     if (options.store === undefined && isMaterialized(options)) graph.nameStore(prefix)
     const map = new TableMap<K, V, R>({
       before: this.part.operator,
@@ -617,42 +729,43 @@ function toRecords<K, V>(): Processor<K, Change<V>, K, V | null> {
   return operator((context) => (record) => context.forward(record.withValue(record.value.newValue)))
 }
 
-/** A table that every instance has whole. */
+/** A table of which every instance has a complete copy. Streams can join it by any key. */
 export class GlobalKTable<K, V> {
-  /** What the builder knows of it. */
+  /** The build-time state of the table. For internal use. */
   readonly part: GlobalTablePart<K, V>
 
   constructor(part: GlobalTablePart<K, V>) {
     this.part = part
   }
 
-  /** By which the table's store is asked from outside. */
+  /** The store name for interactive queries, or undefined if the table has no named store. */
   get queryableStoreName(): string | undefined {
     return this.part.store
   }
 }
 
-/** A stream whose records are looked at key by key. Records without key or value do not count. */
+/** A stream grouped by key, ready to be aggregated. Without windows, records with a null key or value are ignored. */
 export class KGroupedStream<K, V> {
-  /** What the builder knows of it. */
+  /** The build-time state of the grouping. For internal use. */
   readonly group: StreamGroup<K, V>
 
   constructor(group: StreamGroup<K, V>) {
     this.group = group
   }
 
+  /** Counts the records of each key. */
   count(options: Materialized<K, number> & Named = {}): KTable<K, number> {
     skipNameOfCount(this.group, options)
     return this.#aggregate('KSTREAM-AGGREGATE-', () => 0, counting, options, int64())
   }
 
-  /** The first value of a key stands for itself. A null deletes the key. */
+  /** Combines the values of each key, starting with the first value. Returning null deletes the key. */
   reduce(reducer: Reducer<V>, options: Materialized<K, V> & Named = {}): KTable<K, V> {
     const add: Aggregator<K, V, V> = (_key, value, aggregate) => reducer(aggregate, value)
     return this.#aggregate('KSTREAM-REDUCE-', () => undefined, add, options, this.group.part.value)
   }
 
-  /** A null deletes the key. */
+  /** Aggregates the values of each key, starting with the initializer's result. Returning null deletes the key. */
   aggregate<A>(
     initializer: Initializer<A>,
     aggregator: Aggregator<K, V, A>,
@@ -661,12 +774,12 @@ export class KGroupedStream<K, V> {
     return this.#aggregate('KSTREAM-AGGREGATE-', initializer, aggregator, options, undefined)
   }
 
-  /** Begins an aggregate that other grouped streams add to as well. */
+  /** Starts a cogroup: one aggregate that several grouped streams update. */
   cogroup<A>(aggregator: Aggregator<K, V, A>): CogroupedKStream<K, A> {
     return new CogroupedKStream<K, A>([]).cogroup(this, aggregator)
   }
 
-  /** Looks at the records window by window, or session by session. */
+  /** Groups the records of each key further into time windows or sessions. */
   windowedBy(windows: FixedWindows | SlidingWindows): TimeWindowedKStream<K, V>
   windowedBy(windows: SessionWindows): SessionWindowedKStream<K, V>
   windowedBy(
@@ -690,12 +803,12 @@ export class KGroupedStream<K, V> {
   }
 }
 
-/** Kafka's library uses up one more number for a count that has options for its store, but no name. */
+/** Consumes a node number, as Kafka Streams does for a count that has store options but no store name. */
 function skipNameOfCount<K, V>({ part }: StreamGroup<K, V>, options: Materialized<K, number>): void {
   if (options.store === undefined && isMaterialized(options)) part.graph.nameStore('KSTREAM-AGGREGATE-')
 }
 
-/** A grouped stream whose records are looked at window by window. */
+/** A grouped stream that is aggregated per key and time window. */
 export class TimeWindowedKStream<K, V> {
   readonly #group: StreamGroup<K, V>
   readonly #windows: FixedWindows | SlidingWindows
@@ -707,22 +820,24 @@ export class TimeWindowedKStream<K, V> {
     this.#emit = emit
   }
 
-  /** With `onWindowClose` each window gives one result, when no more records can come. */
+  /** Sets when results are emitted. With `onWindowClose`, each window emits one result after its grace period. */
   emitStrategy(strategy: EmitStrategy): TimeWindowedKStream<K, V> {
     return new TimeWindowedKStream(this.#group, this.#windows, strategy)
   }
 
+  /** Counts the records of each key in each window. */
   count(options: Materialized<K, number> & Named = {}): KTable<Windowed<K>, number> {
     if (!(this.#windows instanceof SlidingWindows)) skipNameOfCount(this.#group, options)
     return this.#aggregate('KSTREAM-AGGREGATE-', () => 0, counting, options, int64())
   }
 
-  /** The first value of a window stands for itself. */
+  /** Combines the values in each window, starting with the first value. */
   reduce(reducer: Reducer<V>, options: Materialized<K, V> & Named = {}): KTable<Windowed<K>, V> {
     const add: Aggregator<K, V, V> = (_key, value, aggregate) => reducing(reducer, aggregate, value)
     return this.#aggregate('KSTREAM-REDUCE-', () => null as V, add, options, this.#group.part.value)
   }
 
+  /** Aggregates the values of each key in each window, starting with the initializer's result. */
   aggregate<A>(
     initializer: Initializer<A>,
     aggregator: Aggregator<K, V, A>,
@@ -744,7 +859,7 @@ export class TimeWindowedKStream<K, V> {
   }
 }
 
-/** A grouped stream whose records are looked at session by session. */
+/** A grouped stream that is aggregated per key and session. */
 export class SessionWindowedKStream<K, V> {
   readonly #group: StreamGroup<K, V>
   readonly #windows: SessionWindows
@@ -756,25 +871,29 @@ export class SessionWindowedKStream<K, V> {
     this.#emit = emit
   }
 
-  /** With `onWindowClose` each session gives one result, when it can grow no more. */
+  /** Sets when results are emitted. With `onWindowClose`, each session emits one result once it can no longer grow. */
   emitStrategy(strategy: EmitStrategy): SessionWindowedKStream<K, V> {
     return new SessionWindowedKStream(this.#group, this.#windows, strategy)
   }
 
+  /** Counts the records in each session. */
   count(options: Materialized<K, number> & Named = {}): KTable<Windowed<K>, number> {
     skipNameOfCount(this.#group, options)
     const merge = (_key: K, first: number, second: number) => first + second
     return this.#aggregate('KSTREAM-AGGREGATE-', () => 0, counting, merge, options, int64())
   }
 
-  /** The first value of a session stands for itself. */
+  /** Combines the values in each session, starting with the first value. */
   reduce(reducer: Reducer<V>, options: Materialized<K, V> & Named = {}): KTable<Windowed<K>, V> {
     const add: Aggregator<K, V, V> = (_key, value, aggregate) => reducing(reducer, aggregate, value)
     const merge = (_key: K, first: V, second: V) => reducing(reducer, first, second) as V
     return this.#aggregate('KSTREAM-REDUCE-', () => null as V, add, merge, options, this.#group.part.value)
   }
 
-  /** `merger` makes one aggregate where a record joins two sessions; its first call gets what `initializer` gives. */
+  /**
+   * Aggregates each session. `merger` combines the aggregates of sessions that a record connects; its first call
+   * receives the initializer's result.
+   */
   aggregate<A>(
     initializer: Initializer<A>,
     aggregator: Aggregator<K, V, A>,
@@ -798,7 +917,7 @@ export class SessionWindowedKStream<K, V> {
   }
 }
 
-/** Several grouped streams whose records make one aggregate for each key. */
+/** Several grouped streams that update one aggregate per key. */
 export class CogroupedKStream<K, A> {
   readonly #groups: readonly CogroupedGroup<K, A>[]
 
@@ -806,12 +925,13 @@ export class CogroupedKStream<K, A> {
     this.#groups = groups
   }
 
-  /** Adds the records of another stream to the same aggregates. */
+  /** Adds another grouped stream, with its own aggregator, to the cogroup. */
   cogroup<V>(stream: KGroupedStream<K, V>, aggregator: Aggregator<K, V, A>): CogroupedKStream<K, A> {
     const group = { group: stream.group, add: aggregator } as unknown as CogroupedGroup<K, A>
     return new CogroupedKStream([...this.#groups, group])
   }
 
+  /** Aggregates the cogroup per time window or session. */
   windowedBy(windows: FixedWindows | SlidingWindows): TimeWindowedCogroupedKStream<K, A>
   windowedBy(windows: SessionWindows): SessionWindowedCogroupedKStream<K, A>
   windowedBy(
@@ -822,13 +942,14 @@ export class CogroupedKStream<K, A> {
       : new TimeWindowedCogroupedKStream(this.#groups, windows)
   }
 
+  /** Aggregates all streams of the cogroup into one table, starting with the initializer's result. */
   aggregate(initializer: Initializer<A>, options: Materialized<K, A> & Named = {}): KTable<K, A> {
     const serdes = { key: options.key ?? this.#groups[0]!.group.part.key, value: options.value }
     return new KTable(aggregateTogether(this.#groups, withoutWindows(initializer, options, serdes), options))
   }
 }
 
-/** Several grouped streams whose records make one aggregate for each key and window. */
+/** Several grouped streams that update one aggregate per key and time window. */
 export class TimeWindowedCogroupedKStream<K, A> {
   readonly #groups: readonly CogroupedGroup<K, A>[]
   readonly #windows: FixedWindows | SlidingWindows
@@ -838,6 +959,7 @@ export class TimeWindowedCogroupedKStream<K, A> {
     this.#windows = windows
   }
 
+  /** Aggregates all streams per key and window, starting with the initializer's result. */
   aggregate(initializer: Initializer<A>, options: Materialized<K, A> & Named = {}): KTable<Windowed<K>, A> {
     const serdes = { key: options.key ?? this.#groups[0]!.group.part.key, value: options.value }
     const kind = withWindows<K, unknown, A>(this.#windows, 'onWindowUpdate', initializer, options, serdes)
@@ -845,7 +967,7 @@ export class TimeWindowedCogroupedKStream<K, A> {
   }
 }
 
-/** Several grouped streams whose records make one aggregate for each key and session. */
+/** Several grouped streams that update one aggregate per key and session. */
 export class SessionWindowedCogroupedKStream<K, A> {
   readonly #groups: readonly CogroupedGroup<K, A>[]
   readonly #windows: SessionWindows
@@ -855,6 +977,7 @@ export class SessionWindowedCogroupedKStream<K, A> {
     this.#windows = windows
   }
 
+  /** Aggregates all streams per key and session. `merger` combines the aggregates of merged sessions. */
   aggregate(
     initializer: Initializer<A>,
     merger: Merger<K, A>,
@@ -866,7 +989,10 @@ export class SessionWindowedCogroupedKStream<K, A> {
   }
 }
 
-/** A table whose values are looked at by another key. What a value was before leaves its group again. */
+/**
+ * A table grouped by a new key. When a row changes, its old value is subtracted from its group and its new value is
+ * added.
+ */
 export class KGroupedTable<K, V> {
   readonly #part: GroupedTablePart<K, V>
 
@@ -874,6 +1000,7 @@ export class KGroupedTable<K, V> {
     this.#part = part
   }
 
+  /** Counts the rows in each group. */
   count(options: Materialized<K, number> & Named = {}): KTable<K, number> {
     const how = {
       begin: () => 0,
@@ -883,6 +1010,10 @@ export class KGroupedTable<K, V> {
     return this.#aggregate('KTABLE-AGGREGATE-', how, { value: int64(), ...options })
   }
 
+  /**
+   * Combines the values of each group. `adder` is called for a new value and `subtractor` for a replaced or deleted
+   * one.
+   */
   reduce(adder: Reducer<V>, subtractor: Reducer<V>, options: Materialized<K, V> & Named = {}): KTable<K, V> {
     const how = {
       begin: () => undefined,
@@ -893,6 +1024,10 @@ export class KGroupedTable<K, V> {
     return this.#aggregate('KTABLE-REDUCE-', how, value === undefined ? options : { ...options, value })
   }
 
+  /**
+   * Aggregates the values of each group, starting with the initializer's result. `adder` is called for a new value and
+   * `subtractor` for a replaced or deleted one.
+   */
   aggregate<A>(
     initializer: Initializer<A>,
     adder: Aggregator<K, V, A>,

@@ -12,8 +12,8 @@ import { TopologyTestDriver } from '../testing/index.ts'
 
 const words = topic('words', { key: string(), value: string() })
 
-describe('a program of streams and tables', () => {
-  test("numbers the unnamed stores of windowed counts as Kafka's library does", () => {
+describe('a topology of streams and tables', () => {
+  test('numbers the unnamed stores of windowed counts as Kafka Streams does', () => {
     const builder = new StreamsBuilder()
     const grouped = builder.stream(words).groupByKey()
     grouped.windowedBy(TimeWindows.ofSizeWithNoGrace(10)).count({ key: string() })
@@ -23,7 +23,7 @@ describe('a program of streams and tables', () => {
     expect([...builder.build().stores.keys()].map((name) => Number(name.slice(-10)))).toEqual([2, 5, 7, 9])
   })
 
-  test('gives the revenue of each customer in each window', async () => {
+  test('computes the revenue per customer and window', async () => {
     const builder = new StreamsBuilder()
     const orders = topic('orders', { key: string(), value: json<{ customer: string; total: number }>() })
     const revenue = topic('revenue', { key: timeWindowedSerde(string(), '5m'), value: double() })
@@ -53,7 +53,7 @@ describe('a program of streams and tables', () => {
     ])
   })
 
-  test('has the names that Kafka gives its steps, stores and topics', () => {
+  test('names nodes, stores and topics as Kafka Streams does', () => {
     const builder = new StreamsBuilder()
     builder
       .stream(words)
@@ -115,16 +115,16 @@ describe('a program of streams and tables', () => {
     ])
   })
 
-  test('names the step whose serde is missing', () => {
+  test('names the node whose serde is missing', () => {
     const builder = new StreamsBuilder()
     builder
       .stream(words)
       .mapValues((value) => value.length)
       .to('lengths')
-    expect(() => builder.build()).toThrow('KSTREAM-SINK-0000000002 needs to be told a serde for its values')
+    expect(() => builder.build()).toThrow('KSTREAM-SINK-0000000002 needs a serde for its values')
   })
 
-  test('takes the value of a deleted key out of its group', async () => {
+  test('subtracts the value of a deleted key from its group', async () => {
     const builder = new StreamsBuilder()
     builder
       .table(words)
@@ -148,7 +148,7 @@ describe('a program of streams and tables', () => {
     ])
   })
 
-  test('sends on one change of each key at a commit where a store has a cache', async () => {
+  test('a cached store forwards one update per key at each commit', async () => {
     const builder = new StreamsBuilder()
     builder.stream(words).groupByKey().count({ store: 'counts' }).toStream().to('out')
     const driver = new TopologyTestDriver(builder.build())

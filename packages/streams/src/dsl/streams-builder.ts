@@ -12,13 +12,20 @@ import type { Consumed, Materialized } from './options.ts'
 import { historyOf, storeNameOf, tableStore } from './stores.ts'
 import { GlobalKTable, KStream, KTable } from './streams-and-tables.ts'
 
+/** Options of a `StreamsBuilder`. */
 export interface BuilderOptions {
-  /** For topics and stores that name no serde. */
+  /** The serdes for topics and stores that do not specify their own. */
   readonly defaults?: DefaultSerdes
-  /** What Kafka's setting `topology.optimization` takes. It changes the names of steps and topics. */
+  /**
+   * Kafka's `topology.optimization` setting. Changing it changes the names of nodes and internal topics. Default:
+   * `none`.
+   */
   readonly optimization?: 'none' | 'all' | readonly Optimization[]
   readonly stores?: StoreDefaults
-  /** Refuses stores and internal topics with generated names, which change when a step is added before them. */
+  /**
+   * Makes `build` reject stores and internal topics with generated names, which change when a node is added before
+   * them.
+   */
   readonly ensureExplicitInternalResourceNaming?: boolean
 }
 
@@ -29,12 +36,23 @@ const optimizations: readonly Optimization[] = [
 ]
 
 /**
- * Where a program begins: streams and tables from topics.
+ * Builds a topology with the Streams DSL, starting from streams and tables that are read from topics.
  *
- *     const builder = new StreamsBuilder()
- *     const orders = builder.stream(topic('orders', { key: string(), value: json<Order>() }))
- *     orders.filter((order) => order.total > 100).to('large-orders')
- *     const topology = builder.build()
+ * @example
+ * ```ts
+ * import { int64, string, topic } from '@ottla/client'
+ * import { StreamsBuilder } from '@ottla/streams'
+ *
+ * const builder = new StreamsBuilder()
+ * builder
+ *   .stream(topic('lines', { key: string(), value: string() }))
+ *   .flatMapValues((line) => line.split(' '), { value: string() })
+ *   .groupBy((_key, word) => word, string())
+ *   .count({ store: 'counts' })
+ *   .toStream()
+ *   .to('word-counts', { value: int64() })
+ * const topology = builder.build()
+ * ```
  */
 export class StreamsBuilder {
   readonly #graph: Graph
@@ -46,11 +64,19 @@ export class StreamsBuilder {
   }
 
   /**
-   * The records of topics. A tombstone is a record whose value is null. `tombstones: 'keep'` adds null to the type of
-   * the values, and `'skip'` drops such records. Without the option they are kept, but the type does not show it.
+   * Reads one or more topics as a stream.
+   *
+   * A tombstone is a record whose value is null. `tombstones: 'keep'` adds null to the value type, and `'skip'` drops
+   * such records. Without the option they are kept, but the type does not show it.
    *
    * @example
-   * builder.stream(orders, { tombstones: 'keep' }).mapValues((order) => order?.total ?? 0)
+   * ```ts
+   * import { json, string, topic } from '@ottla/client'
+   * import { StreamsBuilder } from '@ottla/streams'
+   *
+   * const orders = topic('orders', { key: string(), value: json<{ total: number }>() })
+   * new StreamsBuilder().stream(orders, { tombstones: 'keep' }).mapValues((order) => order?.total ?? 0)
+   * ```
    */
   stream<K, V>(
     topics: TopicsToRead<K, V>,
@@ -75,7 +101,7 @@ export class StreamsBuilder {
     return new KStream({ graph: this.#graph, node, key, value, isRekeyed: false, sources: new Set([name]) })
   }
 
-  /** The newest value of each key of a topic. */
+  /** Reads a topic as a table of the latest value of each key. A null value deletes the key. */
   table<K, V>(
     topic: string | Topic<K, V>,
     options: Consumed<K, V> & Materialized<K, NonNullable<V>> = {},
@@ -115,7 +141,7 @@ export class StreamsBuilder {
     })
   }
 
-  /** A table that every instance has whole, so that streams can join it by any key. */
+  /** Reads a topic as a global table. Every instance has a complete copy, so streams can join it by any key. */
   globalTable<K, V>(
     topic: string | Topic<K, V>,
     options: Consumed<K, V> & Materialized<K, NonNullable<V>> = {},
@@ -140,14 +166,14 @@ export class StreamsBuilder {
     return new GlobalKTable({ graph, key, value: serdes.value, view: table.view(), store: options.store })
   }
 
-  /** A store for processors that are connected to it by name. */
+  /** Adds a state store that processors can connect to by name. */
   addStateStore<S extends StateStore>(builder: StoreBuilder<S>): this {
     const { root } = this.#graph
     this.#graph.add([root], new GraphNode(builder.name, (topology) => topology.addStateStore(builder)))
     return this
   }
 
-  /** A store that every instance fills from a whole topic, by a processor of one's own. */
+  /** Adds a global store, which every instance fills from all partitions of a topic with a custom processor. */
   addGlobalStore<K, V>(
     builder: StoreBuilder,
     topic: string | Topic<K, V>,
@@ -165,14 +191,16 @@ export class StreamsBuilder {
     return this
   }
 
+  /** Builds the topology. Throws a `StreamsError` if it is invalid, for example if a serde is missing. */
   build(): Topology {
     const { defaults = {}, stores = {}, ensureExplicitInternalResourceNaming } = this.#options
     const topology = this.#graph.toTopology(defaults, stores)
-    if (ensureExplicitInternalResourceNaming) refuseGeneratedNames(topology)
+    if (ensureExplicitInternalResourceNaming) rejectGeneratedNames(topology)
     return topology
   }
 }
 
+/** The input of a stream: a topic name, several names, a pattern, or a typed topic. */
 export type TopicsToRead<K, V> = string | readonly string[] | RegExp | Topic<K, V>
 
 function toRead<K, V>(
@@ -192,7 +220,7 @@ function toRead<K, V>(
 
 const GENERATED_NAME = /[A-Z]-\d{10}(-|$)/
 
-function refuseGeneratedNames({ stores, internalTopics }: Topology): void {
+function rejectGeneratedNames({ stores, internalTopics }: Topology): void {
   const generated = [...stores.keys(), ...internalTopics.keys()].filter((name) => GENERATED_NAME.test(name))
   if (generated.length === 0) return
   throw new StreamsError('topology', `these stores and topics need explicit names: ${generated.join(', ')}`)

@@ -6,7 +6,7 @@ import { TopologyTestDriver } from '../testing/index.ts'
 const values = topic('values', { key: string(), value: string() })
 const options = { cacheMaxBytes: 0 }
 
-test('a window gives one result, when late records can come no more', async () => {
+test('emits one result per window after the grace period', async () => {
   const builder = new StreamsBuilder()
   builder
     .stream(values)
@@ -25,7 +25,7 @@ test('a window gives one result, when late records can come no more', async () =
   expect(counts.readKeyValuesToList()).toEqual([['[a@0/100]', 2]])
 })
 
-test('a key changes at most once in a while', async () => {
+test('emits at most one update per key and interval', async () => {
   const builder = new StreamsBuilder()
   builder.table(values).suppress({ until: 10 }).toStream().to('changes')
   const driver = new TopologyTestDriver(builder.build(), options)
@@ -37,7 +37,7 @@ test('a key changes at most once in a while', async () => {
   expect(changes.readKeyValuesToList()).toEqual([['a', 'second']])
 })
 
-test('fails rather than giving results too early where the program says how much may wait', async () => {
+test('fails instead of emitting early if the buffer limit is exceeded', async () => {
   const builder = new StreamsBuilder()
   builder
     .table(values)
@@ -50,7 +50,9 @@ test('fails rather than giving results too early where the program says how much
   await expect(input.pipeInput('b', 'x')).rejects.toThrow('held-store is full: it holds 2 changes')
 })
 
-test('only windows can close', () => {
+test('rejects windowCloses on a table without windows', () => {
   const table = new StreamsBuilder().table(values)
-  expect(() => table.suppress({ until: 'windowCloses' })).toThrow('only the windows of a windowed table can close')
+  expect(() => table.suppress({ until: 'windowCloses' })).toThrow(
+    "suppress until 'windowCloses' needs a windowed table",
+  )
 })

@@ -7,18 +7,21 @@ import { SuppressionBuffer } from '../state/suppression-buffer.ts'
 import type { Named } from './options.ts'
 import type { TablePart } from './table-part.ts'
 
-/** Until when the changes of a table wait, and how many may. */
+/** Options for `KTable.suppress`: how long updates are buffered, and the limits of the buffer. */
 export interface Suppressed extends Named {
-  /** `windowCloses` gives one result for each window; a duration gives at most one change of a key in that time. */
+  /**
+   * `windowCloses` emits one final result per window. A duration emits at most one update per key in that much stream
+   * time.
+   */
   readonly until: 'windowCloses' | Duration
   readonly maxRecords?: number | undefined
   readonly maxBytes?: number | undefined
   /**
-   * `emitEarly` sends on the oldest changes, and is what is meant with a duration. `shutDown` fails rather than giving results too
-   * early; with `windowCloses` there is nothing else.
+   * What happens when the buffer is full. `emitEarly`, the default with a duration, emits the oldest updates.
+   * `shutDown` fails instead, and is the only choice with `windowCloses`.
    */
   readonly whenFull?: 'shutDown' | 'emitEarly' | undefined
-  /** False loses what waits with the machine. */
+  /** Set to false to disable the buffer's changelog. Buffered updates are then lost if the task stops. */
   readonly logging?: boolean | undefined
 }
 
@@ -39,10 +42,10 @@ export function suppressTable<K, V>(table: TablePart<K, V>, options: Suppressed)
     )
   }
   if (isFinalOnly && graceMs === undefined) {
-    throw new StreamsError('topology', 'only the windows of a windowed table can close, which suppress waits for')
+    throw new StreamsError('topology', "suppress until 'windowCloses' needs a windowed table")
   }
   if (isFinalOnly && whenFull === 'emitEarly') {
-    throw new StreamsError('topology', 'suppress cannot wait for the end of a window and send its result early too')
+    throw new StreamsError('topology', "suppress until 'windowCloses' cannot be combined with whenFull: 'emitEarly'")
   }
   const name = options.name ?? graph.nameStep('KTABLE-SUPPRESS-')
   const store = options.name === undefined ? graph.nameStore('KTABLE-SUPPRESS-') : `${options.name}-store`

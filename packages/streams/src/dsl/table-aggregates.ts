@@ -5,7 +5,10 @@ import type { Materialized, Named } from './options.ts'
 import { storeNameOf, tableStore } from './stores.ts'
 import type { GroupedTablePart, TablePart } from './table-part.ts'
 
-/** The aggregate of a table by another key. Its changes go through a topic that brings the values of a key together. */
+/**
+ * Adds the aggregation of a regrouped table to the graph. Updates pass through a repartition topic, keyed by the new
+ * key.
+ */
 export function aggregateTable<K, V, A>(
   grouped: GroupedTablePart<K, V>,
   prefix: string,

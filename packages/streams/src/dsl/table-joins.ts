@@ -14,19 +14,19 @@ import { isMaterialized, storeNameOf, tableStore } from './stores.ts'
 import { partitionedForJoin, processorNode, type StreamPart } from './stream-part.ts'
 import type { GlobalTablePart, TablePart } from './table-part.ts'
 
-/** How a stream is joined with a table. */
+/** Options for a stream-table join. */
 export interface Joined<K, V> extends Named {
   readonly key?: Serde<K> | undefined
   readonly value?: Serde<V> | undefined
-  /** How long records wait for late versions of the table, which has to have a `history`. */
+  /** How long stream records are buffered to wait for late table updates. The table must have a `history`. */
   readonly grace?: Duration | undefined
 }
 
-/** How two tables are joined by key in an inner join. */
+/** Options for an inner table-table join by key. */
 export interface InnerJoined extends Named {
   /**
-   * Deletes the result also if both rows are deleted between two commits. Kafka Streams then sends no tombstone, because
-   * each deletion finds the other row gone from the cache already. Off by default, to produce Kafka's records.
+   * Emits a tombstone even if both rows are deleted between two commits. Kafka Streams emits none in that case, because
+   * each deletion finds the other row already gone from the cache. The default is false, to match Kafka's output.
    */
   readonly sendsAllDeletes?: boolean | undefined
 }
@@ -114,7 +114,7 @@ export function joinTables<K, L, R, J>(
   options: Materialized<K, J> & InnerJoined,
 ): TablePart<K, J> {
   const { graph } = left
-  // Without a name its store still exists: the join says how to keep its values.
+  // Store options materialize the result even if they do not name the store.
   const store = isMaterialized(options) ? storeNameOf(graph, 'KTABLE-MERGE-', options) : undefined
   const merge = graph.nameStep('KTABLE-MERGE-', options.name)
   const joinLeft = graph.namePart('KTABLE-JOINTHIS-', options.name, '-join-this')

@@ -4,7 +4,7 @@ import type { GraphNode } from '../graph/graph-node.ts'
 import type { TableOperator } from '../operators/table-operator.ts'
 import type { TableView } from '../operators/table-view.ts'
 
-/** What the builder knows of a table. */
+/** The build-time state of a table. */
 export interface TablePart<K, V> {
   readonly graph: Graph
   readonly node: GraphNode
@@ -12,27 +12,27 @@ export interface TablePart<K, V> {
   readonly value: Serde<V> | undefined
   readonly sources: ReadonlySet<string>
   readonly operator: TableOperator<K, V>
-  /** Undefined where its store has no name to ask by. */
+  /** The name for interactive queries, or undefined if the table has no named store. */
   readonly store: string | undefined
-  /** How long after the end of a window its value may still change; undefined for tables without windows. */
+  /** How long after a window's end its value may still change. Undefined for tables without windows. */
   readonly graceMs?: number | undefined
-  /** How far back it knows what its values were; undefined if it does not. */
+  /** The history retention of a versioned table. Undefined for other tables. */
   readonly historyMs?: number | undefined
-  /** Whether its changes come from a versioned store. If undefined, `historyMs` decides. */
+  /** Whether the table's updates come from a versioned store. If undefined, `historyMs` decides. */
   readonly isVersioned?: boolean | undefined
 }
 
-/** What the builder knows of a table that is grouped by another key. */
+/** The build-time state of a table grouped by a new key. */
 export interface GroupedTablePart<K, V> {
   readonly graph: Graph
   readonly node: GraphNode
   readonly key: Serde<K> | undefined
   readonly value: Serde<V> | undefined
-  /** Of the topic that brings the values of a key together. */
+  /** The name of the repartition topic, if the user chose one. */
   readonly name: string | undefined
 }
 
-/** What the builder knows of a global table. */
+/** The build-time state of a global table. */
 export interface GlobalTablePart<K, V> {
   readonly graph: Graph
   readonly key: Serde<K> | undefined

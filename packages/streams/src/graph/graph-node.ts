@@ -11,36 +11,42 @@ export interface SourceTraits {
 }
 
 export interface RepartitionTraits {
-  /** With `-repartition` at its end. */
+  /** The topic name, including the `-repartition` suffix. */
   readonly topic: string
   readonly key: Serde<unknown> | undefined
   readonly value: Serde<unknown> | undefined
-  /** Those that a program asks for by name stay as they are. */
+  /** Whether the optimizer may merge this repartition with others. False for explicit `repartition()` calls. */
   readonly canMerge: boolean
 }
 
 export interface NodeTraits {
   readonly changesKey?: boolean
   readonly changesValue?: boolean
-  /** Its parents keep the windows of two streams. After the self-join optimisation only the left one remains. */
+  /**
+   * True for a stream-stream join. Its parents write the two window stores; the self-join optimization leaves only the
+   * left one.
+   */
   readonly joinsStreams?: boolean
   readonly source?: SourceTraits
   readonly repartition?: RepartitionTraits
-  /** It has an answer for records without a key, which repartitions before it therefore pass on. */
+  /** True if the node handles records with a null key, so upstream repartitions must not drop them. */
   readonly acceptsNullKeys?: boolean
 }
 
-/** Writes the step, and what it is made of, into the topology. */
+/** Adds the processors, sources and sinks of a graph node to the topology. */
 export type WriteStep = (topology: Topology, parents: readonly string[], node: GraphNode) => void
 
-/** A step of the program before the topology exists: the optimiser may still move, merge and replace it. */
+/**
+ * A node of the logical graph that the DSL builds. The optimizer may move, merge or replace it before the topology is
+ * created.
+ */
 export class GraphNode {
-  /** What the steps behind it get their records from. */
+  /** The name of the topology node that this node's children use as their parent. */
   readonly name: string
   readonly parents: GraphNode[] = []
   readonly children: GraphNode[] = []
   readonly traits: NodeTraits
-  /** When its turn to be written comes. */
+  /** The creation order, which determines when the node is added to the topology. */
   order = -1
   readonly #write: WriteStep
 

@@ -5,10 +5,10 @@ import { mergeSelfJoins } from './merge-self-joins.ts'
 import { mergeSources } from './merge-sources.ts'
 import { StepNames } from './step-names.ts'
 
-/** What `topology.optimization` may name. */
+/** A value of Kafka's `topology.optimization` setting. */
 export type Optimization = 'reuse.ktable.source.topics' | 'merge.repartition.topics' | 'single.store.self.join'
 
-/** The program as its calls made it. */
+/** The logical graph that the DSL calls build, before optimization. */
 export class Graph extends StepNames {
   readonly root: GraphNode = new GraphNode('', () => {})
   readonly optimizations: ReadonlySet<Optimization>
@@ -26,12 +26,15 @@ export class Graph extends StepNames {
     return node
   }
 
-  /** Notes sources whose topics need the same number of partitions. */
+  /** Records source nodes whose topics must have the same number of partitions. */
   copartition(...groups: readonly ReadonlySet<string>[]): void {
     this.#copartitioned.push(new Set(groups.flatMap((sources) => [...sources])))
   }
 
-  /** Writes each step once those before it are written, the oldest first. */
+  /**
+   * Optimizes the graph and converts it to a topology. Nodes are added in creation order, each after all of its
+   * parents.
+   */
   toTopology(defaults: DefaultSerdes, storeDefaults: StoreDefaults): Topology {
     mergeSources(this.root)
     if (this.optimizations.has('merge.repartition.topics')) mergeRepartitions(this.root)
@@ -43,7 +46,7 @@ export class Graph extends StepNames {
       waiting.sort((a, b) => a.order - b.order)
       const node = waiting.shift()!
       if (written.has(node)) continue
-      // The last of its parents puts it into the queue again.
+      // The node is queued again when its last parent has been added.
       if (!node.parents.every((parent) => written.has(parent))) continue
       node.write(topology)
       written.add(node)

@@ -2,8 +2,8 @@ import type { GraphNode } from './graph-node.ts'
 import { repartitionNode } from './repartition.ts'
 
 /**
- * Where a step that changes the key has several repartitions behind it, one right behind that step does for all. It keeps
- * the topic of the first.
+ * `merge.repartition.topics`: replaces the repartitions downstream of a key change with a single one directly after it.
+ * The merged repartition keeps the topic name of the first.
  */
 export function mergeRepartitions(root: GraphNode): void {
   const changes: GraphNode[] = []
@@ -11,13 +11,13 @@ export function mergeRepartitions(root: GraphNode): void {
     if (node.traits.changesKey) changes.push(node)
   })
   for (const keyChange of changes.sort((a, b) => b.order - a.order)) {
-    const found = repartitionsBehind(keyChange)
+    const found = downstreamRepartitions(keyChange)
     const first = found[0]
     if (first === undefined) continue
     const merged = repartitionNode(first.traits.repartition!.topic, first.traits.repartition!)
     merged.order = keyChange.order
     for (const repartition of found) {
-      const entry = childOnTheWay(keyChange, repartition)
+      const entry = childLeadingTo(keyChange, repartition)
       for (const parent of [...repartition.parents]) {
         parent.removeChild(repartition)
         for (const child of repartition.children) {
@@ -35,8 +35,8 @@ export function mergeRepartitions(root: GraphNode): void {
   }
 }
 
-/** Those that no other change of the key, or of the value, lies before. */
-function repartitionsBehind(keyChange: GraphNode): GraphNode[] {
+/** Finds the mergeable repartitions downstream of a key change with no other key or value change in between. */
+function downstreamRepartitions(keyChange: GraphNode): GraphNode[] {
   const found = new Set<GraphNode>()
   const look = (node: GraphNode) => {
     for (const child of node.children) {
@@ -48,7 +48,7 @@ function repartitionsBehind(keyChange: GraphNode): GraphNode[] {
   return [...found].sort((a, b) => a.order - b.order)
 }
 
-function childOnTheWay(from: GraphNode, to: GraphNode): GraphNode {
+function childLeadingTo(from: GraphNode, to: GraphNode): GraphNode {
   const leadsThere = (node: GraphNode): boolean => node === to || node.children.some(leadsThere)
   return from.children.find(leadsThere)!
 }

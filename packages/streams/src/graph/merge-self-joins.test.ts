@@ -16,7 +16,7 @@ async function selfJoin(optimization: 'all' | 'none', times: readonly number[]) 
   return { storeCount: driver.stores.size, results: driver.createOutputTopic(topic('out', serdes)).readValuesToList() }
 }
 
-test('a self-join over one store gives the results of the join over two, in the same order', async () => {
+test('a self-join with one store produces the same results, in the same order, as with two', async () => {
   const property = fc.asyncProperty(fc.array(fc.nat(40)), async (times) => {
     const { results } = await selfJoin('none', times)
     expect(await selfJoin('all', times)).toEqual({ storeCount: 1, results })

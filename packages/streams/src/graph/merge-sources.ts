@@ -1,7 +1,7 @@
 import { StreamsError } from '../errors.ts'
 import type { GraphNode } from './graph-node.ts'
 
-/** Streams of one topic share its source: a topic can have only one. */
+/** Merges streams that read the same topics into one source node, because a topic can have only one. */
 export function mergeSources(root: GraphNode): void {
   const sources: GraphNode[] = []
   for (const node of [...root.children]) {

@@ -16,14 +16,17 @@ export interface RepartitionNames {
   readonly source: string
 }
 
-/** A repartition by a topic of its own. `name` is a store's or a step's; numbered names give numbered steps. */
+/**
+ * Creates a repartition with its own topic. `name` is a store or node name; if it is generated, the new nodes get
+ * generated names too.
+ */
 export function newRepartition(names: StepNames, name: string, options: RepartitionOptions): GraphNode {
   const topic = `${name}-repartition`
   const numbered = useUpRepartitionNumbers(names)
   return repartitionNode(topic, options, /^KSTREAM.*-\d{10}$/.test(name) ? numbered : undefined)
 }
 
-/** The next names of a repartition's steps. Their numbers are used up whether the steps get these names or not. */
+/** Generates names for the nodes of a repartition. This consumes their numbers even if the names are not used. */
 export function useUpRepartitionNumbers(names: StepNames): RepartitionNames {
   const sink = names.nameStep('KSTREAM-SINK-')
   const filter = names.nameStep('KSTREAM-FILTER-')

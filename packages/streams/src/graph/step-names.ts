@@ -1,19 +1,19 @@
 import { checkName } from '../topology/names.ts'
 
 /**
- * Names for steps and stores. One counter numbers them all; a name that the program gives uses up its number all the same,
- * so that naming one step leaves the others' names as they are.
+ * Generates node and store names from one counter, as Kafka Streams does. An explicit name consumes its number too, so
+ * that naming one node does not rename the others.
  */
 export class StepNames {
   #count = 0
 
-  /** The name given, or the next one of that prefix. */
+  /** Returns the explicit name, or generates one with the prefix. */
   nameStep(prefix: string, given?: string): string {
     const generated = prefix + this.#number()
     return given === undefined ? generated : checkName(given)
   }
 
-  /** As `nameStep`, for a step that is one of several of one call: its name is the given one with `suffix`. */
+  /** Like `nameStep`, for one of several nodes that a DSL call creates. An explicit name gets `suffix` appended. */
   namePart(prefix: string, given: string | undefined, suffix: string): string {
     return this.nameStep(prefix, given === undefined ? undefined : given + suffix)
   }

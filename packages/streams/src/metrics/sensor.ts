@@ -2,7 +2,7 @@ import type { Clock } from '@ottla/platform'
 
 /** Kafka's `metrics.sample.window.ms`. Statistics cover the current window and the one before it. */
 const WINDOW_MS = 30_000
-/** Keeps the rate of a new sensor from spiking. */
+/** The minimum time span for computing a rate, so that a new sensor does not report a spike. */
 const SPAN_MS_MIN = 1000
 
 class Window {
@@ -17,15 +17,18 @@ export interface Statistics {
   readonly total: number
   /** Events per second. */
   readonly rate: number
-  /** The share of the time that the events took, for values in milliseconds. */
+  /** The fraction of elapsed time that the events took, if their values are milliseconds. */
   readonly ratio: number
-  /** NaN without recent events, as are `min` and `max`. */
+  /** The average value. Like `min` and `max`, it is NaN without recent events. */
   readonly avg: number
   readonly min: number
   readonly max: number
 }
 
-/** Counts events and a value of each, such as its duration. Callers record a whole slice at once, never single records. */
+/**
+ * Counts events and a value for each, such as its duration. Callers record a whole batch of events at once, never
+ * single records.
+ */
 export class Sensor {
   total = 0
   valueTotal = 0
@@ -53,7 +56,7 @@ export class Sensor {
     window.max = Math.max(window.max, sum / count)
   }
 
-  /** Follows a counter that is kept elsewhere. */
+  /** Records as many events as needed to match an external counter. */
   advanceTo(total: number): void {
     this.record(total - this.total)
   }
@@ -73,7 +76,7 @@ export class Sensor {
     }
   }
 
-  /** Returns the age of the sensor. */
+  /** Rolls the sample windows forward, and returns the sensor's age in milliseconds. */
   #roll(): number {
     const ageMs = this.#clock.monotonicMs() - this.#createdMs
     const index = Math.floor(ageMs / WINDOW_MS)

@@ -62,7 +62,7 @@ export class TaskSensors {
     return this.#stores.get(name)!
   }
 
-  /** Reads the task's counters after a slice. The last record of each input is the sample for latencies. */
+  /** Samples the task's counters after a time slice. Latencies are measured on the last record of each input. */
   sample(task: Task, input: SampledInput): void {
     this.dropped.advanceTo(task.droppedCount)
     this.enforced.advanceTo(input.enforcedCount)

@@ -4,10 +4,10 @@ import { Sensor } from './sensor.ts'
 
 /** Turns the counters of one store into rates and averages. */
 export class StoreSensors {
-  /** By operation. */
+  /** The call rates by store operation. */
   readonly calls = new Map<string, Sensor>()
   readonly samples = new Map<string, Sensor>()
-  /** By operation, in milliseconds. */
+  /** The latencies by store operation, in milliseconds. */
   readonly latencies = new Map<string, Sensor>()
   readonly hits: Sensor
   readonly #clock: Clock

@@ -7,18 +7,21 @@ import { TableForwarder } from './table-forwarder.ts'
 import type { TableOperator } from './table-operator.ts'
 import { storeView, type TableView } from './table-view.ts'
 
+/** Returns the initial value of an aggregate. */
 export type Initializer<A> = () => A
+/** Returns the aggregate after adding a record. Null deletes the aggregate. */
 export type Aggregator<K, V, A> = (key: K, value: V, aggregate: A) => MaybePromise<A | null>
+/** Combines the current aggregate with a new value of the same type. Null deletes the aggregate. */
 export type Reducer<V> = (aggregate: V, value: V) => MaybePromise<V | null>
 
-/** The aggregate of each key of a stream. Records without key or value do not count. */
+/** The operator that aggregates a stream by key, without windows. Records with a null key or value are ignored. */
 export class Aggregate<K, V, A> implements TableOperator<K, A> {
   readonly #store: string
   readonly #begin: (value: V) => A | undefined
   readonly #add: Aggregator<K, V, A>
   #sendsOldValues = false
 
-  /** `begin` gives undefined where the first value is the aggregate itself. */
+  /** `begin` returns undefined if the first value becomes the aggregate, as in `reduce`. */
   constructor(store: string, begin: (value: V) => A | undefined, add: Aggregator<K, V, A>) {
     this.#store = store
     this.#begin = begin

@@ -8,12 +8,12 @@ type Table = KTable<string, string>
 type Rows = Map<string, string>
 const serdes = { key: string(), value: string() }
 const pair = (left: string | null, right: string | null) => `${left}:${right}`
-/** The row `none` points to nothing. */
+/** Returns the foreign key of a row. The row `none` has none. */
 const foreignKeyOf = (value: string) => (value === 'none' ? null : value[0]!)
 
 interface Join {
   build(left: Table, right: Table): Table
-  /** The result for a key, by a look at both tables. */
+  /** Computes the expected result for a key directly from both tables. */
   expected(left: string | null, lookUp: (key: string | null) => string | null, key: string): string | null
 }
 
@@ -55,7 +55,7 @@ const scenario = fc.record({
   isFiltered: fc.boolean(),
 })
 
-test.each(Object.keys(joins))('%s ends with the right result, whatever the caches hold back', async (name) => {
+test.each(Object.keys(joins))('%s ends with the correct result, whichever updates the caches delay', async (name) => {
   const join = joins[name]!
   const property = fc.asyncProperty(scenario, async ({ changes, cached, cacheMaxBytes, isFiltered }) => {
     const builder = new StreamsBuilder({ defaults: serdes })

@@ -3,10 +3,10 @@ import type { RecordContext } from '../state/state-store.ts'
 import type { OperatorContext } from './operator.ts'
 
 /**
- * Keys whose join result may be stale, and has to be checked at the next commit.
+ * Keys whose join result may be stale and has to be checked at the next commit.
  *
- * A join reads the other table through its cache, and relies on that table to report later changes. But a cache reports
- * nothing for a row that is created and deleted between two commits, and a join ignores a change that it cannot match.
+ * A join reads the other table through its cache, and relies on that table to emit later updates. But a cache emits
+ * nothing for a row that is created and deleted between two commits, and a join ignores an update that it cannot match.
  */
 export class CommitChecks<T> {
   readonly #waiting = new Map<string, { readonly item: T; readonly record: RecordContext }>()
@@ -33,7 +33,7 @@ export class CommitChecks<T> {
     this.#isScheduled = true
   }
 
-  /** Cancels the check of a key, and returns it. */
+  /** Cancels the check of a key and returns its item. */
   take(id: string): T | undefined {
     const item = this.get(id)
     this.#waiting.delete(id)

@@ -6,7 +6,7 @@ import { TopologyTestDriver } from '../testing/index.ts'
 const clicks = topic('clicks', { key: string(), value: string() })
 const START_MS = Date.UTC(2026, 0, 31)
 
-/** Reads ten minutes of records while the wall clock stands still, and one more after the emit interval. */
+/** Processes ten minutes of records while the wall clock is stopped, and one more record after the emit interval. */
 async function readBacklog(
   windows: TimeWindows | SlidingWindows | SessionWindows,
   { emitIntervalMs, restartEvery }: { readonly emitIntervalMs: number; readonly restartEvery?: number },

@@ -44,7 +44,7 @@ async function resume(committed: Record<string, number>) {
 test.each([
   ['the store, as Kafka commits it', { counts: 15 }],
   ['the step, as version 0.1 commits it', { step: 15 }],
-])('continues from the progress under the name of %s', async (_, committed) => {
+])('resumes from progress stored under the name of %s', async (_, committed) => {
   expect(await resume(committed)).toEqual({ starts: [10], metadata: { counts: 25, 'time:step': 25 } })
 })
 

@@ -12,21 +12,24 @@ export interface FinalResult<K, A> {
 interface Expiry {
   readonly store: { expiresSegment(fromMs: number, toMs: number): boolean }
   readonly clock: StreamClock
-  /** The stream time minus this is the close time. */
+  /** The grace period: stream time minus this delay is the time up to which windows are closed. */
   readonly closeDelayMs: number
 }
 
-/** Sends on the results of windows that have closed, each once. */
+/** Emits the result of each window once, after the window has closed. */
 export class FinalResults<K, A> {
   readonly #context: OperatorContext<Windowed<K>, Change<A>>
   readonly #intervalMs: number
   readonly #closedBetween: (after: number, until: number) => Iterable<FinalResult<K, A>>
-  #nextLookMs: number
+  #nextScanMs: number
   readonly #store: string
-  /** Committed with the offsets, under the name of the store as in Kafka, so a restart does not emit a window again. */
+  /**
+   * The close time up to which results were emitted. It is committed with the offsets under the store's name, as in
+   * Kafka, so that a restart does not emit a window again.
+   */
   readonly #progress: Map<string, number>
 
-  /** `closedBetween` finds the windows that closed after one time of the stream, and until another. */
+  /** `closedBetween` returns the windows that closed between two close times. */
   constructor(
     context: OperatorContext<Windowed<K>, Change<A>>,
     store: string,
@@ -37,25 +40,25 @@ export class FinalResults<K, A> {
     this.#progress = context.processorMetadata
     this.#intervalMs = context.emitIntervalMs
     this.#closedBetween = closedBetween
-    this.#nextLookMs = context.currentSystemTimeMs + this.#intervalMs
-    // Offsets from version 0.1 have the progress under the name of the step.
+    this.#nextScanMs = context.currentSystemTimeMs + this.#intervalMs
+    // Offsets committed by version 0.1 store the progress under the node's name.
     const byStep = this.#progress.get(context.name)
     if (byStep === undefined) return
     this.#progress.delete(context.name)
     this.#progress.set(store, Math.max(byStep, this.#progress.get(store) ?? -1))
   }
 
-  /** Looks again only after a while by the clock: a look goes through the whole store. */
+  /** Emits closed windows, at most once per emit interval of wall-clock time, because this scans the store. */
   emit(closeTime: number, headers: StreamRecord<K, A>['headers']): MaybePromise<void> {
     const now = this.#context.currentSystemTimeMs
-    if (now < this.#nextLookMs) return
-    this.#nextLookMs = now + this.#intervalMs
+    if (now < this.#nextScanMs) return
+    this.#nextScanMs = now + this.#intervalMs
     return this.#emitUntil(closeTime, headers)
   }
 
   /**
    * Wraps an operator's function so that no result expires while `emit` waits for the wall clock. A task that works
-   * through a backlog passes hours of stream time in one interval.
+   * through a backlog can pass hours of stream time in one emit interval.
    */
   beforeExpiry<V>(
     process: (record: StreamRecord<K, V>) => MaybePromise<void>,
@@ -64,16 +67,17 @@ export class FinalResults<K, A> {
     if (this.#intervalMs === 0) return process
     return (record) => {
       if (!store.expiresSegment(clock.time, record.timestamp)) return process(record)
-      // The segment may also hold windows that only this record closes, so its own `emit` must not wait either.
-      this.#nextLookMs = 0
+      // The expiring segment may also hold windows that only this record closes, so the record's own `emit` must not be
+      // throttled either.
+      this.#nextScanMs = 0
       return whenReady(this.#emitUntil(clock.time - closeDelayMs, record.headers), () => process(record))
     }
   }
 
   #emitUntil(closeTime: number, headers: StreamRecord<K, A>['headers']): MaybePromise<void> {
-    const lookedUntil = this.#progress.get(this.#store) ?? -1
-    if (closeTime <= lookedUntil) return
-    const closed = [...this.#closedBetween(lookedUntil, closeTime)]
+    const emittedUntil = this.#progress.get(this.#store) ?? -1
+    if (closeTime <= emittedUntil) return
+    const closed = [...this.#closedBetween(emittedUntil, closeTime)]
     this.#progress.set(this.#store, closeTime)
     return inOrder(closed, ({ key, value, timestamp }) =>
       this.#context.forward(

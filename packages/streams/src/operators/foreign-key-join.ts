@@ -21,18 +21,18 @@ type Bytes = Uint8Array
 type SubscriptionStore = KeyValueStore<Bytes, ValueAndTimestamp<Subscription>>
 type RecordTime = Pick<StreamRecord<unknown, unknown>, 'timestamp' | 'headers'>
 
-/** What the steps of one join in one task share. */
+/** The state that the processors of one foreign-key join share within a task. */
 interface SharedState<K, V, F, R> {
-  /** Right keys whose value was sent to a subscriber while a cache still held it back. */
+  /** Right keys whose value was sent to a subscriber while the update was still unflushed in a cache. */
   readonly cachedAnswers: CommitChecks<F>
   right?: TableReader<F, R>
-  /** Subscribes a left row again, and asks for a response also if there is no match. */
+  /** Subscribes a left row again, requesting a response even if there is no match. */
   askAgain?: (key: K, value: V, foreignKey: F | null) => MaybePromise<void>
 }
 
 export interface ForeignKeyJoinParts<K, V, F, R, J> {
   readonly isLeft: boolean
-  /** The key of the other table that a row points to. */
+  /** Extracts the foreign key from a left row. */
   readonly foreignKeyOf: (value: V, key: K) => F | null
   readonly join: (left: V, right: R | null, key: K) => J | null
   readonly serdes: JoinSerdes<K, V, F, R>
@@ -43,8 +43,8 @@ export interface ForeignKeyJoinParts<K, V, F, R, J> {
 }
 
 /**
- * The join of a table with another one that its rows point to. A row subscribes to the key that it points to; the other table
- * answers now and whenever that key changes; the row is joined with the answer if it is still the same.
+ * The processors of a foreign-key join. A left row subscribes to its foreign key. The right side responds immediately,
+ * and again whenever that key changes. The left side joins the response with the row, if the row has not changed since.
  */
 export class ForeignKeyJoin<K, V, F, R, J> {
   readonly #parts: ForeignKeyJoinParts<K, V, F, R, J>
@@ -53,7 +53,7 @@ export class ForeignKeyJoin<K, V, F, R, J> {
     this.#parts = parts
   }
 
-  /** Behind the left table: tells the right one what changed. */
+  /** Creates the processor after the left table, which turns its updates into subscriptions. */
   subscribing(): Processor<K, Change<V>, F | null, Subscription> {
     const { isLeft, foreignKeyOf } = this.#parts
     return this.#operator((processing: OperatorContext<F | null, Subscription>, codec) => {
@@ -72,7 +72,7 @@ export class ForeignKeyJoin<K, V, F, R, J> {
         const send = senderFor(key, newValue, record)
         const oldKey = oldValue === null ? null : foreignKeyOf(oldValue, key)
         const newKey = newValue === null ? null : foreignKeyOf(newValue, key)
-        // Without a key to point to, only a left join has a result.
+        // With a null foreign key, only a left join has a result.
         if (newKey === null && !isLeft) return oldKey === null ? undefined : send(oldKey, Instruction.forgetAndAnswer)
         const hasMoved = oldKey !== null && !codec.isSameKey(oldKey, newKey)
         const hasToAnswer = isLeft || hasMoved
@@ -83,7 +83,7 @@ export class ForeignKeyJoin<K, V, F, R, J> {
     })
   }
 
-  /** Beside the right table: remembers who points to which key. */
+  /** Creates the right-side processor that stores subscriptions by foreign key. */
   receiving(): Processor<F | null, Subscription, F | null, Subscription> {
     return this.#operator((processing, codec) => {
       const store = processing.getStateStore<SubscriptionStore>(this.#parts.store)
@@ -102,7 +102,7 @@ export class ForeignKeyJoin<K, V, F, R, J> {
     })
   }
 
-  /** Answers a subscription with what the right table holds. */
+  /** Creates the processor that responds to a subscription with the right table's current value. */
   answering(): Processor<F | null, Subscription, Bytes, SubscriptionResponse> {
     return this.#operator((processing, codec) => {
       const table = this.#parts.rightView.open(processing)
@@ -124,7 +124,7 @@ export class ForeignKeyJoin<K, V, F, R, J> {
     })
   }
 
-  /** Behind the right table: answers all who point to a key that changed. */
+  /** Creates the processor after the right table, which sends each update to all subscribers of its key. */
   announcing(): Processor<F, Change<R>, Bytes, SubscriptionResponse> {
     return this.#operator((processing, codec) => {
       const store = processing.getStateStore<SubscriptionStore>(this.#parts.store)
@@ -150,14 +150,17 @@ export class ForeignKeyJoin<K, V, F, R, J> {
     })
   }
 
-  /** Beside the left table again: joins the row with the answer, if the row is what it was when it asked. */
+  /**
+   * Creates the left-side processor that joins a response with its row, unless the row has changed since it subscribed.
+   */
   resolving(): Processor<K, SubscriptionResponse, K, J | null> {
     const { isLeft, join, foreignKeyOf, leftView } = this.#parts
     return this.#operator((processing, codec) => {
       const table = leftView.open(processing)
       const idOf = (key: K) => toRowKey(codec.keyBytes(key))
-      // A response that would delete a result is dropped if its row has changed since. The change may bring no other
-      // response: an inner join gets none for a missing right row, and a cache may never report the change.
+      // A response that would delete a result is dropped if its row has changed since. No other response may follow: an
+      // inner join gets none for a missing right row, and a cache may never emit the change. So such keys are rechecked
+      // at commit.
       const droppedDeletions = new CommitChecks<K>()
       droppedDeletions.checkWith(processing, (key) => {
         const row = table.read(key)

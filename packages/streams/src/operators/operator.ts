@@ -3,7 +3,7 @@ import type { Processor, ProcessorContext } from '../processor.ts'
 import type { StreamRecord } from '../record.ts'
 import type { RecordContext } from '../state/state-store.ts'
 
-/** What an operator does with one record, once its context is known. */
+/** The function with which an initialized operator processes one record. */
 export type Work<KIn, VIn> = (record: StreamRecord<KIn, VIn>) => MaybePromise<void>
 
 /** The largest timestamp that one operator has seen, or -1. It can lag behind the stream time of the task. */
@@ -11,28 +11,33 @@ export interface StreamClock {
   time: number
 }
 
-/** The context of the library's own operators, which offers more than that of an application's processors. */
+/** The context of built-in operators, which extends that of user processors. */
 export interface OperatorContext<K, V> extends ProcessorContext<K, V> {
   readonly name: string
   readonly recordContext: RecordContext
   /** Numbers that are committed with the offsets of the task. */
   readonly processorMetadata: Map<string, number>
   /**
-   * A clock that is committed with the offsets, so that a restart does not reopen closed windows. `lowerBound` is used
-   * if the offsets were committed without this clock, for example by a Java instance.
+   * Returns a stream-time clock that is committed with the offsets, so that a restart does not reopen closed windows.
+   * `lowerBound` is used if the offsets were committed without this clock, for example by a Java instance.
    */
   streamClock(name: string, lowerBound?: number): StreamClock
-  /** One value per task and `owner`, for operators that work together. */
+  /** Returns a value that is created once per task and `owner`, for operators that share state. */
   shared<T>(owner: object, create: () => T): T
   /** Runs `act` once, at the next commit, after the caches have flushed. */
   beforeCommit(act: () => MaybePromise<void>): void
-  /** Runs `act` for a record that was held back. The exception handler then sees that record, not the current one. */
+  /**
+   * Runs `act` in the context of a buffered record, so that the exception handler sees that record instead of the
+   * current one.
+   */
   runFor(record: RecordContext, act: () => MaybePromise<void>): MaybePromise<void>
   /** Repeats `act` while it fails because a schema registry is unavailable. */
   retrying<T>(act: () => MaybePromise<T>): MaybePromise<T>
 }
 
-/** A processor that needs nothing but its context. It must wait for every promise that `forward` returns. */
+/**
+ * Creates a processor from a function of its context. The operator must wait for every promise that `forward` returns.
+ */
 export function operator<KIn, VIn, KOut, VOut>(
   begin: (context: OperatorContext<KOut, VOut>) => Work<KIn, VIn>,
 ): Processor<KIn, VIn, KOut, VOut> {

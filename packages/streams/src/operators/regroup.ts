@@ -11,15 +11,15 @@ import type { TableOperator } from './table-operator.ts'
 import { storeView, type TableView } from './table-view.ts'
 
 /**
- * Groups a table by another key. The old value goes to the group that it leaves, then the new one to the group that it comes
- * to; both in one record where that is the same group.
+ * Creates the processor that regroups a table. It sends the old value to its old group, then the new value to its new
+ * group, or both in one record if the group is the same.
  */
 export function regrouping<K, V, K2, V2>(
   select: (key: K, value: V) => Pair<K2, V2>,
 ): Processor<K, Change<V>, K2, Change<V2>> {
   return operator((context) => (record) => {
     const { newValue, oldValue, isLatest } = record.value
-    // A late version of a value changes nothing that is grouped.
+    // An out-of-order update of a versioned table does not affect the aggregates.
     if (!isLatest) return
     const chosen = (value: V | null): Pair<K2, V2> | undefined => {
       if (value === null) return undefined
@@ -38,13 +38,13 @@ export function regrouping<K, V, K2, V2>(
 
 export interface RegroupedAggregateOptions<K, V, A> {
   readonly store: string
-  /** Undefined where the first value is the aggregate itself. */
+  /** Returns the initial aggregate, or undefined if the first value becomes the aggregate. */
   readonly begin: (value: V) => A | undefined
   readonly add: Aggregator<K, V, A>
   readonly subtract: Aggregator<K, V, A>
 }
 
-/** The aggregate of each group of a table: what leaves it is subtracted, what comes is added. */
+/** The operator that aggregates a regrouped table by subtracting old values and adding new ones. */
 export class RegroupedAggregate<K, V, A> implements TableOperator<K, A> {
   readonly #options: RegroupedAggregateOptions<K, V, A>
   #sendsOldValues = false

@@ -12,10 +12,13 @@ import type { WindowAggregateOptions } from './window-aggregate.ts'
 import { WindowForwarder } from './window-forwarder.ts'
 import { sessionView } from './window-view.ts'
 
-/** Makes one aggregate of those of two sessions that have grown together. */
+/** Combines the aggregates of two sessions that are merged. */
 export type Merger<K, A> = (key: K, first: A, second: A) => MaybePromise<A>
 
-/** The aggregate of each key in each session. A record that joins sessions replaces them by a longer one. */
+/**
+ * The operator that aggregates per key and session. A record that connects sessions replaces them with one merged
+ * session.
+ */
 export class SessionAggregate<K, V, A> implements TableOperator<Windowed<K>, A> {
   readonly #windows: SessionWindows
   readonly #options: WindowAggregateOptions<K, V, A>
@@ -47,7 +50,7 @@ export class SessionAggregate<K, V, A> implements TableOperator<Windowed<K>, A> 
         isFinalOnly,
         sendsOldValues: this.#sendsOldValues,
       })
-      // A result is of the time at which its session ends.
+      // The timestamp of a result is the end of its session.
       store.onChange(({ key, newEntry, oldEntry }, { headers }) =>
         forwarder.sendOn({ key, newValue: newEntry, oldValue: oldEntry, timestamp: key.window.endMs, headers }),
       )

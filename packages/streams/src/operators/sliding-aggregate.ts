@@ -10,22 +10,22 @@ import { WindowAggregate, type WindowAggregateOptions, type WindowUpdates } from
 
 type Entry<A> = ValueAndTimestamp<A>
 
-/** What the windows around a record tell of the records near it. */
+/** Information about neighbouring records, gathered from the sliding windows around a record. */
 interface Surroundings<A> {
   readonly starts: Set<number>
-  /** The time of the last record before this one. */
+  /** The timestamp of the previous record. */
   previous: number | undefined
-  /** What the last window before this record holds. */
+  /** The aggregate of the last window that ends before this record. */
   left: Entry<A> | undefined
-  /** What the first window holds that reaches beyond this record. */
+  /** The aggregate of the first window found that extends beyond this record. */
   right: Entry<A> | undefined
   hasLeftWindow: boolean
 }
 
 /**
- * The aggregate of each key in windows that end with a record or begin right behind one. A record adds to all windows
- * around it, and opens up to three: one that ends with it, one behind it, and one behind the record before. Null values do
- * not count here.
+ * The operator that aggregates per key and sliding window. Each window ends at a record or starts just after one. A
+ * record updates all windows that contain it and creates up to three: one that ends at it, one that starts after it,
+ * and one that starts after the previous record. Null values are ignored.
  */
 export class SlidingAggregate<K, V, A> extends WindowAggregate<K, V, A> {
   readonly #windows: SlidingWindows
@@ -97,7 +97,7 @@ export class SlidingAggregate<K, V, A> extends WindowAggregate<K, V, A> {
       break
     }
     return whenReady(this.#addToEach(updates, record, holding, closeTime), () =>
-      whenReady(this.#openBehindPrevious(updates, record, around, closeTime), () =>
+      whenReady(this.#openAfterPrevious(updates, record, around, closeTime), () =>
         whenReady(this.#openLeft(updates, record, around, closeTime), () =>
           this.#openRight(updates, record, around, closeTime),
         ),
@@ -105,7 +105,9 @@ export class SlidingAggregate<K, V, A> extends WindowAggregate<K, V, A> {
     )
   }
 
-  /** Near time zero all records share the window that begins there. */
+  /**
+   * Adds a record whose timestamp is below the window size. All such records share the window that starts at time zero.
+   */
   #addEarly(updates: WindowUpdates<K, V, A>, record: StreamRecord<K, V>, closeTime: number): MaybePromise<void> {
     const { differenceMs } = this.#windows
     const { key, timestamp } = record
@@ -131,7 +133,7 @@ export class SlidingAggregate<K, V, A> extends WindowAggregate<K, V, A> {
     if (first !== null && first.timestamp > timestamp) around.right ??= first
     return whenReady(this.#addToEach(updates, record, holding, closeTime), () =>
       whenReady(this.#openRight(updates, record, around, closeTime), () =>
-        whenReady(this.#openBehindPrevious(updates, record, around, closeTime), () =>
+        whenReady(this.#openAfterPrevious(updates, record, around, closeTime), () =>
           this.#addTo(updates, record, { startMs: 0, endMs: differenceMs }, first, closeTime),
         ),
       ),
@@ -147,7 +149,7 @@ export class SlidingAggregate<K, V, A> extends WindowAggregate<K, V, A> {
     return inOrder(windows, ([window, entry]) => this.#addTo(updates, record, window, entry, closeTime))
   }
 
-  #openBehindPrevious(
+  #openAfterPrevious(
     updates: WindowUpdates<K, V, A>,
     record: StreamRecord<K, V>,
     { previous, starts }: Surroundings<A>,
@@ -173,7 +175,7 @@ export class SlidingAggregate<K, V, A> extends WindowAggregate<K, V, A> {
     return this.#addTo(updates, record, { startMs, endMs: record.timestamp }, (hasOthers && left) || null, closeTime)
   }
 
-  /** The window behind the record holds what came later, and not the record itself. */
+  /** Creates the window that starts just after the record. It contains only later records. */
   #openRight(
     updates: WindowUpdates<K, V, A>,
     record: StreamRecord<K, V>,

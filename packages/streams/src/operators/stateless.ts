@@ -3,12 +3,13 @@ import type { Processor } from '../processor.ts'
 import type { StreamRecord } from '../record.ts'
 import { operator } from './operator.ts'
 
-/** A function of a record's value, which may look at the key too. */
+/** A function of a record's value and, optionally, its key. It may be asynchronous. */
 export type ValueMapper<K, V, R> = (value: V, key: K) => MaybePromise<R>
 
-/** A function of a record's key and value that makes another key. */
+/** A function of a record's key and value, typically to compute a new key. It may be asynchronous. */
 export type KeyValueMapper<K, V, R> = (key: K, value: V) => MaybePromise<R>
 
+/** A key and a value. */
 export type Pair<K, V> = readonly [key: K, value: V]
 
 export function filtering<K, V>(predicate: ValueMapper<K, V, boolean>, isWanted: boolean): Processor<K, V, K, V> {
@@ -60,7 +61,7 @@ export function mappingToPairs<K, V, K2, V2>(
   )
 }
 
-/** Lets the program look at each record, before the steps behind get it. */
+/** Creates a processor that calls a function for each record before forwarding it. */
 export function peeking<K, V>(look: ValueMapper<K, V, void>): Processor<K, V, K, V> {
   return operator((context) => (record) => whenReady(look(record.value, record.key), () => context.forward(record)))
 }
@@ -69,7 +70,7 @@ export function passingOn<K, V>(): Processor<K, V, K, V> {
   return operator((context) => (record) => context.forward(record))
 }
 
-/** Sends a record to the child of the first predicate that fits, and drops those that none wants. */
+/** Creates a processor that forwards a record to the child of the first matching predicate, or drops it. */
 export function branching<K, V>(
   branches: readonly { readonly child: string; readonly predicate: ValueMapper<K, V, boolean> }[],
 ): Processor<K, V, K, V> {

@@ -6,21 +6,24 @@ import type { JoinWindows } from '../windows.ts'
 import { operator } from './operator.ts'
 import { UnmatchedEmitter } from './unmatched-emitter.ts'
 
-/** Makes one value of two. A side that has none is null. */
+/** Combines the two values of a join. In a left or outer join, the missing side is null. */
 export type ValueJoiner<K, L, R, J> = (left: L, right: R, key: K) => MaybePromise<J>
 
 export interface StreamJoinSideOptions<K> {
   readonly isLeft: boolean
-  /** Records of this side that meet no other are joined with nothing. */
+  /** True if unmatched records of this side are joined with null. */
   readonly isOuter: boolean
   readonly windows: JoinWindows
   readonly otherStore: string
-  /** Where the join keeps unmatched records, if either side has to. */
+  /** The store for unmatched records, in a left or outer join. */
   readonly unmatched: string | undefined
   readonly join: ValueJoiner<K, unknown, unknown, unknown>
 }
 
-/** Forwards first and keeps the record then: a stream that is joined with itself does not meet its own record twice. */
+/**
+ * Creates the processor that writes one side of a join to its window store. It forwards before it writes, so that a
+ * self-join does not match a record with itself twice.
+ */
 export function keepingWindow<K, V>(storeName: string): Processor<K, V, K, V> {
   return operator((context) => {
     const store = context.getStateStore<WindowStore<K, V>>(storeName)
@@ -31,7 +34,10 @@ export function keepingWindow<K, V>(storeName: string): Processor<K, V, K, V> {
   })
 }
 
-/** One side of a join of two streams: looks for the records of the other side that its own may meet. */
+/**
+ * Creates the processor for one side of a stream-stream join, which looks up matching records in the other side's
+ * window store.
+ */
 export function joiningStreams<K>(options: StreamJoinSideOptions<K>): Processor<K, unknown, K, unknown> {
   const { isLeft, isOuter, windows, otherStore, unmatched: unmatchedName } = options
   const [beforeMs, afterMs] = isLeft ? [windows.beforeMs, windows.afterMs] : [windows.afterMs, windows.beforeMs]
@@ -85,7 +91,8 @@ export function joiningSelf<K>(
       clock.time = Math.max(clock.time, timestamp)
       const rights = [...store.fetch(key, timestamp - beforeMs, timestamp + afterMs)]
       const lefts = [...store.fetch(key, timestamp - afterMs, timestamp + beforeMs)]
-      // The record meets itself where a second store would have it, unless it is about to expire there. The bound is Kafka's.
+      // The record matches itself at the position that it would have in a second store, unless it would have expired
+      // there. The bound is Kafka's.
       if (timestamp > clock.time - (beforeMs + afterMs + graceMs) + 1 && beforeMs >= 0 && afterMs >= 0) {
         lefts.splice(lefts.findLastIndex(([time]) => time <= timestamp) + 1, 0, [timestamp, value])
       }

@@ -3,7 +3,7 @@ import type { ProcessorContext } from '../processor.ts'
 import { type Change, StreamRecord } from '../record.ts'
 import type { TableStore } from '../state/table-store.ts'
 
-/** Sends changes on: at once, or with the commit where a cache holds them back. */
+/** Forwards table updates: immediately, or when the store's cache flushes them. */
 export class TableForwarder<K, V> {
   readonly #context: ProcessorContext<K, Change<V>>
   readonly #isCached: boolean

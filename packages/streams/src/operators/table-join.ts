@@ -19,10 +19,10 @@ export interface TableJoinOptions<K, L, R, J> {
   readonly sendsAllDeletes: boolean
 }
 
-/** One side has read a value that the cache of the other side still held back. */
+/** Records that one side of a join has read a value that was still unflushed in the other side's cache. */
 interface CachedRead<K> {
   readonly key: K
-  /** The last value other than null that was read. */
+  /** The last non-null value that was read. */
   readonly seen: unknown
   /** Set if the reading side was deleted and could not send a tombstone, because the other side was deleted too. */
   readonly deletion: Change<unknown> | undefined
@@ -30,11 +30,11 @@ interface CachedRead<K> {
 
 interface JoinSide<K> {
   readonly checks: CommitChecks<CachedRead<K>>
-  /** This side's table. Only the other side is connected to its stores. */
+  /** The reader for this side's table. Only the other side's processor is connected to its stores. */
   reader?: TableReader<K, unknown>
 }
 
-/** The join of two tables by their keys. A change of either side looks up the other one. */
+/** The operator that joins two tables by key. An update on either side looks up the other side. */
 export class TableJoin<K, L, R, J> implements TableOperator<K, J> {
   readonly #options: TableJoinOptions<K, L, R, J>
   readonly leftView: TableView<K, L>
@@ -44,7 +44,7 @@ export class TableJoin<K, L, R, J> implements TableOperator<K, J> {
   constructor(options: TableJoinOptions<K, L, R, J>) {
     this.#options = options
     const { kind, left, right } = options
-    // A side that is joined with nothing has to tell when its own value goes.
+    // An outer side must send old values, so that the join can tell when its row is deleted.
     if (kind !== 'inner') left.sendOldValues(true)
     if (kind === 'outer') right.sendOldValues(true)
     this.rightView = right.view()
@@ -81,7 +81,7 @@ export class TableJoin<K, L, R, J> implements TableOperator<K, J> {
     return true
   }
 
-  /** The step behind the left table. */
+  /** Creates the processor for updates of the left table. */
   makeLeft(): Processor<K, Change<L>, K, Change<J>> {
     const needsOther = this.#options.kind === 'inner'
     return this.#side('left', this.rightView, needsOther, (own, other, key) => this.#joined(own, other, key))
@@ -92,7 +92,7 @@ export class TableJoin<K, L, R, J> implements TableOperator<K, J> {
     return this.#side('right', this.leftView, needsOther, (own, other, key) => this.#joined(other, own, key))
   }
 
-  /** The step where both sides come together. */
+  /** Creates the processor that merges the results of both sides. */
   makeMerge(): Processor<K, Change<J>, K, Change<J>> {
     const { store: storeName } = this.#options
     return operator((context) => {
@@ -163,7 +163,7 @@ export class TableJoin<K, L, R, J> implements TableOperator<K, J> {
         return work(new StreamRecord(read.key, change, timestamp, headers), read)
       })
       return (record) => {
-        // A late version of a value changes nothing that is joined now.
+        // An out-of-order update of a versioned table does not affect the current join result.
         if (record.key === null || !record.value.isLatest) return
         return work(record, here.checks.isEmpty ? undefined : here.checks.take(here.reader!.cache!.idOf(record.key)))
       }

@@ -8,16 +8,19 @@ import type { TableView } from './table-view.ts'
 
 export interface TableLookupOptions<K, V, KT, VT, J> {
   readonly view: TableView<KT, VT>
-  /** The table's key for a record. */
+  /** Returns the table key to look up for a record. */
   readonly keyOf: (key: K, value: V) => MaybePromise<KT | null>
   readonly join: ValueJoiner<K, V, VT | null, J>
-  /** Records that the table has nothing for are joined with null. */
+  /** True if records without a match are joined with null. */
   readonly isLeft: boolean
-  /** Where records wait for late versions of the table, and for how long. */
+  /** The store in which records wait for late table updates, and how long they wait. */
   readonly buffer?: { readonly store: string; readonly graceMs: number } | undefined
 }
 
-/** Joins each record with what the table holds at that moment, or held at the record's time if it knows. */
+/**
+ * Creates the processor of a stream-table join. It uses the table's current value, or for a versioned table the value
+ * as of the record's timestamp.
+ */
 export function lookingUp<K, V, KT, VT, J>(options: TableLookupOptions<K, V, KT, VT, J>): Processor<K, V, K, J> {
   const { view, keyOf, join, isLeft, buffer: waiting } = options
   return operator((context) => {
@@ -49,7 +52,7 @@ export function lookingUp<K, V, KT, VT, J>(options: TableLookupOptions<K, V, KT,
     }
     return (record) => {
       if (record.value === null || (record.key === null && !isLeft)) return
-      // A record without a key has nothing to wait for, and a late one has waited long enough.
+      // Records with a null key, and those older than the grace period, bypass the buffer.
       if (record.key === null || record.timestamp < clock.time - waiting.graceMs) return joined(record)
       clock.time = Math.max(clock.time, record.timestamp)
       buffer.add(record)

@@ -8,25 +8,25 @@ import { mappedView, storeView, type TableView } from './table-view.ts'
 
 export interface TableMapOptions<K, V, R> {
   readonly before: TableOperator<K, V>
-  /** Null for a key that the result does not have. */
+  /** Maps a value. Returns null to omit the key from the result. */
   readonly map: (key: K, value: V) => R | null
-  /** Made for each task, where the function has a context of its own. */
+  /** Creates the mapping function for each task, if it needs a processor context. */
   readonly begin?: (context: ProcessorContext<K, Change<R>>) => (key: K, value: V | null) => R | null
   readonly store: string | undefined
-  /** Changes from nothing to nothing go on no further. */
+  /** True for a filter, which drops updates whose old and new results are both null. */
   readonly isFilter: boolean
-  /** The table before has a history, in which a repeated deletion still matters. */
+  /** True if the upstream table is versioned, so that repeated deletes must still be forwarded. */
   readonly isAfterVersioned: boolean
 }
 
-/** Values of a table made anew, or left out: `filter` and `mapValues`. */
+/** The operator for `filter` and `mapValues` on a table. */
 export class TableMap<K, V, R> implements TableOperator<K, R> {
   readonly #options: TableMapOptions<K, V, R>
   #sendsOldValues = false
 
   constructor(options: TableMapOptions<K, V, R>) {
     this.#options = options
-    // Where the table before has a store anyway, a filter knows which deletes no step behind it has to hear of.
+    // If the upstream table has a store anyway, old values let the filter drop redundant tombstones.
     if (options.isFilter) this.#sendsOldValues = options.before.sendOldValues(false)
   }
 

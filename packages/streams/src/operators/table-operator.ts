@@ -1,12 +1,12 @@
 import type { TableView } from './table-view.ts'
 
-/** What steps behind a table may ask of it while the program is being built. */
+/** The interface through which downstream nodes configure a table while the topology is being built. */
 export interface TableOperator<K, V> {
-  /** Its present values. A table from a topic gets a store by this. */
+  /** Returns a view for looking up current values. This materializes a source table. */
   view(): TableView<K, V>
   /**
-   * Has its changes tell the old value too. False where that takes a store that the table does not have, unless
-   * `mayAddStore` gives it one.
+   * Makes the table include old values in its updates. Returns false if that needs a store that the table lacks and
+   * `mayAddStore` is false.
    */
   sendOldValues(mayAddStore: boolean): boolean
 }

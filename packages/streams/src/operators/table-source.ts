@@ -6,7 +6,7 @@ import { TableForwarder } from './table-forwarder.ts'
 import type { TableOperator } from './table-operator.ts'
 import { storeView, type TableView } from './table-view.ts'
 
-/** The first step of a table: records become changes. It keeps a store only if some step needs one. */
+/** The operator that turns records into table updates. It has a store only if some node needs one. */
 export class TableSource<K, V> implements TableOperator<K, V> {
   readonly store: string
   hasStore: boolean

@@ -10,17 +10,17 @@ import type { TableView } from './table-view.ts'
 
 export interface SuppressOptions {
   readonly store: string
-  /** How long after its time a change waits. */
+  /** How long an update is buffered, in stream time. */
   readonly waitMs: number
-  /** The time of a change is the end of its window, and deletes are no results. */
+  /** True for final window results: the wait starts at the window's end, and deletes are not emitted. */
   readonly isFinalOnly: boolean
   readonly maxRecords: number
   readonly maxBytes: number
-  /** Sends on the oldest changes early where there are too many; otherwise that is a failure. */
+  /** True if a full buffer emits its oldest updates. Otherwise a full buffer is an error. */
   readonly emitsEarly: boolean
 }
 
-/** Holds back changes of a table, of which only the last one of each key goes on. */
+/** The operator for `suppress`, which buffers updates and emits only the latest one for each key. */
 export class TableSuppress<K, V> implements TableOperator<K, V> {
   readonly #before: TableOperator<K, V>
   readonly #options: SuppressOptions
@@ -31,7 +31,7 @@ export class TableSuppress<K, V> implements TableOperator<K, V> {
     before.sendOldValues(true)
   }
 
-  /** What went on already: not what waits. */
+  /** Returns a view of the values already emitted, which excludes buffered updates. */
   view(): TableView<K, V> {
     const { store } = this.#options
     const before = this.#before.view()
@@ -61,8 +61,8 @@ export class TableSuppress<K, V> implements TableOperator<K, V> {
       const clock = context.streamClock(store)
       const isTooFull = () => buffer.count > maxRecords || buffer.bytes > maxBytes
       const isDue = () => buffer.earliestTime <= clock.time - waitMs
-      const sendWhile = (goesOn: () => boolean): MaybePromise<void> => {
-        while (goesOn()) {
+      const sendWhile = (shouldContinue: () => boolean): MaybePromise<void> => {
+        while (shouldContinue()) {
           const taken = buffer.take()
           if (taken === undefined) return
           const { key, change, record } = taken
@@ -70,7 +70,7 @@ export class TableSuppress<K, V> implements TableOperator<K, V> {
           const sent = context.runFor(record, () =>
             context.forward(new StreamRecord(key, change, record.timestamp, record.headers)),
           )
-          if (sent !== undefined) return sent.then(() => sendWhile(goesOn))
+          if (sent !== undefined) return sent.then(() => sendWhile(shouldContinue))
         }
       }
       return (record) => {

@@ -7,14 +7,20 @@ import { TableForwarder } from './table-forwarder.ts'
 import type { TableOperator } from './table-operator.ts'
 import { storeView, type TableView } from './table-view.ts'
 
-/** Makes values with a context of its own: stores, times, metadata. It answers at once, and is asked about deletes too. */
+/**
+ * Maps table values with access to stores, timestamps and record metadata. It must be synchronous, and is also called
+ * for deletes.
+ */
 export interface ValueTransformer<K, V, R> {
+  /** Called once before the first value. */
   init?(context: FixedKeyProcessorContext<K, R>): void
+  /** Returns the new value, or null to delete the key. `value` is null for a delete. */
   transform(key: K, value: V | null): R | null
+  /** Called when the task stops. */
   close?(): void
 }
 
-/** Values of a table made anew by transformers. */
+/** The operator for `transformValues` on a table. */
 export class TableTransform<K, V, R> implements TableOperator<K, R> {
   readonly #before: TableOperator<K, V>
   readonly #make: () => ValueTransformer<K, V, R>

@@ -2,19 +2,19 @@ import type { ProcessingContext } from '../processor.ts'
 import type { TableCache, TableStore } from '../state/table-store.ts'
 import type { ValueAndTimestamp } from '../state/value-form.ts'
 
-/** The present values of a table, as joins and stored steps behind it look them up. */
+/** Lookup access to the current values of a table, for joins and other downstream nodes. */
 export interface TableView<K, V> {
-  /** Stores that an operator has to be connected to before it looks. */
+  /** The stores that an operator must be connected to before it can use the view. */
   readonly stores: readonly string[]
   open(context: ProcessingContext): TableReader<K, V>
 }
 
 export interface TableReader<K, V> {
   readonly isVersioned: boolean
-  /** Undefined if no cache holds back changes that `read` already returns. */
+  /** The cache that delays updates which `read` already returns, if there is one. */
   readonly cache?: TableCache<K> | undefined
   read(key: K): ValueAndTimestamp<V> | null
-  /** What held at a time; only versioned stores know. */
+  /** Reads the value as of a timestamp. Unversioned stores return the current value. */
   readAt(key: K, timestamp: number): ValueAndTimestamp<V> | null
 }
 
@@ -34,7 +34,7 @@ export function storeView<K, V>(store: string): TableView<K, V> {
   }
 }
 
-/** The view of a table whose values are made anew from those of the table before. */
+/** Returns a view that maps the values of another view on each lookup. */
 export function mappedView<K, V, R>(view: TableView<K, V>, map: (key: K, value: V) => R | null): TableView<K, R> {
   return {
     stores: view.stores,

@@ -19,11 +19,11 @@ export class UnmatchedEmitter<K> {
   readonly #side: JoinSide<K>
   readonly #clock: StreamClock
   /**
-   * The store is not scanned before a window of this time closes. As in Kafka, a scan sets it to the last record that it
-   * saw, which need not be the oldest one.
+   * The timestamp whose window must close before the store is scanned again. As in Kafka, a scan sets it to that of the
+   * last record seen, which need not be the oldest.
    */
   readonly #awaited: StreamClock
-  /** By the wall clock. Undefined before the first record. */
+  /** The wall-clock time of the next allowed scan. Undefined before the first record. */
   readonly #throttle: { nextScanMs?: number }
 
   constructor(context: OperatorContext<K, unknown>, store: string, side: JoinSide<K>) {
@@ -42,7 +42,7 @@ export class UnmatchedEmitter<K> {
     return this.#clock.time
   }
 
-  /** Returns whether no record of the join had a later timestamp. */
+  /** Advances the join's stream time. Returns whether this is the latest timestamp so far. */
   advanceTo(timestamp: number): boolean {
     this.#clock.time = Math.max(this.#clock.time, timestamp)
     return timestamp === this.#clock.time
@@ -72,7 +72,8 @@ export class UnmatchedEmitter<K> {
               context.forward(new StreamRecord(key, result, timestamp, headers)),
             ),
         )
-        // A record is deleted after the next one was sent: a crash in between sends it again and loses none.
+        // Each record is deleted only after the next one was sent, so a crash in between duplicates it instead of
+        // losing it.
         return whenReady(sentOne, () => deletePrevious())
       })
       return whenReady(sentAll, () => {
@@ -92,7 +93,7 @@ export class UnmatchedEmitter<K> {
       if (!this.#isOpen(record.isLeft, record.timestamp)) closed.push(record)
       else if (this.store.hasBothSides) openSides.add(record.isLeft)
       else {
-        // All later records are open too, so the scan would end at the newest.
+        // The windows of all later records are open too, so a full scan would end at the newest record.
         this.#awaited.time = this.store.newestTimestamp
         break
       }

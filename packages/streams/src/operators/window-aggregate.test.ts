@@ -5,12 +5,12 @@ import { SessionWindows, SlidingWindows, StreamsBuilder, TimeWindows, type Windo
 import { TopologyTestDriver } from '../testing/index.ts'
 
 const values = topic('values', { key: string(), value: string() })
-/** Long enough that no record of a test is late. */
+/** A grace period long enough that no test record is late. */
 const GRACE = 10_000
 const times = fc.array(fc.nat(200), { minLength: 1, maxLength: 30 })
 const seeded = { seed: 7, numRuns: 60 }
 
-/** The last result of each window, as the text of its sorted records. */
+/** Returns the last result of each window, as a string of its sorted timestamps. */
 async function lastResults(windows: TimeWindows | SlidingWindows | SessionWindows, timestamps: readonly number[]) {
   const builder = new StreamsBuilder()
   const add = (_key: string, first: string, second: string) =>
@@ -32,7 +32,7 @@ async function lastResults(windows: TimeWindows | SlidingWindows | SessionWindow
 
 const shown = (found: number[]) => found.sort((a, b) => a - b).join(' ')
 
-test('hopping windows hold every record between their start and their end, in whatever order records come', async () => {
+test('hopping windows contain every record between their start and end, in any arrival order', async () => {
   await fc.assert(
     fc.asyncProperty(
       times,
@@ -53,7 +53,7 @@ test('hopping windows hold every record between their start and their end, in wh
   )
 })
 
-test('sliding windows hold every set of records that are near enough to each other', async () => {
+test('sliding windows contain every set of records within the time difference', async () => {
   await fc.assert(
     fc.asyncProperty(times, fc.integer({ min: 1, max: 40 }), async (timestamps, difference) => {
       const windows = SlidingWindows.ofTimeDifferenceAndGrace(difference, GRACE)
@@ -61,7 +61,7 @@ test('sliding windows hold every set of records that are near enough to each oth
       for (const [start, end, held] of results) {
         expect(held).toBe(shown(timestamps.filter((time) => time >= start && time <= end)))
       }
-      // One ends with each record, but for those near time zero, which share the first.
+      // One window ends at each record, except that records near time zero share the first window.
       const ends = new Set(results.map(([, end]) => end))
       for (const time of timestamps) expect(ends).toContain(Math.max(time, difference))
     }),

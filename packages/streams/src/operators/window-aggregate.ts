@@ -22,7 +22,7 @@ export interface WindowAggregateOptions<K, V, A> {
 
 type AggregateStore<K, A> = SerdeWindowStore<K, ValueAndTimestamp<A>>
 
-/** What the aggregates of all windows that a record's time decides, or slides over, have in common. */
+/** The base class of aggregates over fixed and sliding time windows. */
 export abstract class WindowAggregate<K, V, A> implements TableOperator<Windowed<K>, A> {
   protected readonly options: WindowAggregateOptions<K, V, A>
   #sendsOldValues = false
@@ -60,7 +60,7 @@ export abstract class WindowAggregate<K, V, A> implements TableOperator<Windowed
             headers,
           }),
         )
-      // A window that expired while its result waited for the emit interval is still due.
+      // A window that expired while waiting for the emit interval must still be emitted.
       const includesExpired = context.emitIntervalMs > 0
       const results = new FinalResults<K, A>(context, store.name, (after, until) =>
         this.closed(store, after, until, includesExpired),
@@ -83,7 +83,7 @@ export abstract class WindowAggregate<K, V, A> implements TableOperator<Windowed
     clock: StreamClock,
   ): (record: StreamRecord<K, V>) => MaybePromise<void>
 
-  /** Windows that closed after one time of the stream, without grace, and until another. */
+  /** Returns the windows that closed between two close times (stream time minus grace). */
   protected abstract closed(
     store: AggregateStore<K, A>,
     after: number,
@@ -92,7 +92,7 @@ export abstract class WindowAggregate<K, V, A> implements TableOperator<Windowed
   ): Iterable<{ key: Windowed<K>; value: A; timestamp: number }>
 }
 
-/** Reads, changes and sends on the aggregates of single windows. */
+/** Updates the aggregate of one window in the store and forwards the change. */
 export class WindowUpdates<K, V, A> {
   readonly store: AggregateStore<K, A>
   readonly options: WindowAggregateOptions<K, V, A>
@@ -104,7 +104,7 @@ export class WindowUpdates<K, V, A> {
     this.options = options
   }
 
-  /** Adds the record to what the window has; to a new aggregate if it has none. */
+  /** Adds the record to the window's aggregate, initializing the aggregate if needed. */
   add(record: StreamRecord<K, V>, window: Window, found: ValueAndTimestamp<A> | null): MaybePromise<void> {
     const { begin, add } = this.options
     const before = found === null ? begin() : found.value
@@ -127,7 +127,7 @@ export class WindowUpdates<K, V, A> {
   }
 }
 
-/** The aggregate of each key in each window of fixed bounds. Records without a key do not count; null values do. */
+/** The operator that aggregates per key and fixed window. Records with a null key are ignored; null values are not. */
 export class FixedWindowAggregate<K, V, A> extends WindowAggregate<K, V, A> {
   readonly #windows: FixedWindows
 

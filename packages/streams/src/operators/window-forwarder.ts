@@ -4,10 +4,10 @@ import { type Change, StreamRecord } from '../record.ts'
 import type { Windowed } from '../windowed.ts'
 
 export interface WindowForwarderOptions {
-  /** Changes go on with the next commit, and the store sends them on. */
+  /** True if the store's cache forwards updates when it flushes. */
   readonly isCached: boolean
   readonly sendsOldValues: boolean
-  /** Results go on when their window closes, and changes do not. */
+  /** True if only the final result of each window is forwarded, not its updates. */
   readonly isFinalOnly: boolean
 }
 
@@ -19,7 +19,7 @@ export interface WindowUpdate<K, A> {
   readonly headers: StreamRecord<K, A>['headers']
 }
 
-/** Sends changes of windows on, where they go on as they happen. */
+/** Forwards the updates of a windowed aggregate, unless only final results are emitted. */
 export class WindowForwarder<K, A> {
   readonly #context: ProcessorContext<Windowed<K>, Change<A>>
   readonly #options: WindowForwarderOptions
@@ -29,12 +29,12 @@ export class WindowForwarder<K, A> {
     this.#options = options
   }
 
-  /** A change as it happens. */
+  /** Forwards an update immediately, unless the store is cached. */
   update(update: WindowUpdate<K, A>): MaybePromise<void> {
     if (!this.#options.isCached) return this.sendOn(update)
   }
 
-  /** A change that a cache held back. */
+  /** Forwards an update, such as one that the cache has flushed. */
   sendOn({ key, newValue, oldValue, timestamp, headers }: WindowUpdate<K, A>): MaybePromise<void> {
     const { sendsOldValues, isFinalOnly } = this.#options
     if (isFinalOnly) return

@@ -9,16 +9,19 @@ export interface QueriedStore {
   readonly isOpen: boolean
 }
 
-/** Turns the entry of a store into what a query returns. */
+/** Converts a store entry to a query result. */
 export type ReadEntry<E> = (entry: unknown) => E | null
 
-/** Drops the timestamp where the store has one and the caller does not want it. */
+/** Returns a reader that strips the timestamp from entries if the caller does not want it. */
 export function entryReader<E>(hasTimestamps: boolean, wantsTimestamps: boolean): ReadEntry<E> {
   if (!hasTimestamps || wantsTimestamps) return (entry) => entry as E | null
   return (entry) => (entry === null ? null : (entry as ValueAndTimestamp<E>).value)
 }
 
-/** Iterates lazily. It throws if a rebalance closes the store in between, because the result would be incomplete. */
+/**
+ * Iterates over entries lazily. Throws if a rebalance closes the store meanwhile, because the result would be
+ * incomplete.
+ */
 export function* readEntries<K, E>(
   store: QueriedStore,
   entries: Entries<K, unknown>,
@@ -35,7 +38,10 @@ export function* readEntries<K, E>(
   }
 }
 
-/** The task rebuilds a corrupt store, so the query can be retried. Other errors stay as they are. */
+/**
+ * Converts a corruption error to a retriable `QueryError`, since the task will rebuild the store. Returns other errors
+ * unchanged.
+ */
 export function toQueryError(error: unknown): unknown {
   if (!(error instanceof StateFailure && error.isCorruption)) return error
   return new QueryError('rebalancing', `${error.message}; the store will be restored from its changelog`)

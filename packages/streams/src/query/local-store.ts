@@ -4,14 +4,15 @@ import type { StoreEntry } from '../topology/topology-parts.ts'
 import { QueryError } from './query-error.ts'
 import type { QueryableStoreType } from './queryable-store-types.ts'
 
+/** Options of `KafkaStreams.store`. */
 export interface StoreQueryOptions {
-  /** The default is all partitions on this instance. */
+  /** The partition to read. The default is all partitions on this instance. */
   readonly partition?: number | undefined
   /** Also reads standbys and partitions that are still restoring. */
   readonly staleStores?: boolean | undefined
 }
 
-/** Throws unless the topology has the store and the application runs. */
+/** Returns the store's definition. Throws unless the topology has the store and the application is running. */
 export function requireStore({ topology, state }: InstanceView, name: string): StoreEntry {
   const entry = topology.stores.get(name)
   if (entry === undefined) {
@@ -41,7 +42,7 @@ function readableStores(view: InstanceView, name: string, { partition, staleStor
     .filter((local) => isGlobal || partition === undefined || local.partition === partition)
     .filter(({ role }) => staleStores || role !== 'standby')
   const subject = partition === undefined ? `the store ${name}` : `partition ${partition} of the store ${name}`
-  // While tasks move, the open partitions are only a part, and an existing key would seem to be missing.
+  // During a rebalance only some partitions may be open, so an existing key could appear to be missing.
   const mayBeIncomplete = view.state === 'rebalancing' && !isGlobal && partition === undefined
   if (!staleStores && (mayBeIncomplete || locals.some(({ role }) => role === 'restoring'))) {
     throw new QueryError('rebalancing', `${subject} is being assigned or restored`)

@@ -72,7 +72,7 @@ test('versioned queries return the versions with their validity', () => {
   expect(versions.map(({ value }) => value)).toEqual([250, 30])
 })
 
-test('a failed partition says why it failed', () => {
+test('a failed partition reports the reason', () => {
   const request = { store: 'counts', query: keyQuery('a') }
   const { position } = driver.query(request)
   const ahead = position.map((one) => ({ ...one, offset: one.offset + 1 }))
@@ -84,7 +84,7 @@ test('a failed partition says why it failed', () => {
   expect(only({ query: keyQuery(null) })).toMatchObject({ failureReason: 'STORE_EXCEPTION' })
 })
 
-test('store views read each kind of store, and refuse a wrong name or type', () => {
+test('store views read each kind of store and reject a wrong name or type', () => {
   const types = QueryableStoreTypes
   expect(Object.fromEntries(driver.store('counts', types.keyValueStore()).prefixScan('a', string()))).toEqual({
     a: 3,

@@ -11,50 +11,59 @@ import { type Entries, entryReader, readEntries } from './entries.ts'
 /** A query for `KafkaStreams.query`, which runs on each partition of a store. Applications may write their own. */
 export interface Query<R> {
   readonly type: string
-  /** Returns undefined if the store does not support the query. */
+  /** Runs the query on one partition of a store. Returns undefined if the store does not support it. */
   run(store: StateStore): R | undefined
 }
 
+/** The order of a query's results within each partition. */
 export type ResultOrder = 'ascending' | 'descending'
 
+/** Options of `keyQuery` and `timestampedKeyQuery`. */
 export interface KeyQueryOptions {
-  /** Ignores the changes that the cache still holds back. */
+  /** Ignores updates that are still in the record cache. */
   readonly skipCache?: boolean | undefined
 }
 
-/** Both bounds are included, and a missing one is open. Keys compare by their bytes. */
+/**
+ * A range of keys. Both bounds are inclusive, and an omitted bound is open. Keys are compared by their serialized
+ * bytes.
+ */
 export interface KeyRange<K> {
   readonly lower?: K | undefined
   readonly upper?: K | undefined
   readonly order?: ResultOrder | undefined
 }
 
-/** Both ends are included, and a missing one is open. */
+/** A range of timestamps. Both bounds are inclusive, and an omitted bound is open. */
 export interface TimeRange {
   readonly fromMs?: number | undefined
   readonly toMs?: number | undefined
   readonly order?: ResultOrder | undefined
 }
 
-/** The value of a key in a key-value store, or null. */
+/** Queries the value of a key in a key-value store. The result is null if the key is absent. */
 export function keyQuery<K, V>(key: K, options: KeyQueryOptions = {}): Query<V | null> {
   return { type: 'KeyQuery', run: (store) => readKey<V>(store, key, options, false) }
 }
 
+/** Like `keyQuery`, but returns the value with its timestamp. */
 export function timestampedKeyQuery<K, V>(key: K, options: KeyQueryOptions = {}): Query<ValueAndTimestamp<V> | null> {
   return { type: 'TimestampedKeyQuery', run: (store) => readKey<ValueAndTimestamp<V>>(store, key, options, true) }
 }
 
-/** The entries of a key-value store in a range of keys. */
+/** Queries the entries of a key-value store in a range of keys. */
 export function rangeQuery<K, V>(range: KeyRange<K> = {}): Query<Entries<K, V>> {
   return { type: 'RangeQuery', run: (store) => readRange(store, range, false) }
 }
 
+/** Like `rangeQuery`, but returns each value with its timestamp. */
 export function timestampedRangeQuery<K, V>(range: KeyRange<K> = {}): Query<Entries<K, ValueAndTimestamp<V>>> {
   return { type: 'TimestampedRangeQuery', run: (store) => readRange(store, range, true) }
 }
 
-/** The windows of a key that start in a range of time. In a store of the DSL, `E` is a `ValueAndTimestamp`. */
+/**
+ * Queries the windows of a key that start in a time range. In a store created by the DSL, `E` is a `ValueAndTimestamp`.
+ */
 export function windowKeyQuery<K, E>(
   key: K,
   { fromMs = 0, toMs = LATEST, order }: TimeRange = {},
@@ -69,7 +78,10 @@ export function windowKeyQuery<K, E>(
   }
 }
 
-/** The windows that start in a range of time, or the sessions that overlap it: of one key, a range of keys, or all. */
+/**
+ * Queries the windows that start in a time range, or the sessions that overlap it, for one key, a range of keys, or all
+ * keys.
+ */
 export function windowRangeQuery<K, E>(
   range: TimeRange & KeyRange<K> & { readonly key?: K } = {},
 ): Query<Entries<Windowed<K>, E>> {
@@ -84,7 +96,7 @@ export function windowRangeQuery<K, E>(
   }
 }
 
-/** The newest version of a key in a versioned store, or the one that held at `asOf`. */
+/** Queries the latest version of a key in a versioned store, or the version that was valid at `asOf`. */
 export function versionedKeyQuery<K, V>(
   key: K,
   { asOf }: { readonly asOf?: number | undefined } = {},
@@ -95,7 +107,7 @@ export function versionedKeyQuery<K, V>(
   }
 }
 
-/** The versions of a key that held at any time in a range. */
+/** Queries all versions of a key that were valid at some time in a range. */
 export function multiVersionedKeyQuery<K, V>(
   key: K,
   { fromMs = 0, toMs = LATEST, order }: TimeRange = {},

@@ -1,6 +1,8 @@
 import { StreamsError } from '../errors.ts'
 
 /**
+ * The reason for a `QueryError`:
+ *
  * - `unknown-store`: the topology has no such store
  * - `wrong-type`: the store is of another kind
  * - `stopped`: the application has stopped or failed
@@ -9,7 +11,7 @@ import { StreamsError } from '../errors.ts'
  */
 export type QueryErrorReason = 'unknown-store' | 'wrong-type' | 'stopped' | 'not-started' | 'rebalancing' | 'migrated'
 
-/** A store cannot be queried. It corresponds to Kafka's `InvalidStateStoreException` and its subclasses. */
+/** Thrown if a store cannot be queried. Corresponds to Kafka's `InvalidStateStoreException` and its subclasses. */
 export class QueryError extends StreamsError {
   readonly reason: QueryErrorReason
   readonly isRetriable: boolean

@@ -6,16 +6,19 @@ import type { ValueAndTimestamp } from '../state/value-form.ts'
 import type { ReadOnlyWindowStore } from '../state/window-store.ts'
 import { type Entries, entryReader, type QueriedStore, readEntries, toQueryError } from './entries.ts'
 
-/** Makes one read-only view of the local partitions of a store. Implement it to query a custom store. */
+/** Creates a read-only view over the local partitions of a store. Implement it to query a custom store. */
 export interface QueryableStoreType<View> {
-  /** Names the type in errors. */
+  /** The name of the store type, for error messages. */
   readonly name: string
+  /** Returns whether stores from this builder are of this type. */
   accepts(builder: StoreBuilder): boolean
-  /** `partitions` finds the stores anew on each call, so the view survives rebalances. */
+  /** Creates the view. `partitions` looks the stores up on each call, so the view survives rebalances. */
   create(builder: StoreBuilder, partitions: () => readonly StateStore[]): View
 }
 
-/** The views for `KafkaStreams.store`. A scan returns one partition after the other, each in its own order. */
+/**
+ * The built-in store types for `KafkaStreams.store`. A scan returns one partition after another, each in its own order.
+ */
 export const QueryableStoreTypes = {
   keyValueStore: <K, V>(): QueryableStoreType<ReadOnlyKeyValueStore<K, V>> =>
     storeType('keyValue', false, keyValueView<K, V>),

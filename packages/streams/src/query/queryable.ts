@@ -19,9 +19,16 @@ export abstract class Queryable {
   abstract [instanceView](): InstanceView
 
   /**
-   * A read-only view of the partitions of a store on this instance. It stays valid across rebalances.
+   * Returns a read-only view of a store's partitions on this instance. The view stays valid across rebalances. Throws a
+   * `QueryError` if the store is not available.
    *
-   *     app.store('counts', QueryableStoreTypes.keyValueStore<string, number>()).get('kafka')
+   * @example
+   * ```ts
+   * import { type KafkaStreams, QueryableStoreTypes } from '@ottla/streams'
+   *
+   * declare const app: KafkaStreams
+   * const count = app.store('counts', QueryableStoreTypes.keyValueStore<string, number>()).get('kafka')
+   * ```
    */
   store<View>(name: string, type: QueryableStoreType<View>, options?: StoreQueryOptions): View {
     return openStore(this[instanceView](), name, type, options)
@@ -32,16 +39,17 @@ export abstract class Queryable {
     return runQuery(this[instanceView](), request)
   }
 
-  /** The partition of a key, and the instances that host it. */
+  /** Returns the partition of a key and the instances that host it. */
   queryMetadataForKey<K>(store: string, key: K, partitioning?: KeyPartitioning<K>): Promise<KeyQueryMetadata> {
     return metadataForKey(this[instanceView](), store, key, partitioning)
   }
 
-  /** The instances that host an active or standby partition of a store. */
+  /** Returns the instances that host an active or standby partition of a store. */
   streamsMetadataForStore(store: string): StreamsMetadata[] {
     return metadataForStore(this[instanceView](), store)
   }
 
+  /** Returns all instances that have an `applicationServer`, with their stores and partitions. */
   metadataForAllStreamsClients(): StreamsMetadata[] {
     return metadataForAllClients(this[instanceView]())
   }

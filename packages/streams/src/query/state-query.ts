@@ -5,20 +5,22 @@ import { toQueryError } from './entries.ts'
 import { requireStore } from './local-store.ts'
 import type { Query } from './queries.ts'
 
-/** The offsets of the last input records that a result reflects. It is plain data, so it can travel as JSON. */
+/** The offsets of the last input records that a result reflects. It can be serialized as JSON. */
 export type Position = readonly RecordMetadata[]
 
+/** A query and the store and partitions to run it on. */
 export interface StateQueryRequest<R> {
   readonly store: string
   readonly query: Query<R>
-  /** The default is all partitions on this instance. */
+  /** The partitions to query. The default is all partitions on this instance. */
   readonly partitions?: readonly number[] | undefined
-  /** Refuses partitions that have not processed their input up to these offsets. */
+  /** Fails partitions that have not processed their input up to these offsets. */
   readonly positionBound?: Position | undefined
-  /** Refuses standbys and partitions that are still restoring. */
+  /** Fails standbys and partitions that are still restoring. */
   readonly requireActive?: boolean | undefined
 }
 
+/** Why a query failed on a partition, under Kafka's names. */
 export type FailureReason =
   | 'UNKNOWN_QUERY_TYPE'
   | 'NOT_ACTIVE'
@@ -27,14 +29,16 @@ export type FailureReason =
   | 'DOES_NOT_EXIST'
   | 'STORE_EXCEPTION'
 
+/** The result of a query that succeeded on one partition. */
 export interface QuerySuccess<R> {
   readonly isSuccess: true
   readonly result: R
   readonly position: Position
-  /** Which copy of the store answered. */
+  /** The task and role of the store copy that produced the result. */
   readonly executionInfo: Pick<LocalStore, 'taskId' | 'role'>
 }
 
+/** The result of a query that failed on one partition. */
 export interface QueryFailure {
   readonly isSuccess: false
   readonly failureReason: FailureReason
@@ -42,12 +46,14 @@ export interface QueryFailure {
   readonly cause?: unknown
 }
 
+/** The result of a query on one partition. Check `isSuccess` first. */
 export type QueryResult<R> = QuerySuccess<R> | QueryFailure
 
 export const GLOBAL_PARTITION = -1
 
+/** The results of `KafkaStreams.query` by partition. */
 export class StateQueryResult<R> {
-  /** A global store answers as partition -1. */
+  /** The result of each partition. A global store is reported as partition -1. */
   readonly partitionResults: ReadonlyMap<number, QueryResult<R>>
 
   constructor(partitionResults: ReadonlyMap<number, QueryResult<R>>) {
@@ -58,12 +64,15 @@ export class StateQueryResult<R> {
     return this.partitionResults.get(GLOBAL_PARTITION)
   }
 
-  /** Pass it as the next `positionBound` to never read older state than this. */
+  /** The combined position of the results. Pass it as the next `positionBound` to avoid reading older state. */
   get position(): Position {
     return [...this.partitionResults.values()].flatMap((result) => (result.isSuccess ? result.position : []))
   }
 
-  /** The one result that is not null. If there is none, it returns a failure, since that partition might have the key. */
+  /**
+   * Returns the only non-null result, and throws if there are several. If there is none, returns any failure, since
+   * that partition might have the key.
+   */
   getOnlyPartitionResult(): QueryResult<R> | undefined {
     const results = [...this.partitionResults.values()]
     const found = results.filter((one) => one.isSuccess && one.result !== null)
@@ -79,7 +88,8 @@ export function runQuery<R>(view: InstanceView, request: StateQueryRequest<R>): 
   const locals = new Map(view.localStores(store).map((local) => [local.partition, local]))
   const answer = (partition: number): QueryResult<R> => {
     const local = locals.get(partition)
-    if (local !== undefined) return refusalOf(local, input?.topics ?? [], request) ?? runOn(local, request.query)
+    if (local !== undefined)
+      return checkPreconditions(local, input?.topics ?? [], request) ?? runOn(local, request.query)
     if (input !== undefined && !(partition >= 0 && partition < input.partitionCount)) {
       return failure('DOES_NOT_EXIST', `the store ${store} has no partition ${partition}`)
     }
@@ -89,7 +99,7 @@ export function runQuery<R>(view: InstanceView, request: StateQueryRequest<R>): 
   return new StateQueryResult(new Map(partitions.map((partition) => [partition, answer(partition)])))
 }
 
-function refusalOf(
+function checkPreconditions(
   local: LocalStore,
   topics: readonly string[],
   { requireActive, positionBound = [] }: StateQueryRequest<unknown>,

@@ -9,7 +9,7 @@ import { GLOBAL_PARTITION } from './state-query.ts'
 
 type TopicPartitions = HostPartitions['active']
 
-/** What one instance hosts. Only instances with an `applicationServer` are known. */
+/** The stores and partitions that one instance hosts. Only instances with an `applicationServer` are listed. */
 export interface StreamsMetadata {
   readonly hostInfo: HostInfo
   readonly stateStoreNames: readonly string[]
@@ -18,11 +18,15 @@ export interface StreamsMetadata {
   readonly standbyTopicPartitions: TopicPartitions
 }
 
+/** The partition of a key and the instances that host it. */
 export interface KeyQueryMetadata {
-  /** Undefined while the partition moves, or if its instance has no `applicationServer`. */
+  /**
+   * The host of the active task. Undefined while the partition is moving, or if its instance has no
+   * `applicationServer`.
+   */
   readonly activeHost: HostInfo | undefined
   readonly standbyHosts: readonly HostInfo[]
-  /** -1 for a global store. */
+  /** The key's partition, or -1 for a global store. */
   readonly partition: number
 }
 
@@ -55,7 +59,7 @@ export function metadataForStore(view: InstanceView, store: string): StreamsMeta
   )
 }
 
-/** It is asynchronous because a serde may have to ask a schema registry for the bytes of the key. */
+/** Finds the partition and hosts of a key. Asynchronous because the key serde may have to contact a schema registry. */
 export async function metadataForKey<K>(
   view: InstanceView,
   store: string,

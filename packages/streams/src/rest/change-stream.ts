@@ -8,9 +8,12 @@ import { entryToJson } from './entry-json.ts'
 import { LOCAL, PEER_TIMEOUT_MS, type Router } from './router.ts'
 import { keyBytesOf, type StoreRequest } from './store-request.ts'
 
-/** A commit flushes the whole cache at once, so the limit lies above what the default cache becomes as JSON. */
+/**
+ * The most unsent data that a client may accumulate. It exceeds the default cache as JSON, because a commit flushes the
+ * whole cache at once.
+ */
 const UNSENT_BYTES_MAX = 32 * 1024 * 1024
-/** Keeps proxies from closing an idle stream. */
+/** The interval of heartbeats, which keep proxies from closing an idle stream. */
 const HEARTBEAT_MS = 15_000
 const RECONNECT_MS = 1000
 const EVENT_END = '\n\n'
@@ -23,7 +26,10 @@ export interface ChangeStreamParts {
   readonly logger: Pick<Logger, 'error'>
 }
 
-/** The changes of a store on all instances, as server-sent events. It ends whenever it could miss a change. */
+/**
+ * Streams the changes of a store on all instances as server-sent events. The stream ends whenever it could miss a
+ * change.
+ */
 export class ChangeStream {
   readonly body: PassThrough = new PassThrough()
   readonly #parts: ChangeStreamParts
@@ -31,7 +37,7 @@ export class ChangeStream {
   readonly #ended = new AbortController()
   readonly #cleanups: (() => void)[] = []
   #heartbeat: Timer | undefined
-  /** The events of one turn of the event loop, which are written together. */
+  /** The events of the current event loop iteration, which are written together. */
   #pending = ''
 
   constructor(parts: ChangeStreamParts, request: StoreRequest) {
@@ -78,7 +84,7 @@ export class ChangeStream {
     const isWanted = ({ key: place }: StoreWrite) =>
       wantedKey === undefined || keyBytesOf(store, place instanceof Windowed ? place.key : place) === wantedKey
     const watcher: StoreWatcher = (read) => {
-      // It runs inside the task, which must not fail because of a client.
+      // The watcher runs inside the task, which must not fail because of an HTTP client.
       try {
         const write = read()
         if (isWanted(write)) this.#send(formatEvent({ data: entryToJson(store, write) }))
@@ -126,7 +132,7 @@ export class ChangeStream {
     void this.#copyEvents(response).then(end, end)
   }
 
-  /** Copies whole events, so that those of several instances do not interleave. */
+  /** Relays a peer's stream in whole events, so that events from several instances do not interleave. */
   async #copyEvents(response: Response): Promise<void> {
     let rest = ''
     for await (const text of response.body!.pipeThrough(new TextDecoderStream())) {

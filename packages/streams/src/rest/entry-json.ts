@@ -3,7 +3,7 @@ import type { QueryableSpec } from '../state/store-builder.ts'
 import type { VersionedRecord } from '../state/versioned-store.ts'
 import { Windowed } from '../windowed.ts'
 
-/** An entry of any kind of store, as clients get it. */
+/** Formats an entry of any kind of store as JSON for HTTP clients. */
 export function entryToJson({ hasTimestamps }: QueryableSpec, { key, entry }: StoreWrite): string {
   const place = key instanceof Windowed ? { key: key.key, window: key.window } : { key }
   const content: Partial<VersionedRecord<unknown>> =
@@ -14,7 +14,7 @@ export function entryToJson({ hasTimestamps }: QueryableSpec, { key, entry }: St
   )
 }
 
-/** Covers what serdes return and JSON cannot express. */
+/** A JSON replacer for deserialized values that JSON cannot express: bytes, maps, sets and bigints. */
 function replace(this: Record<string, unknown>, name: string, value: unknown): unknown {
   // `value` has already been through `Buffer.toJSON`.
   const original = this[name]

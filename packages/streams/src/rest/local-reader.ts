@@ -16,7 +16,7 @@ import { entryToJson } from './entry-json.ts'
 import { EMPTY_PAGE, mergePages, type Page, type PageEntry, takePage } from './page.ts'
 import { keyBytesOf, type StoreRequest } from './store-request.ts'
 
-/** Reads partitions of this instance. It fails with 503 unless all of them answer. */
+/** Reads partitions on this instance. Fails with 503 unless all of them are available. */
 export function readLocally(view: InstanceView, request: StoreRequest, partitions: readonly number[]): Page {
   const query = { type: 'HttpQuery', run: (store: StateStore) => entriesOf(store, request) }
   const { partitionResults } = runQuery(view, {

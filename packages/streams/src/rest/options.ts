@@ -2,29 +2,34 @@ import type { IncomingHttpHeaders } from 'node:http'
 import type { Endpoint, Logger, TlsIdentity } from '@ottla/platform'
 import type { MaybePromise } from '../maybe-promise.ts'
 
+/** How the query server parses and locates the keys of one store. */
 export interface ServedStore {
-  /** Turns the text in a URL into a key, for example `Number` or `JSON.parse`. Without it keys are strings. */
+  /** Converts the string in a URL to a key, for example `Number` or `JSON.parse`. By default, keys are strings. */
   readonly parseKey?: ((text: string) => unknown) | undefined
-  /** Needed if the input topic is not partitioned by murmur2 over the key. */
+  /** The partitioner of the input topic. Required if it is not murmur2 over the key. */
   readonly partitioner?: ((key: never, partitionCount: number) => number) | undefined
 }
 
+/** Options of `QueryServer.start`. */
 export interface QueryServerOptions {
   /** The stores to serve, by name. All others stay private. */
   readonly stores: readonly string[] | Readonly<Record<string, ServedStore>>
   /** Also serves `/report` for a console and `/metrics` for Prometheus. Both describe this instance only. */
   readonly monitoring?: boolean | undefined
-  /** The default is the `applicationServer` of the instance. */
+  /** The address to listen on. The default is the instance's `applicationServer`. */
   readonly listener?: Endpoint | undefined
   /** Serves HTTPS, and uses HTTPS to reach the other instances. */
   readonly tls?: TlsIdentity | undefined
-  /** Decides each request. Other instances get the client's `authorization` and `cookie` headers, and decide again. */
+  /**
+   * Returns whether a request is allowed. Forwarded requests carry the client's `authorization` and `cookie` headers,
+   * and are authorized again.
+   */
   readonly authorize?:
     | ((request: {
         readonly store: string | undefined
         readonly headers: IncomingHttpHeaders
       }) => MaybePromise<boolean>)
     | undefined
-  /** Gets unexpected errors. The default writes them to the console. */
+  /** Receives unexpected errors. By default they are written to the console. */
   readonly logger?: Pick<Logger, 'error'> | undefined
 }

@@ -1,16 +1,16 @@
 import type { StoreRequest } from './store-request.ts'
 
 export interface PageEntry {
-  /** The bytes of the key, by which the entries of several partitions are merged. Empty where order is not promised. */
+  /** The serialized key, by which the entries of several partitions are merged. Empty if the order is unspecified. */
   readonly sortKey: string
   readonly json: string
 }
 
-/** The first entries of a result. Instances exchange it as JSON. */
+/** The first entries of a query result. Instances exchange pages as JSON. */
 export interface Page {
   readonly entries: readonly PageEntry[]
   readonly isTruncated: boolean
-  /** A standby or a restoring task gave some of the answer. */
+  /** True if some entries came from a standby or a restoring task. */
   readonly isStale: boolean
 }
 
@@ -29,7 +29,10 @@ export function takePage(all: Iterable<PageEntry>, limit: number, isStale: boole
   return { entries, isTruncated: false, isStale }
 }
 
-/** The result has no gap: a truncated input fills a page by itself, so the result ends no later than that input. */
+/**
+ * Merges two pages. The result has no gap: a truncated input fills a page by itself, so the result ends no later than
+ * that input.
+ */
 export function mergePages(a: Page, b: Page, { order, limit }: StoreRequest): Page {
   const sign = order === 'descending' ? -1 : 1
   const sorted = [...a.entries, ...b.entries].sort(

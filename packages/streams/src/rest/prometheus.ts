@@ -1,8 +1,8 @@
 import type { StreamsMetric } from '../app/monitoring/metrics.ts'
 
 /**
- * Prometheus' text format, with the names that its JMX exporter gives Kafka Streams in lower case:
- * `kafka_streams_stream_thread_metrics_process_total`. Text values and averages without samples are left out.
+ * Formats metrics for Prometheus, with the lower-case names that its JMX exporter uses for Kafka Streams, such as
+ * `kafka_streams_stream_thread_metrics_process_total`. String values and averages without samples are omitted.
  */
 export function toPrometheus(metrics: readonly StreamsMetric[]): string {
   const families = new Map<string, string[]>()

@@ -38,7 +38,7 @@ test.each([
   ['windows/entries/1?from=1970-01-01T00:00:00.010Z', { entries: [{ window: { startMs: 10, endMs: 20 }, value: 1 }] }],
   ['versions/entries/1?asOf=5', { entries: [{ value: '1', validTo: 11 }] }],
   ['versions/entries/1?from=0', { entries: [{ value: '1' }, { value: '11' }] }],
-])('answers %s', async (path, expected) => {
+])('responds to %s', async (path, expected) => {
   expect(await (await get(path)).json()).toMatchObject(expected)
 })
 
@@ -50,17 +50,17 @@ test.each([
   ['windows/entries?to=yesterday', 400, 'ISO 8601'],
   ['versions/entries', 400, 'only be read by key'],
   ['last/changes?partitions=4', 503, 'not active here'],
-])('refuses %s', async (path, status, message) => {
+])('rejects %s', async (path, status, message) => {
   expect(await (await get(path)).json()).toEqual({ error_code: status, message: expect.stringContaining(message) })
 })
 
-test('refuses a client that is not authorized, on every route', async () => {
+test('rejects an unauthorized client on every route', async () => {
   for (const route of ['hosts', 'entries', 'entries/1', 'changes', 'page']) {
     expect((await get(`last/${route}`, 'wrong')).status).toBe(403)
   }
 })
 
-test('streams the changes of a key, and says why the stream ends', async () => {
+test('streams the changes of a key and reports why the stream ends', async () => {
   const text = (await get('last/changes?key=2')).text()
   await driver.createInputTopic(input).pipeInput(1, 5n, 20)
   await driver.createInputTopic(input).pipeInput(2, null, 21)

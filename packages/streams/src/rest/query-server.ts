@@ -17,7 +17,7 @@ import { toPrometheus } from './prometheus.ts'
 import { Router } from './router.ts'
 import { type PublishedStore, parseRequest } from './store-request.ts'
 
-/** Half of the server's connections, so that streams cannot lock out queries. */
+/** Change streams may use half of the server's connections, so that they cannot lock out queries. */
 const CHANGE_STREAMS_MAX = 500
 
 const errorLogger: Pick<Logger, 'error'> = {
@@ -27,9 +27,18 @@ const errorLogger: Pick<Logger, 'error'> = {
 type Monitored = Pick<KafkaStreams, 'report' | 'metrics'>
 
 /**
- * Serves stores over HTTP. Any instance answers for all instances of the application.
+ * Serves state stores over HTTP. Any instance can answer for the whole application, by forwarding requests to the
+ * others.
  *
- *     await using server = await QueryServer.start(app, { stores: ['counts'] })
+ * @example
+ * ```ts
+ * import type { KafkaStreams } from '@ottla/streams'
+ * import { QueryServer } from '@ottla/streams/rest'
+ *
+ * declare const app: KafkaStreams
+ * await using server = await QueryServer.start(app, { stores: ['counts'] })
+ * console.log(server.listener)
+ * ```
  */
 export class QueryServer {
   readonly #options: QueryServerOptions
@@ -38,6 +47,9 @@ export class QueryServer {
   readonly #streams = new Set<ChangeStream>()
   #http!: HttpServer
 
+  /**
+   * Starts serving an application's stores. Rejects if there is no address to listen on, or a store is not queryable.
+   */
   static async start(app: Queryable, options: QueryServerOptions): Promise<QueryServer> {
     const view = app[instanceView]()
     const { listener = view.host, tls } = options
@@ -68,11 +80,12 @@ export class QueryServer {
     this.#parts = { router: new Router(view, tls === undefined ? 'http' : 'https'), clock: new NodeClock(), logger }
   }
 
-  /** The address that it listens on, with the port that it got. */
+  /** The address that the server listens on, with the actual port. */
   get listener(): Endpoint {
     return this.#http.listeners[0]!
   }
 
+  /** Ends all change streams and stops the server. */
   close(): Promise<void> {
     for (const stream of this.#streams) stream.end('the server is closing')
     return this.#http.stop()
@@ -119,7 +132,7 @@ export class QueryServer {
     stream.body.on('close', () => this.#streams.delete(stream))
     await stream.open()
     openEventStream(call.reply.raw)
-    // If one side closes early, the pipeline destroys the other, and nothing is left to do.
+    // Errors need no handling: if one side closes early, the pipeline destroys the other.
     pipeline(stream.body, call.reply.raw, () => undefined)
   }
 

@@ -5,12 +5,12 @@ import { readLocally } from './local-reader.ts'
 import { EMPTY_PAGE, mergePages, type Page } from './page.ts'
 import type { StoreRequest } from './store-request.ts'
 
-/** Stands for this instance among the origins of the others. */
+/** The origin that denotes this instance, as opposed to the URL of a peer. */
 export const LOCAL = 'this instance'
 export const PEER_TIMEOUT_MS = 5000
 const FORWARDED_HEADERS = ['authorization', 'cookie'] as const
 
-/** Finds the instances that have the partitions of a request, and asks them. */
+/** Finds the instances that host the partitions of a request, and queries them. */
 export class Router {
   readonly view: InstanceView
   readonly #scheme: 'http' | 'https'
@@ -34,7 +34,7 @@ export class Router {
     return [partition]
   }
 
-  /** Groups partitions by the best origin that has not failed: the active instance, and for stale reads then a standby. */
+  /** Groups partitions by the best origin that has not failed: the active instance or, for stale reads, a standby. */
   plan(request: StoreRequest, partitions: readonly number[], failed: readonly string[] = []): Map<string, number[]> {
     const { name } = request.store
     const roles = new Map(this.view.localStores(name).map(({ partition, role }) => [partition, role]))
@@ -52,7 +52,7 @@ export class Router {
     return plan
   }
 
-  /** Sends a request on to another instance, for its partitions alone. */
+  /** Forwards a request to another instance, limited to the given partitions. */
   async forward(
     request: StoreRequest,
     target: { origin: string; route: 'page' | 'changes'; partitions: readonly number[] },

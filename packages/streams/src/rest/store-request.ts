@@ -9,7 +9,7 @@ import type { ServedStore } from './options.ts'
 
 export interface PublishedStore extends ServedStore, QueryableSpec {
   readonly name: string
-  /** The topic that the store tells its serdes. */
+  /** The topic name passed to the store's serdes. */
   readonly topic: string
 }
 
@@ -20,9 +20,12 @@ export interface StoreRequest extends KeyRange<unknown>, TimeRange {
   readonly asOf: number | undefined
   readonly limit: number
   readonly isStale: boolean
-  /** Asks for these partitions on this instance alone. Forwarded requests have it, so they are never forwarded again. */
+  /**
+   * Limits the request to these partitions on this instance. Forwarded requests set it, so they are never forwarded
+   * again.
+   */
   readonly partitions: readonly number[] | undefined
-  /** For forwarding. The key is among them. */
+  /** The request parameters, including the key, for forwarding. */
   readonly parameters: Readonly<Record<string, string>>
   readonly headers: IncomingHttpHeaders
 }
@@ -49,7 +52,7 @@ export async function parseRequest(
   if (parameters.key !== undefined && (parameters.lower ?? parameters.upper) !== undefined) {
     throw new HttpError(400, 'a key cannot be combined with lower or upper')
   }
-  const limit = parameters.limit === undefined ? LIMIT_DEFAULT : parseWhole('limit', parameters.limit)
+  const limit = parameters.limit === undefined ? LIMIT_DEFAULT : parseInteger('limit', parameters.limit)
   if (limit < 1 || limit > LIMIT_MAX) throw new HttpError(400, `limit must be from 1 to ${LIMIT_MAX}, not ${limit}`)
   return {
     store,
@@ -62,7 +65,7 @@ export async function parseRequest(
     limit,
     order: parseChoice('order', parameters.order, ['ascending', 'descending']),
     isStale: parseChoice('stale', parameters.stale, ['true', 'false']) === 'true',
-    partitions: parameters.partitions?.split(',').map((text) => parseWhole('partitions', text)),
+    partitions: parameters.partitions?.split(',').map((text) => parseInteger('partitions', text)),
     parameters,
     headers: call.request.headers,
   }
@@ -97,17 +100,17 @@ async function parseKey(store: PublishedStore, text: string | undefined): Promis
   }
 }
 
-function parseWhole(name: string, text: string): number {
+function parseInteger(name: string, text: string): number {
   if (/^\d+$/.test(text) && Number.isSafeInteger(Number(text))) return Number(text)
-  throw new HttpError(400, `${name}: "${text}" is not a valid whole number`)
+  throw new HttpError(400, `${name}: "${text}" is not a valid integer`)
 }
 
-/** Instances may run in different time zones, so a time of day must name its own. */
+/** An ISO 8601 date. A time of day must include a zone, because instances may run in different time zones. */
 const ISO_TIME = /^\d{4}-\d\d-\d\d(T.+(Z|[+-]\d\d:\d\d))?$/
 
 function parseTime(name: string, text: string | undefined): number | undefined {
   if (text === undefined) return undefined
-  if (/^\d+$/.test(text)) return parseWhole(name, text)
+  if (/^\d+$/.test(text)) return parseInteger(name, text)
   if (ISO_TIME.test(text) && !Number.isNaN(Date.parse(text))) return Date.parse(text)
   throw new HttpError(400, `${name}: "${text}" is neither epoch milliseconds nor an ISO 8601 time with a zone`)
 }

@@ -1,6 +1,6 @@
 import type { RecordToProcess, RecordToWrite } from './task-host.ts'
 
-/** The source record of a failure, with headers that tell what happened. They have the names that Kafka's library gives them. */
+/** Builds a dead letter: the failed input record plus error headers, which are named as in Kafka Streams. */
 export function deadLetterOf(topic: string, source: RecordToProcess, error: unknown): RecordToWrite {
   const { name, message, stack } = error instanceof Error ? error : new Error(String(error))
   const reasons = {

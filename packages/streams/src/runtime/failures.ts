@@ -11,30 +11,33 @@ import type { TaskWork } from './task-work.ts'
 export interface Failure {
   readonly kind: StreamsErrorKind
   readonly step: string
-  /** Begins the message. */
+  /** The start of the error message, which says what failed. */
   readonly what: string
   readonly source: RecordToProcess | undefined
   readonly error: unknown
 }
 
-/** Asks the handler and writes the dead letters. Throws unless the task continues without the record. */
+/** Calls the exception handler and writes the dead letters. Throws unless the handler skips the record. */
 export function handleFailure(task: TaskWork, handler: FailureHandler, failure: Failure): void {
   const { kind, what, source, error } = failure
   const { deadLetterTopic } = task.settings
   const place = source === undefined ? '' : ` at ${source.topic}-${source.partition}, offset ${source.offset}`
   const message = `${what}${place}: ${reasonOf(error)}`
-  const { response, letters } = ask(handler, failedRecord(task.id, failure), error, message)
+  const { response, letters } = callHandler(handler, failedRecord(task.id, failure), error, message)
   if (letters !== undefined) for (const letter of letters) task.host.send(letter)
   else if (deadLetterTopic !== undefined && source !== undefined) {
     task.host.send(deadLetterOf(deadLetterTopic, source, error))
   }
   if (response === 'fail') throw new ProcessingFailure(kind, message, { cause: error })
   task.droppedCount++
-  task.host.warn(`${what}${place}, and is left out`, error)
+  task.host.warn(`${what}${place}; skipping the record`, error)
 }
 
-/** A broken handler ends the task: the steps before it must not take its error for one of their own. */
-function ask(handler: FailureHandler, failed: FailedRecord, error: unknown, message: string) {
+/**
+ * Calls the handler. If the handler itself fails, the task ends, so that upstream nodes do not treat that error as
+ * their own.
+ */
+function callHandler(handler: FailureHandler, failed: FailedRecord, error: unknown, message: string) {
   try {
     const answer = handler(failed, error)
     if (isPromise(answer)) {

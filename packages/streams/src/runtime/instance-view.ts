@@ -11,11 +11,11 @@ export interface HostInfo {
 export interface LocalStore {
   readonly store: StateStore
   readonly taskId: string
-  /** -1 for a global store. */
+  /** The partition number, or -1 for a global store. */
   readonly partition: number
-  /** A `restoring` store belongs to an active task that is still reading its changelog. */
+  /** The role of the store's task. `restoring` is an active task that is still reading its changelog. */
   readonly role: 'active' | 'restoring' | 'standby' | 'global'
-  /** The offset of the last processed record of each input partition. Empty while the task only reads its changelog. */
+  /** The offset of the last processed record of each input partition. Empty for a standby or restoring task. */
   readonly position: readonly { readonly topic: string; readonly partition: number; readonly offset: number }[]
 }
 
@@ -28,7 +28,7 @@ export interface HostPartitions {
   readonly standby: readonly { readonly topic: string; readonly partition: number }[]
 }
 
-/** What interactive queries need from a running instance. */
+/** The parts of a running instance that interactive queries need. */
 export interface InstanceView {
   readonly applicationId: string
   readonly topology: Topology
@@ -36,7 +36,7 @@ export interface InstanceView {
   readonly host: HostInfo | undefined
   localStores(name: string): LocalStore[]
   hosts(): readonly HostPartitions[]
-  /** The input topics of a store's subtopology, by their full names, and its number of tasks. Undefined for global stores. */
+  /** Returns the full input topic names and the task count of a store's subtopology. Undefined for global stores. */
   inputOf(store: string): { readonly topics: readonly string[]; readonly partitionCount: number } | undefined
   /** Calls the listener whenever local stores or hosts change. Returns a function that removes it. */
   onChange(listener: () => void): () => void

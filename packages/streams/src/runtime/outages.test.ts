@@ -11,7 +11,7 @@ function failingTimes(count: number, error: Error) {
   return () => (left-- > 0 ? Promise.reject(error) : 'loaded')
 }
 
-test('repeats a call until the outage ends', async () => {
+test('retries a call until the outage ends', async () => {
   expect(await retrying(hostThatWaits(1000), failingTimes(3, new TransientError('503')))).toBe('loaded')
 })
 
@@ -21,7 +21,7 @@ test('gives up when the host cannot wait any longer', async () => {
   )
 })
 
-test('does not repeat a call that the registry has rejected', async () => {
+test('does not retry a call that the registry has rejected', async () => {
   await expect(retrying(hostThatWaits(1000), failingTimes(1, new Error('incompatible')))).rejects.toThrow(
     'incompatible',
   )

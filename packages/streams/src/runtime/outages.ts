@@ -3,8 +3,8 @@ import { isPromise, type MaybePromise } from '../maybe-promise.ts'
 import type { TaskHost } from './task-host.ts'
 
 /**
- * Repeats a call of a serde while its registry is unavailable. Waiting in place repeats no other work, which a rollback
- * would. A `TransientError` comes out if the host cannot wait any longer; exception handlers never see that error.
+ * Retries a serde call while its schema registry is unavailable. Unlike a rollback, waiting in place repeats no other
+ * work. Throws a `TransientError` if the host cannot wait any longer; exception handlers never see that error.
  */
 export function retrying<T>(host: TaskHost, act: () => MaybePromise<T>): MaybePromise<T> {
   let result: MaybePromise<T>

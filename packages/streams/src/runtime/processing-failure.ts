@@ -1,4 +1,4 @@
 import { StreamsError } from '../errors.ts'
 
-/** A failure that the application's handler has seen and did not let pass: it ends the task. */
+/** An error that ends the task, because the exception handler chose to fail or must not be asked. */
 export class ProcessingFailure extends StreamsError {}

@@ -6,7 +6,7 @@ import { type TestDriverOptions, TopologyTestDriver } from '../testing/index.ts'
 type Context = ProcessorContext<string, string>
 const [input, output] = ['in', 'out'].map((name) => topic(name, { key: string(), value: string() }))
 
-/** Takes longer for the values that come first, so that records would overtake each other. */
+/** Takes longer for earlier values, so that records would be reordered if nothing prevented it. */
 async function slowly(value: string): Promise<string> {
   for (let turns = value.startsWith('1') ? 20 : 1; turns > 0; turns--) await Promise.resolve()
   if (value.endsWith('bad')) throw new Error('the lookup failed')
@@ -34,7 +34,7 @@ const forwardTwice = (context: Context) => (record: StreamRecord<string, string>
   for (const number of [1, 2]) void context.forward(record.withValue(number + record.value))
 }
 
-test('a record is finished only when the forwards that nobody awaited are, in their order', async () => {
+test('a record finishes only after its unawaited forwards have, in order', async () => {
   const { pipe, results } = run(forwardTwice)
   await pipe('a')
   expect(results.readValuesToList()).toEqual(['1a', '2a'])
@@ -50,7 +50,7 @@ test('tracks the forwards of an asynchronous processor and of a punctuator', asy
   expect(results.readValuesToList()).toEqual(['1a', '2a', '1t', '2t'])
 })
 
-test('a failure after a forward that nobody awaited fails the record', async () => {
+test('a failure after an unawaited forward fails the record', async () => {
   await expect(run(forwardTwice).pipe('bad')).rejects.toThrow('the lookup failed')
 })
 

@@ -7,14 +7,14 @@ import { Step } from './step.ts'
 type AnyRecord = StreamRecord<unknown, unknown>
 
 /**
- * The step of a processor that the application wrote. Such a processor may call `forward` without waiting, as in Java,
- * so the step keeps the forwarded records in order and finishes only when all of them have.
+ * Runs a user-defined processor. Such a processor may call `forward` without awaiting it, as in Java, so this step
+ * keeps the forwarded records in order and finishes only when all of them have.
  */
 export class ProcessorStep extends Step {
-  /** The last forward that is in flight. It includes all earlier ones. */
+  /** The last forward in flight. It is chained after all earlier ones. */
   #forwarding: Promise<void> | undefined
   #initializing: Promise<void> | undefined
-  /** Calls of `process` and of punctuators that have not finished. */
+  /** The number of unfinished calls of `process` and of punctuators. */
   #callCount = 0
 
   override init(): void {
@@ -45,7 +45,7 @@ export class ProcessorStep extends Step {
       )
     }
     const earlier = this.#forwarding
-    // An unknown child must fail this call, also if the record has to wait.
+    // An unknown child must fail this call immediately, even if the record has to wait.
     if (earlier !== undefined && child !== undefined) this.childNamed(child)
     const done = earlier === undefined ? super.forward(record, child) : earlier.then(() => super.forward(record, child))
     if (done === undefined) return

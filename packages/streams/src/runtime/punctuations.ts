@@ -7,7 +7,7 @@ export interface Punctuation {
   readonly run: (timestamp: number) => MaybePromise<void>
 }
 
-/** What is due by one of the two clocks. */
+/** The scheduled punctuations for one notion of time: stream time or wall-clock time. */
 export class Punctuations {
   readonly #waiting = new Set<Punctuation>()
 
@@ -25,14 +25,14 @@ export class Punctuations {
     this.#waiting.clear()
   }
 
-  /** Runs each that is due once, the oldest first, however far the time has jumped. */
+  /** Runs each due punctuation once, the most overdue first, however far the time has jumped. */
   runDue(now: number): MaybePromise<void> {
     let next: Punctuation | undefined
     for (const punctuation of this.#waiting) {
       if (punctuation.due <= now && (next === undefined || punctuation.due < next.due)) next = punctuation
     }
     if (next === undefined) return
-    // It stays on the grid of its start.
+    // The next time stays aligned to the schedule's start.
     next.due += next.every * Math.max(1, Math.floor((now - next.due) / next.every) + 1)
     const run = next.run(now)
     return isPromise(run) ? run.then(() => this.runDue(now)) : this.runDue(now)

@@ -2,25 +2,28 @@ import type { RecordHeader } from '@ottla/protocol/record'
 import type { TimestampExtractor } from '../topology/topology-node.ts'
 import { failOnInvalidTimestamp } from './timestamps.ts'
 
-/** What becomes of a record that could not be worked on. */
+/** Whether a failed record stops the thread (`fail`) or is skipped (`continue`). */
 export type FailureResponse = 'fail' | 'continue'
 
-/** The fields of the input record are undefined in a punctuation. */
+/** Describes a failure to an exception handler. In a punctuation, the fields of the input record are undefined. */
 export interface FailedRecord {
   readonly topic: string | undefined
   readonly partition: number | undefined
   readonly offset: number | undefined
   readonly timestamp: number | undefined
   readonly headers: readonly RecordHeader[]
-  /** The bytes of the input record. They are null for a change that `suppress` has restored from its changelog. */
+  /**
+   * The serialized key of the input record. Key and value are null for an update that `suppress` has restored from its
+   * changelog.
+   */
   readonly key: Uint8Array | null
   readonly value: Uint8Array | null
   readonly taskId: string
-  /** The step of the topology. */
+  /** The name of the topology node that failed. */
   readonly step: string
 }
 
-/** A record that a handler writes about a failure. */
+/** A dead letter record that an exception handler returns. */
 export interface DeadLetter {
   readonly topic: string
   readonly key?: Uint8Array | string | null | undefined
@@ -28,32 +31,38 @@ export interface DeadLetter {
   readonly headers?: readonly RecordHeader[] | undefined
 }
 
-/** A response with the handler's own dead letters. They replace the one for `deadLetterTopic`. */
+/** A handler's response with its own dead letters, which replace the default one for `deadLetterTopic`. */
 export interface FailureDecision {
   readonly response: FailureResponse
   readonly deadLetters: readonly DeadLetter[]
 }
 
+/** Decides what happens after a record has failed. It must be synchronous. */
 export type FailureHandler = (failed: FailedRecord, error: unknown) => FailureResponse | FailureDecision
 
-/** Settings that decide what a task makes of its records, the same in a test and in an application. */
+/** Settings for record processing, shared by `KafkaStreams` and `TopologyTestDriver`. */
 export interface TaskSettings {
-  /** Bytes that caches of all stores may hold back until the next commit. */
+  /** The total size of the record caches of all stores. 0 disables caching. Default: 10 MiB. */
   readonly cacheMaxBytes: number
   readonly defaultTimestampExtractor: TimestampExtractor
-  /** Asked about records whose bytes are not what the serde reads. */
+  /** Called for input records that cannot be deserialized. Default: `fail`. */
   readonly deserializationExceptionHandler: FailureHandler
-  /** Asked when a function or processor throws. Only what stands behind that step does without the record. */
+  /**
+   * Called when a user function or processor throws. A skipped record is dropped only downstream of that node. Default:
+   * `fail`.
+   */
   readonly processingExceptionHandler: FailureHandler
-  /** Asked about results that have no bytes, and about those that brokers refuse. */
+  /** Called for results that cannot be serialized, or that the producer or a broker rejects. Default: `fail`. */
   readonly productionExceptionHandler: FailureHandler
-  /** Where the source records of failures go. */
+  /** The topic that receives the input records of failures. */
   readonly deadLetterTopic?: string | undefined
-  /** How often windows are looked through that emit when they close, and joins for records without a match. */
+  /** How often, in wall-clock time, operators scan for closed windows and unmatched join records. Default: 1000. */
   readonly emitIntervalMs: number
 }
 
+/** The exception handler that fails the thread. This is the default. */
 export const fail: FailureHandler = () => 'fail'
+/** The exception handler that logs a warning and skips the record. */
 export const logAndContinue: FailureHandler = () => 'continue'
 
 export const defaultTaskSettings: TaskSettings = {

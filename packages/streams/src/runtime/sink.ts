@@ -42,7 +42,7 @@ export class Sink implements Processor<unknown, unknown> {
       typeof node.topic === 'string'
         ? this.#fixedTarget!
         : this.#targetOf(node.topic(record.key, record.value, this.#task.metadata))
-    // Serializers may add headers, which other steps must not see.
+    // The headers are copied because serializers may add to them, which other nodes must not see.
     const headers = record.headers.slice()
     let key: MaybePromise<Serialized> = null
     let value: MaybePromise<Serialized> = null
@@ -100,7 +100,7 @@ export class Sink implements Processor<unknown, unknown> {
     })
   }
 
-  /** All windows of a key go to the partition of the key alone. */
+  /** Partitions a windowed key by its inner key, so that all windows of a key go to the same partition. */
   #windowPartition(record: AnyRecord, { keyContext }: Target, count: number): MaybePromise<number | undefined> {
     if (!('inner' in this.#node.key) || !isPresent(record.key)) return undefined
     const { inner } = this.#node.key as WindowedSerde<unknown>

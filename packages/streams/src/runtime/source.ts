@@ -8,7 +8,7 @@ import type { RecordToProcess } from './task-host.ts'
 import type { TaskWork } from './task-work.ts'
 import { failOnInvalidTimestamp } from './timestamps.ts'
 
-/** Where the records of one topic enter a task. */
+/** Deserializes the records of one input topic and extracts their timestamps. */
 export class Source {
   readonly step: Step
   /** The largest timestamp that was read. */
@@ -31,7 +31,10 @@ export class Source {
     this.#timestamps = node.timestamps ?? task.settings.defaultTimestampExtractor
   }
 
-  /** The record as the topology gets it; undefined if it is skipped. Throws a `TransientError` if it must be read again later. */
+  /**
+   * Deserializes a record. Returns undefined if it is skipped, and throws a `TransientError` if it must be retried
+   * later.
+   */
   read(bare: RecordToProcess): MaybePromise<StreamRecord<unknown, unknown> | undefined> {
     let key: unknown = null
     let value: unknown = null
@@ -52,7 +55,7 @@ export class Source {
     )
   }
 
-  /** An outage says nothing about the record, so the exception handler, which might skip it, is not called. */
+  /** Handles a deserialization error. An outage bypasses the exception handler, which might skip a valid record. */
   #fail(bare: RecordToProcess, error: unknown): undefined {
     if (!isTransientFailure(error)) return this.#task.notRead(this.step.name, bare, error)
     const record = `${bare.topic}-${bare.partition} at offset ${bare.offset}`
@@ -63,7 +66,7 @@ export class Source {
   #finish(bare: RecordToProcess, key: unknown, value: unknown): StreamRecord<unknown, unknown> | undefined {
     const { topic, partition, offset } = bare
     let { timestamp } = bare
-    // The default extractor returns a valid timestamp as it is, which saves a clock read for each record.
+    // The default extractor returns a valid timestamp unchanged, so skipping it saves a clock read per record.
     if (timestamp < 0 || this.#timestamps !== failOnInvalidTimestamp) {
       const record = { key, value, timestamp, topic, partition, offset }
       timestamp = this.#timestamps(record, this.partitionTime, this.#task.host.now())

@@ -9,7 +9,7 @@ import type { TaskWork } from './task-work.ts'
 
 type AnyRecord = StreamRecord<unknown, unknown>
 
-/** A node of the topology at work in a task, and what its processor learns of it. */
+/** The runtime instance of a topology node in a task. It is also the context of the node's processor. */
 export class Step implements OperatorContext<unknown, unknown> {
   readonly name: string
   readonly children: Step[] = []
@@ -160,6 +160,6 @@ export class Step implements OperatorContext<unknown, unknown> {
   protected childNamed(name: string): Step {
     const child = this.children.find((step) => step.name === name)
     if (child !== undefined) return child
-    throw new StreamsError('processing', `${this.name} forwards to ${name}, which does not come after it`)
+    throw new StreamsError('processing', `${this.name} forwards to ${name}, which is not one of its children`)
   }
 }

@@ -31,7 +31,7 @@ test.each<[string, (parts: Parts) => unknown]>([
     'a timestamp extractor',
     ({ stream, builder }) => [stream.to('next'), builder.stream('next', { timestamps: rejecting })],
   ],
-])('a promise from %s fails the task, whatever the handler says', async (_, add) => {
+])('a promise from %s fails the task, whatever the handler returns', async (_, add) => {
   const builder = new StreamsBuilder({ defaults: serdes })
   const stream = builder.stream(input)
   add({ builder, stream, table: stream.toTable() })

@@ -2,8 +2,8 @@ import { isPromise } from '../maybe-promise.ts'
 import { ProcessingFailure } from './processing-failure.ts'
 
 /**
- * Wraps a function of the application whose result is needed at once. A promise would be taken for a value, so it fails
- * the task. No exception handler is asked: the mistake is in the program, and would skip every record.
+ * Wraps a user function that must be synchronous, and fails the task if it returns a promise. The exception handler is
+ * not called, because this is a programming error and would skip every record.
  */
 export function synchronous<A extends unknown[], R>(role: string, fn: (...args: A) => R): (...args: A) => R {
   return (...args) => {
@@ -27,7 +27,7 @@ export function notSynchronous(role: string, promise: Promise<unknown>): Process
     'processing',
     `${role} returned a promise, but must be synchronous. Do asynchronous work in a step of a stream, such as mapValues`,
   )
-  // A rejection belongs to this failure, and must not also end the process.
+  // A rejection becomes the cause of this error instead of an unhandled rejection.
   promise.then(undefined, (cause: unknown) => {
     failure.cause = cause
   })

@@ -2,7 +2,7 @@ import type { RecordHeader } from '@ottla/protocol/record'
 import type { MaybePromise } from '../maybe-promise.ts'
 import type { StoreHost } from '../state/store-builder.ts'
 
-/** A record as it comes from, or goes to, a broker. */
+/** A serialized record, as it is read from or written to a broker. */
 export interface BareRecord {
   readonly topic: string
   readonly key: Uint8Array | null
@@ -17,7 +17,7 @@ export interface RecordToProcess extends BareRecord {
 }
 
 export interface RecordToWrite extends BareRecord {
-  /** Undefined leaves it to the producer. */
+  /** The target partition. If undefined, the producer chooses. */
   readonly partition: number | undefined
   readonly timestamp: number | undefined
 }
@@ -29,13 +29,13 @@ export interface SinkTopic {
   readonly topic: string
   readonly step: string
   recordCount: number
-  /** Of keys and values; text counts one byte for each character. */
+  /** The total size of keys and values. Strings count one byte per character. */
   byteCount: number
-  /** Asks the production exception handler. Throws unless the task continues without the record. */
+  /** Calls the production exception handler for a rejected record. Throws unless the handler skips it. */
   onRefused(source: RecordToProcess | undefined, error: unknown): void
 }
 
-/** A result in the form that the producer takes, which encodes text straight into its batch. */
+/** A sink's output in the producer's format. Strings are encoded directly into the producer's batch. */
 export interface SinkRecord {
   readonly target: SinkTopic
   readonly key: Serialized
@@ -46,18 +46,18 @@ export interface SinkRecord {
   readonly source: RecordToProcess | undefined
 }
 
-/** What a task needs of the world around it. */
+/** The environment of a task: clock, output, storage and logging. */
 export interface TaskHost extends StoreHost {
   readonly applicationId: string
   now(): number
   readonly monotonicMs?: () => number
-  /** Keeps the order of the calls for each partition. */
+  /** Writes a record. Records for the same partition keep their order. */
   send(record: RecordToWrite): void
-  /** Takes the results of sinks in place of `send`, without a copy. */
+  /** Writes the output of a sink without copying it. If absent, `send` is used. */
   sendResult?(record: SinkRecord): void
   partitionCount(topic: string): MaybePromise<number>
-  /** Waits before the next attempt during an outage, and returns how long. Undefined means that the task must give up. */
+  /** Backs off during a serde outage and returns the delay. Returns undefined if the task must give up. */
   waitForRetry?(waitedMs: number, error: unknown, failureCount: number): Promise<number | undefined>
-  /** Tells of records that were dropped or skipped, and why. */
+  /** Logs a warning, such as for a dropped or skipped record. */
   warn(message: string, error?: unknown): void
 }

@@ -6,25 +6,25 @@ import type { RecordContext, StateStore } from '../state/state-store.ts'
 import type { TaskSettings } from './settings.ts'
 import type { RecordToProcess, SinkTopic, TaskHost } from './task-host.ts'
 
-/** What the steps of a task know of it. */
+/** The interface through which steps, sources and sinks use their task. */
 export interface TaskWork {
   readonly id: string
   readonly host: TaskHost
   readonly settings: TaskSettings
   readonly globalStores: ReadonlyMap<string, StateStore>
-  /** The record that the step works on that has its turn. */
+  /** The record that the current step is processing. */
   current: StreamRecord<unknown, unknown> | undefined
   readonly record: RecordContext
   readonly recordWithoutSource: RecordContext
   readonly metadata: RecordMetadata | undefined
   readonly streamTime: number
-  /** The input record with its bytes; undefined in punctuations. */
+  /** The serialized input record, or undefined in a punctuation. */
   readonly sourceRecord: RecordToProcess | undefined
   readonly sinkTopics: SinkTopic[]
   /** Numbers that are committed with the task's offsets, by name. */
   readonly processorMetadata: Map<string, number>
   readonly shared: Map<object, unknown>
-  /** Runs once at the next commit, after the caches have flushed. */
+  /** Callbacks that run once at the next commit, after the caches have flushed. */
   readonly beforeCommit: (() => MaybePromise<void>)[]
   droppedCount: number
   isCommitRequested: boolean
@@ -34,12 +34,12 @@ export interface TaskWork {
   runFor(record: RecordContext, act: () => MaybePromise<void>): MaybePromise<void>
   waitFor(work: Promise<void>): void
   schedule(step: string, schedule: Schedule, punctuate: (timestamp: number) => MaybePromise<void>): Cancellable
-  /** Asks the application what a failure means; returns if the work goes on without that record. */
+  /** Passes an error to the processing exception handler. Returns if the record is skipped, and throws otherwise. */
   failed(step: string, error: unknown): void
-  /** As `failed`, for a record whose bytes the serde does not read. */
+  /** Like `failed`, for an input record that cannot be deserialized. */
   notRead(step: string, source: RecordToProcess, error: unknown): undefined
-  /** As `failed`, for a result that the serde has no bytes for. */
+  /** Like `failed`, for a result that cannot be serialized. */
   notWritten(step: string, topic: string, error: unknown): void
-  /** As `failed`, for a result that the producer or a broker has refused. */
+  /** Like `failed`, for a result that the producer or a broker has rejected. */
   refused(target: SinkTopic, source: RecordToProcess | undefined, error: unknown): void
 }

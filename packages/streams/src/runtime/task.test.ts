@@ -20,7 +20,7 @@ function failingProgram() {
   return builder.build()
 }
 
-test('a function that throws ends the task, and the error names step and record', async () => {
+test('a function that throws ends the task with an error that names the node and the record', async () => {
   const driver = new TopologyTestDriver(failingProgram())
   const records = driver.createInputTopic(input)
   await records.pipeInput('a', 'good')
@@ -29,7 +29,7 @@ test('a function that throws ends the task, and the error names step and record'
   )
 })
 
-test('the application may go on without the record, which goes to the dead letters', async () => {
+test('a handler can skip the record, which goes to the dead letter topic', async () => {
   const settings = { processingExceptionHandler: logAndContinue, deadLetterTopic: 'dead' }
   const driver = new TopologyTestDriver(failingProgram(), settings)
   const records = driver.createInputTopic(input)
@@ -46,7 +46,7 @@ test('the application may go on without the record, which goes to the dead lette
   })
 })
 
-test('a processor keeps counts and tells them by the clock', async () => {
+test('a processor keeps counts and emits them on a wall-clock schedule', async () => {
   class Counter {
     init(context) {
       this.counts = context.getStateStore('counts')
@@ -79,7 +79,7 @@ test('a processor keeps counts and tells them by the clock', async () => {
   ])
 })
 
-test('a store is only for the steps that are connected to it', () => {
+test('a store is available only to the nodes connected to it', () => {
   const topology = new Topology({ key: string(), value: string() })
     .addSource('source', { topics: 'in' })
     .addProcessor('stranger', () => ({ init: (context) => context.getStateStore('counts'), process: () => {} }), {

@@ -26,18 +26,18 @@ export interface TaskParts {
   readonly nodes: Iterable<TopologyNode>
   readonly host: TaskHost
   readonly settings: TaskSettings
-  /** Filled by others; every step may read them. */
+  /** The global stores. They are updated elsewhere, and every step may read them. */
   readonly globalStores: ReadonlyMap<string, StateStore>
 }
 
-/** Marks the entries of the processor metadata that hold the stream time of an operator. */
+/** The prefix of processor metadata entries that hold an operator's stream time. */
 export const CLOCK_PREFIX = 'time:'
 
 const noContext: RecordContext = { timestamp: -1, headers: [], metadata: undefined }
 
 /**
- * One partition's share of a subtopology: its steps, its stores, and the record that is being worked on. It takes one
- * record after the other, so that the records of a key keep their order also where functions are asynchronous.
+ * Runs one subtopology on one partition, with its steps and stores. It processes one record at a time, so records keep
+ * their order even if functions are asynchronous.
  */
 export class Task implements StoreContext, TaskWork {
   readonly id: string
@@ -54,13 +54,13 @@ export class Task implements StoreContext, TaskWork {
   punctuationCount = 0
   current: StreamRecord<unknown, unknown> | undefined
   metadata: RecordMetadata | undefined
-  /** The largest timestamp of its records, -1 before the first. */
+  /** The largest timestamp processed so far, or -1 before the first record. */
   streamTime = -1
   isCommitRequested = false
   readonly #topology: Topology
   readonly #nodes: readonly TopologyNode[]
   readonly #partition: number
-  /** By store; without stores whose input topic is their changelog. */
+  /** The changelog topic of each store, except for stores that use their input topic as the changelog. */
   readonly #loggedTopics = new Map<string, string>()
   readonly #steps = new Map<string, Step>()
   readonly #sources: { readonly node: SourceNode; readonly step: Step }[] = []
@@ -68,7 +68,7 @@ export class Task implements StoreContext, TaskWork {
   readonly #byStreamTime = new Punctuations()
   readonly #byWallClock = new Punctuations()
   readonly #clocks = new Map<string, StreamClock>()
-  /** Whether a failure after a cache or buffer needs the bytes of its input record. */
+  /** True if caches and buffers must keep the input record's bytes, because a later failure may need them. */
   readonly #keepsSources: boolean
   #source: RecordToProcess | undefined
   #sourceBytes: RecordContext['sourceBytes']
@@ -90,12 +90,12 @@ export class Task implements StoreContext, TaskWork {
     for (const node of this.#nodes) this.#addStores(node)
   }
 
-  /** Empty unless it is started. */
+  /** The steps of the task. Empty unless the task is started. */
   get steps(): Iterable<Step> {
     return this.#steps.values()
   }
 
-  /** Makes the stores ready first: processors ask for theirs when they begin. */
+  /** Initializes the stores and then the processors, which look their stores up in `init`. */
   init(): void {
     this.initStores()
     this.start()
@@ -109,7 +109,7 @@ export class Task implements StoreContext, TaskWork {
     for (const store of this.stores.values()) store.init(this)
   }
 
-  /** Lets the stores load what their serdes need for the restored rows. */
+  /** Lets the stores load the schemas that their serdes need for restored rows. */
   prepareStores(): MaybePromise<void> {
     return inOrder(this.stores.values(), (store) => retrying(this.host, () => store.prepare?.()))
   }
@@ -144,7 +144,7 @@ export class Task implements StoreContext, TaskWork {
     return whenReady(source.read(bare), (record) => record && this.processRead(source, bare, record))
   }
 
-  /** Processes a record that its source has deserialized already. */
+  /** Processes a record that its source has already deserialized. */
   processRead(source: Source, bare: RecordToProcess, record: StreamRecord<unknown, unknown>): MaybePromise<void> {
     this.#source = bare
     this.#sourceBytes = undefined
@@ -162,12 +162,12 @@ export class Task implements StoreContext, TaskWork {
   get sourceRecord(): RecordToProcess | undefined {
     if (this.metadata === undefined) return undefined
     if (this.#source !== undefined) return this.#source
-    // A cache or a buffer has held the record back.
+    // The record was delayed in a cache or buffer, so it is reconstructed from its context.
     const { timestamp, headers } = this.record
     return { ...this.metadata, key: null, value: null, ...this.#sourceBytes, timestamp, headers }
   }
 
-  /** Has the punctuations run that the last record made due. */
+  /** Runs the stream-time punctuations that are due. */
   punctuateByStreamTime(): MaybePromise<void> {
     if (this.#byStreamTime.size > 0 && this.streamTime >= 0)
       return this.#settled(this.#byStreamTime.runDue(this.streamTime))
@@ -177,12 +177,12 @@ export class Task implements StoreContext, TaskWork {
     if (this.#byWallClock.size > 0) return this.#settled(this.#byWallClock.runDue(this.host.now()))
   }
 
-  /** Whether it may write something although no record comes. */
+  /** True if the task has wall-clock punctuations, and so may write without input. */
   get hasClockWork(): boolean {
     return this.#byWallClock.size > 0
   }
 
-  /** Sends on what caches and buffers hold back, before the offsets are committed. */
+  /** Flushes caches and buffers before the offsets are committed. */
   flush(): MaybePromise<void> {
     this.isCommitRequested = false
     return whenReady(this.#flushStores(this.stores.size), () => {
@@ -213,7 +213,7 @@ export class Task implements StoreContext, TaskWork {
       throw new RangeError(`${step}: a punctuation every ${schedule.every} ms is not possible`)
     const run = (timestamp: number) => {
       this.punctuationCount++
-      // What the punctuation forwards and stores is of its own time.
+      // Records that the punctuation forwards or stores get its timestamp.
       this.current = new StreamRecord(null, null, timestamp)
       this.metadata = undefined
       this.#source = undefined
@@ -278,7 +278,7 @@ export class Task implements StoreContext, TaskWork {
     if (current === undefined) return noContext
     const { timestamp, headers } = current
     if (!this.#keepsSources) return { timestamp, headers, metadata: this.metadata }
-    // A view would keep the whole fetch response in memory.
+    // The bytes are copied because a view would keep the whole fetch response in memory.
     this.#sourceBytes ??= this.#source && { key: copyOf(this.#source.key), value: copyOf(this.#source.value) }
     return { timestamp, headers, metadata: this.metadata, sourceBytes: this.#sourceBytes }
   }
@@ -309,7 +309,7 @@ export class Task implements StoreContext, TaskWork {
   }
 
   waitFor(work: Promise<void>): void {
-    // `#settled` waits for all of it, and tells of the failure.
+    // `#settled` awaits this promise and reports its failure.
     work.catch(() => {})
     this.#waitingFor.push(work)
   }
@@ -323,7 +323,10 @@ export class Task implements StoreContext, TaskWork {
     while (this.#waitingFor.length > 0) await Promise.all(this.#waitingFor.splice(0))
   }
 
-  /** A flush can fill a cache that has flushed already, if processors share its store. `passesLeft` ends a cycle. */
+  /**
+   * Flushes all stores, repeatedly if needed: a flush can refill the cache of a shared store. `passesLeft` bounds
+   * cycles.
+   */
   #flushStores(passesLeft: number): MaybePromise<void> {
     const flushed = whenReady(this.#settled(undefined), () => inOrder(this.stores.values(), (store) => store.flush()))
     return whenReady(this.#settled(flushed), () => {
@@ -376,7 +379,7 @@ export class Task implements StoreContext, TaskWork {
   }
 }
 
-/** Such an error says nothing about one record, so no exception handler may skip it. */
+/** Returns whether an error is unrelated to the current record, so that no exception handler may skip it. */
 function endsTask(error: unknown): boolean {
   return error instanceof ProcessingFailure || error instanceof StateFailure || error instanceof TransientError
 }

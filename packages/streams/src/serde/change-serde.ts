@@ -6,12 +6,12 @@ import { whenReady } from '../maybe-promise.ts'
 import type { Change } from '../record.ts'
 import { serialize, traitsOf } from '../serde-calls.ts'
 
-/** What the last byte says that stands before it. */
+/** Values of the last byte, which says whether the record has the old value, the new value or both. */
 const OLD = 0
 const NEW = 1
 const BOTH = 2
 
-/** Changes of a grouped table on their way through a topic. */
+/** The serde for updates of a regrouped table in its repartition topic. */
 export function changeSerde<V>(inner: Serde<V>): Serde<Change<V>> {
   return {
     ...traitsOf(inner),

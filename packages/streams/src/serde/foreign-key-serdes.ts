@@ -1,35 +1,35 @@
 import type { Serde } from '@ottla/client'
 import { StreamsError } from '../errors.ts'
 
-/** What the right table does for a row of the left one that points to it. */
+/** The action that a left row's subscription requests from the right side of a foreign-key join. */
 export const Instruction = {
-  /** Forgets the row, which points elsewhere now. */
+  /** Delete the subscription, because the row's foreign key has changed. */
   forget: 0,
-  /** Forgets the row and answers with nothing. */
+  /** Delete the subscription and respond with null. */
   forgetAndAnswer: 1,
-  /** Answers, with nothing if there is no match. */
+  /** Respond, with null if there is no match. */
   answer: 2,
-  /** Answers only if there is a match. */
+  /** Respond only if there is a match. */
   answerIfFound: 3,
 } as const
 export type Instruction = (typeof Instruction)[keyof typeof Instruction]
 
-/** From a row of the left table to the right one, under the key that the row points to. */
+/** A message from a left row to the right table, keyed by the row's foreign key. */
 export interface Subscription {
   readonly instruction: Instruction
-  /** Of the row's value, by which the left table knows whether the answer is still wanted; null for a delete. */
+  /** The hash of the row's value, with which the left side detects stale responses. Null for a delete. */
   readonly hash: Uint8Array | null
-  /** The row's own key. */
+  /** The primary key of the left row. */
   readonly key: Uint8Array
-  /** Where the answer has to go. */
+  /** The partition to which the response must be sent. */
   readonly partition: number
 }
 
-/** The answer, under the row's own key. */
+/** The right side's response to a subscription, keyed by the left row's primary key. */
 export interface SubscriptionResponse {
   readonly hash: Uint8Array | null
   readonly value: Uint8Array | null
-  /** Not in the bytes: it chooses the partition. */
+  /** The target partition. It is not serialized. */
   readonly partition: number
 }
 
@@ -80,7 +80,9 @@ export const responseSerde: Serde<SubscriptionResponse> = {
   },
 }
 
-/** As the rows of one foreign key lie side by side: its size, itself, and the row's own key. */
+/**
+ * Builds a subscription store key: foreign key size, foreign key, primary key. Rows of one foreign key are adjacent.
+ */
 export function subscriptionKey(foreignKey: Uint8Array, key: Uint8Array): Uint8Array {
   const size = Buffer.alloc(4)
   size.writeInt32BE(foreignKey.length)

@@ -6,7 +6,7 @@ const BLOCK_SIZE = 16
 const uint64 = (value: bigint) => BigInt.asUintN(64, value)
 const rotate = (value: bigint, by: bigint) => uint64((value << by) | (value >> (64n - by)))
 
-/** Murmur3 with 128 bits for 64-bit machines, as joins by foreign keys tell values apart: two numbers of 8 bytes. */
+/** The 128-bit x64 variant of Murmur3, with which foreign-key joins detect changed values. */
 export function murmur3(bytes: Uint8Array): Buffer {
   const data = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength)
   let h1 = SEED

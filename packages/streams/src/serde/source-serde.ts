@@ -1,16 +1,16 @@
 import type { Serde, SerdeContext } from '@ottla/client'
 import { isPromise, type MaybePromise } from '../maybe-promise.ts'
 
-/** The context of a repartition topic or of a topic of a foreign-key join. */
+/** A serde context that marks repartition topics and the topics of foreign-key joins as internal. */
 export interface InternalSerdeContext extends SerdeContext {
   readonly isInternal?: boolean
 }
 
 /**
- * The serde of an input topic, as stores and internal topics inherit it.
+ * Wraps the serde of an input topic for the stores and internal topics that inherit it.
  *
  * A registry serde that registers no schema (it has none, or has `autoRegister: false` or `useLatest`) finds nothing
- * under the subject of an internal topic. It then uses the subject of the input topic, where the data came from.
+ * under the subject of an internal topic. It then falls back to the subject of the input topic.
  */
 export function sourceSerde<T>(serde: Serde<T>, sourceTopic: string): Serde<T> {
   if (serde.prepare === undefined) return serde

@@ -7,12 +7,15 @@ import { serialize, traitsOf } from '../serde-calls.ts'
 import { TIME_SIZE } from '../state/time-key.ts'
 import { Windowed } from '../windowed.ts'
 
-/** Knows the key in the window, by which records find their partition. */
+/** A serde for windowed keys. `inner` serializes the key alone, which determines the partition. */
 export interface WindowedSerde<K> extends Serde<Windowed<K>> {
   readonly inner: Serde<K>
 }
 
-/** The key, then the start of its window. The size is not in the bytes. */
+/**
+ * Creates a serde for time-windowed keys: the key followed by the window start. The size is not serialized, so it must
+ * be given.
+ */
 export function timeWindowedSerde<K>(inner: Serde<K>, size: Duration): WindowedSerde<K> {
   const sizeMs = toMs(size, 'the size of a window')
   return {
@@ -31,7 +34,7 @@ export function timeWindowedSerde<K>(inner: Serde<K>, size: Duration): WindowedS
   }
 }
 
-/** The key, then end and start of its session. */
+/** Creates a serde for session-windowed keys: the key followed by the session's end and start. */
 export function sessionWindowedSerde<K>(inner: Serde<K>): WindowedSerde<K> {
   return {
     inner,

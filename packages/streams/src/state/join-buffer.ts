@@ -22,12 +22,14 @@ export interface BufferedRecord<K, V> {
   readonly context: RecordContext
 }
 
-/** Of rows by their time, in Kafka's stores that have two orders. */
+/** The key prefix of the time-ordered rows in Kafka's dual-index stores. */
 const PREFIX = '\0'
-/** In the place of values that other buffers have. */
+/** Null markers for the prior and old values, which this buffer does not use. */
 const NONE = Buffer.from('ffffffffffffffff', 'hex')
 
-/** Records that wait until a table can no longer learn of late versions for their time. */
+/**
+ * The buffer of a stream-table join with a grace period. Records wait here until no late table update can affect them.
+ */
 export class JoinBuffer<K, V> implements StateStore {
   readonly name: string
   readonly isPersistent = true
@@ -72,11 +74,14 @@ export class JoinBuffer<K, V> implements StateStore {
     const recordContext = this.#context!.recordWithoutSource ?? this.#context!.record
     const row = Buffer.concat([writeRecordContext(recordContext), NONE, size, bytes, Buffer.alloc(TIME_SIZE)])
     const rowKey = rowKeyOf(this.#options.key, key, this.#topic)
-    // The time comes first, so that the oldest record does.
+    // The key starts with the timestamp, so that the oldest record sorts first.
     this.#rows.put(PREFIX + timeBytes(timestamp) + rowKey + int32Bytes(nextSequence(this.#marks)), row)
   }
 
-  /** The oldest record, if it is of `until` or earlier. It stays until it is deleted, so that a crash in between loses nothing. */
+  /**
+   * Returns the oldest record if its timestamp is at most `until`. It stays in the buffer until deleted, so a crash in
+   * between loses nothing.
+   */
   first(until: number): BufferedRecord<K, V> | undefined {
     for (const [rowKey, row] of this.#rows.rows.range({})) {
       if (timeAt(rowKey, PREFIX.length) > until) return undefined

@@ -3,31 +3,40 @@ import type { RowKey, RowRange } from './rows/rows.ts'
 import { rowKeyOf, SerdeStore } from './serde-store.ts'
 import type { StateStore } from './state-store.ts'
 
+/** The read methods of a key-value store. */
 export interface ReadOnlyKeyValueStore<K, E> {
   readonly name: string
-  /** Null if the store has no such key. */
+  /** Returns the entry of a key, or null if there is none. */
   get(key: K): E | null
-  /** Both ends are in the range; a null end is open. In the order of the keys' bytes. */
+  /**
+   * Iterates over a range of keys in the order of their serialized bytes. Both bounds are inclusive, and null is open.
+   */
   range(from: K | null, to: K | null): Iterable<readonly [K, E]>
+  /** Like `range`, in descending order. */
   reverseRange(from: K | null, to: K | null): Iterable<readonly [K, E]>
+  /** Iterates over all entries in the order of their serialized keys. */
   all(): Iterable<readonly [K, E]>
+  /** Like `all`, in descending order. */
   reverseAll(): Iterable<readonly [K, E]>
-  /** Keys whose bytes begin with those that `serde` gives for the prefix. */
+  /** Iterates over the keys whose bytes start with the serialized prefix. */
   prefixScan<P>(prefix: P, serde: Serde<P>): Iterable<readonly [K, E]>
+  /** Returns the number of entries. It is an estimate for large stores on disk. */
   approximateNumEntries(): number
 }
 
+/** A writable key-value store, as processors use it. */
 export interface KeyValueStore<K, E> extends ReadOnlyKeyValueStore<K, E>, StateStore {
-  /** A null deletes. */
+  /** Sets the entry of a key. Null deletes the key. */
   put(key: K, entry: E | null): void
-  /** Gives what is there already, else null. */
+  /** Sets the entry unless the key exists. Returns the existing entry, or null. */
   putIfAbsent(key: K, entry: E): E | null
+  /** Calls `put` for each entry. */
   putAll(entries: Iterable<readonly [K, E | null]>): void
-  /** Gives what was there. */
+  /** Deletes a key and returns its previous entry, or null. */
   delete(key: K): E | null
 }
 
-/** Keys and values over rows of bytes. */
+/** A key-value store that serializes its keys and entries into rows. */
 export class SerdeKeyValueStore<K, E> extends SerdeStore<K, K, E> implements KeyValueStore<K, E> {
   protected override readonly kind = 'keyValue'
 
@@ -35,7 +44,7 @@ export class SerdeKeyValueStore<K, E> extends SerdeStore<K, K, E> implements Key
     return this.entryOf(this.rows.get(this.rowKeyOf(key)))
   }
 
-  /** Ignores the changes that the cache holds back. */
+  /** Like `get`, but ignores updates that are still in the cache. */
   getFlushed(key: K): E | null {
     return this.entryOf(this.rows.getFlushed(this.rowKeyOf(key)))
   }
@@ -78,7 +87,7 @@ export class SerdeKeyValueStore<K, E> extends SerdeStore<K, K, E> implements Key
 
   prefixScan<P>(prefix: P, serde: Serde<P>): Iterable<readonly [K, E]> {
     const from = rowKeyOf(serde, prefix, this.topic)
-    return this.#entries({ from, to: firstBehind(from) })
+    return this.#entries({ from, to: prefixUpperBound(from) })
   }
 
   approximateNumEntries(): number {
@@ -98,14 +107,14 @@ export class SerdeKeyValueStore<K, E> extends SerdeStore<K, K, E> implements Key
   #bounds(from: K | null, to: K | null): RowRange {
     return {
       from: from === null ? undefined : this.rowKeyOf(from),
-      // The key itself is the last one: the next that there could be has a zero byte more.
+      // The bound is inclusive: the smallest larger key is this key followed by a zero byte.
       to: to === null ? undefined : `${this.rowKeyOf(to)}\0`,
     }
   }
 }
 
-/** The first key behind all that begin with the prefix; undefined if there cannot be one. */
-export function firstBehind(prefix: RowKey): RowKey | undefined {
+/** Returns the smallest key above all keys with this prefix, or undefined if there is none. */
+export function prefixUpperBound(prefix: RowKey): RowKey | undefined {
   for (let last = prefix.length - 1; last >= 0; last--) {
     const code = prefix.charCodeAt(last)
     if (code < 0xff) return prefix.slice(0, last) + String.fromCharCode(code + 1)

@@ -15,24 +15,35 @@ import {
   type ValueTimestampHeaders,
 } from './value-form.ts'
 
-/** What stores of every kind take. */
+/** Options common to all kinds of state store. */
 export interface StoreOptions<K, V> {
   readonly key: Serde<K>
   readonly value: Serde<V>
-  /** Keeps its entries in memory alone, and reads them from the changelog after a start. */
+  /** Keeps the entries only in memory, and restores them from the changelog at each start. Default: false. */
   readonly isInMemory?: boolean | undefined
-  /** Holds changes back until the next commit, which sends on the last one of each key. Off if left out. */
+  /** Enables the record cache, so that only the last update of each key is logged at a commit. Default: false. */
   readonly isCached?: boolean | undefined
-  /** False for no changelog, or settings of its topic. */
+  /** The changelog's topic settings, or false to disable the changelog. Default: true. */
   readonly logging?: boolean | Readonly<Record<string, string>> | undefined
 }
 
+/** Options of a key-value store. */
 export interface KeyValueStoreOptions<K, V> extends StoreOptions<K, V> {
   /** Makes an LRU store: each task keeps this many entries in memory, and evicts the least recently used. */
   readonly maxEntries?: number | undefined
 }
 
-/** Keys with their values. */
+/**
+ * Creates the builder of a key-value store.
+ *
+ * @example
+ * ```ts
+ * import { int64, string } from '@ottla/client'
+ * import { keyValueStore, StreamsBuilder } from '@ottla/streams'
+ *
+ * new StreamsBuilder().addStateStore(keyValueStore('totals', { key: string(), value: int64() }))
+ * ```
+ */
 export function keyValueStore<K, V>(
   name: string,
   options: KeyValueStoreOptions<K, V>,
@@ -40,7 +51,7 @@ export function keyValueStore<K, V>(
   return builderOf(name, options, plainForm(options.value))
 }
 
-/** Keys with their values and the time of each. */
+/** Creates the builder of a key-value store that keeps a timestamp with each value. */
 export function timestampedKeyValueStore<K, V>(
   name: string,
   options: KeyValueStoreOptions<K, V>,
@@ -48,7 +59,7 @@ export function timestampedKeyValueStore<K, V>(
   return builderOf(name, options, timestampedForm(options.value))
 }
 
-/** Keys with their values, times and headers. */
+/** Creates the builder of a key-value store that keeps a timestamp and headers with each value. */
 export function timestampedKeyValueStoreWithHeaders<K, V>(
   name: string,
   options: KeyValueStoreOptions<K, V>,
@@ -64,7 +75,7 @@ export function builderOf<K, V, E>(
   return builderFor(name, options, form, (parts) => new SerdeKeyValueStore(parts))
 }
 
-/** The same for stores that stand on such a one. */
+/** Creates a builder for `SerdeKeyValueStore` or one of its subclasses. */
 export function builderFor<K, V, E, Store extends SerdeKeyValueStore<K, E>>(
   name: string,
   options: KeyValueStoreOptions<K, V>,
@@ -73,7 +84,7 @@ export function builderFor<K, V, E, Store extends SerdeKeyValueStore<K, E>>(
 ): StoreBuilder<Store> {
   const { key, maxEntries, isCached = false } = options
   if (maxEntries !== undefined && !(Number.isInteger(maxEntries) && maxEntries > 0)) {
-    throw new StreamsError('topology', `${name}: maxEntries must be a whole number above zero, not ${maxEntries}`)
+    throw new StreamsError('topology', `${name}: maxEntries must be a positive integer, not ${maxEntries}`)
   }
   const isInMemory = options.isInMemory === true || maxEntries !== undefined
   const changelog = changelogOf(options.logging, { cleanupPolicy: 'compact' })
@@ -90,7 +101,7 @@ export function builderFor<K, V, E, Store extends SerdeKeyValueStore<K, E>>(
         isCached: isCached && host.cacheMaxBytes > 0,
         toLogged: form.toLogged,
       })
-      // Kafka's library logs evictions only for stores without timestamps.
+      // Kafka Streams logs evictions only for stores without timestamps.
       if (lru !== undefined && form.name === 'plain') lru.onEvict = (evicted) => rows.noteEviction(evicted)
       return make({ name, isPersistent: !isInMemory, rows, key, form })
     },

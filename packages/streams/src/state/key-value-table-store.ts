@@ -5,7 +5,7 @@ import type { StoreBuilder } from './store-builder.ts'
 import type { PutOutcome, TableCache, TableChange, TableStore } from './table-store.ts'
 import { inFormat, type StoreFormat, timestampedForm, type ValueAndTimestamp } from './value-form.ts'
 
-/** The values of a table with their times. Processors that are connected to it use it as a store with timestamps. */
+/** The store of an unversioned table. Connected processors see it as a timestamped key-value store. */
 export class KeyValueTableStore<K, V> extends SerdeKeyValueStore<K, ValueAndTimestamp<V>> implements TableStore<K, V> {
   readonly isVersioned = false
   readonly cache: TableCache<K> | undefined = this.isCached

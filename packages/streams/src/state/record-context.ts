@@ -2,7 +2,7 @@ import type { Reader } from '@ottla/protocol'
 import type { RecordHeader } from '@ottla/protocol/record'
 import type { RecordContext } from './state-store.ts'
 
-/** A record's time, place and headers, as changelogs of buffers have them. */
+/** Encodes a record's timestamp, offset, topic, partition and headers in the format of Kafka's buffer changelogs. */
 export function writeRecordContext({ timestamp, metadata, headers }: RecordContext): Uint8Array {
   const { topic = '', partition = -1, offset = -1 } = metadata ?? {}
   const name = Buffer.from(topic)

@@ -1,7 +1,7 @@
 import type { Serde } from '@ottla/client'
 import { StreamsError } from '../errors.ts'
 import { isPromise, type MaybePromise } from '../maybe-promise.ts'
-import { deserializeNow, notAtOnce, prepareSerdes, toBytes } from '../serde-calls.ts'
+import { asyncSerdeError, deserializeNow, prepareSerdes, toBytes } from '../serde-calls.ts'
 import { fromRowKey, type RowKey, type RowRange, toRowKey } from './rows/rows.ts'
 import type { StoredRows } from './rows/stored-rows.ts'
 import type { ChangelogRecord, RecordContext, StateStore, StoreContext, StoreWatcher } from './state-store.ts'
@@ -22,7 +22,7 @@ export interface StoreChange<Place, E> {
   readonly oldEntry: E | null
 }
 
-/** Entries over rows of bytes. `Place` is what an entry is found by: a key, or a key with a window. */
+/** The base class of stores that serialize entries into rows. `Place` is the lookup key: a plain or a windowed key. */
 export abstract class SerdeStore<K, Place, E> implements StateStore {
   readonly name: string
   readonly isPersistent: boolean
@@ -58,7 +58,7 @@ export abstract class SerdeStore<K, Place, E> implements StateStore {
     return this.#form.name !== 'plain'
   }
 
-  /** Reports each write that leaves the cache. Returns a function that stops it. */
+  /** Reports each write when it leaves the cache. Returns a function that removes the watcher. */
   watch(watcher: StoreWatcher): () => void {
     const onRow = (key: RowKey, row: Uint8Array | null) =>
       watcher(() => ({ key: this.placeOf(key), entry: this.entryOf(row ?? undefined) }))
@@ -66,7 +66,7 @@ export abstract class SerdeStore<K, Place, E> implements StateStore {
     return () => this.rows.watchers.delete(onRow)
   }
 
-  /** Has a cache tell what it sends on at a commit. */
+  /** Sets the listener for the changes that the cache flushes. */
   onChange(listener: (change: StoreChange<Place, E>, record: RecordContext) => MaybePromise<void>): void {
     this.rows.onChange = ({ key, newRow, oldRow }, record) =>
       listener({ key: this.placeOf(key), newEntry: this.entryOf(newRow), oldEntry: this.entryOf(oldRow) }, record)
@@ -113,14 +113,17 @@ export abstract class SerdeStore<K, Place, E> implements StateStore {
 
   protected abstract placeOf(rowKey: RowKey): Place
 
-  /** The rows of a window or session store whose keys lie in a range. Both ends are included, and null is open. */
+  /**
+   * Iterates over the rows of a window or session store in a key range. Both bounds are inclusive, and null is open.
+   */
   protected *rowsOfKeys(
     keys: readonly [K | null, K | null],
     keyOfRow: (row: RowKey) => RowKey,
     range: RowRange,
   ): Iterable<readonly [RowKey, Uint8Array]> {
     const [first, last] = keys.map((key) => (key === null ? undefined : this.rowKeyOf(key)))
-    // A time starts with a zero byte. Rows of a shorter key can therefore follow `last` only where it has one too.
+    // Timestamps start with a zero byte, so rows of a shorter key can sort after `last` only if `last` has a zero byte
+    // at that position.
     const to = last === undefined ? undefined : `${last.split('\0', 1)[0]}\x01`
     for (const row of this.rows.rows.range({ ...range, from: first, to })) {
       const key = keyOfRow(row[0])
@@ -147,16 +150,16 @@ export abstract class SerdeStore<K, Place, E> implements StateStore {
   }
 }
 
-// All of ASCII, which has the same bytes in UTF-8.
+// An ASCII string equals its UTF-8 bytes, so it is already a valid row key.
 const ascii = /^[\0-\x7f]*$/
 
-/** The bytes of a key as rows have it. */
+/** Serializes a key to a row key. */
 export function rowKeyOf<K>(serde: Serde<K>, key: K, topic: string): RowKey {
   if (key === null || key === undefined)
     throw new StreamsError('state', `${topic}: a store has no entry for a null key`)
   const data = serde.serialize(key, { topic, part: 'key' }, [])
   if (typeof data === 'string' && ascii.test(data)) return data
-  if (isPromise(data)) throw notAtOnce(data, { topic, part: 'key' })
-  if (data === null) throw new StreamsError('serde', `${topic}: the serde for keys gives null for one`)
+  if (isPromise(data)) throw asyncSerdeError(data, { topic, part: 'key' })
+  if (data === null) throw new StreamsError('serde', `${topic}: the key serde returned null`)
   return toRowKey(toBytes(data))
 }

@@ -5,40 +5,53 @@ import { SerdeStore, type SerdeStoreParts } from './serde-store.ts'
 import type { StateStore } from './state-store.ts'
 import { keyOfSessionRow, LATEST, sessionEndOf, sessionRowKey, sessionStartOf } from './time-key.ts'
 
+/** The read methods of a session store. */
 export interface ReadOnlySessionStore<K, E> {
   readonly name: string
-  /** The session with exactly these bounds. */
+  /** Returns the entry of the session with exactly these bounds, or null. */
   fetchSession(key: K, startMs: number, endMs: number): E | null
-  /** Those that end at `earliestEndMs` or later and start at `latestStartMs` or earlier, the earliest end first. */
+  /**
+   * Iterates over the sessions of a key that end at or after `earliestEndMs` and start at or before `latestStartMs`,
+   * earliest end first.
+   */
   findSessions(key: K, earliestEndMs: number, latestStartMs: number): Iterable<readonly [Windowed<K>, E]>
+  /** Like `findSessions`, in reverse order. */
   backwardFindSessions(key: K, earliestEndMs: number, latestStartMs: number): Iterable<readonly [Windowed<K>, E]>
-  /** All sessions of a key. */
+  /** Iterates over all sessions of a key, earliest end first. */
   fetch(key: K): Iterable<readonly [Windowed<K>, E]>
+  /** Like `fetch`, in reverse order. */
   backwardFetch(key: K): Iterable<readonly [Windowed<K>, E]>
-  /** Sessions of the keys from `keyFrom` to `keyTo`, both included. A null end is open. The times are as in `findSessions`. */
+  /**
+   * Iterates over the sessions of a range of keys. Both key bounds are inclusive, and null is open. The times work as
+   * in `findSessions`.
+   */
   fetchRange(
     keyFrom: K | null,
     keyTo: K | null,
     earliestEndMs?: number,
     latestStartMs?: number,
   ): Iterable<readonly [Windowed<K>, E]>
+  /** Like `fetchRange`, in reverse order. */
   backwardFetchRange(
     keyFrom: K | null,
     keyTo: K | null,
     earliestEndMs?: number,
     latestStartMs?: number,
   ): Iterable<readonly [Windowed<K>, E]>
+  /** Iterates over all sessions of all keys. */
   all(): Iterable<readonly [Windowed<K>, E]>
 }
 
+/** A writable session store, as processors use it. */
 export interface SessionStore<K, E> extends ReadOnlySessionStore<K, E>, StateStore {
-  /** A null deletes. */
+  /** Sets the entry of a session. Null deletes the session. */
   put(session: Windowed<K>, entry: E | null): void
+  /** Deletes a session. */
   remove(session: Windowed<K>): void
 }
 
 export interface SessionStoreParts<K, E> extends SerdeStoreParts<K, E> {
-  /** The same rows, by their times. */
+  /** The underlying rows, for access by time. */
   readonly times: ExpiringRows
 }
 
@@ -51,7 +64,7 @@ export class SerdeSessionStore<K, E> extends SerdeStore<K, Windowed<K>, E> imple
     this.#times = parts.times
   }
 
-  /** The latest end of a session that was written, or -1. */
+  /** The latest session end written to the store, or -1. */
   get latestTime(): number {
     return this.#times.latest
   }
@@ -110,7 +123,7 @@ export class SerdeSessionStore<K, E> extends SerdeStore<K, Windowed<K>, E> imple
     for (const [rowKey, row] of this.rows.rows.range({})) yield [this.placeOf(rowKey), this.entryOf(row)]
   }
 
-  /** Sessions that end from `fromMs` to `toMs`, the earliest end first. */
+  /** Iterates over the sessions that end between `fromMs` and `toMs`, earliest end first. */
   *endingBetween(fromMs: number, toMs: number): Iterable<readonly [Windowed<K>, E]> {
     this.rows.stage()
     for (const [rowKey, row] of this.#times.byTime(fromMs, toMs)) yield [this.placeOf(rowKey), this.entryOf(row)]
@@ -140,7 +153,7 @@ export class SerdeSessionStore<K, E> extends SerdeStore<K, Windowed<K>, E> imple
       fromMs: earliestEndMs,
     }
     for (const [found, row] of this.rows.rows.range(range)) {
-      // Rows of a longer key can lie between those of a shorter one that it begins with.
+      // Rows of a longer key with this key as its prefix can sort between this key's rows.
       if (found.length !== range.from.length || sessionStartOf(found) > latestStartMs) continue
       yield [this.placeOf(found), this.entryOf(row)]
     }

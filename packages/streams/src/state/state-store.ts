@@ -3,7 +3,7 @@ import type { MaybePromise } from '../maybe-promise.ts'
 import type { RecordMetadata } from '../record.ts'
 import type { StoreUsage } from './store-usage.ts'
 
-/** What a store takes from the record that is being worked on. */
+/** The context of the current record, as stores and caches keep it. */
 export interface RecordContext {
   readonly timestamp: number
   readonly headers: RecordHeader[]
@@ -12,50 +12,55 @@ export interface RecordContext {
   readonly sourceBytes?: { readonly key: Uint8Array | null; readonly value: Uint8Array | null } | undefined
 }
 
-/** What a store learns from its task. */
+/** The services that a task provides to its stores. */
 export interface StoreContext {
   readonly record: RecordContext
   /** Like `record`, but does not copy `sourceBytes`. For callers that do not keep the context. */
   readonly recordWithoutSource?: RecordContext
-  /** The name of the topic for the changes of a store, which its serdes are told as well. */
+  /** Returns the name of a store's changelog topic, which is also passed to its serdes. */
   changelogTopic(store: string): string
-  /** Writes to that topic. */
+  /** Writes a record to a store's changelog. */
   log(store: string, record: ChangelogRecord): void
-  /** Has `act` work for another record than the present one. */
+  /** Runs `act` in the context of another record than the current one. */
   runFor(record: RecordContext, act: () => MaybePromise<void>): MaybePromise<void>
-  /** The task does not go on to the next record before. */
+  /** Makes the task wait for this promise before it processes the next record. */
   waitFor(work: Promise<void>): void
-  /** Room that all caches of the task have together. */
+  /** The memory budget shared by all caches of the task. */
   readonly cacheRoom: CacheRoom
-  /** For the latencies of a store. Without it they are not measured. */
+  /** The clock for store latencies. Without it, they are not measured. */
   readonly monotonicMs?: (() => number) | undefined
 }
 
+/** A serialized record of a store's changelog. A null value is a deletion. */
 export interface ChangelogRecord {
   readonly key: Uint8Array
   readonly value: Uint8Array | null
-  /** Undefined where the producer's clock counts. */
+  /** The record's timestamp. If undefined, the producer uses the current time. */
   readonly timestamp: number | undefined
   readonly headers: RecordHeader[]
 }
 
-/** Counts the bytes that caches hold back until the next commit. */
+/** The limit and current size of a task's record caches. */
 export interface CacheRoom {
   readonly maxBytes: number
   usedBytes: number
 }
 
+/** The lifecycle methods of every state store. Implement it to write a custom store. */
 export interface StateStore {
   readonly name: string
   readonly isPersistent: boolean
+  /** Called once, before the store is restored or used. */
   init(context: StoreContext): void
-  /** Runs after the restore and before the first record. Serdes load their schemas here. */
+  /** Called after restoration and before the first record, so that serdes can load their schemas. */
   prepare?(): MaybePromise<void>
-  /** Sends on what a cache holds back. */
+  /** Flushes cached changes. Called before each commit. */
   flush(): MaybePromise<void>
+  /** Releases the store's resources when its task closes. */
   close(): void
-  /** Takes a record of the changelog back in. */
+  /** Applies a changelog record during restoration. */
   restore(record: ChangelogRecord): void
+  /** Returns the counters for the store's metrics. */
   usage?(): StoreUsage
 }
 
@@ -65,5 +70,7 @@ export interface StoreWrite {
   readonly entry: unknown
 }
 
-/** Gets a function that decodes the write, so that a watcher can handle a failing serde itself. */
+/**
+ * Observes writes to a store. It receives a function that decodes the write, so that it can handle serde errors itself.
+ */
 export type StoreWatcher = (read: () => StoreWrite) => void

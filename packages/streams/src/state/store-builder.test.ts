@@ -17,7 +17,7 @@ import { JoinBuffer } from './join-buffer.ts'
 
 const serdes = { key: string(), value: string() }
 
-/** A builder, and a step that writes to its store and returns what it then reads. */
+/** Pairs a store builder with a function that writes to the store and returns what it reads back. */
 function kind<S extends StateStore>(
   builder: StoreBuilder<S>,
   step: (store: S, record: StreamRecord<string, string>) => unknown,
@@ -55,29 +55,26 @@ test.each([
     if (first !== undefined) store.delete(first.rowKey)
     return first
   }),
-])(
-  'a $name store that is reopened from disk again and again equals one that stays in memory',
-  async ({ builder, step }) => {
-    const world = new World(7)
-    const reference = new MockProcessorContext().addStateStore<StateStore>(builder)
-    await world.run(async () => {
-      const directory = await StateDirectory.open({ applicationId: 'app', ...world.node('a').platform })
-      for (let life = 0; life < 30; life++) {
-        const state = await directory.openTask('0_0')
-        const host = { cacheMaxBytes: 0, persistentRows: (table: string) => state.persistentRows(table) }
-        const store = new MockProcessorContext().addStateStore({ ...builder, build: () => builder.build(host) })
-        expect(state.offsetOf(builder.name)?.offset ?? 0).toBe(life)
-        for (let index = 0; index < 6; index++) {
-          const record = new StreamRecord(
-            `k${world.random.integer(3)}`,
-            `${life}.${index}`,
-            (life + world.random.integer(9)) * 30_000,
-          )
-          expect(step(store, record)).toEqual(step(reference, record))
-        }
-        await state.checkpoint(new Map([[builder.name, { offset: life + 1 }]]))
-        await state.close()
+])('a $name store that is repeatedly reopened from disk equals one that stays in memory', async ({ builder, step }) => {
+  const world = new World(7)
+  const reference = new MockProcessorContext().addStateStore<StateStore>(builder)
+  await world.run(async () => {
+    const directory = await StateDirectory.open({ applicationId: 'app', ...world.node('a').platform })
+    for (let life = 0; life < 30; life++) {
+      const state = await directory.openTask('0_0')
+      const host = { cacheMaxBytes: 0, persistentRows: (table: string) => state.persistentRows(table) }
+      const store = new MockProcessorContext().addStateStore({ ...builder, build: () => builder.build(host) })
+      expect(state.offsetOf(builder.name)?.offset ?? 0).toBe(life)
+      for (let index = 0; index < 6; index++) {
+        const record = new StreamRecord(
+          `k${world.random.integer(3)}`,
+          `${life}.${index}`,
+          (life + world.random.integer(9)) * 30_000,
+        )
+        expect(step(store, record)).toEqual(step(reference, record))
       }
-    })
-  },
-)
+      await state.checkpoint(new Map([[builder.name, { offset: life + 1 }]]))
+      await state.close()
+    }
+  })
+})

@@ -2,14 +2,14 @@ import type { Serde } from '@ottla/client'
 import type { RowTable } from './rows/rows.ts'
 import type { StateStore } from './state-store.ts'
 
-/** What the topic is made with that a store writes its changes to. */
+/** The settings with which a store's changelog topic is created. */
 export interface ChangelogSpec {
   readonly cleanupPolicy: 'compact' | 'delete' | 'compact,delete'
-  /** How long the store keeps its entries, where it forgets them by time. */
+  /** The retention of a window or session store. */
   readonly retentionMs?: number
-  /** How far back a versioned store can be asked. */
+  /** The history retention of a versioned store. */
   readonly historyMs?: number
-  /** Settings of the program's own. */
+  /** The topic settings that the user has supplied. */
   readonly config: Readonly<Record<string, string>>
 }
 
@@ -19,20 +19,21 @@ export interface QueryableSpec {
   readonly key: Serde<unknown>
 }
 
-/** Where the stores of a task keep what shall outlive the process. */
+/** The persistent storage and cache limit that a task provides to its stores. */
 export interface StoreHost {
-  /** What all caches of a task may hold together; 0 for none. */
+  /** The total size of the task's record caches. 0 disables caching. */
   readonly cacheMaxBytes: number
   /** Opens a table on disk. Its name is that of the store, or `STORE/PART`. */
   persistentRows(table: string): RowTable
 }
 
-/** Makes a store for each task that has a step connected to it. */
+/** Describes a state store, and creates one instance for each task that uses it. */
 export interface StoreBuilder<S extends StateStore = StateStore> {
   readonly name: string
-  /** Undefined where the store keeps no changelog. */
+  /** The changelog settings, or undefined if the store has no changelog. */
   readonly changelog: ChangelogSpec | undefined
-  /** What interactive queries must know even on an instance that has no partition of the store. */
+  /** The information that interactive queries need even on an instance without a partition of the store. */
   readonly queryable?: QueryableSpec | undefined
+  /** Creates the store instance of one task. */
   build(host: StoreHost): S
 }

@@ -3,7 +3,7 @@ import { type RecordHeader, sizeOfVarint, writeVarint } from '@ottla/protocol/re
 
 const NONE = Uint8Array.of(0)
 
-/** Headers as rows have them in front: their size, then count, names and values, all sizes as zigzag varints. */
+/** Encodes headers as a row prefix: total size, count, then names and values. All sizes are zigzag varints. */
 export function writeStoredHeaders(headers: readonly RecordHeader[]): Uint8Array {
   if (headers.length === 0) return NONE
   const names = headers.map(({ key }) => Buffer.from(key))
@@ -27,7 +27,7 @@ export function writeStoredHeaders(headers: readonly RecordHeader[]): Uint8Array
   return bytes
 }
 
-/** The headers in front of a row, and how many bytes they take there. */
+/** Decodes the headers at the start of a row, and returns their size in bytes. */
 export function readStoredHeaders(row: Uint8Array): { headers: RecordHeader[]; size: number } {
   if (row[0] === 0) return { headers: [], size: 1 }
   const reader = new Reader(row)

@@ -20,9 +20,9 @@ export interface SuppressionBufferOptions<K, V> {
 }
 
 interface Buffered {
-  /** By which its turn comes: that of the first change since the key was last sent on. */
+  /** The time that determines when the key is emitted: that of its first update since it was last emitted. */
   readonly time: number
-  /** The value before the buffer held the key. */
+  /** The value that the key had before it was buffered. */
   readonly prior: Uint8Array | null
   readonly oldValue: Uint8Array | null
   readonly newValue: Uint8Array | null
@@ -36,19 +36,19 @@ export interface SuppressedChange<K, V> {
   readonly record: RecordContext
 }
 
-/** How the changelog says that the old value is the one from before. */
+/** The size marker in a changelog record which means that the old value equals the prior value. */
 const SAME_AS_PRIOR = -2
 const NULL_SIZE = -1
-/** The format of the changelog, which each record names. */
+/** The header with the changelog format version, which each record carries. */
 const FORMAT: RecordHeader[] = [{ key: 'v', value: Uint8Array.of(3) }]
 
-/** Changes of a table that wait: the last one of each key. It is in memory, and its changelog is written at commits. */
+/** The in-memory buffer of `suppress`, with the latest update of each key. Its changelog is written at commits. */
 export class SuppressionBuffer<K, V> implements StateStore {
   readonly name: string
   readonly isPersistent = false
   readonly #options: SuppressionBufferOptions<K, V>
   readonly #waiting = new Map<RowKey, Buffered>()
-  /** Each key with its time in front. */
+  /** The buffered keys in emit order, each prefixed with its time. */
   #order = new SortedKeys([])
   #dirty = new Set<RowKey>()
   #context: StoreContext | undefined
@@ -76,7 +76,7 @@ export class SuppressionBuffer<K, V> implements StateStore {
     return this.#bytes
   }
 
-  /** The time of the key whose turn is next. */
+  /** The buffer time of the next key to be emitted. */
   get earliestTime(): number {
     const first = this.#order.next({})
     return first === undefined ? Number.MAX_SAFE_INTEGER : timeAt(first, 0)
@@ -92,7 +92,7 @@ export class SuppressionBuffer<K, V> implements StateStore {
     const bytesOf = (value: V | null) => {
       const bytes =
         value === null ? null : serializeNow(this.#options.value, value, { topic: this.#topic, part: 'value' })
-      // A view would keep the whole pool of its serde alive.
+      // The bytes are copied because a view would keep the serde's whole buffer pool alive.
       return bytes === null ? null : new Uint8Array(bytes)
     }
     const oldValue = bytesOf(change.oldValue)
@@ -107,7 +107,7 @@ export class SuppressionBuffer<K, V> implements StateStore {
     this.#dirty.add(rowKey)
   }
 
-  /** Takes out the key whose turn is next. */
+  /** Removes and returns the next update to be emitted. */
   take(): SuppressedChange<K, V> | undefined {
     const first = this.#order.next({})
     if (first === undefined) return undefined
@@ -121,7 +121,7 @@ export class SuppressionBuffer<K, V> implements StateStore {
     return { key, change: { newValue: this.#read(newValue), oldValue: this.#read(oldValue), isLatest: true }, record }
   }
 
-  /** What the steps behind know of a key that waits; undefined if it does not. */
+  /** Returns the value of a buffered key as downstream nodes last saw it, or undefined if the key is not buffered. */
   valueBefore(key: K): V | null | undefined {
     const waiting = this.#waiting.get(rowKeyOf(this.#options.key, key, this.#topic))
     return waiting === undefined ? undefined : this.#read(waiting.prior)

@@ -4,12 +4,12 @@ import type { Change } from '../record.ts'
 import type { StateStore } from './state-store.ts'
 import type { ValueAndTimestamp } from './value-form.ts'
 
-/** What became of a value that a table put into its store. */
+/** The outcome of writing a value to a table's store. */
 export type PutOutcome =
   | 'latest'
-  /** Sorted in behind a newer one. */
+  /** The value was inserted into the history, before a newer version. */
   | 'older'
-  /** Older than what the store remembers. */
+  /** The value is older than the store's history retention, and was dropped. */
   | 'refused'
 
 export interface TableChange<K, V> extends Change<V> {
@@ -18,19 +18,19 @@ export interface TableChange<K, V> extends Change<V> {
   readonly headers: RecordHeader[]
 }
 
-/** The cache of a table, as a join that reads the table sees it. */
+/** A table's record cache, as seen by a join that reads the table. */
 export interface TableCache<K> {
-  /** A string that is equal for equal keys. */
+  /** Returns a string that is equal for equal keys. */
   idOf(key: K): string
-  /** Whether the value of the key has changed without the steps after the table having been told. */
+  /** Returns whether the key has an update that has not been forwarded downstream yet. */
   holdsBack(key: K): boolean
 }
 
-/** What tables and aggregates keep their values in, whatever kind of store it is. */
+/** The interface that tables and aggregates use for any kind of store. */
 export interface TableStore<K, V> extends StateStore {
-  /** Changes go on only with the next commit; the operator that wrote them does not forward them. */
+  /** True if the cache forwards updates when it flushes, so the writing operator must not forward them. */
   readonly isCached: boolean
-  /** Versions of each value, which can be asked for by time. */
+  /** True if the store keeps past versions that can be read by timestamp. */
   readonly isVersioned: boolean
   readonly cache?: TableCache<K> | undefined
   read(key: K): ValueAndTimestamp<V> | null

@@ -4,10 +4,10 @@ import type { RowKey } from './rows/rows.ts'
 export const TIME_SIZE = 8
 const SEQUENCE_SIZE = 4
 
-/** The largest time that keys are looked up by. */
+/** The largest timestamp used in lookups. */
 export const LATEST = Number.MAX_SAFE_INTEGER
 
-/** Eight bytes, in the order of the times. Those below zero count as zero. */
+/** Encodes a timestamp as eight bytes that sort by time. Negative values become zero. */
 export function timeBytes(ms: number): RowKey {
   const time = Math.max(0, ms)
   return int32Bytes(Math.floor(time / 2 ** 32)) + int32Bytes(time >>> 0)
@@ -17,7 +17,7 @@ export function timeAt(key: RowKey, position: number): number {
   return int32At(key, position) * 2 ** 32 + int32At(key, position + 4)
 }
 
-/** As windows lie in their store: key, start, and a number where duplicates are kept. */
+/** Builds the row key of a window: key, window start, and a sequence number that separates duplicates. */
 export function windowRowKey(key: RowKey, startMs: number, sequence = 0): RowKey {
   return key + timeBytes(startMs) + int32Bytes(sequence)
 }
@@ -26,7 +26,7 @@ export function windowStartOf(row: RowKey): number {
   return timeAt(row, row.length - TIME_SIZE - SEQUENCE_SIZE)
 }
 
-/** The number at the end of a row key that keeps duplicates apart. */
+/** Returns the sequence number at the end of a row key. */
 export function sequenceOf(row: Uint8Array): number {
   return readInt32(row, row.length - SEQUENCE_SIZE)
 }
@@ -41,7 +41,7 @@ export function keyOfWindowRow(row: RowKey): RowKey {
   return row.slice(0, -TIME_SIZE - SEQUENCE_SIZE)
 }
 
-/** As sessions lie in their store, and in topics: key, end, start. */
+/** Builds the row key of a session: key, end, start. Topics use the same layout. */
 export function sessionRowKey(key: RowKey, startMs: number, endMs: number): RowKey {
   return key + timeBytes(endMs) + timeBytes(startMs)
 }

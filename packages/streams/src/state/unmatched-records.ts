@@ -13,7 +13,7 @@ import { TIME_SIZE, timeAt, timeBytes } from './time-key.ts'
 export interface UnmatchedRecord<K, V> {
   readonly isLeft: boolean
   readonly timestamp: number
-  /** Deserializes the key and the values. Several records may be of one key and time. */
+  /** Deserializes the key and values. Several records may share a key and timestamp. */
   read(): {
     readonly key: K
     readonly values: readonly { readonly value: V; readonly bytes: RecordContext['sourceBytes'] }[]
@@ -23,7 +23,7 @@ export interface UnmatchedRecord<K, V> {
 export interface UnmatchedRecordsOptions<K> {
   readonly key: Serde<K>
   readonly left: Serde<unknown>
-  /** Undefined in a left join, which keeps no right records. */
+  /** The serde of right values. Undefined in a left join, which stores no right records. */
   readonly right: Serde<unknown> | undefined
   readonly isInMemory: boolean
   readonly isLogged: boolean
@@ -33,14 +33,14 @@ const LEFT = 1
 const RIGHT = 0
 const entries = list<Uint8Array>({ isImmediate: true, serialize: (entry) => entry, deserialize: (entry) => entry })
 
-/** Records of a left or outer join that have not met another one yet. They leave when their window closes. */
+/** The store for unmatched records of a left or outer stream join. They are emitted when their window closes. */
 export class UnmatchedRecords<K> implements StateStore {
   readonly name: string
   readonly isPersistent: boolean
   readonly #rows: StoredRows
   readonly #options: UnmatchedRecordsOptions<K>
   #topic = ''
-  /** The topic that the right serde is told, which decides its subject in a schema registry. */
+  /** The topic name passed to the right serde, which determines its subject in a schema registry. */
   #rightTopic = ''
 
   static builder<K>(name: string, options: UnmatchedRecordsOptions<K>): StoreBuilder<UnmatchedRecords<K>> {
@@ -83,13 +83,13 @@ export class UnmatchedRecords<K> implements StateStore {
     this.#rows.put(rowKey, entries.serialize(all, { topic: this.#topic, part: 'value' }, []) as Uint8Array)
   }
 
-  /** The records of this key and time have met another one, or have been sent on. */
+  /** Deletes the records with this key and timestamp, after they have been matched or emitted. */
   delete(isLeft: boolean, key: K, timestamp: number): void {
     const rowKey = this.#rowKey(isLeft, key, timestamp)
     if (this.#rows.get(rowKey) !== undefined) this.#rows.put(rowKey, null)
   }
 
-  /** The oldest first, those of the right side before those of the left. */
+  /** Iterates over all records, oldest first. At equal timestamps, right records come before left ones. */
   *all(): Iterable<UnmatchedRecord<K, unknown>> {
     for (const [rowKey, row] of this.#rows.rows.range({})) {
       const isLeft = rowKey.charCodeAt(TIME_SIZE) === LEFT
@@ -121,7 +121,7 @@ export class UnmatchedRecords<K> implements StateStore {
     return whenReady(prepareSerdes(this.#topic, key, left), () => right?.prepare && this.#prepareRight(right))
   }
 
-  /** The two sides may have unrelated schemas, which one subject would reject. */
+  /** Prepares the right serde under its own subject, because the two sides may have incompatible schemas. */
   async #prepareRight(right: Serde<unknown>): Promise<void> {
     this.#rightTopic = `${this.#topic}-right`
     try {

@@ -6,32 +6,36 @@ import type { LoggedForm } from './rows/stored-rows.ts'
 import type { RecordContext } from './state-store.ts'
 import { readStoredHeaders, writeStoredHeaders } from './stored-headers.ts'
 
-/** A value and the time that it is of. */
+/** A value with its timestamp. */
 export interface ValueAndTimestamp<V> {
   readonly value: V
   readonly timestamp: number
 }
 
+/** A value with its timestamp and headers. */
 export interface ValueTimestampHeaders<V> extends ValueAndTimestamp<V> {
   readonly headers: readonly RecordHeader[]
 }
 
-/** How the entries of a store become its rows, and the records of its changelog. */
+/** Converts between a store's entries, its rows and its changelog records. */
 export interface ValueForm<E> {
-  /** Part of the table's name on disk, so that a store which changes its form is restored from its changelog. */
+  /**
+   * The name of the format. It is part of the table name on disk, so a store that changes format is restored from its
+   * changelog.
+   */
   readonly name: 'plain' | 'timestamped' | 'headers'
   readonly serde: Serde<unknown>
   toRow(entry: E, topic: string): Uint8Array | null
   fromRow(row: Uint8Array, topic: string): E
   toLogged(row: Uint8Array | null, record: RecordContext): LoggedForm
-  /** The row that a record of the changelog stands for. */
+  /** Converts a changelog record to a row. */
   fromLogged(value: Uint8Array, timestamp: number, headers: RecordHeader[]): Uint8Array
 }
 
 const NO_HEADERS: RecordHeader[] = []
 const TIMESTAMP_SIZE = 8
 
-/** The value alone. */
+/** The row format that stores only the value. */
 export function plainForm<V>(serde: Serde<V>): ValueForm<V> {
   return {
     name: 'plain',
@@ -43,7 +47,7 @@ export function plainForm<V>(serde: Serde<V>): ValueForm<V> {
   }
 }
 
-/** Time, then value. The changelog has the time as that of the record. */
+/** The row format that stores the timestamp and the value. In the changelog, the timestamp is the record's. */
 export function timestampedForm<V>(serde: Serde<V>): ValueForm<ValueAndTimestamp<V>> {
   return {
     name: 'timestamped',
@@ -64,7 +68,7 @@ export function timestampedForm<V>(serde: Serde<V>): ValueForm<ValueAndTimestamp
   }
 }
 
-/** Headers, time, value. The changelog has the first two as those of the record. */
+/** The row format that stores headers, timestamp and value. In the changelog, the first two are the record's. */
 export function headersForm<V>(serde: Serde<V>): ValueForm<ValueTimestampHeaders<V>> {
   return {
     name: 'headers',
@@ -95,7 +99,10 @@ export function headersForm<V>(serde: Serde<V>): ValueForm<ValueTimestampHeaders
 /** Kafka's `dsl.store.format`. */
 export type StoreFormat = 'default' | 'headers'
 
-/** With the format `headers`, Kafka's DSL stores empty headers. Only its deletions log the headers of their record. */
+/**
+ * Applies `dsl.store.format`. With `headers`, Kafka's DSL stores empty headers, and only deletions log the headers of
+ * their record.
+ */
 export function inFormat<E>(format: StoreFormat | undefined, form: ValueForm<E>): ValueForm<E> {
   if (format !== 'headers') return form
   return {

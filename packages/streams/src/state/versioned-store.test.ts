@@ -7,7 +7,7 @@ import { TopologyTestDriver } from '../testing/index.ts'
 const table = topic('table', { key: string(), value: string() })
 const stream = topic('stream', { key: string(), value: string() })
 
-test('a record is joined with what the table held at its time, late versions included', async () => {
+test('joins a record with the table version as of its timestamp, including late versions', async () => {
   const builder = new StreamsBuilder()
   const versions = builder.table(table, { store: 'versions', history: 100 })
   builder
@@ -27,7 +27,7 @@ test('a record is joined with what the table held at its time, late versions inc
   expect(joined.readValuesToList()).toEqual(['r1+late'])
 })
 
-test('knows what held at each time of its history, in whatever order values came', () => {
+test('returns the value for each time in its history, in any write order', () => {
   const puts = fc.array(fc.record({ time: fc.nat(300), value: fc.option(fc.constantFrom('x', 'y', 'z')) }), {
     maxLength: 40,
   })

@@ -12,29 +12,31 @@ import type { PutOutcome, TableStore } from './table-store.ts'
 import type { ValueAndTimestamp } from './value-form.ts'
 import { type Version, type VersionPlace, Versions } from './versions.ts'
 
-/** A value with the time from which it held, and that from which another one did. */
+/** One version of a value, valid from `timestamp` until just before `validTo`. */
 export interface VersionedRecord<V> extends ValueAndTimestamp<V> {
-  /** Undefined for the newest. */
+  /** The timestamp of the next version, or undefined for the latest version. */
   readonly validTo: number | undefined
 }
 
 export type { VersionPlace }
 
+/** A key-value store that keeps past versions of each value, by timestamp. */
 export interface VersionedKeyValueStore<K, V> extends StateStore {
-  /** A null says that there was no value from then on. */
+  /** Adds a version and returns its place in the history. A null value deletes the key from that time on. */
   put(key: K, value: V | null, timestamp: number): VersionPlace
-  /** Deletes from a time on, and gives what held then. */
+  /** Deletes the key from a time on, and returns the version that was valid then. */
   delete(key: K, timestamp: number): VersionedRecord<V> | null
-  /** The newest value, or the one that held at a time. */
+  /** Returns the latest version, or the version that was valid at `asOf`. */
   get(key: K, asOf?: number): VersionedRecord<V> | null
 }
 
+/** Options of a versioned store. */
 export interface VersionedStoreOptions<K, V> extends StoreOptions<K, V> {
-  /** How far back values can be asked for, and late ones sorted in. */
+  /** The history retention: how far back versions can be read and late updates inserted. */
   readonly history: Duration
 }
 
-/** Values with all that they were before, as far back as the history goes. */
+/** Creates the builder of a versioned store, which keeps past values for the history retention. */
 export function versionedKeyValueStore<K, V>(
   name: string,
   options: VersionedStoreOptions<K, V>,
@@ -56,7 +58,7 @@ export function versionedKeyValueStore<K, V>(
 export class VersionedStore<K, V> implements VersionedKeyValueStore<K, V>, TableStore<K, V> {
   readonly name: string
   readonly isPersistent: boolean
-  /** A cache would lose versions. */
+  /** Versioned stores are never cached, because a cache would lose versions. */
   readonly isCached = false
   readonly isVersioned = true
   isOpen = true
@@ -86,7 +88,7 @@ export class VersionedStore<K, V> implements VersionedKeyValueStore<K, V>, Table
     return prepareSerdes(this.#topic, this.#key, this.#value)
   }
 
-  /** Reports each write that changes the newest value of a key. Returns a function that stops it. */
+  /** Reports each write that changes the latest value of a key. Returns a function that removes the watcher. */
   watch(watcher: StoreWatcher): () => void {
     this.#watchers.add(watcher)
     return () => this.#watchers.delete(watcher)
@@ -116,7 +118,7 @@ export class VersionedStore<K, V> implements VersionedKeyValueStore<K, V>, Table
     return this.#toRecord(asOf === undefined ? this.#versions.newest(rowKey) : this.#versions.at(rowKey, asOf))
   }
 
-  /** The values that held at any time from `fromMs` to `toMs`, the oldest first. */
+  /** Iterates over the versions that were valid at some time between `fromMs` and `toMs`, oldest first. */
   *history(key: K, fromMs: number, toMs: number): Iterable<VersionedRecord<V>> {
     for (const version of this.#versions.endingAfter(rowKeyOf(this.#key, key, this.#topic), fromMs)) {
       if (version.timestamp > toMs) return

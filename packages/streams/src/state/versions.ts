@@ -3,23 +3,26 @@ import { ExpiringRows } from './rows/expiring-rows.ts'
 import type { RowKey, RowTable } from './rows/rows.ts'
 import { int32Bytes, LATEST, TIME_SIZE, timeAt, timeBytes } from './time-key.ts'
 
-/** What a key held from `timestamp` until just before `validTo`. */
+/** A serialized value of a key, valid from `timestamp` until just before `validTo`. */
 export interface Version {
   readonly timestamp: number
-  /** Undefined for the newest version. */
+  /** The timestamp of the next version, or undefined for the latest version. */
   readonly validTo: number | undefined
   readonly value: Uint8Array | null
 }
 
-/** What a version became: the newest, one that another one follows at a time, or nothing, because it is too old. */
+/**
+ * The result of adding a version: it is the latest, it is too old and was dropped, or it is valid until a later
+ * version.
+ */
 export type VersionPlace = 'newest' | 'tooOld' | { readonly validTo: number }
 
-/** A row has the timestamp, a byte that says whether a value follows, and the value. */
+/** A row starts with the timestamp and a byte that says whether a value follows. */
 const HEADER_SIZE = TIME_SIZE + 1
 
 /**
- * The versions of all keys. The newest version of a key has a row of its own. Older versions are keyed by their end
- * and expire by it, so a write costs the same however long the history of its key is.
+ * The versions of all keys in a versioned store. The latest version of a key has its own row. Older versions are keyed
+ * and expired by their end time, so the cost of a write does not depend on the length of the history.
  */
 export class Versions {
   readonly #newest: RowTable
@@ -35,13 +38,13 @@ export class Versions {
     return row === undefined ? undefined : decode(row, undefined)
   }
 
-  /** Only the newest version answers for a time before the history. */
+  /** Returns the version valid at a time. Before the history retention, only the latest version can match. */
   at(key: RowKey, timestamp: number): Version | undefined {
     const version = timestamp < this.#older.expiredBefore ? this.newest(key) : this.#firstEndingAfter(key, timestamp)
     return version !== undefined && version.timestamp <= timestamp ? version : undefined
   }
 
-  /** The oldest first. */
+  /** Iterates over the versions of a key that end after a time, oldest first. */
   *endingAfter(key: RowKey, timestamp: number): Iterable<Version> {
     const range = { from: olderKey(key, timestamp + 1), to: olderKey(key, LATEST), fromMs: timestamp + 1 }
     for (const [rowKey, row] of this.#older.range(range)) yield decode(row, endOf(rowKey))
@@ -68,7 +71,9 @@ export class Versions {
     this.#older.close()
   }
 
-  /** A version must end at the deletion, or a late value would become the newest. */
+  /**
+   * Deletes the latest version. Some version must end at the deletion time, or a late value would become the latest.
+   */
   #deleteNewest(key: RowKey, timestamp: number): void {
     const boundary = olderKey(key, timestamp)
     this.#newest.delete(key)

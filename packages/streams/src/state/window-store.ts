@@ -5,38 +5,48 @@ import { SerdeStore, type SerdeStoreParts } from './serde-store.ts'
 import type { ChangelogRecord, StateStore } from './state-store.ts'
 import { keyOfWindowRow, LATEST, nextSequence, sequenceOf, windowRowKey, windowStartOf } from './time-key.ts'
 
+/** The read methods of a window store. */
 export interface ReadOnlyWindowStore<K, E> {
   readonly name: string
-  /** The entry of the window that starts at `startMs`. */
+  /** Returns the entry of the window that starts at `startMs`, or null. */
   fetch(key: K, startMs: number): E | null
-  /** Those of a key whose windows start from `fromMs` to `toMs`, both included, the oldest first. */
+  /** Iterates over the windows of a key that start between `fromMs` and `toMs`, inclusive, oldest first. */
   fetch(key: K, fromMs: number, toMs: number): Iterable<readonly [startMs: number, entry: E]>
+  /** Like `fetch` with a time range, newest first. */
   backwardFetch(key: K, fromMs: number, toMs: number): Iterable<readonly [startMs: number, entry: E]>
-  /** Those of the keys from `keyFrom` to `keyTo`, both included. A null end is open. */
+  /**
+   * Iterates over the windows of a range of keys that start in a time range. All bounds are inclusive, and a null key
+   * is open.
+   */
   fetchRange(keyFrom: K | null, keyTo: K | null, fromMs: number, toMs: number): Iterable<readonly [Windowed<K>, E]>
+  /** Like `fetchRange`, in reverse order. */
   backwardFetchRange(
     keyFrom: K | null,
     keyTo: K | null,
     fromMs: number,
     toMs: number,
   ): Iterable<readonly [Windowed<K>, E]>
-  /** Those of all keys. */
+  /** Iterates over the windows of all keys that start between `fromMs` and `toMs`, inclusive. */
   fetchAll(fromMs: number, toMs: number): Iterable<readonly [Windowed<K>, E]>
+  /** Like `fetchAll`, in reverse order. */
   backwardFetchAll(fromMs: number, toMs: number): Iterable<readonly [Windowed<K>, E]>
+  /** Iterates over all windows of all keys. */
   all(): Iterable<readonly [Windowed<K>, E]>
+  /** Like `all`, in reverse order. */
   backwardAll(): Iterable<readonly [Windowed<K>, E]>
 }
 
+/** A writable window store, as processors use it. */
 export interface WindowStore<K, E> extends ReadOnlyWindowStore<K, E>, StateStore {
-  /** A null deletes, but for stores that keep duplicates: they ignore it. */
+  /** Sets the entry of a window. Null deletes it, except in stores that keep duplicates, which ignore null. */
   put(key: K, entry: E | null, startMs: number): void
 }
 
 export interface WindowStoreParts<K, E> extends SerdeStoreParts<K, E> {
-  /** The same rows, by their times. */
+  /** The underlying rows, for access by time. */
   readonly times: ExpiringRows
   readonly windowMs: number
-  /** Several entries of one key at one time. */
+  /** Whether the store keeps several entries for one key and timestamp. */
   readonly hasDuplicates: boolean
 }
 
@@ -50,7 +60,7 @@ export class SerdeWindowStore<K, E> extends SerdeStore<K, Windowed<K>, E> implem
     this.#parts = parts
   }
 
-  /** The latest start of a window that was written, or -1. */
+  /** The latest window start written to the store, or -1. */
   get latestTime(): number {
     return this.#parts.times.latest
   }
@@ -70,7 +80,7 @@ export class SerdeWindowStore<K, E> extends SerdeStore<K, Windowed<K>, E> implem
 
   override restore(record: ChangelogRecord): void {
     super.restore(record)
-    // A sequence that started again would overwrite restored entries of the same key and time.
+    // Restore the sequence number too; restarting it would overwrite entries with the same key and timestamp.
     const { marks } = this.#parts.times
     if (this.#parts.hasDuplicates) marks.sequence = Math.max(marks.sequence ?? 0, sequenceOf(record.key))
   }
@@ -116,7 +126,7 @@ export class SerdeWindowStore<K, E> extends SerdeStore<K, Windowed<K>, E> implem
     return this.backwardFetchAll(0, LATEST)
   }
 
-  /** Those whose windows start from `fromMs` to `toMs`, the earliest first, those of one time by their keys. */
+  /** Iterates over the windows that start between `fromMs` and `toMs`, ordered by start and then by key. */
   *byTime(fromMs: number, toMs: number, includesExpired = false): Iterable<readonly [Windowed<K>, E]> {
     const { times } = this.#parts
     this.rows.stage()
@@ -129,7 +139,10 @@ export class SerdeWindowStore<K, E> extends SerdeStore<K, Windowed<K>, E> implem
     return new Windowed(key, startMs, Math.min(LATEST, startMs + this.#parts.windowMs))
   }
 
-  /** An aggregate writes the window that it has just read. Reusing the string saves building and hashing it again. */
+  /**
+   * Builds a row key, reusing the last one: an aggregate writes the window that it has just read, so this saves
+   * building and hashing the string.
+   */
   #rowKeyAt(key: RowKey, startMs: number): RowKey {
     const last = this.#last
     if (startMs === last.startMs && key === last.key) return last.rowKey
@@ -151,7 +164,7 @@ export class SerdeWindowStore<K, E> extends SerdeStore<K, Windowed<K>, E> implem
     }
     const size = range.from.length
     for (const [rowKey, row] of this.rows.rows.range(range)) {
-      // Rows of a longer key can lie between those of a shorter one that it begins with.
+      // Rows of a longer key with this key as its prefix can sort between this key's rows.
       if (rowKey.length === size) yield [windowStartOf(rowKey), this.entryOf(row)]
     }
   }
@@ -159,7 +172,7 @@ export class SerdeWindowStore<K, E> extends SerdeStore<K, Windowed<K>, E> implem
   *#ofKeys(keys: readonly [K | null, K | null], range: RowRange): Iterable<readonly [Windowed<K>, E]> {
     let rows = this.rowsOfKeys(keys, keyOfWindowRow, range)
     if (!this.isPersistent) {
-      // In memory Kafka's library has them by time first.
+      // Kafka's in-memory window stores order by time first.
       const sign = range.isReverse ? -1 : 1
       rows = [...rows].sort(([a], [b]) => sign * (windowStartOf(a) - windowStartOf(b)))
     }

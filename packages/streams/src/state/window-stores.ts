@@ -10,25 +10,27 @@ import { sessionEndOf, windowStartOf } from './time-key.ts'
 import { plainForm, timestampedForm, type ValueAndTimestamp, type ValueForm } from './value-form.ts'
 import { SerdeWindowStore, type WindowStore } from './window-store.ts'
 
+/** Options of a session store. */
 export interface SessionStoreOptions<K, V> extends StoreOptions<K, V> {
-  /** How long a session stays after its end. */
+  /** How long a session is retained after its end. */
   readonly retention: Duration
 }
 
+/** Options of a window store. */
 export interface WindowStoreOptions<K, V> extends StoreOptions<K, V> {
-  /** How long a window stays after its start. */
+  /** How long a window is retained after its start. */
   readonly retention: Duration
   readonly size: Duration
-  /** Keeps several entries of one key at one time. */
+  /** Keeps several entries for one key and timestamp instead of overwriting. Default: false. */
   readonly hasDuplicates?: boolean | undefined
 }
 
-/** Entries by key and start of a window. */
+/** Creates the builder of a window store, which holds an entry for each key and window start. */
 export function windowStore<K, V>(name: string, options: WindowStoreOptions<K, V>): StoreBuilder<WindowStore<K, V>> {
   return windowBuilder(name, options, plainForm(options.value))
 }
 
-/** Entries by key and start of a window, with the time of each. */
+/** Creates the builder of a window store that keeps a timestamp with each value. */
 export function timestampedWindowStore<K, V>(
   name: string,
   options: WindowStoreOptions<K, V>,
@@ -36,7 +38,10 @@ export function timestampedWindowStore<K, V>(
   return windowBuilder(name, options, timestampedForm(options.value))
 }
 
-/** The records of one side of a stream join. Unlike other stores, it writes their headers to its changelog. */
+/**
+ * Creates the window store for one side of a stream join. Unlike other stores, it writes record headers to its
+ * changelog.
+ */
 export function joinWindowStore<K, V>(
   name: string,
   options: WindowStoreOptions<K, V>,
@@ -45,7 +50,7 @@ export function joinWindowStore<K, V>(
   return windowBuilder(name, { ...options, hasDuplicates: true }, { ...plainForm(options.value), toLogged })
 }
 
-/** Entries by key, start and end of a session. */
+/** Creates the builder of a session store, which holds an entry for each key and session. */
 export function sessionStore<K, V>(name: string, options: SessionStoreOptions<K, V>): StoreBuilder<SessionStore<K, V>> {
   return sessionBuilder(name, options, plainForm(options.value))
 }
@@ -108,10 +113,10 @@ function expiring<K, V, E>(
       name,
       rows: times,
       isLogged: changelog !== undefined,
-      // As in Kafka: a cache would have no changes to merge, because every duplicate has a key of its own.
+      // As in Kafka, duplicates disable the cache: each has its own row key, so there is nothing to merge.
       isCached: isCached && !hasDuplicates && host.cacheMaxBytes > 0,
       toLogged: form.toLogged,
-      // As in Kafka, a deletion advances the time of the store. Stores on disk that keep duplicates ignore deletions.
+      // As in Kafka, a deletion advances the store's stream time, except in persistent stores that keep duplicates.
       onDelete: hasDuplicates && !isInMemory ? undefined : (key) => times.advanceTo(timeOf(key)),
     })
     return { rows, times }

@@ -6,20 +6,23 @@ import { MemoryRows } from '../state/rows/memory-rows.ts'
 import type { StateStore } from '../state/state-store.ts'
 import type { StoreBuilder } from '../state/store-builder.ts'
 
+/** A record that the processor has forwarded. */
 export interface CapturedForward<K, V> {
   readonly record: StreamRecord<K, V>
-  /** Undefined if the record went to all children. */
+  /** The child that the record was forwarded to, or undefined for all children. */
   readonly child: string | undefined
 }
 
+/** A punctuation that the processor has scheduled. It runs only when the test calls it. */
 export interface CapturedPunctuator extends Schedule, Cancellable {
   readonly isCancelled: boolean
+  /** Runs the punctuator with a timestamp. */
   punctuate(timestamp: number): MaybePromise<void>
 }
 
 /**
- * A context for testing one processor, or fixed-key processor, without a topology. It captures what the processor
- * does. The test sets the times and the metadata, and calls the punctuators.
+ * A context for unit-testing one processor without a topology. It captures forwards, commits and punctuators. The test
+ * sets the times and metadata, and calls the punctuators.
  */
 export class MockProcessorContext<K, V> implements ProcessorContext<K, V>, FixedKeyProcessorContext<K, V> {
   applicationId = 'test'
@@ -29,7 +32,7 @@ export class MockProcessorContext<K, V> implements ProcessorContext<K, V>, Fixed
   currentStreamTimeMs = -1
   currentSystemTimeMs = 0
   emitIntervalMs = 0
-  /** Whether the processor has asked for a commit. */
+  /** Whether the processor has requested a commit. */
   committed = false
   readonly scheduledPunctuators: CapturedPunctuator[] = []
   readonly #stores = new Map<string, StateStore>()
@@ -53,26 +56,30 @@ export class MockProcessorContext<K, V> implements ProcessorContext<K, V>, Fixed
     return store
   }
 
+  /** Returns a store that was added with `addStateStore`. */
   getStateStore<S extends StateStore = StateStore>(name: string): S {
     const store = this.#stores.get(name)
     if (store === undefined) throw new StreamsError('state', `the store ${name} was not added to the mock context`)
     return store as S
   }
 
+  /** Captures a record for `forwarded`. */
   forward(record: FixedKeyRecord<K, V>, child?: string): void {
-    // The processor may change the headers afterwards.
+    // The headers are copied because the processor may change them afterwards.
     this.#forwards.push({ record: record.withHeaders([...record.headers]) as StreamRecord<K, V>, child })
   }
 
-  /** All forwarded records, or those that `child` would get. */
+  /** Returns all forwarded records, or those that `child` would receive. */
   forwarded(child?: string): CapturedForward<K, V>[] {
     return this.#forwards.filter((forward) => child === undefined || (forward.child ?? child) === child)
   }
 
+  /** Clears the captured records. */
   resetForwards(): void {
     this.#forwards = []
   }
 
+  /** Captures a punctuator in `scheduledPunctuators`. */
   schedule(schedule: Schedule, punctuate: (timestamp: number) => MaybePromise<void>): Cancellable {
     const punctuator = {
       ...schedule,
@@ -86,10 +93,12 @@ export class MockProcessorContext<K, V> implements ProcessorContext<K, V>, Fixed
     return punctuator
   }
 
+  /** Sets `committed`. */
   commit(): void {
     this.committed = true
   }
 
+  /** Clears `committed`. */
   resetCommit(): void {
     this.committed = false
   }

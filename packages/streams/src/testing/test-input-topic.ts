@@ -5,16 +5,18 @@ import { whenReady } from '../maybe-promise.ts'
 import type { BareRecord } from '../runtime/task-host.ts'
 import { serialize } from '../serde-calls.ts'
 
+/** A serialized input record for `TopologyTestDriver.pipe`. */
 export interface RecordToPipe extends BareRecord {
   readonly timestamp: number
 }
 
+/** The default timestamps of an input topic: `startMs` for the first record, and `advance` more for each later one. */
 export interface InputTopicOptions {
   readonly startMs?: number
   readonly advance?: Duration
 }
 
-/** A topic that a test writes to. */
+/** An input topic of a `TopologyTestDriver`. */
 export class TestInputTopic<K, V> {
   readonly #topic: Topic<K, V>
   readonly #pipe: (record: RecordToPipe) => Promise<void>
@@ -32,7 +34,10 @@ export class TestInputTopic<K, V> {
     this.#advanceMs = toMs(advance, 'advance')
   }
 
-  /** Writes a record, of the topic's own time if none is given. A null value is a tombstone. */
+  /**
+   * Writes a record and resolves when it has been processed. The timestamp defaults to the topic's current time. A null
+   * value is a tombstone.
+   */
   pipeInput(key: K | null, value: V | null, timestamp?: number, headers: RecordHeader[] = []): Promise<void> {
     const { name, key: keySerde, value: valueSerde } = this.#topic
     const time = timestamp ?? this.#now
@@ -45,7 +50,7 @@ export class TestInputTopic<K, V> {
     return Promise.resolve(piped)
   }
 
-  /** Moves the time of the records to come. */
+  /** Advances the default timestamp of later records. */
   advanceTime(by: Duration): void {
     this.#now += toMs(by, 'the time to advance')
   }

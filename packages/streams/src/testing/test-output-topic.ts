@@ -4,6 +4,7 @@ import { StreamsError } from '../errors.ts'
 import type { RecordToWrite } from '../runtime/task-host.ts'
 import { deserializeNow, prepareSerdes } from '../serde-calls.ts'
 
+/** A deserialized output record. */
 export interface TestRecord<K, V> {
   readonly key: K | null
   readonly value: V | null
@@ -11,7 +12,7 @@ export interface TestRecord<K, V> {
   readonly headers: readonly RecordHeader[]
 }
 
-/** A topic that a test reads from, one record after the other. */
+/** An output topic of a `TopologyTestDriver`. Each read consumes its records. */
 export class TestOutputTopic<K, V> {
   readonly #topic: Topic<K, V>
   readonly #written: readonly RecordToWrite[]
@@ -22,7 +23,7 @@ export class TestOutputTopic<K, V> {
     this.#written = written
   }
 
-  /** Lets serdes of a schema registry load their schemas. Call it before reading with them. */
+  /** Lets schema registry serdes load their schemas. Call it before reading with such serdes. */
   async prepare(): Promise<this> {
     await prepareSerdes(this.#topic.name, this.#topic.key, this.#topic.value)
     return this
@@ -32,11 +33,12 @@ export class TestOutputTopic<K, V> {
     return this.queueSize === 0
   }
 
-  /** How many records the test has not read yet. */
+  /** The number of records not yet read. */
   get queueSize(): number {
     return this.#written.slice(this.#position).filter(({ topic }) => topic === this.#topic.name).length
   }
 
+  /** Reads the next record. Throws if there is none. */
   readRecord(): TestRecord<K, V> {
     const { name, key, value } = this.#topic
     for (; this.#position < this.#written.length; this.#position++) {
@@ -55,28 +57,33 @@ export class TestOutputTopic<K, V> {
     throw new StreamsError('processing', `the topic ${name} has no more records`)
   }
 
+  /** Reads the value of the next record. Throws if there is none. */
   readValue(): V | null {
     return this.readRecord().value
   }
 
+  /** Reads the key and value of the next record. Throws if there is none. */
   readKeyValue(): readonly [K | null, V | null] {
     const { key, value } = this.readRecord()
     return [key, value]
   }
 
+  /** Reads all remaining records. */
   readRecordsToList(): TestRecord<K, V>[] {
     return Array.from({ length: this.queueSize }, () => this.readRecord())
   }
 
+  /** Reads the values of all remaining records. */
   readValuesToList(): (V | null)[] {
     return this.readRecordsToList().map(({ value }) => value)
   }
 
+  /** Reads the keys and values of all remaining records. */
   readKeyValuesToList(): (readonly [K | null, V | null])[] {
     return this.readRecordsToList().map(({ key, value }) => [key, value] as const)
   }
 
-  /** The last value of each key. */
+  /** Reads all remaining records and returns the last value of each key. */
   readKeyValuesToMap(): Map<K | null, V | null> {
     return new Map(this.readKeyValuesToList())
   }

@@ -15,21 +15,41 @@ import { type InputTopicOptions, type RecordToPipe, TestInputTopic } from './tes
 import { TestOutputTopic } from './test-output-topic.ts'
 import { WaitingRecords } from './waiting-records.ts'
 
+/** Options of a `TopologyTestDriver`. The application id defaults to `test`. */
 export interface TestDriverOptions extends Partial<TaskSettings> {
   readonly applicationId?: string
-  /** Where the clock on the wall stands at first. */
+  /** The initial wall-clock time. Default: 0. */
   readonly startMs?: number
 }
 
-/** A record to a topic, with the bytes that a broker would get. */
+/** A record that the topology has written, in serialized form. */
 export interface WrittenRecord extends RecordToWrite {
-  /** Counts all records of the topology, to whatever topic. */
+  /** The position of the record among all records written, across topics. */
   readonly index: number
 }
 
 /**
- * A topology without brokers, in which a record has been worked on when the promise of its call is there. All of it is one task. The clock
- * stands still unless the test moves it.
+ * Runs a topology without brokers, as a single task. A record has been fully processed when the promise of its call
+ * resolves. Wall-clock time advances only when the test says so.
+ *
+ * @example
+ * ```ts
+ * import { string, topic } from '@ottla/client'
+ * import { StreamsBuilder } from '@ottla/streams'
+ * import { TopologyTestDriver } from '@ottla/streams/testing'
+ * import { expect, test } from 'vitest'
+ *
+ * const input = topic('in', { key: string(), value: string() })
+ * const output = topic('out', { key: string(), value: string() })
+ *
+ * test('converts values to upper case', async () => {
+ *   const builder = new StreamsBuilder()
+ *   builder.stream(input).mapValues((value) => value.toUpperCase()).to(output)
+ *   const driver = new TopologyTestDriver(builder.build())
+ *   await driver.createInputTopic(input).pipeInput('key', 'hello')
+ *   expect(driver.createOutputTopic(output).readValuesToList()).toEqual(['HELLO'])
+ * })
+ * ```
  */
 export class TopologyTestDriver extends Queryable {
   readonly #topology: Topology
@@ -39,7 +59,7 @@ export class TopologyTestDriver extends Queryable {
   readonly #written: WrittenRecord[] = []
   readonly #offsets = new Map<string, number>()
   readonly #waiting = new WaitingRecords()
-  /** Input of topics that serve as the changelog of their table. */
+  /** The records of input topics that serve as the changelog of their table. */
   readonly #sourceChangelogs: RecordToPipe[] = []
   #now: number
   #isPrepared = false
@@ -49,7 +69,7 @@ export class TopologyTestDriver extends Queryable {
     super()
     this.#topology = topology
     this.#now = startMs
-    // As in Kafka's driver: the clock stands still, so results must not wait for it.
+    // As in Kafka's test driver, the emit interval is 0, because wall-clock time does not advance by itself.
     const all = { ...defaultTaskSettings, emitIntervalMs: 0, ...settings }
     const host = {
       applicationId,
@@ -62,7 +82,7 @@ export class TopologyTestDriver extends Queryable {
     }
     const subtopologies = subtopologiesOf(topology)
     const global = new Set(subtopologies.flatMap(({ isGlobal, nodes }) => (isGlobal ? nodes : [])))
-    // The order of the nodes decides the order in which caches flush.
+    // The order of the nodes determines the order in which caches flush.
     const nodesOf = (isGlobal: boolean) => [...topology.nodes.values()].filter((node) => global.has(node) === isGlobal)
     const parts = { id: '0_0', topology, host, settings: all }
     const globalNodes = nodesOf(true)
@@ -76,7 +96,7 @@ export class TopologyTestDriver extends Queryable {
     this.#task.init()
   }
 
-  /** Everything that was written so far, changelogs and repartition topics too, in order. */
+  /** All records written so far, in order, including those for changelogs and repartition topics. */
   get written(): readonly WrittenRecord[] {
     return this.#written
   }
@@ -85,43 +105,46 @@ export class TopologyTestDriver extends Queryable {
     return new Map([...(this.#globals?.stores ?? []), ...this.#task.stores])
   }
 
+  /** Returns a store for reading and writing. Throws if the topology has none with this name. */
   getStateStore<S extends StateStore = StateStore>(name: string): S {
     const store = this.stores.get(name)
     if (store === undefined) throw new StreamsError('state', `the topology has no store ${name}`)
     return store as S
   }
 
-  /** Where the test writes records to. `startMs` is the time of the first, which each one moves by `advanceMs`. */
+  /**
+   * Creates an input topic. `startMs` is the timestamp of the first record, and each record advances it by `advance`.
+   */
   createInputTopic<K, V>(topic: Topic<K, V>, options: InputTopicOptions = {}): TestInputTopic<K, V> {
     return new TestInputTopic(topic, (record) => this.pipe(record), { startMs: this.#now, ...options })
   }
 
-  /** Where the test reads records from, each of them once. */
+  /** Creates a reader for an output topic. */
   createOutputTopic<K, V>(topic: Topic<K, V>): TestOutputTopic<K, V> {
     return new TestOutputTopic(topic, this.#written)
   }
 
-  /** Works on a record and on all that comes of it: at once, unless a function of the program gives a promise. */
+  /** Processes a serialized record and everything that results from it. Commits afterwards unless `commit` is false. */
   async pipe(record: RecordToPipe, { commit = true }: { readonly commit?: boolean } = {}): Promise<void> {
     this.#enqueue(record)
-    return whenReady(this.prepare(), () => this.#workOff(commit))
+    return whenReady(this.prepare(), () => this.#processWaiting(commit))
   }
 
-  /** Moves the clock on the wall, and runs the punctuations that are due. */
+  /** Advances the wall-clock time and runs the punctuations that are due. */
   async advanceWallClockTime(ms: number): Promise<void> {
     this.#now += ms
     const punctuated = whenReady(this.prepare(), () => this.#task.punctuateByWallClock())
     return whenReady(punctuated, () => this.commit())
   }
 
-  /** Sends on what caches and buffers hold back, as each record does unless it is told not to. */
+  /** Flushes caches and buffers. By default this happens after every record. */
   async commit(): Promise<void> {
-    return whenReady(this.#task.flush(), () => this.#workOff(true))
+    return whenReady(this.#task.flush(), () => this.#processWaiting(true))
   }
 
   /**
-   * Commits and replaces the task, as a move to another instance does. Processors start again, and stores are restored
-   * from their changelogs, so a store without one is empty afterwards. Get the stores again after this call.
+   * Commits and replaces the task, as if it had moved to another instance. Processors start again and stores are
+   * restored from their changelogs, so a store without one is empty afterwards. Get the stores again after this call.
    */
   async restart(): Promise<void> {
     await this.commit()
@@ -167,6 +190,7 @@ export class TopologyTestDriver extends Queryable {
     }
   }
 
+  /** Closes the processors and stores. */
   close(): void {
     this.#isClosed = true
     this.#task.close()
@@ -196,10 +220,10 @@ export class TopologyTestDriver extends Queryable {
     }
   }
 
-  #workOff(commit: boolean): MaybePromise<void> {
+  #processWaiting(commit: boolean): MaybePromise<void> {
     for (let record = this.#waiting.take(); record !== undefined; record = this.#waiting.take()) {
       const processed = this.#process(record, commit)
-      if (isPromise(processed)) return processed.then(() => this.#workOff(commit))
+      if (isPromise(processed)) return processed.then(() => this.#processWaiting(commit))
     }
   }
 

@@ -8,11 +8,14 @@ interface DescribedNode {
   readonly node: TopologyNode
   readonly parents: RedBlackTree<DescribedNode>
   readonly children: RedBlackTree<DescribedNode>
-  /** One, and the sizes of its children. */
+  /** The size of the node's subtree: one plus the sizes of its children. */
   size: number
 }
 
-/** The text of Kafka's `Topology.describe()`, to the last space: people compare it, and draw pictures from it. */
+/**
+ * Formats a topology exactly as Kafka's `Topology.describe()` does, including whitespace, because tools compare and
+ * parse that output.
+ */
 export function describeTopology(topology: TopologyParts): string {
   let text = 'Topologies:\n '
   for (const subtopology of subtopologiesOf(topology)) {
@@ -39,7 +42,7 @@ function describeNode({ node, parents, children }: DescribedNode, topology: Topo
     }
     case 'processor': {
       const stores = [...topology.stores].filter(([, { users }]) => users.has(node.name)).map(([name]) => name)
-      // Names that share a bucket of the hash set are in the order in which they were connected.
+      // Names in the same bucket of Java's hash set appear in the order in which they were connected.
       const storeNames = inHashOrder([...new Set([...(topology.connectedStores?.get(node.name) ?? []), ...stores])])
       return `    Processor: ${node.name} (stores: [${storeNames.join(', ')}])\n${behind}${before}`
     }
@@ -52,8 +55,8 @@ function describeNode({ node, parents, children }: DescribedNode, topology: Topo
 }
 
 /**
- * The order of names behind the arrows is that in which Java's hash map gives the nodes, each sorted in by the sizes known
- * so far.
+ * Links the nodes as Java does, because that determines the order of names after the arrows: nodes are visited in hash
+ * map order, and each is inserted by the subtree sizes known so far.
  */
 function connectedNodes({ nodes }: Subtopology): DescribedNode[] {
   const byName = new Map<string, DescribedNode>()
@@ -81,7 +84,7 @@ function compareNodes(a: DescribedNode, b: DescribedNode): number {
   return b.size - a.size || (a.node.name < b.node.name ? -1 : 1)
 }
 
-/** As Java's `HashMap` gives its keys. */
+/** Sorts names in the iteration order of Java's `HashMap`. */
 function inHashOrder(names: readonly string[]): string[] {
   let buckets = 16
   while (names.length > buckets * 0.75) buckets *= 2

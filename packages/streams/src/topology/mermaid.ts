@@ -4,7 +4,7 @@ import type { TopologyParts } from './topology-parts.ts'
 
 const shapes = { step: ['(', ')'], topic: ['[[', ']]'], store: ['[(', ')]'] } as const
 
-/** A Mermaid flowchart with a box for each subtopology, and the topics and stores around them. */
+/** Renders a topology as a Mermaid flowchart, with a box for each subtopology and the topics and stores outside. */
 export function toMermaid(topology: TopologyParts): string {
   const ids = new Map<string, string>()
   // The first mention of a shape declares it.
@@ -40,7 +40,7 @@ function topicsOf(node: TopologyNode): readonly string[] {
   return [typeof node.topic === 'string' ? node.topic : `topics chosen by ${node.name}`]
 }
 
-/** Mermaid would read quotes, HTML and Markdown in a label. */
+/** Escapes a label, because Mermaid would interpret quotes, HTML and Markdown in it. */
 function escapeLabel(text: string): string {
   return text.replace(/[^\p{L}\p{N} .-]/gu, (character) => `#${character.codePointAt(0)};`)
 }

@@ -2,7 +2,7 @@ import { StreamsError } from '../errors.ts'
 
 const NAME_SIZE_MAX = 249
 
-/** Names become parts of the names of topics, which have few characters to choose from. */
+/** Validates a node or store name. Such names become part of topic names, which allow few characters. */
 export function checkName(name: string): string {
   if (!/^[\w.-]+$/.test(name) || name === '.' || name === '..' || name.length > NAME_SIZE_MAX) {
     throw new StreamsError(

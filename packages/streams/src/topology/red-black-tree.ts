@@ -1,7 +1,7 @@
 interface TreeNode<T> {
   readonly item: T
   isRed: boolean
-  /** Left and right. */
+  /** The left and the right child. */
   readonly children: [TreeNode<T> | undefined, TreeNode<T> | undefined]
 }
 

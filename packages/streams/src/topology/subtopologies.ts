@@ -1,12 +1,12 @@
 import type { TopologyNode } from './topology-node.ts'
 import type { TopologyParts } from './topology-parts.ts'
 
-/** Steps that edges or a shared store connect. Each partition of its topics has a task of its own. */
+/** A set of nodes connected by edges or shared stores. It runs as one task per input partition. */
 export interface Subtopology {
   readonly id: number
-  /** In the order in which they were added. */
+  /** The nodes in the order in which they were added. */
   readonly nodes: readonly TopologyNode[]
-  /** It fills a global store, and has no tasks. */
+  /** True if the subtopology fills a global store. It then has no tasks. */
   readonly isGlobal: boolean
 }
 

@@ -2,17 +2,26 @@ import type { Serde } from '@ottla/client'
 import type { Processor } from '../processor.ts'
 import type { RecordMetadata } from '../record.ts'
 
-/** Where a source begins that its application has no offsets for. */
+/**
+ * Where a source starts if there are no committed offsets. `before` is a number of milliseconds before now, and `none`
+ * fails.
+ */
 export type OffsetReset = 'earliest' | 'latest' | 'none' | { readonly before: number }
 
-/** The time that a record counts as, of which a negative one drops it. `partitionTime` is the largest of its partition. */
+/**
+ * Returns the timestamp to use for a record. A negative result skips the record. `partitionTime` is the largest
+ * timestamp of its partition so far.
+ */
 export type TimestampExtractor<K = unknown, V = unknown> = (
   record: { readonly key: K | null; readonly value: V | null; readonly timestamp: number } & RecordMetadata,
   partitionTime: number,
   now: number,
 ) => number
 
-/** Partitions for a record; undefined leaves the choice to the producer. A record for none is not sent. */
+/**
+ * Chooses the partition or partitions of a record. Undefined leaves the choice to the producer, and an empty array
+ * drops the record.
+ */
 export type StreamPartitioner<K, V> = (
   key: K,
   value: V,
@@ -20,7 +29,7 @@ export type StreamPartitioner<K, V> = (
   topic: string,
 ) => number | readonly number[] | undefined
 
-/** Chooses the topic by the record. */
+/** Chooses the output topic for each record. */
 export type TopicNameExtractor<K, V> = (key: K, value: V, metadata: RecordMetadata | undefined) => string
 
 export interface SourceNode {

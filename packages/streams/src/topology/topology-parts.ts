@@ -1,23 +1,23 @@
 import type { StoreBuilder } from '../state/store-builder.ts'
 import type { TopologyNode } from './topology-node.ts'
 
-/** A topic that the application makes and uses alone. */
+/** An internal topic that the application creates for itself, such as a repartition topic. */
 export interface InternalTopic {
-  /** Without the application's id. */
+  /** The topic name without the application id prefix. */
   readonly name: string
   readonly partitionCount: number | undefined
 }
 
 export interface StoreEntry {
   readonly builder: StoreBuilder
-  /** The processors that may use it. */
+  /** The processors connected to the store. */
   readonly users: Set<string>
-  /** A topic of the program that serves as the changelog. */
+  /** The input topic that serves as the store's changelog, if any. */
   sourceTopic: string | undefined
   readonly isGlobal: boolean
 }
 
-/** What a topology is made of, for those who read it. */
+/** A read-only view of a topology's nodes, stores and internal topics. */
 export interface TopologyParts {
   readonly connectedStores?: ReadonlyMap<string, readonly string[]>
   readonly nodes: ReadonlyMap<string, TopologyNode>

@@ -17,8 +17,9 @@ import type {
 } from './topology-node.ts'
 import type { InternalTopic, StoreEntry, TopologyParts } from './topology-parts.ts'
 
+/** Options of a source node. */
 export interface SourceOptions<K, V> {
-  /** Names, or a pattern that finds topics made later too. */
+  /** Topic names, or a pattern that also matches topics created later. */
   readonly topics: string | readonly string[] | RegExp
   readonly key?: Serde<K> | undefined
   readonly value?: Serde<V> | undefined
@@ -28,6 +29,7 @@ export interface SourceOptions<K, V> {
   readonly tombstones?: 'keep' | 'skip' | undefined
 }
 
+/** Options of a sink node. `parents` names the nodes whose output it writes. */
 export interface SinkOptions<K, V> {
   readonly parents: readonly string[]
   readonly key?: Serde<K> | undefined
@@ -35,37 +37,56 @@ export interface SinkOptions<K, V> {
   readonly partitioner?: StreamPartitioner<K, V> | undefined
 }
 
+/** The topic of a global or read-only store, and the names of its source and processor nodes. */
 export interface GlobalStoreOptions<K, V> extends SourceOptions<K, V> {
   readonly topics: string
   readonly source: string
   readonly processor: string
 }
 
-/** For steps and stores that name no serde. There are none of their own accord: guessed formats lose data. */
+/**
+ * Serdes for nodes and stores that do not specify their own. There are no built-in defaults, because a guessed format
+ * can lose data.
+ */
 export interface DefaultSerdes {
   readonly key?: Serde<unknown> | undefined
   readonly value?: Serde<unknown> | undefined
 }
 
-/** For the stores that the DSL creates. */
+/** Defaults for the stores that the DSL creates. */
 export interface StoreDefaults {
-  /** Keeps stores in memory unless their step says otherwise, like Kafka's `dsl.store.suppliers.class`. */
+  /** Keeps stores in memory unless their options say otherwise, like Kafka's `dsl.store.suppliers.class`. */
   readonly isInMemory?: boolean | undefined
   /** Kafka's `dsl.store.format`. */
   readonly format?: StoreFormat | undefined
 }
 
 /**
- * Sources, processors and sinks with the edges between them. `StreamsBuilder` makes one; who wants each step in his own
- * hand adds them here.
+ * A graph of sources, processors and sinks. `StreamsBuilder` creates one from the DSL. To use the Processor API, add
+ * the nodes directly.
+ *
+ * @example
+ * ```ts
+ * import { int64, string } from '@ottla/client'
+ * import { keyValueStore, type Processor, Topology } from '@ottla/streams'
+ *
+ * declare const counter: () => Processor<string, string, string, number>
+ * const topology = new Topology({ key: string(), value: string() })
+ *   .addSource('words', { topics: 'words' })
+ *   .addProcessor('count', counter, {
+ *     parents: ['words'],
+ *     stores: [keyValueStore('counts', { key: string(), value: int64() })],
+ *   })
+ *   .addSink('totals', 'word-totals', { parents: ['count'], value: int64() })
+ * ```
  */
 export class Topology implements TopologyParts {
   readonly nodes = new Map<string, TopologyNode>()
   readonly stores = new Map<string, StoreEntry>()
   readonly internalTopics = new Map<string, InternalTopic>()
-  /** Sources whose topics need the same number of partitions. */
+  /** Groups of sources whose topics must have the same number of partitions. */
   readonly copartitioned: string[][] = []
-  /** By processor, in the order of the calls. */
+  /** The stores of each processor, in the order in which they were connected. */
   readonly connectedStores = new Map<string, string[]>()
   readonly storeDefaults: StoreDefaults
   readonly #defaults: DefaultSerdes
@@ -75,6 +96,7 @@ export class Topology implements TopologyParts {
     this.#defaults = defaults
   }
 
+  /** Adds a source node. Throws if another source already reads one of its topics. */
   addSource<K, V>(name: string, { topics, key, value, reset, timestamps, tombstones }: SourceOptions<K, V>): this {
     if (tombstones !== undefined && tombstones !== 'keep' && tombstones !== 'skip') {
       throw new StreamsError('topology', `${name}: tombstones must be 'keep' or 'skip', not ${String(tombstones)}`)
@@ -84,7 +106,7 @@ export class Topology implements TopologyParts {
       throw new StreamsError('topology', `the source ${name} names no topic`)
     }
     for (const other of this.nodes.values()) {
-      if (other.kind === 'source') refuseSharedTopic(wanted, name, other)
+      if (other.kind === 'source') rejectSharedTopic(wanted, name, other)
     }
     return this.#add({
       kind: 'source',
@@ -98,7 +120,7 @@ export class Topology implements TopologyParts {
     })
   }
 
-  /** `make` gives each task a processor of its own. */
+  /** Adds a processor node. `make` is called for each task and must return a new processor. */
   addProcessor<KIn, VIn, KOut, VOut>(
     name: string,
     make: () => Processor<KIn, VIn, KOut, VOut>,
@@ -113,7 +135,7 @@ export class Topology implements TopologyParts {
     return this
   }
 
-  /** `topic` is a name, or a function that chooses one for each record; those topics have to be there. */
+  /** Adds a sink node. `topic` is a name, or a function that chooses an existing topic for each record. */
   addSink<K, V>(name: string, topic: string | TopicNameExtractor<K, V>, options: SinkOptions<K, V>): this {
     return this.#add({
       kind: 'sink',
@@ -126,7 +148,7 @@ export class Topology implements TopologyParts {
     })
   }
 
-  /** A builder that is added again only connects more processors. */
+  /** Adds a state store and connects processors to it. Adding the same builder again only connects more processors. */
   addStateStore<S extends StateStore>(builder: StoreBuilder<S>, ...processors: readonly string[]): this {
     const known = this.stores.get(builder.name)
     if (known !== undefined && known.builder !== builder) {
@@ -140,6 +162,7 @@ export class Topology implements TopologyParts {
     return this
   }
 
+  /** Gives a processor access to stores that have already been added. */
   connectProcessorAndStateStores(processor: string, ...stores: readonly string[]): this {
     if (this.nodes.get(processor)?.kind !== 'processor') {
       throw new StreamsError('topology', `there is no processor ${processor} to connect to a store`)
@@ -147,8 +170,8 @@ export class Topology implements TopologyParts {
     for (const store of stores) {
       const entry = this.stores.get(store)
       if (entry === undefined)
-        throw new StreamsError('topology', `${processor} wants a store ${store}, which is not there`)
-      // Every processor may read a global store, and none may write to it.
+        throw new StreamsError('topology', `${processor} is connected to the store ${store}, which does not exist`)
+      // Global stores need no connection: every processor may read them.
       if (entry.isGlobal) continue
       entry.users.add(processor)
       this.connectedStores.set(processor, [...(this.connectedStores.get(processor) ?? []), store])
@@ -156,7 +179,10 @@ export class Topology implements TopologyParts {
     return this
   }
 
-  /** A store that every instance fills from a whole topic. Its processor alone writes to it. */
+  /**
+   * Adds a global store, which every instance fills from all partitions of a topic. Only the given processor may write
+   * to it.
+   */
   addGlobalStore<K, V>(
     builder: StoreBuilder,
     make: () => Processor<K, V>,
@@ -176,7 +202,7 @@ export class Topology implements TopologyParts {
     return this
   }
 
-  /** A store that is filled from a topic whose partitions belong to the tasks; the topic is its changelog. */
+  /** Adds a partitioned store that is filled from a topic. That topic also serves as its changelog. */
   addReadOnlyStateStore<K, V>(
     builder: StoreBuilder,
     make: () => Processor<K, V>,
@@ -187,30 +213,31 @@ export class Topology implements TopologyParts {
     return this.useTopicAsChangelog(builder.name, options.topics)
   }
 
-  /** The store is filled from the topic, and writes no changelog of its own. */
+  /** Makes a store restore from an input topic instead of writing its own changelog. */
   useTopicAsChangelog(store: string, topic: string): this {
     this.stores.get(store)!.sourceTopic = topic
     return this
   }
 
+  /** Declares a topic that the application creates itself. Its name gets the application id as a prefix. */
   addInternalTopic(topic: InternalTopic): this {
     this.internalTopics.set(topic.name, topic)
     return this
   }
 
-  /** The serde of a step or store, or the default one. */
+  /** Returns the given serde or the default one, and throws if there is neither. */
   serdeFor<T>(owner: string, part: 'key' | 'value', serde: Serde<T> | undefined): Serde<unknown> {
     const found = (serde ?? this.#defaults[part]) as Serde<unknown> | undefined
-    if (found === undefined) throw new StreamsError('topology', `${owner} needs to be told a serde for its ${part}s`)
+    if (found === undefined) throw new StreamsError('topology', `${owner} needs a serde for its ${part}s`)
     return found
   }
 
-  /** The text of Kafka's `Topology.describe()`. */
+  /** Describes the topology in the format of Kafka's `Topology.describe()`. */
   describe(): string {
     return describeTopology(this)
   }
 
-  /** The topology as a Mermaid flowchart. */
+  /** Renders the topology as a Mermaid flowchart. */
   toMermaid(): string {
     return toMermaid(this)
   }
@@ -225,14 +252,15 @@ export class Topology implements TopologyParts {
     if (parents.length === 0) throw new StreamsError('topology', `${name} has no parent to get records from`)
     for (const parent of parents) {
       const node = this.nodes.get(parent)
-      if (node === undefined) throw new StreamsError('topology', `${name} wants a parent ${parent}, which is not there`)
+      if (node === undefined)
+        throw new StreamsError('topology', `${name} has the parent ${parent}, which does not exist`)
       if (node.kind === 'sink') throw new StreamsError('topology', `${name} cannot get records from the sink ${parent}`)
     }
     return parents
   }
 }
 
-function refuseSharedTopic(topics: readonly string[] | RegExp, name: string, other: SourceNode): void {
+function rejectSharedTopic(topics: readonly string[] | RegExp, name: string, other: SourceNode): void {
   const shared =
     topics instanceof RegExp
       ? other.topics instanceof RegExp
@@ -246,7 +274,7 @@ function refuseSharedTopic(topics: readonly string[] | RegExp, name: string, oth
   }
 }
 
-/** Patterns have to fit the whole name, as Kafka's do. */
+/** Tests a pattern against the whole topic name, as Kafka does. */
 export function matchesWhole(pattern: RegExp, topic: string): boolean {
   return new RegExp(`^(?:${pattern.source})$`, pattern.flags.replace(/[gy]/g, '')).test(topic)
 }

@@ -1,4 +1,4 @@
-/** What the main thread and a worker tell each other. */
+/** The data that a worker receives at startup. */
 import type { CloseOptions } from '../app/kafka-streams.ts'
 import type { StreamsState } from '../app/listeners.ts'
 import type { StreamsOptions } from '../app/settings.ts'
@@ -22,7 +22,10 @@ export type FromWorker =
   | { readonly kind: 'error'; readonly id: number; readonly error: PlainError }
   | { readonly kind: 'state'; readonly state: StreamsState; readonly error: PlainError | undefined }
 
-/** Cloning an error drops its class and its fields, and fails on a cause that holds a function. */
+/**
+ * An error as plain data. Structured cloning would drop an error's class and fields, and fails on a cause that holds a
+ * function.
+ */
 interface PlainError {
   readonly message: string
   readonly stack?: string | undefined

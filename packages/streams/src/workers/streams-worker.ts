@@ -8,28 +8,44 @@ import type { MaybePromise } from '../maybe-promise.ts'
 import type { Topology } from '../topology/topology.ts'
 import { type FromWorker, type ToWorker, toPlainError, type WorkerData, type WorkerRequest } from './messages.ts'
 
+/** The index of a worker and the total number of workers. */
 export interface WorkerPlace {
-  /** From 0. */
+  /** The index of this worker, starting at 0. */
   readonly index: number
   readonly count: number
 }
 
+/** The topology, options and callbacks that each worker runs. */
 export interface WorkerProgram {
   readonly topology: Topology
-  /** The main thread's options take precedence. Handlers, listeners and other functions have to be here. */
+  /**
+   * Options for each worker's instance. The main thread's options take precedence, but handlers, listeners and other
+   * functions must be set here.
+   */
   readonly options?: Partial<KafkaStreamsOptions>
   /** Functions for `StreamsWorkers.call`, such as queries. Their arguments and results are cloned. */
   readonly calls?: Readonly<Record<string, (app: KafkaStreams, ...args: never[]) => unknown>>
-  /** Runs in each worker after its start, for example to start a `QueryServer`. Its result is closed at the end. */
+  /**
+   * Runs in each worker after it has started, for example to start a `QueryServer`. The result is closed when the
+   * worker stops.
+   */
   onStart?(app: KafkaStreams, place: WorkerPlace): MaybePromise<{ close(): unknown } | undefined>
 }
 
+/** The result of `streamsWorker`, which a worker module exports as its default. */
 export type StreamsWorker = WorkerProgram & ThreadProgram<WorkerData>
 
 /**
- * Makes the default export of a module that `StreamsWorkers` loads.
+ * Creates the default export of a module that `StreamsWorkers` loads.
  *
- *     export default streamsWorker({ topology: builder.build(), options: { applicationId: 'revenue' } })
+ * @example
+ * ```ts
+ * import type { Topology } from '@ottla/streams'
+ * import { streamsWorker } from '@ottla/streams/workers'
+ *
+ * declare const topology: Topology
+ * export default streamsWorker({ topology, options: { applicationId: 'revenue' } })
+ * ```
  */
 export function streamsWorker(program: WorkerProgram): StreamsWorker {
   return { ...program, serve: (port, data) => new WorkerInstance(program, port, data).ended }
@@ -91,7 +107,7 @@ class WorkerInstance {
 
   async #close(leaveGroup: boolean): Promise<void> {
     await this.#app.close({ leaveGroup })
-    // A failed `onStart` has rejected the start already.
+    // An error from `onStart` has already been reported by the start request.
     const resource = await Promise.resolve(this.#resource).catch(() => undefined)
     await resource?.close()
   }

@@ -7,7 +7,7 @@ import { afterAll, beforeAll, expect, test, vi } from 'vitest'
 import { logAndContinue } from '../index.ts'
 import { StreamsWorkers } from './index.ts'
 
-/** Node itself loads it, so it needs the built packages. */
+/** The worker module. Node loads it directly, so it needs the built packages. */
 const module = new URL('../../testdata/counting-worker.mjs', import.meta.url)
 const stateDir = mkdtempSync(join(tmpdir(), 'ottla-workers-'))
 let broker: DiskBroker
@@ -25,7 +25,7 @@ test('workers share the tasks, answer calls, and all stop when one fails', async
   const bootstrapServers = broker.bootstrap
   const client = await connect({ bootstrapServers })
   const consumer = { groupInstanceId: 'machine', heartbeatIntervalMs: 200 }
-  // Vitest's own options would lead the workers to the TypeScript sources.
+  // Vitest's own execArgv would make the workers load the TypeScript sources.
   const workers = new StreamsWorkers(module, { workerCount: 2, execArgv: [], bootstrapServers, stateDir, consumer })
   try {
     await client.admin.createTopic({ name: 'words', partitions: 2 })
@@ -56,7 +56,7 @@ test.each([
   expect(workers.state).toBe('failed')
 })
 
-test('a function among the options is refused by its name', () => {
+test('a function among the options is rejected by name', () => {
   expect(() => new StreamsWorkers(module, { workerCount: 1, processingExceptionHandler: logAndContinue })).toThrow(
     'processingExceptionHandler cannot cross into a worker',
   )

@@ -8,56 +8,64 @@ import { StreamsError } from '../errors.ts'
 import type { WorkerRequest } from './messages.ts'
 import { WorkerLink, type WorkerModule } from './worker-link.ts'
 
-/** The other options go to every worker, so they must be plain data. */
+/** Options of `StreamsWorkers`. The Streams options are copied to every worker, so they must be plain data. */
 export interface StreamsWorkersOptions extends Partial<StreamsOptions>, Pick<StreamsListeners, 'onStateChange'> {
   readonly workerCount: number
-  /** Node's options for the workers; those of the process by default. */
+  /** Node's command-line options for the workers. The default is those of the process. */
   readonly execArgv?: readonly string[]
 }
 
 /**
- * Runs an application on several cores. Each worker thread loads the module, and is an instance with its own tasks and
- * stores. When one of them fails, all stop.
+ * Runs an application on several cores. Each worker thread loads the module and is an instance with its own tasks and
+ * stores. If one fails, all stop.
  *
- *     await using workers = new StreamsWorkers(new URL('./revenue.js', import.meta.url), { workerCount: 4, bootstrapServers })
- *     await workers.start()
+ * @example
+ * ```ts
+ * import { StreamsWorkers } from '@ottla/streams/workers'
+ *
+ * const module = new URL('./revenue.js', import.meta.url)
+ * await using workers = new StreamsWorkers(module, { workerCount: 4, bootstrapServers: 'localhost:9092' })
+ * await workers.start()
+ * await workers.waitUntil('stopped')
+ * ```
  */
 export class StreamsWorkers {
   readonly #module: WorkerModule
   readonly #count: number
   readonly #options: Partial<StreamsOptions>
-  readonly #life: Lifecycle
+  readonly #lifecycle: Lifecycle
   readonly #links: WorkerLink[] = []
 
   constructor(module: string | URL, { workerCount, execArgv, onStateChange, ...options }: StreamsWorkersOptions) {
     if (!(Number.isInteger(workerCount) && workerCount > 0)) {
-      throw new StreamsError('config', `workerCount: ${workerCount} is not a whole number above zero`)
+      throw new StreamsError('config', `workerCount: ${workerCount} is not a positive integer`)
     }
     for (const [name, value] of Object.entries(options)) requirePlain(name, value)
     this.#module = { path: module, execArgv }
     this.#count = workerCount
     this.#options = options
-    this.#life = new Lifecycle({
+    this.#lifecycle = new Lifecycle({
       onStateChange: (state, before) => onStateChange?.(state, before),
       stop: async (closing) => void (await Promise.all(this.#links.map((link) => link.close(closing)))),
     })
   }
 
-  /** `running` while all workers are. */
+  /** The combined state, which is `running` only while all workers are. */
   get state(): StreamsState {
-    return this.#life.state
+    return this.#lifecycle.state
   }
 
   get failure(): unknown {
-    return this.#life.failure?.error
+    return this.#lifecycle.failure?.error
   }
 
+  /** Starts the worker threads, and resolves when every instance has started. */
   start(): Promise<void> {
     const events = {
-      onChange: () => this.#life.update({ isRunning: this.#links.every(({ state }) => state === 'running') }),
-      onFailed: (error: unknown) => this.#life.fail(error),
+      onChange: () => this.#lifecycle.update({ isRunning: this.#links.every(({ state }) => state === 'running') }),
+      onFailed: (error: unknown) => this.#lifecycle.fail(error),
     }
-    return this.#life.start(async () => {
+    return this.#lifecycle.start(async () => {
       for (let index = 0; index < this.#count; index++) {
         this.#links.push(new WorkerLink(this.#module, { index, count: this.#count, options: this.#options }, events))
       }
@@ -65,36 +73,42 @@ export class StreamsWorkers {
     })
   }
 
-  /** Resolves when the workers are in this state. Rejects with the first failure, or if they stop before they run. */
+  /**
+   * Resolves when the workers reach the state. Rejects with the first failure, or if they stop while the caller waits
+   * for `running`.
+   */
   waitUntil(state: 'running' | 'stopped'): Promise<void> {
-    return this.#life.waitUntil(state)
+    return this.#lifecycle.waitUntil(state)
   }
 
-  /** Runs one of the module's `calls` in every worker, and returns the results in their order. */
+  /** Runs one of the module's `calls` in every worker, and returns the results in worker order. */
   call<R>(name: string, ...args: unknown[]): Promise<R[]> {
     return this.#askAll({ kind: 'call', name, args })
   }
 
+  /** Pauses processing in all workers. */
   async pause(): Promise<void> {
     await this.#askAll({ kind: 'pause' })
   }
 
+  /** Resumes processing in all workers. */
   async resume(): Promise<void> {
     await this.#askAll({ kind: 'resume' })
   }
 
+  /** Returns the metrics of all workers. */
   async metrics(): Promise<StreamsMetric[]> {
     return (await this.#askAll<StreamsMetric[]>({ kind: 'metrics' })).flat()
   }
 
-  /** One report for each worker. */
+  /** Returns one report for each worker. */
   reports(): Promise<ApplicationReport[]> {
     return this.#askAll({ kind: 'report' })
   }
 
-  /** Closes every instance and ends its thread. A failure on the way is in `failure`. */
+  /** Closes every instance and ends its thread. An error during shutdown is stored in `failure`. */
   close({ leaveGroup = false }: CloseOptions = {}): Promise<void> {
-    return this.#life.close({ leaveGroup })
+    return this.#lifecycle.close({ leaveGroup })
   }
 
   [Symbol.asyncDispose](): Promise<void> {
@@ -109,7 +123,7 @@ export class StreamsWorkers {
 
 function requirePlain(name: string, value: unknown): void {
   try {
-    // These clone without an error, but lose their methods.
+    // A client or disk would clone without an error, but lose its methods.
     if (value !== undefined && (name === 'client' || name === 'disk')) throw new TypeError('it is not plain data')
     structuredClone(value)
   } catch (cause) {

@@ -15,7 +15,7 @@ export interface LinkEvents {
   onFailed(error: unknown): void
 }
 
-/** The main thread's end of one worker. */
+/** The main thread's handle on one worker. */
 export class WorkerLink {
   state: StreamsState = 'created'
   readonly #worker: Worker
@@ -24,7 +24,7 @@ export class WorkerLink {
   readonly #pending = new Map<number, { resolve(result: unknown): void; reject(error: unknown): void }>()
   #nextId = 0
   #isClosing = false
-  /** Why the thread answers no more. */
+  /** The reason why the worker no longer responds. */
   #end: unknown
 
   constructor({ path, execArgv }: WorkerModule, data: WorkerData, events: LinkEvents) {

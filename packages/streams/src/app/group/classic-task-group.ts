@@ -14,7 +14,7 @@ import { type AssignmentInfo, decodeAssignmentInfo } from '../../assignment/assi
 import { assignorErrors, encodeSubscriptionInfo, LATEST_VERSION } from '../../assignment/subscription-info.ts'
 import type { Instance } from '../instance.ts'
 import { Wakeup } from '../wakeup.ts'
-import { flatPartitions, leadRound, partitionsByTopic } from './group-leader.ts'
+import { assignAsLeader, flatPartitions, partitionsByTopic } from './group-leader.ts'
 import { type GroupLink, GroupOffsets } from './group-offsets.ts'
 import { receivedAssignment } from './received-assignment.ts'
 import type { GroupChange, InputOffset, TaskGroup, TaskGroupParts } from './task-group.ts'
@@ -24,7 +24,10 @@ const rebalanceErrors: ReadonlySet<ErrorName> = new Set([
   'ILLEGAL_GENERATION',
   'UNKNOWN_MEMBER_ID',
 ])
-/** The coordinator has sent the new generation when it rejects the old one, so the wait is for one response in transit. */
+/**
+ * How long to wait for the new generation. The coordinator has already sent it when it rejects the old one, so the
+ * response is in flight.
+ */
 const RENEWAL = { pauseMs: 10, attemptsMax: 200 }
 const UNIQUE_FIELD_VALUES = 128
 
@@ -49,7 +52,7 @@ export class ClassicTaskGroup implements TaskGroup, GroupProtocol {
   #hasCheckedHost = false
   #followUp: Timer | undefined
   #leaderFailure: unknown
-  /** Set while this member asks the others to stop; woken when the leader has passed that on. */
+  /** Set while this member is asking the group to shut down. Woken when the leader has forwarded the request. */
   #shutdown: Wakeup | undefined
 
   constructor(parts: TaskGroupParts) {
@@ -106,7 +109,7 @@ export class ClassicTaskGroup implements TaskGroup, GroupProtocol {
     const generation = this.#owningGeneration()
     if (generation === undefined) return false
     const committer = { ...generation, groupInstanceId: this.#groupInstanceId ?? null }
-    return this.#offsets.commit(offsets, committer, (error) => this.#learnsOfRebalance(error, generation))
+    return this.#offsets.commit(offsets, committer, (error) => this.#handleRebalanceError(error, generation))
   }
 
   async commitInTransaction(send: (member: TransactionGroup) => Promise<void>): Promise<void> {
@@ -116,7 +119,7 @@ export class ClassicTaskGroup implements TaskGroup, GroupProtocol {
     try {
       await send(this.#transactionMember(generation))
     } catch (error) {
-      this.#learnsOfRebalance(error, generation)
+      this.#handleRebalanceError(error, generation)
       throw error
     }
   }
@@ -128,7 +131,8 @@ export class ClassicTaskGroup implements TaskGroup, GroupProtocol {
     this.#member.start()
     this.#member.rejoin('the application is shutting down')
     await this.#shutdown.rest(2 * settings.consumer.sessionTimeoutMs)
-    // Leaving starts another round. A member that has not read its assignment by then would miss the request.
+    // Leaving starts another rebalance. A member that has not read its assignment by then would miss the shutdown
+    // request.
     await client.clock.sleep(settings.consumer.heartbeatIntervalMs)
   }
 
@@ -179,7 +183,7 @@ export class ClassicTaskGroup implements TaskGroup, GroupProtocol {
   }
 
   async assign({ members }: Round): Promise<ReadonlyMap<string, Uint8Array>> {
-    const { assignments, failure } = await leadRound(this.#instance, members)
+    const { assignments, failure } = await assignAsLeader(this.#instance, members)
     this.#leaderFailure = failure
     return assignments
   }
@@ -214,7 +218,7 @@ export class ClassicTaskGroup implements TaskGroup, GroupProtocol {
     const version = Math.max(1, Math.min(commonVersion, LATEST_VERSION))
     if (version !== this.#version) this.#member.rejoin('the group uses another version of the assignor')
     this.#version = version
-    // A restarted static member gets its old assignment back, with the address that it had before.
+    // A restarted static member receives its old assignment, which lists its previous address.
     const own = settings.host
     const isListed = own === undefined || hosts.some(({ host }) => host.host === own.host && host.port === own.port)
     if (!isListed && !this.#hasCheckedHost) this.#member.rejoin('application.server has changed')
@@ -232,7 +236,10 @@ export class ClassicTaskGroup implements TaskGroup, GroupProtocol {
     })
   }
 
-  /** A static member keeps its id through a round that it missed, in which the leader may have moved its tasks. */
+  /**
+   * Treats the tasks as lost if a generation was skipped. A static member keeps its id through a rebalance that it
+   * missed, in which the leader may have moved its tasks.
+   */
   #detectMissedRound(): void {
     const { generation } = this.#member
     if (generation === undefined) return
@@ -241,7 +248,7 @@ export class ClassicTaskGroup implements TaskGroup, GroupProtocol {
     if (generation.generationId > before.generationId + 1 && this.#owned.length > 0) this.onLost()
   }
 
-  /** The current generation, if the thread has owned its running tasks without a gap. */
+  /** Returns the current generation, or undefined if the thread may have lost its running tasks. */
   #owningGeneration(): Generation | undefined {
     this.#detectMissedRound()
     return this.change?.kind === 'lost' ? undefined : this.#member.generation
@@ -259,9 +266,10 @@ export class ClassicTaskGroup implements TaskGroup, GroupProtocol {
     return { ...generation, renew, groupId: this.#groupId, groupInstanceId: this.#groupInstanceId ?? null }
   }
 
-  #learnsOfRebalance(error: unknown, generation: Generation): boolean {
+  #handleRebalanceError(error: unknown, generation: Generation): boolean {
     if (!(error instanceof KafkaError && rebalanceErrors.has(error.errorName))) return false
-    // This answer may come after the round that it refers to has ended. Heartbeats report new rounds.
+    // REBALANCE_IN_PROGRESS is ignored because it may arrive after that rebalance has ended. Heartbeats report new
+    // rebalances.
     if (error.errorName !== 'REBALANCE_IN_PROGRESS') this.#member.learn(error.errorName, generation)
     return true
   }

@@ -11,21 +11,21 @@ import { prepareTopics } from '../internal-topics.ts'
 import { logBounds } from '../log-bounds.ts'
 import { type ChangelogPlan, MissingSourceTopic, type TaskPlan } from '../topic-plan.ts'
 
-export interface LedRound {
-  /** By member id. */
+export interface LeaderResult {
+  /** The encoded assignments by member id. */
   readonly assignments: ReadonlyMap<string, Uint8Array>
-  /** Why the members got an error code in place of tasks. */
+  /** The reason why the members received an error code instead of tasks. */
   readonly failure?: StreamsError
 }
 
-/** Stands in for end offsets that are not available. Only running tasks then count as caught up, so they stay in place. */
+/** A placeholder for unavailable end offsets. Only running tasks then count as caught up, so they are not moved. */
 const UNKNOWN_END = 2 ** 45
 /** The whole group waits for the leader, so one offline partition must not hold it up for long. */
 const END_OFFSETS_TIMEOUT_MS = 5000
 const noShare: ThreadShare = { active: [], standby: [], rebalanceAfterMs: undefined }
 
-/** What the leader of a classic group does in a rebalance. */
-export async function leadRound(instance: Instance, members: readonly JoinedMember[]): Promise<LedRound> {
+/** Computes the assignments of all members. Runs on the leader of a classic group during a rebalance. */
+export async function assignAsLeader(instance: Instance, members: readonly JoinedMember[]): Promise<LeaderResult> {
   const threads = members.map((member) => readMember(instance, member))
   const infos = threads.flatMap(({ info }) => info ?? [])
   const versions = {

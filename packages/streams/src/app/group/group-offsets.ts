@@ -6,7 +6,7 @@ import type { InputOffset } from './task-group.ts'
 
 export type GroupLink = ReturnType<typeof coordinatorLink>
 
-/** The committed offsets of the application. They are read and written alike under both group protocols. */
+/** Fetches and commits the application's offsets, under either group protocol. */
 export class GroupOffsets {
   readonly #instance: Instance
   readonly #link: GroupLink
@@ -26,7 +26,7 @@ export class GroupOffsets {
     return client.cluster.retrying(fetch, { signal, timeoutMs: settings.consumer.defaultApiTimeoutMs })
   }
 
-  /** Returns false after an outage, and after an error that `isRebalance` accepts. */
+  /** Commits offsets. Returns false after a retriable error, or an error that `isRebalance` accepts. */
   async commit(
     offsets: readonly InputOffset[],
     committer: Committer,

@@ -9,9 +9,9 @@ const INCORRECTLY_PARTITIONED_TOPICS = 2
 const MISSING_INTERNAL_TOPICS = 3
 const SHUTDOWN_APPLICATION = 4
 
-/** Judges the statuses in the heartbeat responses of a streams group. */
+/** Interprets the statuses in the heartbeat responses of a streams group. */
 export class GroupStatus {
-  /** The coordinator has a reason not to assign tasks yet. */
+  /** True while the coordinator reports a status that delays the assignment. */
   isWaiting = false
   readonly #instance: Instance
   #missingSinceMs: number | undefined
@@ -21,8 +21,11 @@ export class GroupStatus {
     this.#instance = instance
   }
 
-  /** Throws where the thread has to stop. Topics may be missing for a while, because brokers learn of new ones late. */
-  judge(statuses: NonNullable<StreamsGroupHeartbeatResponse['status']>): void {
+  /**
+   * Throws if a status requires the thread to stop. Missing topics are tolerated for a while, because metadata reaches
+   * brokers with a delay.
+   */
+  check(statuses: NonNullable<StreamsGroupHeartbeatResponse['status']>): void {
     const { client, settings, logger } = this.#instance
     const detailOf = (code: number) => statuses.find(({ statusCode }) => statusCode === code)?.statusDetail
     this.isWaiting = statuses.length > 0
@@ -35,7 +38,7 @@ export class GroupStatus {
       this.#missingSinceMs = undefined
       return
     }
-    if (missing !== this.#logged) logger.info({ detail: missing }, 'the group waits for topics')
+    if (missing !== this.#logged) logger.info({ detail: missing }, 'the group is waiting for topics')
     this.#logged = missing
     this.#missingSinceMs ??= client.clock.monotonicMs()
     if (client.clock.monotonicMs() - this.#missingSinceMs < settings.consumer.defaultApiTimeoutMs) return

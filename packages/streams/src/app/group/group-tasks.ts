@@ -13,12 +13,12 @@ const ROLES = ['activeTasks', 'standbyTasks', 'warmupTasks'] as const
 type TaskList = NonNullable<StreamsGroupHeartbeatResponse['activeTasks']>
 type Endpoints = NonNullable<StreamsGroupHeartbeatResponse['partitionsByUserEndpoint']>
 
-/** Tasks as the heartbeats of a streams group carry them. */
+/** Tasks by role, in the format of StreamsGroupHeartbeat. */
 export type GroupTasks = Readonly<Record<(typeof ROLES)[number], TaskList>>
 
 export const NO_TASKS: GroupTasks = { activeTasks: [], standbyTasks: [], warmupTasks: [] }
 
-/** All tasks of several assignments, each in the role that it has in the first that names it. */
+/** Merges assignments. A task keeps the role that it has in the first assignment that contains it. */
 export function unionOf(assignments: readonly GroupTasks[]): GroupTasks {
   const seen = new Set<string>()
   const union: GroupTasks = { activeTasks: [], standbyTasks: [], warmupTasks: [] }
@@ -36,7 +36,10 @@ export function unionOf(assignments: readonly GroupTasks[]): GroupTasks {
   return union
 }
 
-/** A warm-up runs as a standby. Returns undefined while the client's metadata lacks a partition that a task reads. */
+/**
+ * Converts the coordinator's assignment to task plans. Warm-up tasks run as standbys. Returns undefined while the
+ * client's metadata lacks an input partition.
+ */
 export function threadAssignmentOf(
   instance: Instance,
   tasks: GroupTasks,
@@ -69,7 +72,7 @@ function plansOf({ planner, client }: Instance, tasks: TaskList): TaskPlan[] | u
   return plans
 }
 
-/** Kafka sends one entry for each thread of an instance. */
+/** Merges endpoints by instance, because Kafka sends one entry for each thread. */
 export function hostsOf(endpoints: Endpoints): HostPartitions[] {
   const flat = (topics: Endpoints[number]['activePartitions']) =>
     topics.flatMap(({ topic, partitions }) => partitions.map((partition) => ({ topic, partition })))
@@ -85,7 +88,7 @@ export function hostsOf(endpoints: Endpoints): HostPartitions[] {
   })
 }
 
-/** Running tasks have a negative sum, and are left out. */
+/** Converts offset sums to the heartbeat format. Running tasks, whose sum is negative, are omitted. */
 export function listedOffsets(sums: ReadonlyMap<TaskId, number>) {
   return [...sums]
     .filter(([, offset]) => offset >= 0)

@@ -5,7 +5,7 @@ import type { Instance } from '../instance.ts'
 
 type GroupTopology = NonNullable<StreamsGroupHeartbeatRequest['topology']>
 
-/** Patterns are refused before this is used, so no existing topics have to be known. */
+/** An empty topic list. It suffices because streams groups reject pattern subscriptions earlier. */
 export const NO_TOPICS: ReadonlyMap<string, unknown> = new Map()
 
 /** Throws for a topology that a streams group cannot run, and warns of settings that have no effect in one. */
@@ -24,7 +24,10 @@ export function checkStreamsGroupUse({ planner, settings, logger }: Instance): v
   }
 }
 
-/** The topology as the coordinator of a streams group needs it. Kafka compares those of all members, so the form is Java's. */
+/**
+ * Builds the topology that is sent to the group coordinator. It matches Java's exactly, because the coordinator
+ * compares the topologies of all members.
+ */
 export function groupTopologyOf(instance: Instance): GroupTopology {
   const subtopologies = instance.planner.subtopologies.map((one) => groupSubtopologyOf(instance, one))
   return {

@@ -7,7 +7,10 @@ import { StreamsError } from '../../errors.ts'
 import type { TaskPlan, TopicPlanner } from '../topic-plan.ts'
 import { ShutdownRequested, type ThreadAssignment } from './task-group.ts'
 
-/** Matches what the leader has sent against this instance's topology. Throws the leader's error, or where they differ. */
+/**
+ * Converts the leader's assignment to task plans. Throws if the leader sent an error code, or if the tasks do not match
+ * this instance's topology.
+ */
 export function receivedAssignment(
   planner: TopicPlanner,
   partitions: readonly TopicPartition[],
@@ -32,7 +35,7 @@ function planOf(planner: TopicPlanner, id: TaskId, inputs: readonly TopicPartiti
   const { subtopology: number, partition } = parseTaskId(id)
   const subtopology = planner.subtopologies.find((one) => one.id === number)
   const topics = new Map(inputs.map((one) => [one.topic, one]))
-  // The order of the sources decides between records with equal timestamps.
+  // The order of the sources breaks ties between records with equal timestamps.
   const read = planner.sources.of(subtopology?.nodes ?? [], topics).filter((topic) => topics.has(topic))
   if (subtopology !== undefined && read.length === inputs.length) return planner.taskOf(subtopology, partition, read)
   throw new StreamsError(

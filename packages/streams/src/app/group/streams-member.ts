@@ -13,9 +13,9 @@ import { groupTopologyOf } from './group-topology.ts'
 
 type Request = MessageInput<StreamsGroupHeartbeatRequest>
 
-/** The thread's side of the membership. */
+/** The callbacks through which a group member talks to its stream thread. */
 export interface MemberOwner {
-  /** Every task that the thread has open or may open. The coordinator gives away what is not among them. */
+  /** Returns every task that the thread has open or may open. The coordinator may reassign any other task. */
   tasks(): GroupTasks
   offsets(): Promise<Pick<Request, 'taskOffsets' | 'taskEndOffsets'>>
   /** False while the thread has not closed the tasks that it lost. */
@@ -29,22 +29,22 @@ export interface MemberOwner {
 const JOIN_EPOCH = 0
 const LEAVE_EPOCH = -1
 const SOON_MS = 250
-/** The member does not know the group's session timeout. It waits for at least this many heartbeats. */
+/** The member does not know the group's session timeout, so it assumes at least this many heartbeat intervals. */
 const SESSION_HEARTBEATS_MIN = 3
 const fenced: ReadonlySet<ErrorName> = new Set(['UNKNOWN_MEMBER_ID', 'FENCED_MEMBER_EPOCH', 'GROUP_ID_NOT_FOUND'])
 
 /** Sends the heartbeats of one stream thread to its streams group (KIP-1071), one at a time. */
 export class StreamsMember {
   readonly memberId: string
-  /** 0 while the member is not in the group. */
+  /** The member epoch, or 0 while the member is not in the group. */
   epoch = JOIN_EPOCH
-  /** The next heartbeats ask all instances to stop. */
+  /** If true, heartbeats ask all instances to shut down. */
   isShuttingDown = false
   readonly #instance: Instance
   readonly #owner: MemberOwner
   readonly #heartbeats: HeartbeatLoop<StreamsGroupHeartbeatRequest, StreamsGroupHeartbeatResponse>
   #endpointsEpoch = -1
-  /** Kafka 4.3 has no warm-ups, and refuses heartbeats with offsets. */
+  /** Whether heartbeats include task offsets. Kafka 4.3 has no warm-up tasks and rejects such heartbeats. */
   #reportsOffsets: boolean
 
   constructor(instance: Instance, link: GroupLink, owner: MemberOwner) {
@@ -80,22 +80,22 @@ export class StreamsMember {
     return this.#heartbeats.leave({ ...this.#identity(), memberEpoch: LEAVE_EPOCH })
   }
 
-  /** Returns the time until the next heartbeat. */
+  /** Sends one heartbeat and returns the delay until the next. */
   async #beat(): Promise<number | undefined> {
     const offsets = this.#reportsOffsets && this.#mayBeat() ? await this.#owner.offsets() : { warmupTasks: [] }
     if (!this.#mayBeat()) return SOON_MS
     const { epoch } = this
-    const own = epoch === JOIN_EPOCH ? this.#introduction() : this.#owner.tasks()
+    const own = epoch === JOIN_EPOCH ? this.#joinRequest() : this.#owner.tasks()
     const state = { memberEpoch: epoch, endpointInformationEpoch: this.#endpointsEpoch }
     return this.#heartbeats.send(
       () => ({ ...own, ...offsets, ...state, ...this.#identity() }),
-      // The session may have ended meanwhile.
+      // The session may have expired while the request was in flight.
       (response) => (epoch === this.epoch ? this.#apply(response) : 0),
     )
   }
 
   #apply(response: StreamsGroupHeartbeatResponse): number {
-    if (response.errorCode !== 0) return this.#refused(errorNameOf(response.errorCode), response.errorMessage)
+    if (response.errorCode !== 0) return this.#handleError(errorNameOf(response.errorCode), response.errorMessage)
     this.epoch = response.memberEpoch
     this.#endpointsEpoch = response.endpointInformationEpoch
     const { intervalMs } = this.#heartbeats
@@ -113,7 +113,7 @@ export class StreamsMember {
     return { groupId, memberId: this.memberId, shutdownApplication: this.isShuttingDown }
   }
 
-  #introduction(): Request {
+  #joinRequest(): Request {
     const { settings, processId } = this.#instance
     const { rebalanceTimeoutMs, maxPollIntervalMs, clientRack } = settings.consumer
     return {
@@ -127,7 +127,7 @@ export class StreamsMember {
     }
   }
 
-  #refused(errorName: ErrorName, message: string | null): number {
+  #handleError(errorName: ErrorName, message: string | null): number {
     if (this.epoch !== JOIN_EPOCH && fenced.has(errorName)) {
       this.#lose(errorName)
       return 0
@@ -140,7 +140,7 @@ export class StreamsMember {
   }
 
   #lose(errorName: ErrorName): void {
-    this.#instance.logger.info({ memberId: this.memberId, errorName }, 'lost its place in the group')
+    this.#instance.logger.info({ memberId: this.memberId, errorName }, 'lost its group membership')
     this.#heartbeats.suspend()
     this.epoch = JOIN_EPOCH
     this.#endpointsEpoch = -1

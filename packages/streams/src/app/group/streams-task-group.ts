@@ -27,14 +27,14 @@ export class StreamsTaskGroup implements TaskGroup {
   readonly #status: GroupStatus
   readonly #member: StreamsMember
   readonly #stopWatching: (() => void)[]
-  /** The coordinator's last word. Undefined until it has assigned anything. */
-  #given: GroupTasks | undefined
+  /** The latest assignment from the coordinator. Undefined before the first one. */
+  #assigned: GroupTasks | undefined
   #hosts: readonly HostPartitions[] = []
-  /** Only one change is handed to the thread at a time. The next is made from `#given` when that one is acknowledged. */
+  /** The change that the thread is applying. The next change is computed only after this one is acknowledged. */
   #pending: { readonly change: GroupChange; readonly tasks: GroupTasks } | undefined
   #applied = NO_TASKS
   #lastOffered: string | undefined
-  /** Woken when the coordinator has taken a request to shut down. */
+  /** Woken when the coordinator has accepted a shutdown request. */
   #shutdown: Wakeup | undefined
 
   constructor(parts: TaskGroupParts) {
@@ -57,8 +57,8 @@ export class StreamsTaskGroup implements TaskGroup {
       onFailed: parts.wakeup.fail,
     })
     this.#stopWatching = [
-      // Internal topics are left out until they exist.
-      client.cluster.keepFresh(() => (this.#given === undefined ? [] : planner.sources.watched)),
+      // No metadata is requested before the first assignment, because internal topics may not exist yet.
+      client.cluster.keepFresh(() => (this.#assigned === undefined ? [] : planner.sources.watched)),
       client.cluster.onMetadata(() => this.#offerOrFail()),
     ]
   }
@@ -92,7 +92,7 @@ export class StreamsTaskGroup implements TaskGroup {
 
   async commit(offsets: readonly InputOffset[]): Promise<boolean> {
     const committer = this.#committer()
-    return committer !== undefined && this.#offsets.commit(offsets, committer, (error) => this.#learnsOfEpoch(error))
+    return committer !== undefined && this.#offsets.commit(offsets, committer, (error) => this.#handleEpochError(error))
   }
 
   async commitInTransaction(send: (member: TransactionGroup) => Promise<void>): Promise<void> {
@@ -103,7 +103,7 @@ export class StreamsTaskGroup implements TaskGroup {
     try {
       await send(member)
     } catch (error) {
-      this.#learnsOfEpoch(error)
+      this.#handleEpochError(error)
       throw error
     }
   }
@@ -112,7 +112,7 @@ export class StreamsTaskGroup implements TaskGroup {
     const { client, settings } = this.#instance
     this.#shutdown = new Wakeup(client.clock)
     this.#member.isShuttingDown = true
-    // A member asks when it leaves. Any other has to join first.
+    // A current member sends the shutdown request when it leaves. A thread outside the group has to join first.
     if (this.#member.epoch > 0) return
     this.#member.start()
     await this.#shutdown.rest(settings.consumer.sessionTimeoutMs)
@@ -124,30 +124,32 @@ export class StreamsTaskGroup implements TaskGroup {
     this.#link.close()
   }
 
-  /** Returns whether the thread still waits for its first tasks. */
+  /** Applies a heartbeat response. Returns whether the thread is still waiting for its tasks. */
   #accept(response: StreamsGroupHeartbeatResponse): boolean {
     if (this.#shutdown !== undefined) {
       this.#shutdown.wake()
       return false
     }
     const { status, activeTasks, standbyTasks, warmupTasks, partitionsByUserEndpoint } = response
-    if (status !== null) this.#status.judge(status)
+    if (status !== null) this.#status.check(status)
     if (partitionsByUserEndpoint !== null) this.#hosts = hostsOf(partitionsByUserEndpoint)
     const tasks = activeTasks && { activeTasks, standbyTasks: standbyTasks ?? [], warmupTasks: warmupTasks ?? [] }
-    // An instance is not running yet while the coordinator holds the first assignment back.
+    // The instance does not count as running while the coordinator delays the first assignment.
     const isHeldBack =
-      this.#given === undefined && this.#status.isWaiting && Object.values(tasks ?? {}).flat().length === 0
+      this.#assigned === undefined && this.#status.isWaiting && Object.values(tasks ?? {}).flat().length === 0
     if (isHeldBack) return true
-    const isSame = tasks === null || JSON.stringify(tasks) === JSON.stringify(this.#given)
-    this.#given = isSame ? (this.#given ?? NO_TASKS) : tasks
+    const isSame = tasks === null || JSON.stringify(tasks) === JSON.stringify(this.#assigned)
+    this.#assigned = isSame ? (this.#assigned ?? NO_TASKS) : tasks
     const isOffered = this.#offer()
     if (!isOffered || !isSame) this.#refreshTopics()
     return !isOffered
   }
 
-  /** Hands the thread what has changed. Returns false if the client's metadata does not have all partitions yet. */
+  /**
+   * Passes a changed assignment to the thread. Returns false if the client's metadata does not have all partitions yet.
+   */
   #offer(): boolean {
-    const tasks = this.#given
+    const tasks = this.#assigned
     if (tasks === undefined || this.#pending !== undefined) return true
     const assignment = threadAssignmentOf(this.#instance, tasks, this.#hosts)
     if (assignment === undefined) return false
@@ -175,13 +177,13 @@ export class StreamsTaskGroup implements TaskGroup {
   }
 
   #lose(): void {
-    this.#given = undefined
+    this.#assigned = undefined
     this.#lastOffered = undefined
     this.#pending = { change: { kind: 'lost' }, tasks: NO_TASKS }
     this.#parts.wakeup.wake()
   }
 
-  /** Undefined unless the thread has owned its running tasks without a gap. */
+  /** Returns the identity for offset commits, or undefined if the thread may have lost its running tasks. */
   #committer() {
     const { memberId, epoch } = this.#member
     return epoch > 0 && this.change?.kind !== 'lost'
@@ -198,8 +200,11 @@ export class StreamsTaskGroup implements TaskGroup {
     return committer && { ...committer, renew, groupId: this.#instance.settings.applicationId }
   }
 
-  /** The next heartbeat brings the new epoch, or tells that the tasks are lost. */
-  #learnsOfEpoch(error: unknown): boolean {
+  /**
+   * Returns whether the error is an epoch error, and if so triggers a heartbeat, which returns the new epoch or reports
+   * the tasks as lost.
+   */
+  #handleEpochError(error: unknown): boolean {
     if (!(error instanceof KafkaError && epochErrors.has(error.errorName))) return false
     this.#member.beatSoon()
     return true

@@ -15,7 +15,10 @@ export interface ThreadAssignment {
   readonly hosts: readonly HostPartitions[]
 }
 
-/** `lost`: other members may have the thread's active tasks already, so it must not commit them. */
+/**
+ * A change of a thread's tasks. After `lost`, other members may already own the active tasks, so the thread must not
+ * commit them.
+ */
 export type GroupChange =
   | { readonly kind: 'lost' }
   | { readonly kind: 'assigned'; readonly assignment: ThreadAssignment }
@@ -23,7 +26,7 @@ export type GroupChange =
 export interface TaskGroupParts {
   readonly instance: Instance
   readonly threadIndex: number
-  /** Names the member's connection; unique within the client. */
+  /** The name of the member's connection, unique within the client. */
   readonly name: string
   readonly wakeup: Wakeup
   offsetSums(): Promise<ReadonlyMap<TaskId, number>>
@@ -35,11 +38,11 @@ export interface TaskGroup {
   /** The change that the thread has to apply next. The member does not rejoin before it is acknowledged. */
   readonly change: GroupChange | undefined
   acknowledge(change: GroupChange): void
-  /** Has no effect while the member is in the group. */
+  /** Joins the group. Has no effect if the member is already in it. */
   join(): void
-  /** Hands the tasks of a stuck thread to other members, until the next `join`. */
+  /** Leaves the group until the next `join`, so that other members take over the tasks of a stuck thread. */
   resign(reason: string): Promise<void>
-  /** Waits for open transactions that would change the offsets. The keys are those of `placeOf`. */
+  /** Fetches committed offsets, keyed by `placeOf`. Waits for open transactions that would change them. */
   committed(partitions: readonly TopicPartition[], signal?: AbortSignal): Promise<ReadonlyMap<string, GroupOffset>>
   /** Returns false if a rebalance or an outage prevents the commit for now. */
   commit(offsets: readonly InputOffset[]): Promise<boolean>
@@ -47,11 +50,11 @@ export interface TaskGroup {
   commitInTransaction(send: (member: TransactionGroup) => Promise<void>): Promise<void>
   /** Tells all other instances to stop. */
   requestShutdown(): Promise<void>
-  /** A static member keeps its place unless it leaves for good. */
+  /** Leaves the group. A static member keeps its membership unless `isForGood` is set. */
   close(options: { readonly isForGood: boolean }): Promise<void>
 }
 
-/** Another instance has answered a failure with `shutdown-application`. */
+/** Thrown when the error handler of another instance has returned `shutdown-application`. */
 export class ShutdownRequested extends StreamsError {
   constructor() {
     super('assignment', 'another instance has failed and shut the application down')

@@ -6,7 +6,7 @@ import type { RunningInstance } from '../running-instance.ts'
 import type { LocalTask } from '../tasks/local-task.ts'
 import type { StreamThread } from '../thread/stream-thread.ts'
 
-/** One value, with the group, name and tags that Kafka Streams gives it. */
+/** One metric, with the group, name and tags that Kafka Streams uses. */
 export interface StreamsMetric {
   readonly group: string
   readonly name: string
@@ -25,7 +25,7 @@ const kafkaStates: Readonly<Record<StreamsState, string>> = {
   stopped: 'NOT_RUNNING',
   failed: 'ERROR',
 }
-/** In the order of Java's enums, whose ordinals the numeric metrics report. */
+/** The states in the order of Java's enums, because the numeric state metrics report their ordinals. */
 const clientStates = ['CREATED', 'REBALANCING', 'RUNNING', 'PENDING_SHUTDOWN', 'NOT_RUNNING', 'PENDING_ERROR', 'ERROR']
 const threadStates = ['CREATED', 'STARTING', 'PARTITIONS_REVOKED', 'PARTITIONS_ASSIGNED', 'RUNNING', 'PENDING_SHUTDOWN']
 const NS_PER_MS = 1e6

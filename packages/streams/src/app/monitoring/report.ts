@@ -1,4 +1,4 @@
-/** What an instance tells a console about itself. The fields are described in docs/formats/streams-report.md. */
+/** An instance's description of itself for the console. The fields are described in docs/formats/streams-report.md. */
 import { groupBy } from '../../assignment/group-by.ts'
 import type { HostInfo, InstanceView } from '../../runtime/instance-view.ts'
 import { subtopologiesOf } from '../../topology/subtopologies.ts'
@@ -9,6 +9,9 @@ import type { LocalTask } from '../tasks/local-task.ts'
 import type { StreamThread, ThreadState } from '../thread/stream-thread.ts'
 import { type StoreLag, storeLag } from './store-lags.ts'
 
+/**
+ * An instance's topology, threads and tasks as plain data. The fields are described in docs/formats/streams-report.md.
+ */
 export interface ApplicationReport {
   readonly version: 1
   readonly applicationId: string
@@ -25,6 +28,7 @@ export interface ApplicationReport {
   readonly threads: readonly ThreadReport[]
 }
 
+/** One topology node, with its record counts summed over the local tasks. */
 export interface NodeReport {
   readonly name: string
   readonly kind: TopologyNode['kind']
@@ -36,12 +40,14 @@ export interface NodeReport {
   readonly recordsPerSecond: number
 }
 
+/** One stream thread with its state and tasks. */
 export interface ThreadReport {
   readonly name: string
   readonly state: ThreadState
   readonly tasks: readonly TaskReport[]
 }
 
+/** One task with its role, inputs and stores. */
 export interface TaskReport {
   readonly id: string
   readonly role: LocalTask['role']
@@ -51,6 +57,7 @@ export interface TaskReport {
   readonly stores: readonly StoreLag[]
 }
 
+/** The position and lag of one input partition of a task. */
 export interface InputReport {
   readonly topic: string
   readonly partition: number

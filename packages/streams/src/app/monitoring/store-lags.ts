@@ -3,13 +3,14 @@ import type { RunningInstance } from '../running-instance.ts'
 import type { Changelog } from '../tasks/changelog.ts'
 import type { LocalTask } from '../tasks/local-task.ts'
 
+/** How far one partition of a store is behind its changelog. */
 export interface StoreLag {
   readonly store: string
   readonly partition: number
   /** The next offset of the changelog to apply. */
   readonly offset: number
   readonly endOffset: number
-  /** 0 for the store of a running task, which writes the changelog. */
+  /** The number of changelog offsets not yet applied. It is 0 for a running task, which writes the changelog. */
   readonly lag: number
 }
 

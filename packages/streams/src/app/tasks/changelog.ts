@@ -8,23 +8,25 @@ import { FeedCursor } from './feed-cursor.ts'
 export interface ChangelogBounds {
   readonly topicId: string | undefined
   readonly startOffset: number
-  /** For an input topic that serves as the changelog, the committed offset. */
+  /** The end offset of the changelog. If an input topic serves as the changelog, this is its committed offset. */
   readonly endOffset: number
 }
 
 export type RestoreListener = (event: Omit<RestoreEvent, 'taskId'>) => void
 
-/** Whether state that was saved at an offset can continue from a log with these bounds. */
+/**
+ * Returns whether restoring can resume from a checkpointed offset, given the changelog's current bounds and topic id.
+ */
 export function canResume({ offset, topicId }: CheckpointedOffset, bounds: ChangelogBounds): boolean {
   if (offset === 0) return true
   const isSameTopic = topicId === undefined || bounds.topicId === undefined || topicId === bounds.topicId
   return isSameTopic && offset >= bounds.startOffset && offset <= bounds.endOffset
 }
 
-/** One store and its position in its changelog. Reading skips the records of transactions that did not commit. */
+/** Restores one store from its changelog and tracks its position. Records of aborted transactions are skipped. */
 export class Changelog {
   readonly plan: ChangelogPlan
-  /** The store has all records before this offset. */
+  /** The store contains all changelog records before this offset. */
   offset: number
   readonly #store: StateStore
   #topicId: string | undefined
@@ -42,7 +44,7 @@ export class Changelog {
     return { offset: this.offset, ...(this.#topicId !== undefined && { topicId: this.#topicId }) }
   }
 
-  /** The latest end that is known. */
+  /** The latest known end offset of the changelog. */
   get endOffset(): number {
     const fetched = this.plan.isSource ? undefined : this.#reading?.cursor.endOffset
     return Math.max(fetched ?? this.#endOffset, this.offset)
@@ -60,17 +62,17 @@ export class Changelog {
     return this.#reading?.cursor.feed.isOutOfRange === true
   }
 
-  /** Starts to read, or moves the end if it is reading already. */
+  /** Starts reading the changelog, or only updates the end offset if reading has already started. */
   follow(feeds: PartitionFeeds, bounds: ChangelogBounds, listener: RestoreListener): void {
     this.#endOffset = bounds.endOffset
     this.#topicId = bounds.topicId ?? this.#topicId
     if (this.#reading !== undefined) return
     const feed = feeds.open(this.plan, Math.max(this.offset, bounds.startOffset))
     this.#reading = { cursor: new FeedCursor(feed, bounds.endOffset), listener, count: 0 }
-    this.#tell('start')
+    this.#report('start')
   }
 
-  /** Applies fetched records to the store, and returns their number. */
+  /** Applies fetched records to the store and returns how many were applied. */
   restore(countMax: number): number {
     const reading = this.#reading
     if (reading === undefined) return 0
@@ -85,8 +87,8 @@ export class Changelog {
     }
     this.offset = Math.max(this.offset, Math.min(cursor.offset!, limit))
     reading.count += count
-    if (count > 0) this.#tell('batch')
-    // Standbys that are paused, or wait for a commit, may fill the fetch buffer.
+    if (count > 0) this.#report('batch')
+    // Force a fetch: standbys that are paused or waiting for a commit may have filled the shared fetch buffer.
     else if (!this.isRestored) cursor.feed.demand()
     return count
   }
@@ -94,13 +96,13 @@ export class Changelog {
   stop(kind: 'end' | 'suspended'): void {
     this.#reading?.cursor.feed.close()
     try {
-      this.#tell(kind)
+      this.#report(kind)
     } finally {
       this.#reading = undefined
     }
   }
 
-  #tell(kind: RestoreEvent['kind']): void {
+  #report(kind: RestoreEvent['kind']): void {
     const { store, topic, partition } = this.plan
     const { offset, endOffset } = this
     this.#reading?.listener({ kind, store, topic, partition, offset, endOffset, restoredCount: this.#reading.count })

@@ -2,20 +2,23 @@ import type { ConsumedRecord } from '@ottla/client'
 import type { PartitionFeed } from '@ottla/client/parts'
 import type { RecordToProcess } from '../../runtime/task-host.ts'
 
-/** Walks a feed record by record. */
+/** Iterates over the fetched records of a partition, one at a time. */
 export class FeedCursor {
   readonly feed: PartitionFeed
   readonly #listedEnd: number
   #records: Iterator<ConsumedRecord> | undefined
   #current: RecordToProcess | undefined
 
-  /** `listedEnd` counts until a fetch reports a later end. A fetch session never repeats one that has not changed. */
+  /**
+   * `listedEnd`, from ListOffsets, is used until a fetch reports a later end offset, because a fetch session omits
+   * unchanged partitions.
+   */
   constructor(feed: PartitionFeed, listedEnd: number) {
     this.feed = feed
     this.#listedEnd = listedEnd
   }
 
-  /** The offset before which all records are passed; undefined while the feed looks for its start. */
+  /** The offset of the next record to consume. Undefined while the start position is being looked up. */
   get offset(): number | undefined {
     const next = this.#current ?? this.#nextInBatch()
     return next === undefined ? this.feed.position : next.offset
@@ -25,7 +28,7 @@ export class FeedCursor {
     return Math.max(this.#listedEnd, this.feed.endOffset)
   }
 
-  /** The next record, if it is fetched. It stays the same until `pass`. */
+  /** Returns the next fetched record, if any, without consuming it. `pass` consumes it. */
   peek(): RecordToProcess | undefined {
     while (this.#current === undefined && this.#nextInBatch() === undefined) {
       this.#records = this.feed.take()?.[Symbol.iterator]()
@@ -42,7 +45,7 @@ export class FeedCursor {
     const next = this.#records?.next()
     if (next === undefined || next.done) return undefined
     const { topic, partition, offset, timestampMs: timestamp, key, value, headers } = next.value
-    // Processors may change headers in place.
+    // The headers are copied because processors may change them in place.
     this.#current = {
       topic,
       partition,

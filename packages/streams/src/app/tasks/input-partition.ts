@@ -5,21 +5,24 @@ import type { Source } from '../../runtime/source.ts'
 import type { Task } from '../../runtime/task.ts'
 import type { FeedCursor } from './feed-cursor.ts'
 
-/** One input of a running task. Its next record is deserialized ahead, because the timestamp may come from the value. */
+/**
+ * One input partition of a running task. Its next record is deserialized ahead of time, because the timestamp may come
+ * from the value.
+ */
 export class InputPartition implements TopicPartition {
   readonly topic: string
   readonly partition: number
   readonly cursor: FeedCursor
   readonly source: Source
   head: StreamRecord<unknown, unknown> | undefined
-  /** The largest timestamp that was processed. */
+  /** The largest timestamp processed from this partition. */
   partitionTime = -1
   committedOffset: number | undefined
-  /** When the task first had to wait for this input, since its last record. */
+  /** The time at which the task began to wait for this empty partition. */
   emptySinceMs: number | undefined
-  /** The offset of the record that an asynchronous function is working on. */
+  /** The offset of the record that an asynchronous function is processing. */
   pendingOffset: number | undefined
-  /** Set if the next record could not be deserialized because of an outage. The caller clears it to try again. */
+  /** Set if the deserializer was unavailable for the next record. The caller clears it to retry. */
   outage: TransientError | undefined
   lastTimestamp = -1
   recordCount = 0
@@ -32,7 +35,7 @@ export class InputPartition implements TopicPartition {
     this.source = source
   }
 
-  /** Records that the broker has and the task has not processed. */
+  /** The number of offsets on the broker that the task has not processed yet. */
   get lag(): number | undefined {
     const { offset, endOffset } = this.cursor
     return offset === undefined ? undefined : Math.max(0, endOffset - offset)
@@ -43,7 +46,10 @@ export class InputPartition implements TopicPartition {
     return (this.pendingOffset ?? this.cursor.offset ?? 0) - 1
   }
 
-  /** Sets `head` if a record is fetched. A skipped record is passed, so its offset gets committed (KAFKA-6502). */
+  /**
+   * Deserializes the next fetched record into `head`. A skipped record is consumed, so that its offset is committed
+   * (KAFKA-6502).
+   */
   readHead(): MaybePromise<void> {
     while (this.head === undefined && this.outage === undefined) {
       const bare = this.cursor.peek()

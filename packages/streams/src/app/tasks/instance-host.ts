@@ -5,14 +5,17 @@ import type { TaskHost } from '../../runtime/task-host.ts'
 import type { Instance } from '../instance.ts'
 
 export interface TaskOutput extends Pick<TaskHost, 'send' | 'sendResult'> {
-  /** Whether the thread has to stop or to rebalance, and so cannot wait for an outage to end. */
+  /** Returns whether the thread has to stop or rebalance, and so cannot wait for a serde to become available. */
   readonly isInterrupted: () => boolean
 }
 
-/** The thread cannot stop or rebalance while it sleeps, so its delays stay shorter than those of a waiting input. */
+/**
+ * The backoff for retries that block the thread. Its maximum is low, because the thread cannot stop or rebalance while
+ * it sleeps.
+ */
 const BLOCKING_BACKOFF = { ...OUTAGE_BACKOFF, backoffMaxMs: 2_000 }
 
-/** Connects a task to the brokers and to its state on disk. Only a task without stores has no state. */
+/** Connects a task to the brokers and to its state on disk. `state` is undefined only for a task without stores. */
 export function instanceHost(
   { client, settings, logger }: Instance,
   state: TaskState | undefined,

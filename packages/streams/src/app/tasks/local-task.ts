@@ -13,7 +13,7 @@ import { instanceHost, type TaskOutput } from './instance-host.ts'
 import { TaskInput } from './task-input.ts'
 import { lookUpTaskStart, type TaskStart } from './task-start.ts'
 
-/** What the tasks of one thread share. */
+/** The objects that all tasks of one thread share. */
 export interface ThreadParts {
   readonly instance: Instance
   readonly group: TaskGroup
@@ -28,7 +28,7 @@ export interface AssignedTask {
   readonly isActive: boolean
 }
 
-/** A standby that reads an input topic asks for the committed offset no more often than this. */
+/** The minimum time between offset lookups, for retries and for standbys that restore from an input topic. */
 const LOOKUP_INTERVAL_MS_MIN = 1000
 
 /**
@@ -44,9 +44,9 @@ export class LocalTask {
   readonly changelogs: readonly Changelog[]
   readonly sensors: TaskSensors
   assigned: AssignedTask
-  /** Set while the task processes records. */
+  /** The input of the task. Set only while the task processes records. */
   input: TaskInput | undefined
-  /** The local state does not fit the changelogs and has to be wiped. */
+  /** True if the local state does not match the changelogs and has to be wiped. */
   isStale = false
   readonly #parts: ThreadParts
   #lookup: AbortController | undefined
@@ -86,13 +86,13 @@ export class LocalTask {
     return this.input === undefined ? this.changelogs.reduce((sum, { offset }) => sum + offset, 0) : RUNNING
   }
 
-  /** A running task must be committed first. */
+  /** Changes the task's role or inputs. A running task must be committed first. */
   reassign(assigned: AssignedTask): void {
     this.#stop()
     this.assigned = assigned
   }
 
-  /** Applies fetched changelog records and returns their number. */
+  /** Applies fetched changelog records and returns how many were applied. */
   restore(countMax: number): number {
     this.#lookUpIfDue()
     const start = this.#start
@@ -111,7 +111,7 @@ export class LocalTask {
     const { maxTaskIdleMs } = instance.settings
     for (const changelog of this.changelogs) changelog.stop('end')
     await this.task.prepareStores()
-    // Processors may write when they start. From here on, only a commit makes the stores fit for a checkpoint.
+    // Checkpoint now: processors may write in `init`, after which the stores can be checkpointed only after a commit.
     if (this.#hasUnsavedState) this.#checkpoint().catch(this.#parts.wakeup.wake)
     this.input = new TaskInput(this.task, {
       plan: this.assigned.plan,
@@ -122,7 +122,10 @@ export class LocalTask {
     })
   }
 
-  /** `writtenEndOf` gives the offset after the thread's last write to a changelog. */
+  /**
+   * Advances the input and changelog offsets after a commit. `writtenEndOf` returns the offset after the thread's last
+   * write to a changelog.
+   */
   markCommitted(
     offsets: readonly InputOffset[],
     writtenEndOf: (changelog: Changelog['plan']) => number | undefined,
@@ -136,7 +139,7 @@ export class LocalTask {
     }
   }
 
-  /** Saves the stores in the background. They must have no uncommitted writes. */
+  /** Starts a background checkpoint if one is due. The stores must have no uncommitted writes. */
   checkpointIfDue(): void {
     const { client, settings } = this.#parts.instance
     const isDue = client.clock.monotonicMs() - this.#checkpointedMs >= settings.stateCheckpointIntervalMs
@@ -146,7 +149,7 @@ export class LocalTask {
       () => {
         this.#checkpointedMs = client.clock.monotonicMs()
       },
-      // The state remembers its failure, and throws it in the thread's next turn if the task is still open.
+      // The task's state keeps the error and throws it in the thread's next iteration, if the task is still open.
       this.#parts.wakeup.wake,
     )
   }
@@ -174,7 +177,10 @@ export class LocalTask {
     await this.state?.checkpoint(new Map(this.changelogs.map(({ plan, checkpoint }) => [plan.store, checkpoint])))
   }
 
-  /** The lookup runs in the background: it can wait for another instance's transaction, and other tasks must not. */
+  /**
+   * Looks up the task's offsets in the background: the lookup can wait for another instance's transaction, which must
+   * not block other tasks.
+   */
   #lookUpIfDue(): void {
     const { instance, group, wakeup } = this.#parts
     const { clock } = instance.client

@@ -1,4 +1,7 @@
-/** What Kafka Streams keeps in the metadata of a committed offset. The layout is in docs/formats/stream-assignor.md. */
+/**
+ * The version of the metadata that Kafka Streams stores with a committed offset. The layout is in
+ * docs/formats/stream-assignor.md.
+ */
 import { DecodeError, Reader, Writer } from '@ottla/protocol'
 import { readList, writeList } from '../../assignment/wire-lists.ts'
 import { CLOCK_PREFIX } from '../../runtime/task.ts'
@@ -19,7 +22,8 @@ const LENGTH_MAX = 4096
 export function encodeOffsetMetadata({ partitionTime, processorMetadata }: OffsetMetadata): string {
   const whole = encode({ partitionTime, processorMetadata })
   if (whole.length <= LENGTH_MAX) return whole
-  // Operators can estimate their stream time from their stores, and the broker would reject the commit.
+  // The broker would reject the commit, so the operators' stream times are dropped. Operators can estimate them from
+  // their stores.
   const essential = [...processorMetadata].filter(([name]) => !name.startsWith(CLOCK_PREFIX))
   return encode({ partitionTime, processorMetadata: new Map(essential) })
 }
@@ -37,7 +41,7 @@ function encode({ partitionTime, processorMetadata }: OffsetMetadata): string {
   return Buffer.from(writer.finish()).toString('base64')
 }
 
-/** Offsets that other tools have committed carry no metadata, or text of their own. Both count as empty. */
+/** Decodes offset metadata. Metadata that other tools have committed is treated as empty. */
 export function decodeOffsetMetadata(text: string): OffsetMetadata {
   const bytes = Buffer.from(text, 'base64')
   if (bytes[0] !== 1 && bytes[0] !== VERSION) return empty

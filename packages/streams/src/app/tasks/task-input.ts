@@ -17,21 +17,21 @@ export interface TaskInputParts {
   readonly maxTaskIdleMs: number
 }
 
-/** A slice ends after this many records, so that other tasks and the sockets get their turn. */
+/** The maximum number of records in one time slice, so that other tasks and socket I/O can run. */
 const SLICE_RECORDS_MAX = 4096
 const RECORDS_PER_CLOCK_READ_MAX = 64
 
-/** Feeds a running task with the records of its input partitions, the oldest timestamp first. */
+/** Feeds a running task from its input partitions, choosing the record with the oldest timestamp first. */
 export class TaskInput {
   readonly partitions: readonly InputPartition[]
   processedCount = 0
-  /** Records that were processed while another input was empty. */
+  /** The number of records processed while another input was empty. */
   enforcedCount = 0
   readonly #task: Task
   readonly #clock: Clock
   readonly #maxIdleMs: number
   #nowMs = 0
-  /** While a deserializer is unavailable: the attempts so far, and the time of the next one. */
+  /** The number of attempts so far while a deserializer is unavailable. */
   #outageCount = 0
   #retryAtMs: number | undefined
 
@@ -62,7 +62,7 @@ export class TaskInput {
     return this.partitions.some(({ cursor, committedOffset }) => (cursor.offset ?? committedOffset) !== committedOffset)
   }
 
-  /** Processes the records that are ready, for about `sliceMs` at most, and returns their number. */
+  /** Processes ready records for at most about `sliceMs`, and returns how many were processed. */
   process(sliceMs: number): MaybePromise<number> {
     return this.#continueSlice(this.processedCount, this.#clock.monotonicMs() + sliceMs)
   }
@@ -93,7 +93,8 @@ export class TaskInput {
   }
 
   #continueSlice(countBefore: number, deadlineMs: number): MaybePromise<number> {
-    // Runs grow from one record, so that slow functions do not overrun the deadline by much.
+    // The number of records between clock reads starts at one and doubles, so that slow functions do not overrun the
+    // deadline by much.
     for (let runLength = 1; ; runLength = Math.min(2 * runLength, RECORDS_PER_CLOCK_READ_MAX)) {
       const count = this.processedCount - countBefore
       this.#nowMs = this.#clock.monotonicMs()
@@ -105,14 +106,14 @@ export class TaskInput {
     }
   }
 
-  /** Stops early at the first promise from the program's functions. */
+  /** Processes up to `length` records. Stops early when a user function returns a promise. */
   #run(length: number): MaybePromise<void> | 'drained' {
     const task = this.#task
     for (let count = 0; count < length; count++) {
       for (const partition of this.partitions) {
         const reading = partition.readHead()
         if (reading !== undefined) return reading
-        if (partition.outage !== undefined) return this.#waitOut(partition)
+        if (partition.outage !== undefined) return this.#backOff(partition)
       }
       this.#outageCount = 0
       const next = this.#choose()
@@ -125,8 +126,11 @@ export class TaskInput {
     }
   }
 
-  /** The whole task waits, which keeps the timestamp order of its inputs. Other tasks and commits continue. */
-  #waitOut(partition: InputPartition): 'drained' {
+  /**
+   * Backs off while a deserializer is unavailable. The whole task waits, to keep its inputs in timestamp order; other
+   * tasks and commits continue.
+   */
+  #backOff(partition: InputPartition): 'drained' {
     if (this.#retryAtMs === undefined) {
       this.#outageCount++
       this.#retryAtMs = this.#nowMs + backoffAfter(this.#outageCount, OUTAGE_BACKOFF)
@@ -155,7 +159,10 @@ export class TaskInput {
     return oldest
   }
 
-  /** An empty input may still bring an older record, which a join has to see first (KIP-695). */
+  /**
+   * Returns whether to wait for an empty partition, which may still deliver an older record that a join has to see
+   * first (KIP-695).
+   */
   #waitsFor(partition: InputPartition): boolean {
     if (this.#maxIdleMs < 0) return false
     partition.cursor.feed.demand()

@@ -6,7 +6,7 @@ import { logBounds, type OffsetOf } from '../log-bounds.ts'
 import type { ChangelogPlan, TaskPlan } from '../topic-plan.ts'
 import type { ChangelogBounds } from './changelog.ts'
 
-/** The offsets that a task needs before it reads anything. */
+/** The committed offsets and log bounds that a task needs before it starts reading. */
 export interface TaskStart {
   committedOf(input: TopicPartition): GroupOffset | undefined
   readonly inputEndOf: OffsetOf
@@ -26,13 +26,13 @@ export async function lookUpTaskStart(
 ): Promise<TaskStart> {
   const { changelogs } = plan
   const inputs = isActive || changelogs.some(({ isSource }) => isSource) ? plan.inputs : []
-  // The committed offsets come first: the end of a changelog then covers everything that they stand for.
+  // The committed offsets are fetched first, so that the changelog end offsets cover all input before them.
   const committed = inputs.length === 0 ? undefined : await group.committed(inputs, signal)
   const isCommittedOnly = instance.settings.consumer.isolationLevel === 'read_committed'
   const [inputEndOf, startOf, endOf] = await Promise.all([
     logBounds(instance, isActive ? inputs : [], { signal, bound: isCommittedOnly ? 'stable-end' : 'end' }),
     logBounds(instance, changelogs, { signal, bound: 'start' }),
-    // Committed records can lie behind the open transaction of a crashed instance, so the stable end is too early.
+    // The last stable offset is too early: committed records can follow the open transaction of a crashed instance.
     logBounds(instance, changelogs, { signal, bound: 'end' }),
   ])
   const committedOf = (input: TopicPartition) => committed?.get(placeOf(input))

@@ -3,9 +3,11 @@ import type { ThreadSensors } from '../../metrics/sensors.ts'
 import type { ThreadAssignment } from '../group/task-group.ts'
 import { type AssignedTask, LocalTask, type ThreadParts } from './local-task.ts'
 
-/** Records of one changelog in one turn. Running tasks get their turn in between. */
+/**
+ * The maximum number of records restored from one changelog per loop iteration, so that running tasks are not starved.
+ */
 const RESTORE_RECORDS_MAX = 4096
-/** The tasks of a thread share this much time in one turn. */
+/** The processing time that the tasks of a thread share in one loop iteration. */
 const TURN_MS = 50
 
 /** The tasks of one thread. It opens, restores and closes them until they match the assignment. */
@@ -30,7 +32,7 @@ export class ThreadTasks {
     return [...this.#assigned].every(([id, { isActive }]) => !isActive || this.open.get(id)?.role === 'active')
   }
 
-  /** How recent the state of its own tasks is, and of those on disk that no thread has open. */
+  /** Returns the changelog offset sums of this thread's tasks, and of tasks on disk that no thread has open. */
   async offsetSums(): Promise<Map<TaskId, number>> {
     const { directory, openTasks } = this.#parts.instance
     const sums = new Map<TaskId, number>()
@@ -45,7 +47,7 @@ export class ThreadTasks {
     return sums
   }
 
-  /** Where the changelogs end, for the tasks that are reading them. */
+  /** Returns the sums of changelog end offsets, for tasks that are reading their changelogs. */
   endOffsetSums(): Map<TaskId, number> {
     const reading = [...this.open].filter(
       ([, { changelogs }]) => changelogs.length > 0 && changelogs.every(({ isReading }) => isReading),
@@ -55,7 +57,7 @@ export class ThreadTasks {
     )
   }
 
-  /** Calls `commitOrRollBack` first if a running task has to stop. */
+  /** Applies a new assignment. Calls `commitOrRollBack` first if a running task has to stop. */
   async assign({ active, standby }: ThreadAssignment, commitOrRollBack: () => Promise<void>): Promise<void> {
     this.#assigned = new Map<TaskId, AssignedTask>([
       ...standby.map((plan) => [plan.id, { plan, isActive: false }] as const),
@@ -93,7 +95,7 @@ export class ThreadTasks {
     return this.#close([...this.open.values()], isCommitted)
   }
 
-  /** Opens new tasks and applies fetched changelog records. Returns the number of those. */
+  /** Opens new tasks and applies fetched changelog records. Returns how many records were applied. */
   async restore(): Promise<number> {
     const { instance } = this.#parts
     let count = 0
@@ -106,7 +108,7 @@ export class ThreadTasks {
     return count
   }
 
-  /** Gives each running task a slice. Tasks that wait for asynchronous functions wait side by side. */
+  /** Gives each running task a time slice. Tasks that wait for asynchronous functions do so concurrently. */
   async process(): Promise<number> {
     const { running } = this
     const counts = await allFinished(running.map((task) => this.#processTask(task, TURN_MS / running.length)))
@@ -187,7 +189,10 @@ function isSame(before: AssignedTask, now: AssignedTask | undefined): boolean {
   return before.isActive === now?.isActive && topicsOf(before) === topicsOf(now)
 }
 
-/** As `Promise.all`, but rejects only after all have ended: a task must not be closed in the middle of a record. */
+/**
+ * Like `Promise.all`, but rejects only after all promises have settled: a task must not be closed in the middle of a
+ * record.
+ */
 async function allFinished<T>(promises: readonly Promise<T>[]): Promise<T[]> {
   await Promise.allSettled(promises)
   return Promise.all(promises)

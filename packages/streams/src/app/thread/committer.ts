@@ -6,7 +6,7 @@ import type { Instance } from '../instance.ts'
 import type { LocalTask } from '../tasks/local-task.ts'
 import type { Output } from './output.ts'
 
-/** After a commit that a rebalance or an outage has prevented. */
+/** The delay before retrying a commit that a rebalance or an outage prevented. */
 const RETRY_MS = 250
 
 /** Commits all running tasks of a thread together, because they share its producer. */
@@ -28,12 +28,16 @@ export class Committer {
     this.dueMs = this.#purgedMs + instance.settings.commitIntervalMs
   }
 
-  /** Writes results and changelogs, then the input offsets, then checkpoints. Returns false if the offsets have to wait. */
+  /**
+   * Writes results and changelogs, commits the input offsets, then checkpoints. Returns false if the offsets could not
+   * be committed yet.
+   */
   async commit(tasks: readonly LocalTask[], output: Output): Promise<boolean> {
     const { client, settings } = this.#instance
     const startMs = client.clock.monotonicMs()
     for (const { task } of tasks) await task.flush()
-    // Unchanged offsets are committed too: they make the group fence what a zombie's punctuation has written.
+    // After any write, unchanged offsets are committed too, so that the coordinator fences output from a zombie's
+    // punctuation.
     const changed = tasks.filter(({ input }) => output.hasUncommitted || input!.hasUncommitted)
     if (changed.length > 0) {
       if (!(await this.#commitChanged(changed, output))) {
@@ -69,7 +73,10 @@ export class Committer {
     return true
   }
 
-  /** Repartition topics have no retention. A purge that fails is covered by the one after the next commit. */
+  /**
+   * Deletes committed records from repartition topics, whose retention is unlimited. If this fails, the next purge
+   * covers the same records.
+   */
   async #purge(): Promise<void> {
     const { client, logger } = this.#instance
     const offsets = [...this.#toPurge.values()]

@@ -8,7 +8,7 @@ import type { RecordToWrite, SinkRecord } from '../../runtime/task-host.ts'
 import type { Instance } from '../instance.ts'
 import { isRecoverable } from './recoverable.ts'
 
-/** Changelog records and dead letters have no sink, and no handler may drop them. */
+/** A record to produce. Changelog records and dead letters have no `target`, so no exception handler can drop them. */
 type Outgoing = SinkRecord | (RecordToSend & { readonly headers: RecordHeader[]; readonly target?: undefined })
 
 interface Chunk {
@@ -16,14 +16,14 @@ interface Chunk {
   sizeBytes: number
 }
 
-/** Records go to the producer in chunks of about this size, with one promise for each. */
+/** Records are passed to the producer in chunks of about this size, with one promise per chunk. */
 const CHUNK_BYTES = 64 * 1024
 const RECORD_OVERHEAD_BYTES = 32
-/** Above the three bytes that one character can take, to leave room for the batch header. */
+/** The safety factor on size estimates: one character can take three bytes, and the batch header needs room too. */
 const ENCODING_FACTOR = 4
-/** `#refuse` decides whether a record that the producer rejects fails the transaction. */
+/** Keeps a record that the producer rejects from failing the transaction; `#handleRejected` decides that instead. */
 const SKIPPABLE = { isSkippable: true }
-/** Errors that concern one record. All others would hit the next records too. */
+/** Errors that are specific to one record. Any other error would affect later records too. */
 const recordErrors: ReadonlySet<ErrorName> = new Set<ErrorName>([
   'MESSAGE_TOO_LARGE',
   'RECORD_LIST_TOO_LARGE',
@@ -31,12 +31,15 @@ const recordErrors: ReadonlySet<ErrorName> = new Set<ErrorName>([
   'INVALID_TIMESTAMP',
 ])
 
-/** A thread's producer, and what its tasks have written since the last commit. After a failure the thread needs a new one. */
+/**
+ * A thread's producer and the writes of its tasks since the last commit. After a failure, the thread must create a new
+ * instance.
+ */
 export class Output {
   readonly producer: Producer
   hasUncommitted = false
   readonly #isExactlyOnce: boolean
-  readonly #handlesRefusals: boolean
+  readonly #handlesRejections: boolean
   readonly #onProgress: () => void
   readonly #unacknowledgedBytesMax: number
   readonly #safeRecordBytes: number
@@ -48,19 +51,19 @@ export class Output {
 
   constructor({ client, settings, processId }: Instance, threadIndex: number, onProgress: () => void) {
     const { applicationId, isExactlyOnce } = settings
-    // The id survives a restart, so the new producer aborts what the old one has left open.
+    // The transactional id is stable across restarts, so that the new producer aborts the old one's open transaction.
     const transactionalId = `${applicationId}-${processId}-${threadIndex}`
     const { bufferMemory, maxRequestSize } = parseProducerOptions(settings.producer)
     this.producer = client.producer({ ...settings.producer, ...(isExactlyOnce && { transactionalId }) })
     this.#isExactlyOnce = isExactlyOnce
-    this.#handlesRefusals =
+    this.#handlesRejections =
       settings.task.productionExceptionHandler !== fail || settings.task.deadLetterTopic !== undefined
     this.#onProgress = onProgress
     this.#unacknowledgedBytesMax = bufferMemory / ENCODING_FACTOR
     this.#safeRecordBytes = Math.min(maxRequestSize, bufferMemory) / ENCODING_FACTOR
   }
 
-  /** Tasks have to wait for the brokers. */
+  /** True if so many bytes are unacknowledged that tasks have to pause. */
   get isFull(): boolean {
     return this.#unacknowledgedBytes > this.#unacknowledgedBytesMax
   }
@@ -73,32 +76,37 @@ export class Output {
     this.#add(record.target.topic, record)
   }
 
-  /** The offset after the last acknowledged record since the last commit. */
+  /** Returns the offset after the last record acknowledged in a partition since the last commit. */
   writtenEndOf(partition: TopicPartition): number | undefined {
     return this.#writtenEnds.get(placeOf(partition))
   }
 
-  /** Starts the next unit of work. A transaction reaches the brokers only with its first record. */
+  /**
+   * Starts the next commit interval. A transaction is registered with the brokers only when its first record is sent.
+   */
   async begin(): Promise<void> {
     this.hasUncommitted = false
     this.#writtenEnds.clear()
     if (this.#isExactlyOnce) await this.producer.begin()
   }
 
-  /** Hands all collected records to the producer. Throws if an earlier write has failed. */
+  /** Passes all buffered records to the producer. Throws if an earlier write has failed. */
   push(): void {
     if (this.#failure !== undefined) throw this.#failure.error
     for (const topic of this.#chunks.keys()) this.#sendChunk(topic)
   }
 
-  /** Resolves when the brokers have every record, including the dead letters of those that they refused. */
+  /** Resolves when all records are acknowledged, including the dead letters for rejected records. */
   async settle(): Promise<void> {
     for (this.push(); this.#sending.size > 0; this.push()) {
       await Promise.all([this.producer.flush(), ...this.#sending])
     }
   }
 
-  /** Aborts an open transaction. Without transactions, collected records get `timeoutMs` to reach the brokers. */
+  /**
+   * Closes the producer and aborts an open transaction. Without transactions, buffered records have `timeoutMs` to be
+   * delivered.
+   */
   async close(timeoutMs: number): Promise<void> {
     this.#failure ??= { error: new StreamsError('production', 'the output of the thread is closed') }
     if (timeoutMs > 0 && !this.#isExactlyOnce) for (const topic of this.#chunks.keys()) this.#sendChunk(topic)
@@ -108,7 +116,7 @@ export class Output {
   #add(topic: string, record: Outgoing): void {
     let sizeBytes = RECORD_OVERHEAD_BYTES + (record.key?.length ?? 0) + (record.value?.length ?? 0)
     for (const { key, value } of record.headers) sizeBytes += key.length + (value?.length ?? 0) + 1
-    // The producer rejects a whole call for one record that is too large, so such a record goes alone.
+    // The producer rejects a whole call if one record is too large, so a large record is sent alone.
     const goesAlone = sizeBytes > this.#safeRecordBytes
     if (goesAlone) this.#sendChunk(topic)
     let chunk = this.#chunks.get(topic)
@@ -128,8 +136,8 @@ export class Output {
     this.#chunks.delete(topic)
     const { records, sizeBytes } = chunk
     this.#unacknowledgedBytes += sizeBytes
-    // Records that wait for the brokers survive garbage collections, so they are kept only if a refusal needs them.
-    const kept = this.#handlesRefusals || records.length === 1 ? records : undefined
+    // Holding in-flight records burdens the garbage collector, so they are kept only if error handling needs them.
+    const kept = this.#handlesRejections || records.length === 1 ? records : undefined
     const sending = this.#write(topic, this.producer.sendInBatches(topic, records, SKIPPABLE), kept)
       .catch((error: unknown) => {
         this.#failure ??= { error }
@@ -156,15 +164,15 @@ export class Output {
       const outcomes =
         error instanceof PartialSendError ? error.outcomes : (records ?? [undefined]).map(() => ({ error }))
       for (const [index, outcome] of outcomes.entries()) {
-        if ('error' in outcome) this.#refuse(topic, records?.[index], outcome.error)
+        if ('error' in outcome) this.#handleRejected(topic, records?.[index], outcome.error)
       }
     }
   }
 
-  #refuse(topic: string, record: Outgoing | undefined, error: unknown): void {
+  #handleRejected(topic: string, record: Outgoing | undefined, error: unknown): void {
     if (isRecoverable(error) || this.#failure !== undefined) throw error
     const isTooLarge = error instanceof ClientError && error.kind === 'record-too-large'
-    // A record that a broker refuses dooms its transaction, whatever the handler says.
+    // A record that a broker rejects aborts its transaction, whatever the handler returns.
     const isRefused = error instanceof KafkaError && recordErrors.has(error.errorName) && !this.#isExactlyOnce
     if (record?.target === undefined || !(isTooLarge || isRefused)) {
       const reason = error instanceof Error ? error.message : String(error)

@@ -3,7 +3,7 @@ import { TransientError } from '@ottla/platform'
 import { type ErrorName, KafkaError } from '@ottla/protocol'
 import { StateFailure } from '../../disk/state-failure.ts'
 
-/** The transaction has timed out, or the group has moved on without this member. */
+/** Errors which mean that the transaction has timed out or the group has rebalanced without this member. */
 const lostWork: ReadonlySet<ErrorName> = new Set<ErrorName>([
   'ILLEGAL_GENERATION',
   'UNKNOWN_MEMBER_ID',

@@ -16,18 +16,18 @@ import { isRecoverable } from './recoverable.ts'
 export type ThreadState = 'STARTING' | 'PARTITIONS_REVOKED' | 'PARTITIONS_ASSIGNED' | 'RUNNING' | 'PENDING_SHUTDOWN'
 
 export interface ThreadEvents {
-  /** Its state or its tasks have changed. */
+  /** Called when the thread's state or tasks have changed. */
   onChange(): void
   onHosts(hosts: readonly HostPartitions[]): void
 }
 
-/** How long a failed thread waits for its last records, among them the dead letter of the failure. */
+/** How long a failed thread waits for its last writes, including the dead letter for the failure. */
 const LAST_WRITES_MS = 5000
 const RECOVERY_PAUSE_MS = 100
-/** Attempts to commit tasks that are about to stop. What stays uncommitted is processed again. */
+/** How often the final commit of revoked tasks is tried. Uncommitted records are processed again. */
 const LAST_COMMIT_ATTEMPTS = 5
 
-/** One member of the group: a loop that restores, processes and commits its tasks. Nothing else touches them. */
+/** One group member: a loop that restores, processes and commits its tasks. No other code modifies those tasks. */
 export class StreamThread {
   readonly name: string
   readonly startMs: number
@@ -62,11 +62,11 @@ export class StreamThread {
     return this.tasks.areAllRunning ? 'RUNNING' : 'PARTITIONS_ASSIGNED'
   }
 
-  /** Works until `stop` or a failure. Its tasks are closed afterwards, and it is still in the group until `leave`. */
+  /** Runs until `stop` or a failure, then closes the tasks. The thread stays in the group until `leave`. */
   async run(): Promise<void> {
     try {
       this.#parts.group.join()
-      while (!this.#isStopping) await this.#turn().catch((error: unknown) => this.#recover(error))
+      while (!this.#isStopping) await this.#runOnce().catch((error: unknown) => this.#recover(error))
       await this.#commitOrRollBack()
       await this.tasks.closeAll({ isCommitted: true })
     } catch (error) {
@@ -124,7 +124,7 @@ export class StreamThread {
     }
   }
 
-  async #turn(): Promise<void> {
+  async #runOnce(): Promise<void> {
     const { group, wakeup } = this.#parts
     const { client, settings } = this.#instance
     for (let change = group.change; change !== undefined; change = group.change) await this.#apply(change)
@@ -164,7 +164,10 @@ export class StreamThread {
     this.#events.onChange()
   }
 
-  /** Heartbeats continue while a function of the program hangs, so a timer hands its tasks to other members. */
+  /**
+   * Processes records. Heartbeats continue while a user function hangs, so a watchdog leaves the group after
+   * `max.poll.interval.ms`.
+   */
   async #process(): Promise<number> {
     const { client, settings, logger } = this.#instance
     const { maxPollIntervalMs } = settings.consumer
@@ -221,7 +224,10 @@ export class StreamThread {
     await client.clock.sleep(RECOVERY_PAUSE_MS)
   }
 
-  /** Whether the last commit succeeded may be unknown. The tasks read their offsets and changelogs again, which tells. */
+  /**
+   * Discards uncommitted work. The outcome of the last commit may be unknown, so the tasks read their offsets and
+   * changelogs again.
+   */
   async #rollBack(error: unknown): Promise<void> {
     this.#instance.logger.warn({ thread: this.name, error }, 'rolling the active tasks back to their last commit')
     await this.tasks.rollBack()

@@ -6,9 +6,9 @@ import type { LocalTask } from '../tasks/local-task.ts'
 import { StreamThread } from './stream-thread.ts'
 
 export interface PoolEvents {
-  /** Threads, tasks or hosts have changed. */
+  /** Called when threads, tasks or hosts have changed. */
   onChange(): void
-  /** The instance has to stop. */
+  /** Called when the instance has to stop because of an error. */
   onFailed(error: unknown): void
 }
 
@@ -19,7 +19,7 @@ interface Slot {
   leaving: { readonly isForGood: boolean } | undefined
 }
 
-/** Keeps a record that always fails from rebalancing the group without pause. */
+/** The delay before a thread is replaced, so that a record that always fails does not cause continuous rebalances. */
 const REPLACEMENT_PAUSE_MS = 500
 
 /** The stream threads of an instance. It starts, replaces and stops them. */
@@ -28,7 +28,7 @@ export class ThreadPool {
   failedCount = 0
   readonly #instance: Instance
   readonly #events: PoolEvents
-  /** By the number in a thread's name, transactional id and group instance id. */
+  /** The threads by their index, which is also part of the thread name, transactional id and group instance id. */
   readonly #slots = new Map<number, Slot>()
 
   constructor(instance: Instance, events: PoolEvents) {

@@ -2,21 +2,21 @@ import type { RowKey, RowRange, Rows, RowTable } from './rows.ts'
 
 export interface ExpiringRowsOptions {
   readonly retentionMs: number
-  /** The time in a key, by which it expires. */
+  /** Extracts the timestamp by which a row expires from its key. */
   readonly timeOf: (key: RowKey) => number
-  /** Opens a table: one for each segment of time, and one for the marks. */
+  /** Opens a table: one for each time segment, and one for the marks. */
   readonly open: (part: string) => RowTable
 }
 
-/** Short retentions still keep their rows in few segments. */
+/** The minimum segment length, so that a short retention does not create many segments. */
 const SEGMENT_MS_MIN = 60_000
 
-/** Rows that are forgotten by time. What has expired is not there any more, whether its segment has gone yet or not. */
+/** Rows that expire by time, stored in time segments. Expired rows are hidden even before their segment is dropped. */
 export class ExpiringRows implements Rows {
   readonly marks: Record<string, number>
   readonly #options: ExpiringRowsOptions
   readonly #segmentMs: number
-  /** The oldest first. */
+  /** The segments by number, oldest first. */
   readonly #segments = new Map<number, RowTable>()
   #latest: number
   #newestSegment: number
@@ -65,7 +65,8 @@ export class ExpiringRows implements Rows {
   stage(key: RowKey, value: Uint8Array): void {
     const time = this.#options.timeOf(key)
     const segment = this.#segmentOf(time)
-    // An expired row stays as long as its segment: a session that is expired at once still has a final result to emit.
+    // An expired row is stored while its segment exists, because a session that expires immediately still has a final
+    // result to emit.
     if (this.#hasExpired((segment + 1) * this.#segmentMs - 1)) return
     let rows = this.#segments.get(segment)
     if (rows === undefined) {
@@ -92,7 +93,7 @@ export class ExpiringRows implements Rows {
     }
   }
 
-  /** Rows whose time is from `fromMs` to `toMs`, the earliest first; also those that have expired, but are still there. */
+  /** Returns the rows in a time range, earliest first, including expired rows whose segment still exists. */
   byTime(fromMs: number, toMs: number): (readonly [RowKey, Uint8Array])[] {
     const { timeOf } = this.#options
     const found: (readonly [RowKey, Uint8Array])[] = []
@@ -105,7 +106,7 @@ export class ExpiringRows implements Rows {
     return found.sort(([a], [b]) => timeOf(a) - timeOf(b))
   }
 
-  /** Rows of this time and later have not expired. */
+  /** The retention cutoff: the store's stream time minus its retention. */
   get expiredBefore(): number {
     return this.#latest - this.#options.retentionMs
   }
@@ -113,7 +114,7 @@ export class ExpiringRows implements Rows {
   /** Whether a segment expires when the stream time moves from `fromMs` to `toMs`. */
   expiresSegment(fromMs: number, toMs: number): boolean {
     const firstKept = (time: number) => this.#segmentOf(time - this.#options.retentionMs + 1)
-    // A sliding window starts a millisecond after its record.
+    // Add 1 because a sliding window starts a millisecond after its record.
     return toMs > fromMs && firstKept(toMs + 1) > firstKept(fromMs)
   }
 
@@ -122,7 +123,10 @@ export class ExpiringRows implements Rows {
     this.#segments.clear()
   }
 
-  /** The retention decides the segments. A changed one therefore gets new tables, which the changelog fills. */
+  /**
+   * Opens a segment's table. Its name includes the retention, so a changed retention gets new tables that are restored
+   * from the changelog.
+   */
   #open(part: number | 'marks'): RowTable {
     return this.#options.open(`${this.#options.retentionMs}/${part}`)
   }
@@ -152,7 +156,7 @@ export class ExpiringRows implements Rows {
     }
   }
 
-  /** A late record may open a segment before others. */
+  /** Restores the segment order after a late record has created an older segment. */
   #sortSegments(): void {
     const sorted = [...this.#segments].sort(([a], [b]) => a - b)
     this.#segments.clear()

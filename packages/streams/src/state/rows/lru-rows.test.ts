@@ -22,6 +22,6 @@ test.each([false, true])('evicts the least recently used key and logs its deleti
   expect(driver.written.filter(({ value }) => value === null).map(({ key }) => String(key))).toEqual(['b'])
 })
 
-test('refuses a size that is not a positive whole number', () => {
+test('rejects a size that is not a positive integer', () => {
   expect(() => keyValueStore('lru', { ...serdes, maxEntries: 0 })).toThrow('lru: maxEntries')
 })

@@ -1,7 +1,7 @@
 import { MemoryRows } from './memory-rows.ts'
 import type { RowKey, RowRange, Rows } from './rows.ts'
 
-/** A node of a circular list in the order of use. */
+/** A node of a circular list that orders keys by their last use. */
 class Use {
   readonly key: RowKey
   older: Use = this
@@ -30,7 +30,7 @@ export class LruRows implements Rows {
   onEvict: ((key: RowKey) => void) | undefined
   readonly #rows = new MemoryRows()
   readonly #uses = new Map<RowKey, Use>()
-  /** Stands after the newest use and before the oldest. */
+  /** The sentinel node between the newest and the oldest entry. */
   #anchor = new Use('')
   readonly #maxEntries: number
 

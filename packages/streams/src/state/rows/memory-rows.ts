@@ -8,10 +8,10 @@ const TOMBSTONE_ADDRESS = -1
 
 /** The heap that a key needs beyond its characters: a string header and a map entry. */
 const KEY_OVERHEAD_BYTES = 64
-/** Overwritten values may always take this much, so that small stores rarely compact. */
+/** The amount of overwritten data that is always tolerated, so that small stores rarely compact. */
 const GARBAGE_BYTES_MIN = 256 * 1024
 
-/** Rows in memory. Their order is kept only once a reader has asked for it: most stores are never read in order. */
+/** Rows in memory. A sorted index is built only on the first range scan, because most stores are never scanned. */
 export class MemoryRows implements RowTable {
   readonly marks: Record<string, number> = {}
   readonly #addresses = new Map<RowKey, number>()
@@ -37,7 +37,7 @@ export class MemoryRows implements RowTable {
     return address === undefined ? undefined : this.#valueAt(address)
   }
 
-  /** All rows by index, in no particular order. It is valid until the next write. */
+  /** Lists all rows in no particular order. The result is valid until the next write. */
   list(): { readonly keys: readonly RowKey[]; valueAt(index: number): Uint8Array } {
     const addresses = [...this.#addresses.values()]
     return { keys: [...this.#addresses.keys()], valueAt: (index) => this.#valueAt(addresses[index]!) }

@@ -7,20 +7,20 @@ export interface CachedChange {
   readonly key: RowKey
   oldAddress: number
   newAddress: number
-  /** The record that made the last change. */
+  /** The context of the record that made the last change. */
   record: RecordContext
   bytes: number
   order: number
-  /** The rows behind the cache already have the new value. */
+  /** True if the new value has already been copied to the underlying rows. */
   isStaged: boolean
 }
 
 const NO_ROW = -1
-/** What Kafka's library counts for a change, beyond its key, its row and the name of its topic. */
+/** The overhead that Kafka Streams counts per cache entry, in addition to its key, value and topic name. */
 const CHANGE_OVERHEAD_BYTES = 45
 const GARBAGE_BYTES_MIN = 1024 * 1024
 
-/** The changes of a store between two flushes. */
+/** The record cache of a store: its changes since the last flush. */
 export class RowCache {
   bytes = 0
   readonly #rows: Rows
@@ -29,7 +29,7 @@ export class RowCache {
   #arena = new ValueArena()
   #unstaged: CachedChange[] = []
   #putCount = 0
-  /** The last row read from behind the cache. An aggregate writes the key that it has just read. */
+  /** The key of the last cache miss. Its row is kept because an aggregate writes the key that it has just read. */
   #missedKey: RowKey | undefined
   #missedRow: Uint8Array | undefined
 
@@ -54,13 +54,13 @@ export class RowCache {
     return this.#changes.has(key)
   }
 
-  /** The row as of the last flush. */
+  /** Returns the row as of the last flush. */
   getFlushed(key: RowKey): Uint8Array | undefined {
     const change = this.#changes.get(key)
     return change === undefined ? this.#rows.get(key) : this.rowAt(change.oldAddress)
   }
 
-  /** Returns by how many bytes the cache grew. */
+  /** Caches a change and returns by how many bytes the cache grew. */
   put(key: RowKey, row: Uint8Array | null, record: RecordContext): number {
     const change = this.#changes.get(key) ?? this.#begin(key, record)
     const { metadata, sourceBytes } = record
@@ -96,7 +96,7 @@ export class RowCache {
     this.#unstaged = []
   }
 
-  /** In the order of the last write to each key. */
+  /** Returns the changes in the order of each key's last write. */
   changes(): CachedChange[] {
     const changes = [...this.#changes.values()]
     return changes.length === this.#putCount ? changes : changes.sort((a, b) => a.order - b.order)

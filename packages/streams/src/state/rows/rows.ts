@@ -1,18 +1,21 @@
 import { writeLatin1 } from '../../bytes.ts'
 
-/** A key of bytes as text, a character for each byte: engines compare and hash text faster than bytes, in the same order. */
+/**
+ * A binary key as a string with one character per byte. Strings sort in the same order, and are faster to compare and
+ * hash.
+ */
 export type RowKey = string
 
-/** Rows in the order of their keys' unsigned bytes: what stores of all kinds keep their entries in. */
+/** A sorted map of binary keys and values, which underlies every kind of store. */
 export interface Rows {
   readonly size: number
   get(key: RowKey): Uint8Array | undefined
-  /** Copies the value. */
+  /** Stores a copy of the value. */
   set(key: RowKey, value: Uint8Array): void
-  /** Like `set`, for a change that a cache will `set` again. It makes no other row expire. */
+  /** Like `set`, for a cached change that will be `set` again at the flush. It does not expire other rows. */
   stage?(key: RowKey, value: Uint8Array): void
   delete(key: RowKey): void
-  /** `from` is in the range, `to` is not; an end that is left out is open. */
+  /** Iterates over a key range. `from` is inclusive, `to` is exclusive, and an omitted bound is open. */
   range(bounds: RowRange): Iterable<readonly [RowKey, Uint8Array]>
   close(): void
 }
@@ -29,7 +32,7 @@ export interface RowRange {
   readonly from?: RowKey | undefined
   readonly to?: RowKey | undefined
   readonly isReverse?: boolean | undefined
-  /** Limit the times of rows that have one. Both ends are included. */
+  /** With `toMs`, an inclusive time range for rows that have a timestamp. */
   readonly fromMs?: number | undefined
   readonly toMs?: number | undefined
 }

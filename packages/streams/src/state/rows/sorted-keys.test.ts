@@ -4,7 +4,7 @@ import { SortedKeys } from './sorted-keys.ts'
 
 const key = fc.string({ unit: fc.constantFrom('a', 'b', '\0', '\xff'), maxLength: 6 })
 
-test('gives the keys of a range in order, after whatever was added and deleted', () => {
+test('returns the keys of a range in order after any additions and deletions', () => {
   fc.assert(
     fc.property(
       fc.array(key),

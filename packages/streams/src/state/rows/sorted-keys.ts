@@ -1,9 +1,9 @@
 import { isInRange, type RowKey, type RowRange } from './rows.ts'
 
-/** Small enough that an insertion moves little, large enough that there are few. */
+/** The maximum keys per chunk, which balances the cost of an insertion against the number of chunks. */
 const CHUNK_SIZE_MAX = 512
 
-/** Keys in order, in chunks: adding and deleting one moves at most the keys of its chunk. */
+/** A sorted set of keys, split into chunks so that an insertion or deletion moves at most one chunk's keys. */
 export class SortedKeys {
   readonly #chunks: RowKey[][] = []
 
@@ -14,7 +14,7 @@ export class SortedKeys {
     }
   }
 
-  /** The key must not be there yet. */
+  /** Adds a key, which must not be in the set yet. */
   add(key: RowKey): void {
     const index = Math.max(0, this.#chunkOf(key))
     const chunk = this.#chunks[index]
@@ -36,7 +36,7 @@ export class SortedKeys {
     if (chunk.length === 0) this.#chunks.splice(index, 1)
   }
 
-  /** Goes on behind the key that it gave last, whatever was added or deleted meanwhile. */
+  /** Iterates over a range. Each step continues after the last returned key, so the set may change meanwhile. */
   *range(range: RowRange): Iterable<RowKey> {
     for (let key = this.next(range); key !== undefined; key = this.next(range, key)) yield key
   }
@@ -49,7 +49,7 @@ export class SortedKeys {
     return key !== undefined && isInRange(key, range) ? key : undefined
   }
 
-  /** The chunk that the key is in, or would be at the end of; -1 before the first. */
+  /** Returns the index of the chunk in which a key belongs, or -1 if it sorts before the first chunk. */
   #chunkOf(key: RowKey): number {
     let low = 0
     let high = this.#chunks.length

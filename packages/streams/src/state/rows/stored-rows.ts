@@ -8,7 +8,7 @@ import { fromRowKey, type RowKey, type Rows } from './rows.ts'
 /** Reading the clock costs as much as a cached read, so only one call in this many is timed. */
 const TIMED_EVERY = 64
 
-/** What the changelog has of a row: its value alone, and what goes into the record around it. */
+/** The value, timestamp and headers of the changelog record for a row. */
 export interface LoggedForm {
   readonly value: Uint8Array | null
   readonly timestamp: number | undefined
@@ -19,14 +19,14 @@ export interface StoredRowsOptions {
   readonly name: string
   readonly rows: Rows
   readonly isLogged: boolean
-  /** Whether changes wait for the next commit, which only sends on the last one of each key. */
+  /** Whether changes are cached until the next commit, which emits only the last one of each key. */
   readonly isCached: boolean
   /** Called when a deletion reaches the rows. */
   readonly onDelete?: ((key: RowKey) => void) | undefined
   toLogged(row: Uint8Array | null, record: RecordContext): LoggedForm
 }
 
-/** A key's change, as the commit that ends its wait tells it. */
+/** The change of one key, as reported when the cache flushes. */
 export interface RowChange {
   readonly key: RowKey
   readonly newRow: Uint8Array | undefined
@@ -35,10 +35,10 @@ export interface RowChange {
 
 const noTiming = (): Timing => ({ count: 0, sumMs: 0 })
 
-/** Rows with their changelog and, where one is wanted, a cache. Readers always see the last change. */
+/** The rows of a store with their changelog and optional record cache. Reads always see the latest write. */
 export class StoredRows {
   readonly isCached: boolean
-  /** Told of each change when it goes to the changelog. */
+  /** Callbacks that are called for each change when it is written to the changelog. */
   readonly watchers = new Set<(key: RowKey, row: Uint8Array | null) => void>()
   readonly counts = { get: 0, put: 0, delete: 0, scan: 0, cacheHit: 0 }
   readonly timings = { get: noTiming(), put: noTiming(), delete: noTiming() }
@@ -48,7 +48,7 @@ export class StoredRows {
   /** Keys that an LRU store has evicted, whose deletions are not logged yet. */
   readonly #evicted = new Set<RowKey>()
   #context: StoreContext | undefined
-  /** An asynchronous step is working on the changes of a full cache. */
+  /** True while an asynchronous downstream step is processing the flush of a full cache. */
   #isEvicting = false
   #onChange: ((change: RowChange, record: RecordContext) => MaybePromise<void>) | undefined
 
@@ -66,7 +66,7 @@ export class StoredRows {
     return this.#rows
   }
 
-  /** Without the changes that the cache holds back. */
+  /** The row count, excluding unflushed changes. */
   get flushedSize(): number {
     return this.#rows.size
   }
@@ -80,7 +80,7 @@ export class StoredRows {
     this.#context = context
   }
 
-  /** Told of each change that a cache had held back, after its changelog record. */
+  /** Sets the listener that is called for each flushed change, after its changelog record is written. */
   set onChange(listener: (change: RowChange, record: RecordContext) => MaybePromise<void>) {
     this.#onChange = listener
   }
@@ -92,7 +92,7 @@ export class StoredRows {
     return row
   }
 
-  /** Ignores the changes that the cache holds back. */
+  /** Like `get`, but ignores changes that are still in the cache. */
   getFlushed(key: RowKey): Uint8Array | undefined {
     return this.#cache.getFlushed(key)
   }
@@ -128,15 +128,15 @@ export class StoredRows {
     const changes = cache.changes()
     this.#cache = new RowCache(this.#rows, this.counts)
     context.cacheRoom.usedBytes -= cache.bytes
-    // All rows are written first, because the steps that get one change may read any key.
+    // All rows are written first, because a downstream step may read any key while it processes one change.
     for (const { key, newAddress } of changes) this.#write(key, cache.rowAt(newAddress) ?? null)
     const lastKey = changes.at(-1)!.key
     return inOrder(changes, ({ key, newAddress, oldAddress, record }) => {
       const newRow = cache.rowAt(newAddress)
       const oldRow = cache.rowAt(oldAddress)
-      // What came and went in between was never seen behind the store.
+      // A row that was created and deleted between two flushes was never visible downstream.
       if (this.#onChange !== undefined && newRow === undefined && oldRow === undefined) return
-      // A write from `init` or from a test belongs to no record, and so has no time.
+      // A write from `init` or from a test belongs to no record, and so has no timestamp.
       return context.runFor(record.timestamp < 0 ? { ...record, timestamp: 0 } : record, () => {
         this.#log(key, newRow ?? null)
         if (key === lastKey) this.#logEvictions()

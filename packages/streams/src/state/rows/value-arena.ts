@@ -9,11 +9,11 @@ const LENGTH_SIZE = 4
  * of heap. Bytes are never overwritten, so a view stays valid.
  */
 export class ValueArena {
-  /** The size of all chunks, including released values. */
+  /** The total size of all chunks, including released values. */
   allocatedBytes = 0
   liveBytes = 0
   readonly #chunks: Uint8Array[] = []
-  /** Kept beside the chunks because reading `buffer` of a typed array is slow. */
+  /** The chunks' buffers, kept separately because reading `buffer` from a typed array is slow. */
   readonly #buffers: ArrayBuffer[] = []
   #current = -1
   #position = 0
