@@ -4,8 +4,8 @@ import type { TestContext } from './test-context.ts'
 import { until } from './waiting.ts'
 
 /**
- * Waits until the metadata of every running broker passes a check. Brokers learn of a change one by one, and the next
- * request of a test may go to any of them.
+ * Waits until the metadata of every running broker passes a check. Changes reach the brokers one by one, and a test's
+ * next request may go to any of them.
  */
 export function untilAllBrokersSee(
   context: TestContext,
@@ -19,7 +19,7 @@ export function untilAllBrokersSee(
   )
 }
 
-/** The same for any question to a broker. */
+/** Waits until a check on a connection passes for every running broker. */
 export function untilEachBroker(
   context: TestContext,
   what: string,

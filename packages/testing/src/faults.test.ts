@@ -19,8 +19,8 @@ function connectionTo(kafka: TestKafka, clientId = 'raw'): Promise<Connection> {
   return Connection.open({ network: new NodeNetwork(), clock: new NodeClock(), host, port, clientId })
 }
 
-describe('faults of requests', () => {
-  test('fail answers the next requests that fit with an error, and writes nothing', async () => {
+describe('request faults', () => {
+  test('fail responds to the next matching requests with an error, and writes nothing', async () => {
     await using kafka = await startBroker({ topics: ['orders', 'other'] })
     await using client = await clientOf(kafka)
     const fault = kafka.faults.fail('Produce', 'NOT_LEADER_OR_FOLLOWER', { times: 2, topic: 'orders' })
@@ -48,7 +48,7 @@ describe('faults of requests', () => {
     await kafka.topic('orders').expectRecords(values)
   })
 
-  test('a dropped request gets no answer, and holds up no other connection', async () => {
+  test('a dropped request gets no response and blocks no other connection', async () => {
     await using kafka = await startBroker()
     const [first, second] = [await connectionTo(kafka, 'first'), await connectionTo(kafka)]
     const fault = kafka.faults.drop('ListGroups', { clientId: 'first', times: Number.POSITIVE_INFINITY })
@@ -69,13 +69,13 @@ describe('faults of requests', () => {
     const sending = client.produce('orders', [{ value: 'late' }])
     await fault.done
     await kafka.topic('orders').produce('early')
-    // A broker handles what it has read, also when the client is gone.
+    // A broker handles a request that it has read, even if the client is gone.
     kafka.faults.disconnectClients()
     await sending
     await kafka.topic('orders').expectRecords(['early', 'late'])
   })
 
-  test('answer sends a given response, or a changed one of the broker', async () => {
+  test('answer sends a given response, or a modified response of the broker', async () => {
     await using kafka = await startBroker()
     const connection = await connectionTo(kafka)
     kafka.faults.answer('ListGroups', { groups: [{ groupId: 'made-up' }] })
@@ -84,7 +84,7 @@ describe('faults of requests', () => {
     expect(await connection.send(listGroupsApi, {})).toMatchObject({ groups: [], throttleTimeMs: 1 })
   })
 
-  test('an answer that cannot be encoded fails the close, so that the test does not pass by accident', async () => {
+  test('a response that cannot be encoded fails the close, so that the test does not pass by accident', async () => {
     const kafka = await startBroker()
     kafka.faults.answer('ListGroups', { groups: 7 as never })
     const response = await (await connectionTo(kafka)).send(listGroupsApi, {})
@@ -92,7 +92,7 @@ describe('faults of requests', () => {
     await expect(kafka.close()).rejects.toThrow('an answer of a fault failed')
   })
 
-  test('misspelt names are refused', async () => {
+  test('misspelt names are rejected', async () => {
     await using kafka = await startBroker()
     expect(() => kafka.faults.drop('offset_commit' as never)).toThrow("did you mean 'OffsetCommit'?")
     expect(() => kafka.requests('Nothing' as never)).toThrow('is not a Kafka API')
@@ -103,7 +103,7 @@ describe('faults of requests', () => {
   })
 })
 
-test('a full disk refuses writes until it is freed', async () => {
+test('a full disk rejects writes until it is freed', async () => {
   await using kafka = await startBroker({ topics: ['orders'] })
   await using client = await clientOf(kafka)
   await client.produce('orders', [{ value: 'a' }])
@@ -115,7 +115,7 @@ test('a full disk refuses writes until it is freed', async () => {
   await kafka.topic('orders').expectRecords(['a', 'c'])
 })
 
-test.each(['classic', 'consumer'] as const)('an expired member of a %s group joins anew', async (groupProtocol) => {
+test.each(['classic', 'consumer'] as const)('an expired member of a %s group rejoins', async (groupProtocol) => {
   await using kafka = await startBroker({ topics: ['orders'], timeout })
   await using client = await clientOf(kafka)
   const beat = groupProtocol === 'classic' ? { heartbeatIntervalMs: 50 } : {}
@@ -152,7 +152,7 @@ test.each([
   await kafka.topic('bills').expectRecords(['aborted', 'after'], { isolation: 'read-uncommitted' })
 })
 
-test('a cluster moves leaders and coordinators, loses a leader, and lets weeks pass', async () => {
+test('a cluster moves leaders and coordinators, loses a leader, and advances time by weeks', async () => {
   await using kafka = await startCluster({ topics: ['orders'], timeout })
   await using client = await clientOf(kafka)
   const orders = kafka.topic('orders')

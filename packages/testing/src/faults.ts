@@ -7,7 +7,17 @@ import { only, type TestContext } from './test-context.ts'
 import { describeGroup } from './topics/test-group.ts'
 import { until } from './waiting.ts'
 
-/** Everything that a test can break: single requests, connections, leaders, sessions, transactions and disks. */
+/**
+ * Injects faults into a test cluster: requests, connections, leaders, sessions, transactions and disks.
+ *
+ * @example
+ * ```ts
+ * import { startBroker } from '@ottla/testing'
+ *
+ * await using kafka = await startBroker({ topics: ['orders'] })
+ * kafka.faults.fail('Produce', 'NOT_LEADER_OR_FOLLOWER', { times: 2, topic: 'orders' })
+ * ```
+ */
 export class Faults extends RequestFaults {
   readonly #context: TestContext
 
@@ -22,22 +32,23 @@ export class Faults extends RequestFaults {
     for (const broker of this.#brokers(brokerId)) broker.disconnectClients()
   }
 
-  /** Writes fail with KAFKA_STORAGE_ERROR until `freeDisk`. */
+  /** Makes writes fail with KAFKA_STORAGE_ERROR until `freeDisk`, on one broker or on all. */
   fillDisk(brokerId?: number): void {
     for (const broker of this.#brokers(brokerId)) broker.isDiskFull = true
   }
 
+  /** Undoes `fillDisk`, on one broker or on all. */
   freeDisk(brokerId?: number): void {
     for (const broker of this.#brokers(brokerId)) broker.isDiskFull = false
   }
 
-  /** Cancels waiting request faults and frees the disks. Stopped brokers stay stopped. */
+  /** Cancels pending request faults and frees the disks. Stopped brokers stay stopped. */
   override clear(): void {
     super.clear()
     this.freeDisk()
   }
 
-  /** Kills the leader of a partition, and resolves with that broker when another one leads. */
+  /** Kills the leader of a partition. Resolves with the killed broker once another one is the leader. */
   async loseLeader(topic: string, partition = 0): Promise<TestBroker> {
     const { leader } = await this.#withSuccessor(topic, partition)
     const broker = this.#context.broker(leader)
@@ -46,7 +57,7 @@ export class Faults extends RequestFaults {
     return broker
   }
 
-  /** Hands a partition to another replica, and resolves with the new leader. All brokers keep running. */
+  /** Moves a partition's leadership to another replica, and resolves with the new leader. All brokers keep running. */
   async moveLeader(topic: string, partition = 0, brokerId?: number): Promise<TestBroker> {
     const { leader, replicas, successor } = await this.#withSuccessor(topic, partition)
     const next = brokerId ?? successor
@@ -73,7 +84,7 @@ export class Faults extends RequestFaults {
         ? (['group', of.groupId, '__consumer_offsets'] as const)
         : (['transaction', of.transactionalId, '__transaction_state'] as const)
     const client = await this.#context.client()
-    // The first look for a coordinator creates the internal topic.
+    // The first coordinator lookup creates the internal topic.
     await client.retrying(() => client.cluster.coordinator(kind, key))
     const { partitions } = await client.retrying(() => client.topic(topic, { fresh: true }))
     return this.moveLeader(topic, coordinatorPartition(key, partitions.length))

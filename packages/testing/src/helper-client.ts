@@ -9,7 +9,10 @@ export {
   metadataApi,
 } from '@ottla/protocol/messages'
 
-/** The client behind `topic`, `group` and the faults. It is a module of its own, so that a bare broker does not load it. */
+/**
+ * Creates the client used by `topic`, `group` and the faults. It is in a separate module, so that tests which use only
+ * the broker do not load it.
+ */
 export function helperClient(bootstrapServers: readonly string[], platform: ClientPlatform): Client {
   return new Client({
     bootstrapServers,

@@ -14,7 +14,7 @@ test('an expectation waits for records that come later', async () => {
   await expect(late).not.toContainRecord({ value: { total: 8 } })
 })
 
-test('a failure shows what came instead', async () => {
+test('a failure shows the actual records', async () => {
   const orders = kafka.topic('orders')
   await orders.produce([
     { key: 'a', value: 'one\u001b' },
@@ -43,7 +43,7 @@ test('a failure shows what came instead', async () => {
   await expect(orders.produce({ total: 7 } as never)).rejects.toThrow('an object with a value')
 })
 
-test('order counts within a partition only', async () => {
+test('order matters only within a partition', async () => {
   const spread = kafka.topic('spread', { partitions: 2 })
   await spread.produce({ partition: 1, value: 'a' }, { partition: 0, value: 'b' }, { partition: 1, value: 'c' })
   await expect(spread).toHaveRecords(['a', 'b', 'c'], now)
@@ -69,7 +69,7 @@ test('bytes, tombstones and serdes', async () => {
   expect((await typed.expectRecord({ key: 'a' })).value?.total).toBe(7)
 })
 
-test('a jump of the clock compacts a topic', async () => {
+test('advancing the clock compacts a topic', async () => {
   const settings = { 'cleanup.policy': 'compact', 'max.compaction.lag.ms': 3_600_000 }
   const prices = kafka.topic('prices', { settings })
   await prices.produce({ key: 'a', value: 1 }, { key: 'a', value: 2 })

@@ -7,20 +7,26 @@ import { counted, listed, shown } from './topics/test-record.ts'
 import { type ExpectRecordsOptions, type ReadOptions, TestTopic } from './topics/test-topic.ts'
 import { type Condition, failureText, settle, type WaitOptions } from './waiting.ts'
 
+/** Options of `toHaveReceived`. */
 export interface ReceivedOptions extends RequestFilter, WaitOptions {
-  /** Exactly this many; by default at least one. */
+  /** The exact number of requests to expect. The default is at least one. */
   readonly times?: number
 }
 
-/** Each matcher waits for its condition, so it must be awaited. With `.not` it waits for the opposite. */
+/**
+ * Asynchronous matchers for jest and vitest. Each waits for its condition, or with `.not` for the opposite, so it must
+ * be awaited.
+ */
 export interface KafkaMatchers {
-  /** Of a topic: it holds exactly these records, or this many. */
+  /** Expects a topic to contain exactly these records, or this many. */
   toHaveRecords(expected: number | readonly RecordPattern[], options?: ExpectRecordsOptions): Promise<void>
-  /** Of a topic: it holds such a record among others. */
+  /** Expects a topic to contain a matching record, among any others. */
   toContainRecord(pattern: RecordPattern, options?: ReadOptions & WaitOptions): Promise<void>
-  /** Of a group: it has committed every record of its partitions, or as a share group has finished each. */
+  /**
+   * Expects a group to have committed every record of its partitions, or a share group to have finished every record.
+   */
   toBeCaughtUp(options?: WaitOptions): Promise<void>
-  /** Of a Kafka: clients have sent requests of this API. */
+  /** Expects a `TestKafka` to have received client requests of this API. */
   toHaveReceived(api: ApiName, options?: ReceivedOptions): Promise<void>
 }
 
@@ -35,7 +41,10 @@ type Matcher<Name extends keyof KafkaMatchers> = (
   ...args: Parameters<KafkaMatchers[Name]>
 ) => Promise<MatcherResult>
 
-/** For `expect.extend`. Importing `@ottla/testing/vitest` or `@ottla/testing/jest` does that, and adds the types. */
+/**
+ * The matchers for `expect.extend`. Importing `@ottla/testing/vitest` or `@ottla/testing/jest` registers them and adds
+ * their types.
+ */
 export const matchers: { readonly [Name in keyof KafkaMatchers]: Matcher<Name> } = {
   async toHaveRecords(received, expected, options) {
     if (!(received instanceof TestTopic)) throw wrongSubject('toHaveRecords', "kafka.topic('name')")

@@ -6,44 +6,49 @@ import { LEVELS } from './machine/log-book.ts'
 /** Settings under Kafka's names. */
 export type Settings = Readonly<Record<string, string | number | boolean>>
 
+/** The options with which a test topic is created. */
 export interface TopicOptions {
-  /** `num.partitions` by default, which is 1. */
+  /** The partition count. The default is the broker's `num.partitions`, which is 1. */
   readonly partitions?: number
   readonly replicationFactor?: number
-  /** Such as `{ 'cleanup.policy': 'compact' }`. */
+  /** Topic settings, such as `{ 'cleanup.policy': 'compact' }`. */
   readonly settings?: Settings
 }
 
-/** A rule of `@ottla/client`. It allows by default, and a principal without a type is a user. */
+/**
+ * An ACL in the form of `@ottla/client`. The permission defaults to `allow`, and a principal without a type is a user.
+ */
 export type TestAcl = Omit<NewAcl, 'permission'> & { readonly permission?: 'allow' | 'deny' }
 
+/** Options of `startBroker`. */
 export interface BrokerOptions {
   /** Topics to create at the start: names, or names with a partition count or options. */
   readonly topics?: readonly string[] | Readonly<Record<string, number | TopicOptions>>
   /** Broker settings, such as `{ 'auto.create.topics.enable': false }`. */
   readonly settings?: Settings
-  /** Keeps the data in this folder, and finds it there at the next start. Without it, the data is in memory. */
+  /** A directory in which the data is kept across starts. By default the data is in memory. */
   readonly directory?: string
-  /** The port of the first broker; the others follow it. By default the system picks free ports. */
+  /** The port of the first broker; other brokers use the following ports. By default the OS picks free ports. */
   readonly port?: number
   /** The address to listen on; `127.0.0.1` by default. */
   readonly host?: string
-  /** The host that clients are told, where it differs from `host`. Clients in containers need it. */
+  /** The host that is advertised to clients, if it differs from `host`. Clients in containers need it. */
   readonly advertisedHost?: string
-  /** Clients need TLS, and with `'mutual'` a certificate too. `kafka.certificates()` has what they need. */
+  /** Requires TLS, and with `'mutual'` also a client certificate. Get both from `kafka.certificates()`. */
   readonly tls?: boolean | 'mutual'
-  /** Names and passwords. Clients must log in as one of these, by PLAIN or SCRAM. */
+  /** Passwords by user name. Clients must authenticate as one of these users, with PLAIN or SCRAM. */
   readonly users?: Readonly<Record<string, string>>
-  /** Clients may do only what these rules allow. */
+  /** Enables authorization, so that clients may do only what these ACLs allow. */
   readonly acls?: readonly TestAcl[]
   /** Prints the brokers' log from this level up to standard error. Nothing is printed by default. */
   readonly log?: LogLevel
-  /** How long expectations wait. The default of 4 s is below the time limit of jest and vitest. */
+  /** How long expectations wait. The default of 4 s is below the test timeout of jest and vitest. */
   readonly timeout?: Duration
 }
 
+/** Options of `startCluster`. */
 export interface ClusterOptions extends BrokerOptions {
-  /** 3 by default. */
+  /** The number of brokers. Default: 3. */
   readonly brokers?: number
 }
 
@@ -63,7 +68,7 @@ const NAMES = [
   'acls',
 ]
 
-/** Plain JavaScript has no compiler that finds a misspelt option. */
+/** Rejects unknown option names, since plain JavaScript has no compiler to catch typos. */
 export function checkNames(what: string, options: object, known: readonly string[]): void {
   const unknown = Object.keys(options).find((name) => !known.includes(name))
   if (unknown !== undefined) throw new TypeError(`${what} has no '${unknown}'; it takes ${known.join(', ')}`)
@@ -83,10 +88,10 @@ export function checkOptions(options: ClusterOptions, more: readonly string[]): 
 
 function checkRange(name: string, value: number, min: number, max: number): void {
   if (Number.isInteger(value) && value >= min && value <= max) return
-  throw new TypeError(`${name} must be a whole number from ${min} to ${max}, not ${JSON.stringify(value)}`)
+  throw new TypeError(`${name} must be an integer from ${min} to ${max}, not ${JSON.stringify(value)}`)
 }
 
-export function textsOf(settings: Settings = {}): Record<string, string> {
+export function stringifySettings(settings: Settings = {}): Record<string, string> {
   return Object.fromEntries(Object.entries(settings).map(([name, value]) => [name, String(value)]))
 }
 

@@ -6,7 +6,7 @@ import type { TestKafka } from './test-kafka.ts'
 const timeout = '1m'
 const mayWrite = { principal: 'ann', operation: 'write', resourceType: 'topic', resourceName: 'orders' } as const
 
-/** Writes with a client of another make. */
+/** Produces records with KafkaJS, as an independent client. */
 async function write(kafka: TestKafka, login: Pick<KafkaConfig, 'ssl' | 'sasl'>, partitions = [0]): Promise<void> {
   const patience = { connectionTimeout: 60_000, authenticationTimeout: 60_000, retry: { retries: 0 } }
   const client = new Kafka({ brokers: kafka.brokers, logLevel: logLevel.NOTHING, ...patience, ...login })
@@ -19,7 +19,7 @@ async function write(kafka: TestKafka, login: Pick<KafkaConfig, 'ssl' | 'sasl'>,
   }
 }
 
-it('wants TLS and a password, also after a restart, and still records requests', async () => {
+it('requires TLS and a password, even after a restart, and still records requests', async () => {
   const password = 'a "quoted"; \\ one'
   await using kafka = await startBroker({ tls: true, users: { ann: password }, topics: ['orders'], timeout })
   const ssl = kafka.certificates()
@@ -35,7 +35,7 @@ it('wants TLS and a password, also after a restart, and still records requests',
   expect(kafka.requests('Produce')).toHaveLength(2)
 })
 
-it('takes the user from a certificate, and holds it to the ACLs', async () => {
+it('takes the user from a certificate and applies the ACLs', async () => {
   await using kafka = await startBroker({ tls: 'mutual', acls: [mayWrite], topics: ['orders'], timeout })
   await write(kafka, { ssl: kafka.certificates('ann') })
   await expect(write(kafka, { ssl: kafka.certificates('bob') })).rejects.toThrow('Not authorized')
@@ -55,6 +55,6 @@ it.each([
   [{ tls: 'yes' }, 'tls must be'],
   [{ users: ['ann'] }, 'names with their passwords'],
   [{ tls: true, acls: [mayWrite] }, 'acls need clients with a name'],
-])('refuses %j', async (options, message) => {
+])('rejects %j', async (options, message) => {
   await expect(startBroker(options as never)).rejects.toThrow(message)
 })

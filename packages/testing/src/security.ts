@@ -4,14 +4,15 @@ import { CLIENT_LISTENER, LOOPBACK } from './machine/node-settings.ts'
 import type { BrokerOptions, Settings } from './options.ts'
 import type { TestContext } from './test-context.ts'
 
-/** As PEM, under the names of Node's `tls.connect` and of the option `ssl` of KafkaJS. */
+/** Client TLS options in PEM, named as in Node's `tls.connect` and the `ssl` option of KafkaJS. */
 export interface TestCertificates {
-  /** The authority of the brokers' certificate. */
+  /** The CA certificate that signed the brokers' certificate. */
   readonly ca: string
   readonly cert?: string
   readonly key?: string
 }
 
+/** A value of Kafka's `security.protocol`. */
 export type SecurityProtocol = 'PLAINTEXT' | 'SSL' | 'SASL_PLAINTEXT' | 'SASL_SSL'
 
 const SCRAM = ['SCRAM-SHA-256', 'SCRAM-SHA-512'] as const
@@ -27,7 +28,7 @@ const ANY_RULE = {
 }
 const OF_LISTENER = `listener.name.${CLIENT_LISTENER.toLowerCase()}.`
 
-/** TLS, logins and ACLs of the listener for clients. The helpers use another listener, as a super user. */
+/** The TLS, SASL and ACL setup of the client listener. Test helpers use another listener, as a super user. */
 export class TestSecurity {
   readonly #options: BrokerOptions
   #authority: TestAuthority | undefined
@@ -51,7 +52,7 @@ export class TestSecurity {
     return tls ? 'SASL_SSL' : 'SASL_PLAINTEXT'
   }
 
-  /** The passwords for PLAIN, which need no quoting here as they would in a JAAS text. */
+  /** The password check for PLAIN. A callback avoids the quoting that a JAAS string would need. */
   get authentication() {
     const { users } = this.#options
     return (
@@ -62,7 +63,7 @@ export class TestSecurity {
     )
   }
 
-  /** For every node, before it starts. */
+  /** Returns the security settings that every node starts with. */
   async settings(): Promise<Settings> {
     const { tls, users, acls } = this.#options
     return {
@@ -114,7 +115,7 @@ export class TestSecurity {
 
   async #tlsSettings(): Promise<Settings> {
     const { tls, host = LOOPBACK, advertisedHost = host } = this.#options
-    // Loaded late: most tests use no TLS.
+    // Imported lazily, because most tests do not use TLS.
     this.#authority = new (await import('@ottla/platform/testing')).TestAuthority()
     const hosts = [...new Set(['localhost', LOOPBACK, advertisedHost])]
     const { certificate, key } = this.#authority.issue({ name: 'broker', hosts })

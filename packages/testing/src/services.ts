@@ -2,22 +2,25 @@ import type { Client } from '@ottla/client'
 import type { AnyPlugin, RunningWorker } from '@ottla/connect/worker'
 import type { Platform } from '@ottla/platform'
 import { LOOPBACK } from './machine/node-settings.ts'
-import { type Settings, textsOf } from './options.ts'
+import { type Settings, stringifySettings } from './options.ts'
 
+/** Options of the Connect worker that `startPlatform` starts. */
 export interface ConnectOptions {
-  /** Connectors, transforms and converters beside the built-in ones and the file connectors. */
+  /** Connectors, transforms and converters in addition to the built-in ones and the file connectors. */
   readonly plugins?: readonly AnyPlugin[]
   /** Worker settings. Keys and values are JSON without schemas by default. */
   readonly settings?: Settings
 }
 
+/** The schema registry of a test. */
 export interface TestRegistry {
-  /** For `schema.registry.url`. */
+  /** The registry's URL, for `schema.registry.url`. */
   readonly url: string
 }
 
+/** The Connect worker of a test. */
 export interface TestConnect {
-  /** The REST API. */
+  /** The URL of the worker's REST API. */
   readonly url: string
   /** Creates or updates a connector. Rejects with the worker's reason if the settings are invalid. */
   putConnector(name: string, settings: Settings): Promise<void>
@@ -27,7 +30,7 @@ interface Stoppable {
   stop(): Promise<void>
 }
 
-/** The modules are loaded only here: most tests want a broker alone, and start faster without them. */
+/** Starts a schema registry. Its module is imported lazily, because most tests need only a broker. */
 export async function startRegistry(client: Client, { clock, logger }: Platform): Promise<TestRegistry & Stoppable> {
   const { SchemaRegistryServer } = await import('@ottla/schema-registry')
   const server = await SchemaRegistryServer.start({ client, listeners: [{ host: LOOPBACK, port: 0 }], clock, logger })
@@ -45,7 +48,7 @@ export async function startConnect(
     [`${part}.converter.schemas.enable`]: false,
     ...(registryUrl !== undefined && { [`${part}.converter.schema.registry.url`]: registryUrl }),
   })
-  const properties = textsOf({
+  const properties = stringifySettings({
     'bootstrap.servers': bootstrap,
     listeners: `http://${LOOPBACK}:0`,
     'offset.flush.interval.ms': 200,
@@ -61,7 +64,7 @@ export async function startConnect(
   return {
     url: worker.url,
     async putConnector(name, connector) {
-      await worker.herder.putConnector(name, textsOf(connector))
+      await worker.herder.putConnector(name, stringifySettings(connector))
     },
     stop: () => worker.stop(),
   }

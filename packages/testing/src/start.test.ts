@@ -14,7 +14,7 @@ function folder(): string {
 }
 
 describe('startBroker', () => {
-  test('serves KafkaJS, and sees what it produces and commits', async () => {
+  test('serves KafkaJS and records what it produces and commits', async () => {
     await using kafka = await startBroker({ topics: { orders: 2 }, timeout })
     const client = new Kafka({ brokers: kafka.brokers, clientId: 'shop', logLevel: logLevel.NOTHING })
     const producer = client.producer({ createPartitioner: Partitioners.DefaultPartitioner })
@@ -34,7 +34,7 @@ describe('startBroker', () => {
     expect(seen.sort()).toEqual(['second', '{"total":7}'])
   })
 
-  test('brokers side by side share nothing', async () => {
+  test('concurrent brokers share nothing', async () => {
     const all = await Promise.all(Array.from({ length: 10 }, () => startBroker()))
     await Promise.all(all.map((kafka, index) => kafka.topic('t').produce(`${index}`)))
     const values = await Promise.all(all.map(async (kafka) => (await kafka.topic('t').records()).map((r) => r.value)))
@@ -54,7 +54,7 @@ describe('startBroker', () => {
     expect(await orders.snapshot()).toBe("0@0 value='a'\n0@1 value='b'")
   })
 
-  test('finds its data in a folder again, and keeps a second broker out of it', async () => {
+  test('reloads its data from a directory, and locks out a second broker', async () => {
     const directory = folder()
     const first = await startBroker({ directory })
     const { clusterId } = first
@@ -82,17 +82,17 @@ describe('startBroker', () => {
     [{ topics: ['not valid'] }, 'not valid'],
     [{ port: -1 }, 'port must be'],
     [{ timeout: '5 minutes' }, 'not a valid duration'],
-  ])('refuses %j', async (options, message) => {
+  ])('rejects %j', async (options, message) => {
     await expect(startBroker(options as never)).rejects.toThrow(message)
   })
 
-  test('names a port that is taken', async () => {
+  test('reports a port that is in use', async () => {
     await using kafka = await startBroker()
     await expect(startBroker({ port: kafka.broker().port })).rejects.toThrow(`${kafka.broker().port}: address-in-use`)
   })
 })
 
-test('a cluster finds its data in a folder again', async () => {
+test('a cluster reloads its data from a directory', async () => {
   const options = { brokers: 2, directory: folder(), timeout } as const
   const first = await startCluster(options)
   await first.topic('orders').produce('kept')

@@ -2,17 +2,17 @@ import type { Client } from '@ottla/client'
 import type { Duration } from './duration.ts'
 import type { TestNode } from './machine/test-node.ts'
 
-/** What topics, groups and faults need of the running brokers. */
+/** The access to the running brokers that topics, groups and faults need. */
 export interface TestContext {
   /** How long expectations wait by default. */
   readonly timeout: Duration
-  /** The helpers' own client. Its requests are not recorded and meet no request faults. */
+  /** Returns the helpers' own client, whose requests are neither recorded nor subject to faults. */
   client(): Promise<Client>
   brokers(): readonly TestNode[]
   broker(id: number): TestNode
 }
 
-/** The value of a single outcome of the admin client; throws its error. */
+/** Returns the single outcome of an admin call, or throws its error. */
 export function only<Outcome extends { readonly error: Error | undefined }>([outcome]: readonly Outcome[]) {
   if (outcome!.error !== undefined) throw outcome!.error
   return outcome as Extract<Outcome, { readonly error: undefined }>

@@ -4,7 +4,7 @@ import { NodeDisk, NodeNetwork, NodeRandom, NodeWorkers } from '@ottla/platform/
 import { untilAllBrokersSee } from './broker-views.ts'
 import { Faults } from './faults.ts'
 import { LogBook, type LogLine } from './machine/log-book.ts'
-import { NodeLife } from './machine/node-life.ts'
+import { NodeIncarnation } from './machine/node-incarnation.ts'
 import { addressOf } from './machine/node-settings.ts'
 import { Nodes } from './machine/nodes.ts'
 import { MovableClock, type TestClock } from './machine/test-clock.ts'
@@ -24,8 +24,9 @@ import type { TestContext } from './test-context.ts'
 import { TestGroup } from './topics/test-group.ts'
 import { type NewRecord, TestTopic } from './topics/test-topic.ts'
 
+/** Options of `startPlatform` and `useKafka`. */
 export interface PlatformOptions extends ClusterOptions {
-  /** 1 by default. */
+  /** The number of brokers. Default: 1. */
   readonly brokers?: number
   /** Starts a schema registry. */
   readonly registry?: boolean
@@ -33,19 +34,19 @@ export interface PlatformOptions extends ClusterOptions {
   readonly connect?: boolean | ConnectOptions
 }
 
-/** The Kafka of a test: one broker or a cluster, in this process. */
+/** A running test broker or cluster in this process, with helpers for topics, groups, requests and faults. */
 export class TestKafka implements AsyncDisposable {
   readonly faults: Faults
   readonly #options: PlatformOptions
   readonly #clock = new MovableClock()
   readonly #requests = new RecordedRequests()
-  /** Cancels the timers of the helpers' client at the end. */
-  readonly #helperLife = new NodeLife()
+  /** Owns the timers of the helpers' client, so that they are cancelled on close. */
+  readonly #helperIncarnation = new NodeIncarnation()
   readonly #logBook: LogBook
   readonly #security: TestSecurity
   readonly #nodes: Nodes
   readonly #context: TestContext
-  /** Undone in reverse by `close`. */
+  /** The functions that stop the registry and Connect. `close` calls them in reverse order. */
   readonly #stops: (() => Promise<void>)[] = []
   #state: 'new' | 'running' | 'closed' = 'new'
   #starting: Promise<void> | undefined
@@ -79,12 +80,12 @@ export class TestKafka implements AsyncDisposable {
     })
   }
 
-  /** `127.0.0.1:PORT`, with commas between several, for `bootstrap.servers`. */
+  /** The brokers' addresses as a comma-separated string, for `bootstrap.servers`. */
   get bootstrapServers(): string {
     return this.brokers.join()
   }
 
-  /** The same as an array, for the `brokers` of KafkaJS. */
+  /** The brokers' addresses as an array, for the `brokers` option of KafkaJS. */
   get brokers(): string[] {
     return this.#running().brokers.map(({ host, port }) => addressOf(host, port))
   }
@@ -93,12 +94,12 @@ export class TestKafka implements AsyncDisposable {
     return this.#running().clusterId
   }
 
-  /** For `security.protocol`; it follows from the options `tls` and `users`. */
+  /** The `security.protocol` for clients, as determined by the options `tls` and `users`. */
   get securityProtocol(): SecurityProtocol {
     return this.#security.protocol
   }
 
-  /** What a client needs for TLS: the authority, and with a name a new certificate of that user. */
+  /** Returns a client's TLS options: the CA and, if a user is given, a new certificate for that user. */
   certificates(user?: string): TestCertificates {
     this.#running()
     return this.#security.certificates(user)
@@ -125,34 +126,39 @@ export class TestKafka implements AsyncDisposable {
     return this.#connect
   }
 
-  /** Brokers are numbered from 1. */
+  /** Returns a broker by its id. Ids start at 1. */
   broker(id = 1): TestBroker {
     return this.#broker(id)
   }
 
-  /** A topic by its name, with text, bytes and JSON as keys and values. */
+  /** Returns a helper for a topic whose keys and values are strings, bytes or JSON. */
   topic(name: string, options?: TopicOptions): TestTopic
-  /** A topic of `@ottla/client`, whose serdes write and read the records. */
+  /** Returns a helper for a typed topic of `@ottla/client`, using its serdes. */
   topic<K, V>(topic: Topic<K, V>, options?: TopicOptions): TestTopic<K, V, NewRecord<K, V>>
   topic(topic: string | Topic<unknown, unknown>, options: TopicOptions = {}): TestTopic<unknown, unknown> {
     return new TestTopic(this.#context, topic, options)
   }
 
+  /** Returns a helper for a consumer group or share group, which need not exist yet. */
   group(id: string): TestGroup {
     return new TestGroup(this.#context, id)
   }
 
-  /** What clients have sent, oldest first: of one API, or of all. The requests of `topic` and `group` are not among them. */
+  /**
+   * Returns the requests that clients have sent, oldest first, for one API or all. Requests of the `topic` and `group`
+   * helpers are excluded.
+   */
   requests<Name extends ApiName = ApiName>(api?: Name, filter: RequestFilter<Name> = {}): RecordedRequest<Name>[] {
     checkNames('a request filter', filter, FILTER_NAMES)
     return this.#requests.of(api).filter((request) => fits(request, filter))
   }
 
+  /** Forgets the requests recorded so far. */
   clearRequests(): void {
     this.#requests.clear()
   }
 
-  /** Stops everything. It is bound, so `afterAll(kafka.close)` works. A second call does nothing. */
+  /** Stops everything. The method is bound, so `afterAll(kafka.close)` works. A second call does nothing. */
   readonly close = (): Promise<void> => {
     this.#closing ??= this.#close()
     return this.#closing
@@ -210,14 +216,14 @@ export class TestKafka implements AsyncDisposable {
     await Promise.allSettled([this.#starting])
     this.faults.clear()
     try {
-      // A registry or a worker would wait for a broker that is down.
+      // Restart stopped brokers first, because stopping the registry or a worker would wait for them.
       if (this.#stops.length > 0) await Promise.all(this.#nodes.brokers.map((broker) => broker.start()))
       for (const stop of this.#stops.reverse()) await stop()
     } finally {
       this.#state = 'closed'
-      // Without a flush: what a test has not awaited must not hold up its end.
+      // Close without flushing, so that writes which a test has not awaited cannot delay its end.
       await (await this.#client)?.cluster.close()
-      await this.#helperLife.end()
+      await this.#helperIncarnation.end()
       await this.#nodes.close()
     }
     if (this.#mistake !== undefined) {
@@ -244,7 +250,7 @@ export class TestKafka implements AsyncDisposable {
     this.#client ??= import('./helper-client.ts').then(({ helperClient }) =>
       helperClient(internalAddresses, {
         ...this.#platform('helper'),
-        clock: this.#helperLife.clock(this.#clock.steady),
+        clock: this.#helperIncarnation.clock(this.#clock.steady),
       }),
     )
     return this.#client

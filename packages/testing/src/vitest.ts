@@ -1,4 +1,4 @@
-// The declaration file keeps only this form of import, and needs one to extend vitest's types.
+// The declaration file needs an import of vitest to extend its types, and keeps only this form of import.
 import 'vitest'
 import { afterAll, beforeAll, expect } from 'vitest'
 import { type KafkaMatchers, matchers } from './matchers.ts'
@@ -12,7 +12,23 @@ declare module 'vitest' {
   interface Assertion<T = any> extends KafkaMatchers {}
 }
 
-/** Starts Kafka before the tests of a file or a `describe` block, and closes it after them. */
+/**
+ * Starts Kafka before the tests of a file or `describe` block, and closes it after them. Importing this module also
+ * registers the matchers.
+ *
+ * @example
+ * ```ts
+ * import { useKafka } from '@ottla/testing/vitest'
+ * import { expect, test } from 'vitest'
+ *
+ * const kafka = useKafka({ topics: ['orders'] })
+ *
+ * test('stores an order', async () => {
+ *   await kafka.topic('orders').produce('paid')
+ *   await expect(kafka.topic('orders')).toHaveRecords(['paid'])
+ * })
+ * ```
+ */
 export function useKafka(options?: PlatformOptions): TestKafka {
   return useKafkaWith(options, { beforeAll, afterAll })
 }

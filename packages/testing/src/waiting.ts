@@ -2,16 +2,17 @@ import { AssertionError } from 'node:assert'
 import { type Duration, millisecondsOf } from './duration.ts'
 import { realTime } from './machine/real-time.ts'
 
+/** Options of an expectation that waits. */
 export interface WaitOptions {
-  /** How long to wait; by default the `timeout` that the broker was started with. */
+  /** How long to wait. The default is the `timeout` option that the broker was started with. */
   readonly timeout?: Duration
 }
 
-/** One look at a condition. */
+/** The result of checking a condition once. */
 export interface Verdict<Value> {
   readonly holds: boolean
   readonly value: Value
-  /** What was expected and what was found. `isNot` asks for the words of the opposite expectation. */
+  /** Describes what was expected and what was found. `isNot` selects the wording of a negated expectation. */
   explain(isNot: boolean): string
 }
 
@@ -24,11 +25,11 @@ export interface Condition<Value> {
 const POLL_MS = 10
 const POLL_MAX_MS = 100
 
-/** Looks until the verdict is the wanted one or the time is over, and gives the last verdict. */
+/** Polls a condition until it has the wanted result or times out, and returns the last verdict. */
 export async function settle<Value>({ look, timeout }: Condition<Value>, wanted = true): Promise<Verdict<Value>> {
   const deadlineMs = realTime.monotonicMs() + millisecondsOf(timeout)
   for (let pauseMs = POLL_MS; ; pauseMs = Math.min(POLL_MAX_MS, pauseMs * 1.2)) {
-    // Decided before the look, so that a stalled machine still gets one look after the deadline.
+    // Decided before the check, so that a stalled machine still checks once after the deadline.
     const isLast = realTime.monotonicMs() >= deadlineMs
     const verdict = await look()
     if (verdict.holds === wanted || isLast) return verdict
@@ -46,7 +47,7 @@ export function failureText<Value>({ timeout }: Condition<Value>, verdict: Verdi
   return `${verdict.explain(isNot)}\n(waited ${millisecondsOf(timeout)} ms)`
 }
 
-/** For a step of the cluster's own, which only a broken setup never takes. */
+/** Waits for an internal step of the test cluster, which times out only if the setup is broken. */
 export function until(what: string, holds: () => Promise<boolean>): Promise<void> {
   const look = async () => ({ holds: await holds(), value: undefined, explain: () => `expected ${what}` })
   return expectThat({ timeout: '60s', look })

@@ -1,13 +1,13 @@
 import type { ListenOptions, Network, NetworkListener, Socket } from '@ottla/platform'
 
 /**
- * A port that stays ours while its broker is down, so that a parallel test cannot take it before the restart.
+ * A port that stays bound while its broker is down, so that a parallel test cannot take it before the restart.
  * Connections are reset in the meantime.
  */
 export class HeldPort {
-  /** Takes the connections while a broker runs. */
+  /** The running broker's connection handler, or undefined while it is down. */
   onConnection: ((socket: Socket) => void) | undefined
-  /** The certificates of the broker that has run last. */
+  /** The TLS options of the broker that last listened on the port. */
   tls: ListenOptions['tls']
   #listener!: NetworkListener
 
@@ -22,7 +22,10 @@ export class HeldPort {
     return this.#listener.port
   }
 
-  /** The port is free at once. The listener's promise would wait for a global timer, which may be faked. */
+  /**
+   * Frees the port immediately. The listener's promise is not awaited, because it depends on a global timer that may be
+   * faked.
+   */
   release(): void {
     void this.#listener.close()
   }

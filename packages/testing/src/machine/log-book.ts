@@ -1,6 +1,7 @@
 import { inspect } from 'node:util'
 import type { LogFields, Logger, LogLevel } from '@ottla/platform'
 
+/** One log entry of a test broker. */
 export interface LogLine {
   readonly level: LogLevel
   readonly message: string
@@ -10,7 +11,10 @@ export interface LogLine {
 export const LEVELS: readonly LogLevel[] = ['error', 'warn', 'info', 'debug', 'trace']
 const LINES_MAX = 1_000
 
-/** Keeps the last warnings and errors. With a level, it also keeps and prints the lines from that level up. */
+/**
+ * Keeps the most recent warnings and errors. If a level is given, it also keeps and prints all lines from that level
+ * up.
+ */
 export class LogBook {
   readonly lines: LogLine[] = []
   readonly #printed: LogLevel | undefined

@@ -1,11 +1,14 @@
 import { type BrokerConfig, parseBrokerConfig } from '@ottla/broker'
-import { type Settings, textsOf } from '../options.ts'
+import { type Settings, stringifySettings } from '../options.ts'
 
-/** Requests on this listener are recorded and can meet faults. Brokers and helpers use another one. */
+/**
+ * The listener for clients, whose requests are recorded and subject to faults. Brokers and test helpers use another
+ * one.
+ */
 export const CLIENT_LISTENER = 'PLAINTEXT'
 export const LOOPBACK = '127.0.0.1'
 
-/** What differs from Kafka's defaults, so that tests neither wait nor pay for a production cluster. */
+/** Overrides of Kafka's defaults that make test brokers quick to start and to react. */
 const TEST_DEFAULTS: Settings = {
   'group.initial.rebalance.delay.ms': 0,
   'group.min.session.timeout.ms': 100,
@@ -29,11 +32,11 @@ const TEST_DEFAULTS: Settings = {
 const CLUSTER_DEFAULTS: Settings = {
   'broker.session.timeout.ms': 600_000,
   'broker.heartbeat.interval.ms': 250,
-  // A leader that a test has moved stays where it is.
+  // Keeps a leader where a test has moved it.
   'auto.leader.rebalance.enable': false,
 }
 
-/** Settings that the layout of the nodes decides, with the option to use instead. */
+/** Settings that the test cluster sets itself, each with the option to use instead. */
 const OWN_SETTINGS: ReadonlyMap<string, string> = new Map([
   ['listeners', 'host and port'],
   ['advertised.listeners', 'advertisedHost'],
@@ -64,7 +67,7 @@ export function configOf(layout: NodeLayout, settings: Settings = {}): BrokerCon
     if (name in settings) throw new TypeError(`a test broker sets ${name} itself: use the option ${option}`)
   }
   const copies = Math.min(3, layout.brokerCount)
-  const texts = textsOf({
+  const texts = stringifySettings({
     ...TEST_DEFAULTS,
     ...(layout.brokerCount > 1 && CLUSTER_DEFAULTS),
     'default.replication.factor': copies,

@@ -14,7 +14,7 @@ import { QuickFailover } from './quick-failover.ts'
 import type { MovableClock } from './test-clock.ts'
 import { TestNode } from './test-node.ts'
 
-/** A cluster has a controller of its own, so that a test can lose any number of brokers. */
+/** The node id of a cluster's dedicated controller, which lets a test kill any number of brokers. */
 const CONTROLLER_ID = 1_000
 
 export interface NodesParts {
@@ -22,14 +22,14 @@ export interface NodesParts {
   readonly security: TestSecurity
   readonly clock: MovableClock
   readonly logBook: LogBook
-  /** Gets the requests of clients. */
+  /** Intercepts the requests of clients. */
   readonly onRequest: (request: InterceptedRequest, brokerId: number) => unknown
 }
 
-/** The nodes of a test with their ports and folders. */
+/** The nodes of a test, with their ports and data directories. */
 export class Nodes {
   readonly brokers: TestNode[] = []
-  /** The addresses that skip recording and faults. */
+  /** The listener addresses that bypass request recording and faults. */
   readonly internalAddresses: string[] = []
   clusterId = ''
   readonly #parts: NodesParts
@@ -60,7 +60,7 @@ export class Nodes {
     const folderOf = (id: number) => join(this.#folder ?? '/data', isAlone ? '' : `node-${id}`)
     const controllerId = isAlone ? 1 : CONTROLLER_ID
     this.clusterId = (this.#folder && (await clusterIdIn(folderOf(controllerId)))) ?? newUuid(new NodeRandom())
-    // Fixed ports first, before the system can pick one of them.
+    // Bind the fixed ports first, so that the OS cannot hand one out as an ephemeral port.
     const clientPorts: HeldPort[] = []
     for (let index = 0; index < brokerCount; index++)
       clientPorts.push(await this.#hold(host, port && port + index, Boolean(options.tls)))
@@ -84,7 +84,7 @@ export class Nodes {
     this.#isStarted = true
   }
 
-  /** Data in a folder is left clean. Data in memory is just dropped, which is faster. */
+  /** Stops all nodes: cleanly if their data is on disk, and otherwise by killing them, which is faster. */
   async close(): Promise<void> {
     try {
       if (this.#folder !== undefined && this.#isStarted) {

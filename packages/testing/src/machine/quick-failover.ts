@@ -5,8 +5,8 @@ import { LOOPBACK } from './node-settings.ts'
 import { realTime } from './real-time.ts'
 
 /**
- * Tells the controller that a broker is dead, in place of a session timeout. Sessions can then be long, so that a busy
- * machine or a breakpoint does not move leaders, and a test still does not wait for a failover.
+ * Reports a dead broker to the controller instead of waiting for its session to expire. Sessions can then be long, so
+ * that a busy machine or a breakpoint does not move leaders, while failover stays fast.
  */
 export class QuickFailover {
   readonly #network: Network
@@ -19,18 +19,18 @@ export class QuickFailover {
     this.#controllerPort = controllerPort
   }
 
-  /** Handles a request between nodes. */
+  /** Handles an inter-node request and remembers each broker's last heartbeat. */
   handle(request: InterceptedRequest): unknown {
     if (request.api.name === 'BrokerHeartbeat') {
       const heartbeat = request.body as BrokerHeartbeatRequest
-      // A heartbeat that was still on its way would bring the dead broker back.
+      // A heartbeat still in flight would unfence the dead broker.
       if (this.#deadEpochs.has(heartbeat.brokerEpoch) && !heartbeat.wantFence) request.disconnect()
       this.#lastHeartbeats.set(heartbeat.brokerId, heartbeat)
     }
     return request.handle()
   }
 
-  /** Sends a last heartbeat in the broker's name, which asks to be fenced. */
+  /** Sends a final heartbeat on behalf of a dead broker, asking the controller to fence it. */
   async fence(brokerId: number): Promise<void> {
     const last = this.#lastHeartbeats.get(brokerId)
     if (last === undefined) return

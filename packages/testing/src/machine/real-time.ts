@@ -2,13 +2,13 @@ import { performance } from 'node:perf_hooks'
 import timers from 'node:timers'
 import { type Clock, sleepOn, type Timer } from '@ottla/platform'
 
-// Taken when the module loads, and not from the globals, which the fake timers of a test runner replace.
+// Captured from node:timers at load time, because a test runner's fake timers replace the globals.
 const { setTimeout, clearTimeout, setImmediate } = timers
 const monotonicMs = performance.now.bind(performance)
-/** A faked `Date` has its clock as a property. */
+/** The real wall clock. A `Date` that is already faked is recognized by its `clock` property. */
 const now = 'clock' in Date ? () => Math.floor(performance.timeOrigin + monotonicMs()) : Date.now
 
-/** Node takes a longer delay for 1 ms. */
+/** The longest delay that `setTimeout` supports. Node treats longer ones as 1 ms. */
 const LONGEST_DELAY_MS = 2 ** 31 - 1
 
 function setTimer(delayMs: number, callback: () => void, options?: { readonly holdsProcess?: boolean }): Timer {
@@ -18,7 +18,7 @@ function setTimer(delayMs: number, callback: () => void, options?: { readonly ho
     handle = setTimeout(ring, Math.min(Math.ceil(leftMs), LONGEST_DELAY_MS))
     if (!options?.holdsProcess) handle.unref()
   }
-  // Node may call back a little early.
+  // Node's timers may fire slightly early.
   const ring = () => (monotonicMs() < dueMs ? arm(dueMs - monotonicMs()) : callback())
   arm(delayMs)
   return { cancel: () => clearTimeout(handle) }

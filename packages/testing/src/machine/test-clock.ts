@@ -2,12 +2,12 @@ import { type Clock, sleepOn, type Timer } from '@ottla/platform'
 import { type Duration, millisecondsOf } from '../duration.ts'
 import { nextTurn, realTime } from './real-time.ts'
 
-/** The time of the brokers. It runs like the machine's, and a test can move it forward. */
+/** The brokers' clock. It runs in real time, and a test can move it forward. */
 export interface TestClock {
   /** Milliseconds since the Unix epoch. */
   now(): number
   /**
-   * Jumps forward. Sessions, transactions, retention and compaction that are due by then start to expire.
+   * Moves the clock forward. Session and transaction timeouts, retention and compaction that become due are triggered.
    * The clocks of clients do not move.
    */
   advance(duration: Duration): Promise<void>
@@ -19,12 +19,12 @@ interface Pending {
   readonly ring: () => void
 }
 
-/** Real time plus what a test has added. */
+/** Real time plus the offset that a test has added. */
 export class MovableClock implements Clock, TestClock {
   readonly #pending = new Set<Pending>()
   #aheadMs = 0
 
-  /** The same date, with timers that a jump does not fire. Heartbeats between nodes run on it. */
+  /** A clock with the same date, but whose timers ignore jumps. Heartbeats between nodes use it. */
   readonly steady: Clock = { ...realTime, now: () => this.now() }
 
   now(): number {
@@ -68,7 +68,7 @@ export class MovableClock implements Clock, TestClock {
   async advance(duration: Duration): Promise<void> {
     this.#aheadMs += millisecondsOf(duration)
     for (const pending of [...this.#pending].sort((left, right) => left.dueMs - right.dueMs)) {
-      // An earlier callback may have cancelled it.
+      // An earlier callback may have cancelled this timer.
       if (!this.#pending.has(pending)) continue
       if (pending.dueMs <= this.monotonicMs()) pending.ring()
       else pending.arm()

@@ -2,10 +2,10 @@ import { Broker, type BrokerConfig, type BrokerOptions, type RequestInterceptor 
 import { type Disk, type Logger, MetricRegistry, type Network } from '@ottla/platform'
 import { NodeRandom, NodeWorkers } from '@ottla/platform/node'
 import type { HeldPort } from './held-port.ts'
-import { NodeLife } from './node-life.ts'
+import { NodeIncarnation } from './node-incarnation.ts'
 import type { MovableClock } from './test-clock.ts'
 
-/** One broker of a test. It keeps its address and its data through a stop or a kill. */
+/** One broker of a test. It keeps its address and its data when it is stopped or killed. */
 export interface TestBroker {
   readonly id: number
   readonly host: string
@@ -13,10 +13,11 @@ export interface TestBroker {
   readonly isRunning: boolean
   /** Shuts down cleanly. In a cluster, other brokers take over its partitions first. */
   stop(): Promise<void>
-  /** Like kill -9. In a cluster, the controller is told at once and elects other leaders. */
+  /** Kills the broker, like kill -9. In a cluster, the controller is notified immediately and elects new leaders. */
   kill(): Promise<void>
   /** Starts a broker that was stopped or killed, and resolves when it serves requests. */
   start(): Promise<void>
+  /** Stops the broker cleanly and starts it again. */
   restart(): Promise<void>
 }
 
@@ -24,16 +25,16 @@ export interface TestNodeParts {
   readonly config: BrokerConfig
   readonly authentication: BrokerOptions['authentication']
   readonly clusterId: string
-  /** Where clients reach it. */
+  /** The host at which clients reach the node. */
   readonly host: string
-  /** The first is the one for clients. */
+  /** The node's ports, starting with the client port. */
   readonly ports: readonly HeldPort[]
   readonly clock: MovableClock
   readonly disk: Disk
   readonly network: Network
   readonly logger: Logger
   readonly intercept: RequestInterceptor
-  /** Runs when the node is down, unless the whole test is over. */
+  /** Called when the node has gone down, except when the test cluster is closing. */
   readonly onDown: () => Promise<void> | undefined
 }
 
@@ -91,7 +92,7 @@ export class TestNode implements TestBroker {
   }
 
   disconnectClients(): void {
-    this.#run?.life.disconnect(this.port)
+    this.#run?.incarnation.disconnect(this.port)
   }
 
   close(): Promise<void> {
@@ -103,7 +104,7 @@ export class TestNode implements TestBroker {
     const run = this.#run
     if (run === undefined) return
     this.#run = undefined
-    this.#ending = run.life
+    this.#ending = run.incarnation
       .end()
       .then(() => (this.#isClosed ? undefined : this.#parts.onDown()))
       .catch((error: unknown) =>
@@ -114,22 +115,22 @@ export class TestNode implements TestBroker {
 
   #launch(): Run {
     const { config, authentication, clusterId, clock, disk, network, ports, logger, intercept } = this.#parts
-    const life = new NodeLife()
+    const incarnation = new NodeIncarnation()
     let onKilled!: (cause: Error) => void
     const killed = new Promise<Error>((resolve) => {
       onKilled = resolve
     })
     const broker = Broker.start({
       platform: {
-        clock: life.clock(clock.steady),
-        disk: life.disk(disk, () => this.isDiskFull),
-        network: life.network(network, ports),
+        clock: incarnation.clock(clock.steady),
+        disk: incarnation.disk(disk, () => this.isDiskFull),
+        network: incarnation.network(network, ports),
         random: new NodeRandom(),
         workers: new NodeWorkers(),
         metrics: new MetricRegistry(),
         logger,
       },
-      expiryClock: life.clock(clock),
+      expiryClock: incarnation.clock(clock),
       config,
       authentication,
       clusterId,
@@ -141,12 +142,12 @@ export class TestNode implements TestBroker {
         this.#end(error)
       },
     })
-    return { life, broker, killed, onKilled }
+    return { incarnation, broker, killed, onKilled }
   }
 }
 
 interface Run {
-  readonly life: NodeLife
+  readonly incarnation: NodeIncarnation
   readonly broker: Promise<Broker>
   /** The promises of a killed broker never settle, so callers race them with this one. */
   readonly killed: Promise<Error>

@@ -6,7 +6,9 @@ type Apis = { [Key in keyof Messages as Key extends `${infer Name}Api` ? Capital
 
 /** Kafka's name for an API, such as `'Produce'` or `'OffsetCommit'`. */
 export type ApiName = keyof Apis
+/** The decoded request type of an API. */
 export type RequestOf<Name extends ApiName> = Apis[Name] extends ApiSpec<infer Request, infer _> ? Request : never
+/** The decoded response type of an API. */
 export type ResponseOf<Name extends ApiName> = Apis[Name] extends ApiSpec<infer _, infer Response> ? Response : never
 
 export function checkApiName(name: string): void {

@@ -7,17 +7,17 @@ export interface RecordedRequest<Name extends ApiName = ApiName> {
   readonly version: number
   readonly clientId: string | null
   readonly brokerId: number
-  /** When the broker took it, by the broker's clock. */
+  /** The time at which the broker received the request, by the broker's clock. */
   readonly timeMs: number
-  /** The topics that it names, also where it names them by id. */
+  /** The names of the request's topics, even if it refers to them by id. */
   readonly topics: readonly string[]
   /** The decoded request, with Kafka's field names in camelCase. */
   readonly body: RequestOf<Name>
-  /** The fault that it met. */
+  /** The fault that was applied to the request, if any. */
   readonly fault?: 'fail' | 'delay' | 'drop' | 'answer' | 'disconnect' | 'cut'
 }
 
-/** Narrows the requests of an API. Every field that is given must fit. */
+/** Selects requests of an API. Every field that is given must match. */
 export interface RequestFilter<Name extends ApiName = ApiName> {
   readonly topic?: string
   readonly clientId?: string
@@ -37,7 +37,7 @@ export function fits<Name extends ApiName>(request: RecordedRequest<Name>, filte
   )
 }
 
-/** For each API, so that the fetches of an idle consumer do not push out what a test looks for. */
+/** The limits on recorded requests apply per API, so that an idle consumer's fetches do not evict other requests. */
 const COUNT_MAX = 10_000
 const BYTES_MAX = 32 * 1024 * 1024
 
@@ -74,7 +74,7 @@ export class RecordedRequests {
     return request
   }
 
-  /** Oldest first. */
+  /** Returns the recorded requests of one API or of all, oldest first. */
   of<Name extends ApiName>(api: Name | undefined): RecordedRequest<Name>[] {
     if (api !== undefined) checkApiName(api)
     return [...this.#byApi]
@@ -88,7 +88,7 @@ export class RecordedRequests {
   }
 }
 
-/** `structuredClone` would copy the whole buffer behind each view. */
+/** Deep-copies a request. `structuredClone` would copy the whole buffer behind each view. */
 function copyOf(value: unknown): unknown {
   if (typeof value !== 'object' || value === null) return value
   if (ArrayBuffer.isView(value)) return new Uint8Array(value as Uint8Array)

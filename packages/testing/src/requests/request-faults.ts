@@ -5,26 +5,28 @@ import { checkNames } from '../options.ts'
 import { type ApiName, checkApiName, type ResponseOf } from './api-names.ts'
 import { FILTER_NAMES, fits, type RecordedRequest, type RequestFilter } from './recorded-requests.ts'
 
+/** Selects the requests that a fault applies to. */
 export interface FaultOptions<Name extends ApiName = ApiName> extends RequestFilter<Name> {
-  /** How many requests meet the fault; 1 by default. `Infinity` lasts until `cancel`. */
+  /** How many requests the fault applies to. Default: 1. With `Infinity` it lasts until `cancel`. */
   readonly times?: number
 }
 
-/** A fault that waits for requests. */
+/** A handle on an injected request fault. */
 export interface Fault {
-  /** How many requests have met it. */
+  /** How many requests the fault has been applied to. */
   readonly hits: number
-  /** Resolves when its last request has met it, or when it is cancelled. */
+  /** Resolves when the fault has been applied to its last request, or is cancelled. */
   readonly done: Promise<void>
+  /** Removes the fault, so that it applies to no more requests. */
   cancel(): void
 }
 
-/** A response, or a function that makes one. Fields that are left out take Kafka's defaults. */
+/** A response, or a function that computes one. Omitted fields get Kafka's defaults. */
 export type Answer<Name extends ApiName> =
   | MessageInput<ResponseOf<Name>>
   | ((
       request: RecordedRequest<Name>,
-      /** Lets the broker handle the request, and gives its response. */
+      /** Lets the broker handle the request, and returns its response. */
       handle: () => Promise<ResponseOf<Name>>,
     ) => MessageInput<ResponseOf<Name>> | Promise<MessageInput<ResponseOf<Name>>>)
 
@@ -39,20 +41,20 @@ interface Rule {
   readonly cancel: () => void
 }
 
-/** How often a held request looks whether its client has given up. */
+/** How often a held request checks whether its client has disconnected. */
 const HOLD_CHECK_MS = 50
 
-/** Faults for the next requests of an API. A request meets the oldest fault that fits it. */
+/** Injects faults into the next requests of an API. A request gets the oldest fault that matches it. */
 export class RequestFaults {
   readonly #rules = new Set<Rule>()
   readonly #onMistake: (error: unknown) => void
 
-  /** `onMistake` hears of a `when` or an `answer` of the test that threw. */
+  /** `onMistake` receives errors thrown by the test's `when` and `answer` callbacks. */
   constructor(onMistake: (error: unknown) => void) {
     this.#onMistake = onMistake
   }
 
-  /** Answers with an error and does not handle the request. */
+  /** Responds with an error code, without handling the request. */
   fail<Name extends ApiName>(api: Name, error: ErrorName, options?: FaultOptions<Name>): Fault {
     if (!Object.hasOwn(errorCodes, error) || error === 'NONE') {
       throw new TypeError(`'${error}' is not a Kafka error: use a name such as 'NOT_LEADER_OR_FOLLOWER'`)
@@ -62,7 +64,7 @@ export class RequestFaults {
     })
   }
 
-  /** Handles the request late, by real time. Later requests of the same connection wait behind it. */
+  /** Handles the request after a delay in real time. Later requests on the same connection wait for it. */
   delay<Name extends ApiName>(api: Name, duration: Duration, options?: FaultOptions<Name>): Fault {
     const delayMs = millisecondsOf(duration)
     return this.#add('delay', api, options, async (request) => {
@@ -71,7 +73,7 @@ export class RequestFaults {
     })
   }
 
-  /** Neither handles nor answers the request. The connection is silent until the client gives up. */
+  /** Neither handles the request nor responds. The connection stays silent until the client gives up. */
   drop<Name extends ApiName>(api: Name, options?: FaultOptions<Name>): Fault {
     return this.#add('drop', api, options, async (request) => {
       await hold(request, Number.POSITIVE_INFINITY)
@@ -79,7 +81,7 @@ export class RequestFaults {
     })
   }
 
-  /** Closes the connection and does not handle the request. */
+  /** Closes the connection without handling the request. */
   disconnect<Name extends ApiName>(api: Name, options?: FaultOptions<Name>): Fault {
     return this.#add('disconnect', api, options, (request) => request.disconnect())
   }
@@ -89,7 +91,7 @@ export class RequestFaults {
     return this.#add('cut', api, options, async (request) => request.cut(await request.handle()))
   }
 
-  /** Sends the test's own response. */
+  /** Responds with a response that the test supplies or computes. */
   answer<Name extends ApiName>(api: Name, answer: Answer<Name>, options?: FaultOptions<Name>): Fault {
     return this.#add('answer', api, options, async (request, recorded) => {
       try {
@@ -104,7 +106,7 @@ export class RequestFaults {
     })
   }
 
-  /** Cancels the faults that still wait for requests. */
+  /** Cancels all pending request faults. */
   clear(): void {
     for (const rule of this.#rules) rule.cancel()
   }
@@ -134,7 +136,7 @@ export class RequestFaults {
     checkNames('a fault', options, ['times', ...FILTER_NAMES])
     const { times = 1 } = options
     if (!(times >= 1 && (Number.isInteger(times) || times === Number.POSITIVE_INFINITY))) {
-      throw new TypeError(`times must be a whole number from 1 up, or Infinity, not ${times}`)
+      throw new TypeError(`times must be a positive integer or Infinity, not ${times}`)
     }
     let onDone!: () => void
     const done = new Promise<void>((resolve) => {

@@ -8,7 +8,7 @@ export interface Unpaired {
   readonly unexpected: readonly AnyRecord[]
 }
 
-/** Gives each pattern a record of its own, as far as possible (a maximum bipartite matching), and tells what is left. */
+/** Pairs patterns with distinct records by maximum bipartite matching, and returns those left unpaired. */
 export function unpaired(records: readonly AnyRecord[], patterns: readonly RecordPattern[]): Unpaired {
   const owners = new Map<AnyRecord, RecordPattern>()
   const free = new Set(records)
@@ -19,7 +19,7 @@ export function unpaired(records: readonly AnyRecord[], patterns: readonly Recor
       owners.set(record, pattern)
       return true
     }
-    // A looser pattern may hold the only record that this one fits.
+    // A looser pattern may have taken the only record that this pattern matches.
     for (const [record, owner] of free.size > 0 ? owners : []) {
       if (tried.has(record) || !matches(record, pattern)) continue
       tried.add(record)
@@ -33,10 +33,13 @@ export function unpaired(records: readonly AnyRecord[], patterns: readonly Recor
   return { missing, unexpected: [...free] }
 }
 
-/** Many loose patterns on many partitions have more orders than can be tried. */
+/** The search limit, because many loose patterns over many partitions allow too many interleavings. */
 const STATES_MAX = 200_000
 
-/** Whether the patterns fit the records one to one and in the order of each partition. Kafka has no order across partitions. */
+/**
+ * Returns whether the patterns match the records one to one, in the order of each partition. There is no order across
+ * partitions.
+ */
 export function fitInOrder(records: readonly AnyRecord[], patterns: readonly RecordPattern[]): boolean {
   if (records.length !== patterns.length) return false
   const partitions = [...new Set(records.map(({ partition }) => partition))].map((partition) =>

@@ -3,8 +3,9 @@ import { checkNames } from '../options.ts'
 import type { TestRecord } from './test-record.ts'
 
 /**
- * What a record must look like. Text stands for `{ value: text }`. Fields and headers that are left out are not compared.
- * A field is a value, a regular expression, a function, or a matcher such as `expect.objectContaining(...)`.
+ * The expected form of a record. A string is short for `{ value: string }`. Omitted fields and headers are not
+ * compared. A field may be a value, a regular expression, a predicate, or a matcher such as
+ * `expect.objectContaining(...)`.
  */
 export type RecordPattern =
   | string
@@ -40,12 +41,13 @@ export function matches(record: AnyRecord, pattern: RecordPattern): boolean {
   )
 }
 
-/** Text also matches its bytes, and the value that it is the JSON of. */
+/** Compares a key, value or header. A string also matches its UTF-8 bytes, and the value that it encodes as JSON. */
 function contentMatches(actual: unknown, wanted: unknown): boolean {
   if (equals(actual, wanted)) return true
   if (typeof actual !== 'string' || typeof wanted === 'string' || typeof wanted === 'function') return false
   if (ArrayBuffer.isView(wanted)) return equals(Buffer.from(actual), wanted)
-  // A tombstone is not the text "null", and a negated matcher that rejected the text must not get a second chance.
+  // Do not try JSON for these: a tombstone is not the string "null", and a negated matcher that rejected the string
+  // must not get a second chance.
   if (wanted === null || types.isRegExp(wanted) || (isMatcher(wanted) && wanted.inverse)) return false
   try {
     return equals(JSON.parse(actual), wanted)
@@ -59,7 +61,10 @@ function isMatcher(value: unknown): value is { asymmetricMatch(actual: unknown):
   return typeof (value as { asymmetricMatch?: unknown } | null)?.asymmetricMatch === 'function'
 }
 
-/** Like `toEqual`: prototypes and undefined properties do not count. It avoids `instanceof`, which jest's sandbox breaks. */
+/**
+ * Deep equality like `toEqual`, ignoring prototypes and undefined properties. It avoids `instanceof`, which jest's
+ * sandbox breaks.
+ */
 function equals(actual: unknown, wanted: unknown): boolean {
   if (isMatcher(wanted)) return wanted.asymmetricMatch(actual)
   if (typeof wanted === 'function') return Boolean(wanted(actual))

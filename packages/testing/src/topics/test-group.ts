@@ -4,12 +4,16 @@ import { only, type TestContext } from '../test-context.ts'
 import { type Condition, expectThat, type WaitOptions } from '../waiting.ts'
 import { counted, listed, shown } from './test-record.ts'
 
+/** A group's position and lag in one partition. */
 export interface GroupOffset extends TopicPartition {
-  /** `undefined` where the group has committed nothing for an assigned partition. For a share group, its start offset. */
+  /**
+   * The committed offset, or `undefined` if the partition is assigned but has no commit. For a share group, the start
+   * offset.
+   */
   readonly committed: number | undefined
   /**
-   * How many committed records the group has yet to pass. Transaction markers and aborted records do not count.
-   * For a share group, how many records are neither accepted nor given up.
+   * The number of records that the group has not consumed yet, excluding transaction markers and aborted records. For a
+   * share group, the number of records that are neither accepted nor archived.
    */
   readonly lag: number
 }
@@ -22,7 +26,7 @@ interface Description {
 
 type Position = TopicPartition & { readonly offset?: number | undefined; readonly lag?: number | undefined }
 
-/** A consumer group or a share group as a test looks at it. */
+/** A test's view of a consumer group or share group. */
 export class TestGroup {
   readonly id: string
   readonly #context: TestContext
@@ -33,7 +37,7 @@ export class TestGroup {
     this.id = id
   }
 
-  /** The partitions that the group has committed or is assigned. */
+  /** Returns the offset and lag of each partition that the group has committed or is assigned. */
   async offsets(): Promise<GroupOffset[]> {
     const client = await this.#context.client()
     const { members = [], isShare = false } = (await describeGroup(client, this.id)) ?? {}
@@ -54,10 +58,15 @@ export class TestGroup {
   }
 
   /**
-   * Sets group settings, also before the group exists.
+   * Sets group settings, even before the group exists.
    *
    * @example
+   * ```ts
+   * import type { TestKafka } from '@ottla/testing'
+   *
+   * declare const kafka: TestKafka
    * await kafka.group('mailers').configure({ 'share.auto.offset.reset': 'earliest', 'share.delivery.count.limit': 2 })
+   * ```
    */
   async configure(settings: Settings): Promise<void> {
     const { admin } = await this.#context.client()
@@ -69,7 +78,7 @@ export class TestGroup {
     only(await admin.configs.alter([{ resource: { type: 'group', name: this.id }, changes }]))
   }
 
-  /** Waits until the group has committed every record of its partitions; a share group, until it has finished each. */
+  /** Waits until the group has committed every record of its partitions, or a share group has finished every record. */
   expectCaughtUp(options?: WaitOptions): Promise<GroupOffset[]> {
     return expectThat(this.isCaughtUp(options))
   }
@@ -114,14 +123,14 @@ export async function describeGroup({ admin }: Client, groupId: string): Promise
   const outcomes = await admin.groups.describeAll([groupId])
   const consumerGroup = isMissing(outcomes) ? undefined : only(outcomes)
   if (consumerGroup !== undefined && consumerGroup.state !== 'Dead') return { ...consumerGroup, isShare: false }
-  // Listing works on a broker without share groups too, where describing one would fail.
+  // List first, because describing a share group fails on a broker that does not support them.
   if (!(await admin.groups.list({ types: ['Share'] })).some((group) => group.groupId === groupId)) return undefined
   const shared = await admin.groups.share.describe([groupId])
   const shareGroup = isMissing(shared) ? undefined : only(shared)
   return shareGroup && { ...shareGroup, isShare: true }
 }
 
-/** A partition in which the group has not started yet has neither an offset nor a lag. */
+/** Returns the positions of a share group. A partition that it has not started on has neither an offset nor a lag. */
 async function sharePositions({ admin }: Client, groupId: string): Promise<Position[]> {
   return only(await admin.groups.share.offsets([{ groupId }])).offsets.map((outcome) => {
     const { topic, partition, startOffset, lag } = only([outcome])

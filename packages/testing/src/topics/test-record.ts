@@ -1,7 +1,7 @@
 import { isUtf8 } from 'node:buffer'
 import { inspect } from 'node:util'
 
-/** Text where the bytes are valid UTF-8, and the bytes otherwise. */
+/** A decoded key, value or header: a string if the bytes are valid UTF-8, and the bytes otherwise. */
 export type Content = string | Uint8Array
 
 /** A record as a test reads it. */
@@ -11,7 +11,7 @@ export interface TestRecord<K = Content, V = Content> {
   readonly timestampMs: number
   readonly key: K | null
   readonly value: V | null
-  /** If a name occurs twice, its last value. */
+  /** The headers by name. If a name occurs twice, the last value is used. */
   readonly headers: Readonly<Record<string, Content | null>>
 }
 
@@ -20,7 +20,7 @@ export function contentOf(bytes: Uint8Array): Content {
   return isUtf8(buffer) ? buffer.toString() : new Uint8Array(bytes)
 }
 
-/** Text and bytes as they are; everything else as JSON. */
+/** Serializes a value: strings and bytes unchanged, everything else as JSON. */
 export function serialize(value: unknown): Content {
   if (typeof value === 'string' || ArrayBuffer.isView(value)) return value as Content
   const text = JSON.stringify(value) as string | undefined
@@ -28,7 +28,7 @@ export function serialize(value: unknown): Content {
   return text
 }
 
-/** One line, with control characters escaped. */
+/** Formats a value on one line, with control characters escaped. */
 export function shown(value: unknown, limit = 200): string {
   const limits = { maxStringLength: limit, maxArrayLength: limit }
   return inspect(value, {
@@ -39,7 +39,7 @@ export function shown(value: unknown, limit = 200): string {
   })
 }
 
-/** Without the timestamp, which differs from run to run. */
+/** Formats a record on one line, without its timestamp, which differs between runs. */
 export function lineOf(
   { partition, offset, key, value, headers }: TestRecord<unknown, unknown>,
   limit?: number,
@@ -51,7 +51,7 @@ export function lineOf(
 
 const LINES_MAX = 30
 
-/** An indented list that keeps both ends of a long one. */
+/** Formats an indented list. A long one is shortened to its first and last items. */
 export function listed<Item>(items: readonly Item[], line: (item: Item) => string): string {
   const lines =
     items.length <= LINES_MAX

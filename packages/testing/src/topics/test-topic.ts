@@ -1,29 +1,36 @@
 import type { Client, ConsumedRecord, ProducedRecord, Producer, RecordToSend, Serde, Topic } from '@ottla/client'
 import { untilAllBrokersSee } from '../broker-views.ts'
-import { checkNames, type TopicOptions, textsOf } from '../options.ts'
+import { checkNames, stringifySettings, type TopicOptions } from '../options.ts'
 import { only, type TestContext } from '../test-context.ts'
 import { type Condition, expectThat, type Verdict, type WaitOptions } from '../waiting.ts'
 import { checkPattern, type RecordPattern } from './record-patterns.ts'
 import { containsRecord, hasRecords } from './record-verdicts.ts'
 import { type Content, contentOf, lineOf, serialize, type TestRecord } from './test-record.ts'
 
-/** A record to write. Text stands for `{ value: text }`. Without a serde, objects and numbers are written as JSON. */
+/**
+ * A record to produce. A string is short for `{ value: string }`. Without a serde, objects and numbers are written as
+ * JSON.
+ */
 export type NewRecord<K = unknown, V = unknown> = RecordToSend<K, V> | (string extends V ? string : never)
 
+/** Options for reading a test topic. */
 export interface ReadOptions {
-  /** `read-committed` by default: records of open and aborted transactions are left out. */
+  /** The isolation level. The default, `read-committed`, omits records of open and aborted transactions. */
   readonly isolation?: 'read-committed' | 'read-uncommitted'
 }
 
+/** Options of `expectRecords` and `toHaveRecords`. */
 export interface ExpectRecordsOptions extends ReadOptions, WaitOptions {
-  /** `partition` by default: the records of each partition must come in the expected order. */
+  /**
+   * With `partition`, the default, the records of each partition must be in the expected order. `any` ignores order.
+   */
   readonly order?: 'partition' | 'any'
 }
 
 const plain: Serde<unknown> = { serialize, deserialize: contentOf }
 const producers = new WeakMap<Client, Producer>()
 
-/** A topic as a test writes to it and looks at it. */
+/** A test's handle on a topic, for producing records and asserting on its content. */
 export class TestTopic<K = Content, V = Content, Input = NewRecord> {
   readonly name: string
   readonly #context: TestContext
@@ -45,7 +52,7 @@ export class TestTopic<K = Content, V = Content, Input = NewRecord> {
     const { settings, ...shape } = this.#options
     const client = await this.#context.client()
     if ((await this.#partitions(client)).length === 0) {
-      const outcomes = await client.admin.topics.create([{ name, ...shape, configs: textsOf(settings) }])
+      const outcomes = await client.admin.topics.create([{ name, ...shape, configs: stringifySettings(settings) }])
       if (outcomes[0]?.error?.errorName !== 'TOPIC_ALREADY_EXISTS') only(outcomes)
       await untilAllBrokersSee(
         this.#context,
@@ -61,7 +68,10 @@ export class TestTopic<K = Content, V = Content, Input = NewRecord> {
     return this
   }
 
-  /** Writes records, given one by one or as an array. Resolves with their places when all replicas in sync have them. */
+  /**
+   * Produces records, given as arguments or as an array. Resolves with their partitions and offsets once all in-sync
+   * replicas have them.
+   */
   async produce(...records: readonly (Input | readonly Input[])[]): Promise<ProducedRecord[]> {
     const toSend = (records as readonly unknown[]).flat().map(recordToSend)
     await this.create()
@@ -71,12 +81,12 @@ export class TestTopic<K = Content, V = Content, Input = NewRecord> {
     return toSend.length === 0 ? [] : producer.send(this.#typed, toSend)
   }
 
-  /** What the topic holds now, by partition and offset. A topic that does not exist has no records. */
+  /** Reads the topic's current records, ordered by partition and offset. A topic that does not exist has none. */
   records(options: ReadOptions = {}): Promise<TestRecord<K, V>[]> {
     return this.#reader(options)()
   }
 
-  /** Waits until the topic holds exactly these records, or this many. */
+  /** Waits until the topic contains exactly these records, or this many. */
   async expectRecords(
     expected: number | readonly RecordPattern[],
     options?: ExpectRecordsOptions,
@@ -84,12 +94,12 @@ export class TestTopic<K = Content, V = Content, Input = NewRecord> {
     return expectThat(this.hasRecords(expected, options))
   }
 
-  /** Waits until the topic holds such a record among others, and resolves with it. */
+  /** Waits until the topic contains a matching record, and resolves with it. */
   async expectRecord(pattern: RecordPattern, options?: ReadOptions & WaitOptions): Promise<TestRecord<K, V>> {
     return expectThat(this.containsRecord(pattern, options))
   }
 
-  /** One line for each record, without timestamps, for `toMatchSnapshot`. */
+  /** Formats the records one per line, without timestamps, for `toMatchSnapshot`. */
   async snapshot(options?: ReadOptions): Promise<string> {
     return (await this.records(options)).map((record) => lineOf(record, Number.POSITIVE_INFINITY)).join('\n')
   }
@@ -119,7 +129,10 @@ export class TestTopic<K = Content, V = Content, Input = NewRecord> {
     return { timeout: options.timeout ?? this.#context.timeout, look: async () => judge(await read()) }
   }
 
-  /** Each call reads from the start, because retention and compaction remove records that an earlier call saw. */
+  /**
+   * Returns a function that reads the topic from the start each time, because retention and compaction may remove
+   * records.
+   */
   #reader({ isolation = 'read-committed' }: ReadOptions): () => Promise<TestRecord<K, V>[]> {
     const readPartition = async (client: Client, partition: number): Promise<TestRecord<K, V>[]> => {
       const records: TestRecord<K, V>[] = []

@@ -13,10 +13,10 @@ import { type HeldPort, reset } from './held-port.ts'
 const never = () => new Promise<never>(() => {})
 
 /**
- * One run of a node. Its timers, sockets and files all go through here, so that `end` has the effect of kill -9:
- * they are closed, and no callback or promise of the node comes back.
+ * One incarnation of a node. It wraps the node's timers, sockets and files, so that `end` acts like kill -9: they are
+ * all closed, and none of the node's callbacks or promises runs again.
  */
-export class NodeLife {
+export class NodeIncarnation {
   readonly #timers = new Set<Timer>()
   readonly #sockets = new Set<Socket>()
   readonly #ports = new Set<HeldPort>()
@@ -24,7 +24,7 @@ export class NodeLife {
   readonly #diskWork = new Set<Promise<unknown>>()
   #isOver = false
 
-  /** Resolves when the node's last disk operation is over and its files are closed. */
+  /** Kills the node. Resolves when its pending disk operations have finished and its files are closed. */
   async end(): Promise<void> {
     this.#isOver = true
     for (const timer of this.#timers) timer.cancel()
@@ -34,7 +34,7 @@ export class NodeLife {
     await Promise.allSettled([...this.#files].map((file) => file.close()))
   }
 
-  /** Closes the connections that came in on a port, or all of them. */
+  /** Closes the connections accepted on a port, or all connections. */
   disconnect(localPort?: number): void {
     for (const socket of this.#sockets) {
       if (localPort === undefined || socket.local.port === localPort) socket.destroy()
@@ -92,7 +92,7 @@ export class NodeLife {
     }
   }
 
-  /** While `isFull` holds, files cannot grow. */
+  /** Wraps a disk. While `isFull` returns true, writes fail. */
   disk(disk: Disk, isFull: () => boolean): Disk {
     return {
       open: (path, mode) => this.#onDisk(async () => this.#file(await disk.open(path, mode), isFull)),
@@ -120,7 +120,7 @@ export class NodeLife {
       readNow: (target, position) => file.readNow(target, position),
       write: (buffers, position) =>
         this.#onDisk(() =>
-          // The metadata log is spared: a node that cannot write it exits, and the test would learn nothing.
+          // The metadata log is exempt, because a node that cannot write it exits.
           isFull() && !path.includes('__cluster_metadata')
             ? Promise.reject(new DiskError('full', { operation: 'write', path }))
             : file.write(buffers, position),
