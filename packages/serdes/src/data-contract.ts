@@ -13,6 +13,7 @@ export interface Rule {
   readonly disabled: boolean
 }
 
+/** The rules of a data contract: for migrations between versions, for values, and for serialized bytes. */
 export interface RuleSet {
   readonly migrationRules?: readonly Rule[]
   readonly domainRules?: readonly Rule[]
@@ -20,19 +21,19 @@ export interface RuleSet {
   readonly enableAt?: string
 }
 
-/** In the order in which they are hashed into a GUID. */
+/** The names of the rule lists, in the order in which they are hashed into a GUID. */
 export const ruleLists = ['migrationRules', 'domainRules', 'encodingRules'] as const
 
 /** Tags and properties that are registered along with a schema. */
 export interface Metadata {
-  /** By path into the schema. */
+  /** Tags by their path in the schema. */
   readonly tags?: Readonly<Record<string, readonly string[]>>
   readonly properties?: Readonly<Record<string, string>>
   /** Names of properties that hold secrets. */
   readonly sensitive?: readonly string[]
 }
 
-/** Both belong to the content of a version: other rules are another schema, with an id of its own. */
+/** The metadata and rules of a schema. Both are part of its identity: with other rules, it gets another id. */
 export interface SchemaExtras {
   readonly metadata?: Metadata
   readonly ruleSet?: RuleSet

@@ -2,14 +2,18 @@ import { createHash } from 'node:crypto'
 import type { SchemaExtras } from './data-contract.ts'
 import { ruleLists } from './data-contract.ts'
 
+/** A reference to a version of another subject. */
 export interface SchemaReference {
-  /** What the schema calls it; for Avro the full name of the type. */
+  /** The name by which the schema refers to it. For Avro, this is the full name of the type. */
   readonly name: string
   readonly subject: string
   readonly version: number
 }
 
-/** The GUID of a schema: an MD5 over its canonical text and all that belongs to it, the same in every registry. */
+/**
+ * Computes the GUID of a schema: an MD5 of its canonical text, references, metadata and rules. It is the same in every
+ * registry.
+ */
 export function guidOf(text: string, references: readonly SchemaReference[], extras: SchemaExtras = {}): string {
   const hash = createHash('md5').update(text, 'utf8')
   for (const { name, subject, version } of references) {
@@ -44,20 +48,22 @@ function* partsOf({ metadata, ruleSet }: SchemaExtras): Generator<string | Uint8
   }
 }
 
-/** Objects of JavaScript put names that are numbers first. */
+/** Returns entries sorted by name. Insertion order is not reliable, because JavaScript puts numeric keys first. */
 function byName<Value>(values: Readonly<Record<string, Value>> = {}): [string, Value][] {
   return Object.entries(values).sort(([one], [other]) => (one < other ? -1 : 1))
 }
 
-/** The bytes of a GUID as the records of the topic have them. */
+/** Encodes a GUID in Base64, as the registry's topic stores it. */
 export function guidToBase64(guid: string): string {
   return Buffer.from(guid.replaceAll('-', ''), 'hex').toString('base64')
 }
 
+/** Converts a Base64 GUID to its form with dashes. */
 export function guidFromBase64(bytes: string): string {
   return guidFromHex(Buffer.from(bytes, 'base64').toString('hex'))
 }
 
+/** Formats 32 hexadecimal digits as a GUID with dashes. */
 export function guidFromHex(hex: string): string {
   return [hex.slice(0, 8), hex.slice(8, 12), hex.slice(12, 16), hex.slice(16, 20), hex.slice(20)].join('-')
 }

@@ -21,6 +21,6 @@ it.each([
   ['1 2', 'line 1, column 3: more text behind its end'],
   ['', 'line 1, column 1: a value has to stand here'],
   ['['.repeat(100_000), 'line 1, column 502: more than 500 levels of nesting'],
-])('names what is wrong with %.20j', (text, message) => {
+])('reports what is wrong with %.20j', (text, message) => {
   expect(() => parseJson(text)).toThrow(new InvalidJsonError(message))
 })

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import { avroNamesIn, outsideNames, recordNames } from './outside-names.ts'
 
-it('names the types that an Avro schema does not define, in their namespaces', () => {
+it('lists the types that an Avro schema does not define, with their namespaces', () => {
   const order = {
     type: 'record',
     name: 'Order',
@@ -20,12 +20,12 @@ it('names the types that an Avro schema does not define, in their namespaces', (
   expect(outsideNames('AVRO', '["int", "Other"]')).toEqual(['Other'])
 })
 
-it('names the files that a Protobuf schema imports, but for those that every schema may', () => {
+it('lists the files that a Protobuf schema imports, except for well-known ones', () => {
   const text = `syntax = "proto3"; import "money.proto"; import public "a/b.proto"; import "google/protobuf/any.proto";`
   expect(outsideNames('PROTOBUF', text)).toEqual(['a/b.proto', 'money.proto'])
 })
 
-it('names the addresses that a JSON Schema refers to and does not have', () => {
+it('lists the external URIs that a JSON Schema refers to', () => {
   const schema = {
     $id: 'https://example.com/order.json',
     $defs: { line: { $id: 'line.json', type: 'object' } },
@@ -42,13 +42,13 @@ it('names the addresses that a JSON Schema refers to and does not have', () => {
   expect(outsideNames('JSON', JSON.stringify(schema))).toEqual(['address.json', 'https://example.com/customer.json'])
 })
 
-it('names the records that subjects may be named after', () => {
+it('lists the record names that subjects may be named after', () => {
   expect(recordNames('AVRO', '{"type":"record","name":"a.R","fields":[]}')).toEqual(['a.R'])
   expect(recordNames('AVRO', '"int"')).toEqual([])
   expect(recordNames('JSON', '{"title":"Order"}')).toEqual(['Order'])
   expect(recordNames('PROTOBUF', 'package p; message A { message B {} } message C {}')).toEqual(['p.A', 'p.A.B', 'p.C'])
 })
 
-it('tells the line of what is not a schema', () => {
+it('reports the line of a syntax error', () => {
   expect(() => outsideNames('AVRO', '{\n  "type": record\n}')).toThrow('line 2, column 11')
 })

@@ -8,21 +8,21 @@ import { InvalidSchemaError, UnknownSchemaError } from './schema.ts'
 import type { SchemaTypeName } from './schema-types.ts'
 
 /**
- * The names by which a schema refers to others: types of Avro, files that Protobuf imports, addresses of JSON Schemas. Its references
- * have to name them so. Throws an error that tells the line where the text is not a schema at all.
+ * Returns the external names that a schema uses: Avro types, Protobuf imports or JSON Schema URIs. The schema's
+ * references must use these names. Throws an error with the line number if the text cannot be parsed.
  */
 export function outsideNames(schemaType: SchemaTypeName, text: string): readonly string[] {
   return [...new Set(finders[schemaType](text))]
 }
 
-/** Full names of the types that an Avro schema defines, those inside of others among them. */
+/** Returns the full names of the types that an Avro schema defines, including nested ones. */
 export function avroNamesIn(text: string): readonly string[] {
   return [...avroNames(parseJson(text)).defined]
 }
 
 /**
- * What subjects are called that are named after their records: the full name of the record, the title of a JSON Schema, or the full
- * name of each message of a .proto file, any of which data may be.
+ * Returns the names for record-based subject naming: the full name of an Avro record, the title of a JSON Schema, or
+ * the full name of each message in a .proto file.
  */
 export function recordNames(schemaType: SchemaTypeName, text: string): readonly string[] {
   if (schemaType === 'AVRO') return avroNamesIn(text).slice(0, 1)
@@ -60,7 +60,7 @@ const finders: Readonly<Record<SchemaTypeName, (text: string) => Iterable<string
 
 interface AvroNames {
   readonly defined: Set<string>
-  /** What each name may mean: a type of the namespace where it stands, or one without a namespace. */
+  /** The candidates for each type name used: the name in the enclosing namespace, and without a namespace. */
   readonly used: (readonly string[])[]
 }
 
@@ -93,7 +93,7 @@ function avroNames(json: Json, namespace = '', names: AvroNames = { defined: new
   return names
 }
 
-/** What stands below these is data, and may look like a reference. */
+/** Keywords whose values are data, even if they look like a reference. */
 const dataKeywords = new Set(['enum', 'const', 'default', 'examples', 'example'])
 
 function* addressesIn(json: Json, { documents, place }: { documents: Documents; place: Place }): Generator<string> {
@@ -110,7 +110,7 @@ function isOutside(reference: string, documents: Documents, place: Place): boole
     documents.find(reference, place)
     return false
   } catch (error) {
-    // A place within the schema that is not there is for the registry to judge.
+    // A broken reference within the schema is left for the registry to report.
     if (error instanceof InvalidSchemaError) return error instanceof UnknownSchemaError
     throw error
   }

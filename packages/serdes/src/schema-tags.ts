@@ -1,15 +1,15 @@
 import type { Json, JsonObject } from '@ottla/java-compat/json'
 
-/** What may have tags inside of a schema. */
+/** A record or field within a schema that can have tags. */
 export interface SchemaEntity {
   readonly entityPath: string
   readonly entityType: 'sr_record' | 'sr_field'
 }
 
-/** Gives the tags that something has from now on. */
+/** Returns the new tags of a record or field, given its current ones. */
 export type Retag = (entity: SchemaEntity, tags: readonly string[]) => readonly string[]
 
-/** Where schemas of Avro and JSON have their tags. */
+/** The property in which Avro and JSON schemas store their tags. */
 const TAGS = 'confluent:tags'
 
 export function retaggedObject(json: JsonObject, entity: SchemaEntity, retag: Retag): JsonObject {

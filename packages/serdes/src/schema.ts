@@ -3,68 +3,78 @@ import type { Retag } from './schema-tags.ts'
 
 /** One reason why data of the writer's schema cannot be read with the reader's. */
 export interface SchemaFinding {
-  /** Confluent's name for it: tools read them. */
+  /** The kind of finding, under Confluent's name, which tools parse. */
   readonly kind: string
-  /** Where in the schemas. */
+  /** The location in the schemas. */
   readonly path: string
-  /** What is wrong, and what would put it right. */
+  /** A description of the problem, with advice on how to fix it. */
   readonly text: string
-  /** The name, size or values that it is about. */
+  /** The name, size or values concerned. */
   readonly subject: string
 }
 
-/** Something that changed from one schema to the next. */
+/** One change between two versions of a schema. */
 export interface SchemaDifference {
   readonly kind: string
   readonly path: string
-  /** Whether data of the older schema can be read all the same. */
+  /** Whether data of the older schema can still be read. */
   readonly isCompatible: boolean
 }
 
-/** Which of the two schemas is the new one: the other is in use, and stays as it is. */
+/** Which of two compared schemas is the new one. The other is already in use and cannot change. */
 export type Newer = 'reader' | 'writer'
 
-/** LENIENT takes changes that break only data which no producer need have written, such as properties that no schema names. */
+/**
+ * How strictly compatibility is checked. `LENIENT` accepts changes that break only unlikely data, such as undeclared
+ * properties.
+ */
 export type CompatibilityPolicy = 'STRICT' | 'LENIENT'
 
+/** Options of a compatibility check. */
 export interface Comparison {
   readonly newer: Newer
   readonly policy: CompatibilityPolicy
 }
 
-/** A schema that has been understood, and what a registry asks of every type. */
+/** A parsed schema, with the operations that the registry needs for every schema type. */
 export interface Schema {
-  /** The text that ids and GUIDs are made from. */
+  /** The canonical text, from which ids and GUIDs are derived. */
   readonly text: string
-  /** The same for all schemas that differ in nothing but the order and the form of what they say. */
+  /** Returns a text that is equal for schemas which differ only in order and formatting. */
   normalizedText(): string
-  /** Whether data have a field of this name at their top. */
+  /** Returns whether the schema has a top-level field with this name. */
   hasField(name: string): boolean
-  /** Throws an InvalidSchemaError for what is only looked at before a schema is taken, since old ones are as they are. */
+  /**
+   * Throws an `InvalidSchemaError` for problems that are checked only at registration, because stored schemas cannot
+   * change.
+   */
   check?(): void
-  /** The same for what is only looked at where an operator wants it. */
+  /** Like `check`, for additional checks that an operator has to enable. */
   checkStrictly?(): void
-  /** The schema in a form that clients ask for by name; nothing where the type does not have it. */
+  /** Returns the schema in a named format, or undefined if this schema type lacks that format. */
   formatted?(format: string): string | undefined
-  /** The text of the schema with other tags inside of it. */
+  /** Returns the schema's text with its inline tags replaced. */
   retagged(retag: Retag): string
-  /** Why data written with a schema of the same type cannot be read with this one; none where it can. */
+  /**
+   * Returns the reasons why data of the writer's schema cannot be read with this one. The list is empty if they are
+   * compatible.
+   */
   findingsFor(writer: this, comparison: Comparison): readonly SchemaFinding[]
 }
 
-/** A schema that another one refers to, by the name that it has there. */
+/** A referenced schema with its text. */
 export interface ReferencedSchema extends SchemaReference {
   readonly text: string
-  /** Its name is an address, and it may have nothing to do with the schema. */
+  /** True for a remote schema, whose name is a URL and which the main schema may not use at all. */
   readonly isRemote?: boolean
 }
 
-/** A schema that its type does not allow; the message names the place and what would do. */
+/** The schema is invalid. The message has the location and suggests a fix. */
 export class InvalidSchemaError extends Error {}
 
-/** A schema refers to another that is not in its references. */
+/** The schema refers to another schema that is not among its references. */
 export class UnknownSchemaError extends InvalidSchemaError {
-  /** Where the other one would be. */
+  /** The URI of the missing schema. */
   readonly address: string
 
   constructor(message: string, address: string) {
@@ -73,5 +83,5 @@ export class UnknownSchemaError extends InvalidSchemaError {
   }
 }
 
-/** Two schemas have more types than can be compared, one inside the other or beside it. */
+/** Two schemas are too large or too deeply nested to be compared. */
 export class TooManyTypesError extends Error {}

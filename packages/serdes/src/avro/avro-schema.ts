@@ -13,7 +13,7 @@ import type { AvroType, NamedType } from './type.ts'
 export class AvroSchema implements Schema {
   readonly text: string
   readonly #type: AvroType
-  /** Types of the references. */
+  /** The named types that the schema's references define. */
   readonly #known: ReadonlySet<NamedType>
 
   static parse(text: string, references: readonly ReferencedSchema[] = []): AvroSchema {
@@ -42,7 +42,7 @@ export class AvroSchema implements Schema {
     checkDefaults(this.#type)
   }
 
-  /** `resolved` has all types in full, those of the references too. */
+  /** Returns the schema in another format. `resolved` inlines all types, including those of the references. */
   formatted(format: string): string | undefined {
     return format === 'resolved' ? canonicalText(this.#type) : undefined
   }

@@ -6,7 +6,7 @@ function canonical(schema: unknown): string {
   return canonicalText(new AvroParser().parse(JSON.stringify(schema)))
 }
 
-it('puts what Avro knows into one order, and other properties behind it', () => {
+it('prints Avro attributes in a fixed order, followed by other properties', () => {
   const fields = [
     {
       'x-unit': 'cent',
@@ -37,7 +37,7 @@ it('puts what Avro knows into one order, and other properties behind it', () => 
   )
 })
 
-it('writes a type once, and then its name, as short as the place allows', () => {
+it('defines a type once and then refers to it by its shortest valid name', () => {
   const colour = { type: 'enum', name: 'Colour', symbols: ['RED'], default: 'RED' }
   const inner = { type: 'record', name: 'other.Inner', fields: [{ name: 'colour', type: 'shop.Colour' }] }
   const bare = { type: 'fixed', name: 'Hash', namespace: '', size: 16 }
@@ -56,7 +56,7 @@ it('writes a type once, and then its name, as short as the place allows', () => 
   )
 })
 
-it('names types of the references, those inside them too, so that the text can be parsed again', () => {
+it('refers to referenced types, including nested ones, by name so that the text parses again', () => {
   const parser = new AvroParser()
   parser.parse(
     '{"type":"record","name":"a.User","fields":[{"name":"id","type":{"type":"fixed","name":"Id","size":4}}]}',

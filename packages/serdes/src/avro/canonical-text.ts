@@ -2,8 +2,8 @@ import { quoteJson, stringifyJson } from '@ottla/java-compat/json'
 import { type AvroType, type Field, fullName, type NamedType, type Properties, primitives } from './type.ts'
 
 /**
- * The text of a schema as Java's Avro prints it: fixed order of what Avro knows, other properties behind it, no spaces, and each
- * named type in full only where it comes first. Types in `known` are always named: they are in the references of the schema.
+ * Prints a schema as Avro for Java does: Avro attributes in a fixed order, then other properties, without spaces. A
+ * named type is defined only at its first use. Types in `known` come from references and are always printed by name.
  */
 export function canonicalText(type: AvroType, known: ReadonlySet<NamedType> = new Set()): string {
   return new Printer(known).print(type, '')
@@ -68,7 +68,9 @@ function entries(properties: Properties): string {
   return text
 }
 
-/** Without the namespace where it is the one around, unless that would name a type of Avro's own. */
+/**
+ * Returns a type's name without the namespace if that is the enclosing one, unless the short name is an Avro keyword.
+ */
 function shortName(type: NamedType, namespace: string): string {
   const isAvrosOwn = [...primitives, 'record', 'enum', 'array', 'map', 'union', 'fixed'].includes(type.name)
   return type.namespace === namespace && !isAvrosOwn ? type.name : fullName(type)

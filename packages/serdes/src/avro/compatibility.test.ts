@@ -44,7 +44,7 @@ it.each([
   expect(findings(reader, writer)).toEqual([finding])
 })
 
-it('tells all that is wrong at once, and what to do', () => {
+it('reports all incompatibilities at once, with advice', () => {
   const reader = order({ name: 'id', type: 'int' }, { name: 'note', type: 'string' })
   const [first, second] = findIncompatibilities(
     new AvroParser().parse(JSON.stringify(reader)),
@@ -54,7 +54,7 @@ it('tells all that is wrong at once, and what to do', () => {
   expect(second?.text).toBe('data of record shop.Order have no field note, and it has no default; give it one')
 })
 
-it('ends with schemas that are made to be compared for ever', () => {
+it('gives up on schemas that are too large or deep to compare', () => {
   const many = (field: string, type: string) =>
     Array.from({ length: 600 }, (_, n) => ({ type: 'record', name: `n${n}.Order`, fields: [{ name: field, type }] }))
   expect(() => findings(many('a', 'int'), many('b', 'int'))).toThrow(TooManyTypesError)

@@ -11,7 +11,7 @@ import {
   type UnionType,
 } from './type.ts'
 
-/** The names are Confluent's: tools read them. */
+/** The kinds of Avro incompatibility. The names are Confluent's, because tools parse them. */
 export type FindingKind =
   | 'NAME_MISMATCH'
   | 'FIXED_SIZE_MISMATCH'
@@ -20,12 +20,15 @@ export type FindingKind =
   | 'TYPE_MISMATCH'
   | 'MISSING_UNION_BRANCH'
 
-/** Its place is in the reader's schema, but for a branch that a union lacks: that has its number in the writer's union. */
+/**
+ * An Avro incompatibility. Its path is in the reader's schema, except that a missing union branch has its index in the
+ * writer's union.
+ */
 export interface Finding extends SchemaFinding {
   readonly kind: FindingKind
 }
 
-/** What may be read as what, besides itself. */
+/** The writer types that each reader type can read, besides itself. */
 const promotions: Readonly<Partial<Record<AvroType['kind'], readonly AvroType['kind'][]>>> = {
   long: ['int'],
   float: ['int', 'long'],
@@ -34,15 +37,18 @@ const promotions: Readonly<Partial<Record<AvroType['kind'], readonly AvroType['k
   string: ['bytes'],
 }
 
-/** Each pair of types is compared once, so only unions of hundreds of types with one name in many namespaces get there. */
+/**
+ * The limit on type comparisons. Each pair is compared once, so only unions of hundreds of types that share a short
+ * name reach it.
+ */
 const COMPARISONS_MAX = 50_000
-/** Types that use each other by name can be deeper than any text, and this walks them on the stack. */
+/** The recursion limit. Types that refer to each other by name can nest deeper than the JSON text does. */
 const DEPTH_MAX = 500
-/** Enough to mend a schema by; more would make an answer of megabytes. */
+/** The limit on findings: enough to fix a schema, without a response of megabytes. */
 const FINDINGS_MAX = 100
 
-/** What the author of the newer schema can do: the older one is in use and stays as it is. */
-const waysOut: Readonly<Record<FindingKind, { readonly reader: string; readonly writer: string }>> = {
+/** The advice for the author of the newer schema, depending on whether it is the reader's or the writer's. */
+const advice: Readonly<Record<FindingKind, { readonly reader: string; readonly writer: string }>> = {
   NAME_MISMATCH: { reader: 'keep the name, or add the old one to the aliases', writer: 'keep the name' },
   FIXED_SIZE_MISMATCH: { reader: 'keep the size', writer: 'keep the size' },
   MISSING_ENUM_SYMBOLS: {
@@ -57,14 +63,20 @@ const waysOut: Readonly<Record<FindingKind, { readonly reader: string; readonly 
   MISSING_UNION_BRANCH: { reader: 'add it to the union', writer: 'leave it out of the new schema' },
 }
 
-/** All reasons why data written with `writer` cannot be read with `reader`; none where it can. */
+/**
+ * Returns the reasons why data written with `writer` cannot be read with `reader`. The list is empty if they are
+ * compatible.
+ */
 export function findIncompatibilities(reader: AvroType, writer: AvroType, newer: Newer = 'reader'): readonly Finding[] {
   const findings = new Comparison().compare(reader, writer, '').slice(0, FINDINGS_MAX)
-  return findings.map((finding) => ({ ...finding, text: `${finding.text}; ${waysOut[finding.kind][newer]}` }))
+  return findings.map((finding) => ({ ...finding, text: `${finding.text}; ${advice[finding.kind][newer]}` }))
 }
 
 class Comparison {
-  /** By reader and writer. A pair that is under way counts as compatible: a recursive type is what the rest of it is. */
+  /**
+   * The findings by reader and writer type. A pair that is still being compared counts as compatible, which ends
+   * recursion.
+   */
   readonly #known = new Map<AvroType, Map<AvroType, readonly Finding[]>>()
   readonly #branchesByName = new Map<UnionType, ReadonlyMap<string, readonly AvroType[]>>()
   #count = 0
@@ -82,7 +94,7 @@ class Comparison {
       throw new TooManyTypesError('the unions of the schemas have too many branches to be compared')
     }
     if (++this.#depth > DEPTH_MAX) {
-      throw new TooManyTypesError(`more than ${DEPTH_MAX} types stand inside each other, too many to be compared`)
+      throw new TooManyTypesError(`types are nested more than ${DEPTH_MAX} levels deep, too many to be compared`)
     }
     ofReader.set(writer, [])
     const findings = this.#findings(reader, writer, path)
@@ -119,7 +131,7 @@ class Comparison {
     return [{ kind: 'TYPE_MISMATCH', path: path || '/', text, subject }]
   }
 
-  /** Data may be of any branch, so each has to be readable. */
+  /** Compares a writer's union. The data may use any branch, so each must be readable. */
   #fromUnion(reader: AvroType, writer: UnionType, path: string): readonly Finding[] {
     if (reader.kind !== 'union') return this.#collect(writer.branches, (branch) => this.compare(reader, branch, path))
     return this.#collect(writer.branches, (branch, index) => this.compare(reader, branch, `${path}/${index}`))
@@ -134,7 +146,10 @@ class Comparison {
     return [{ kind: 'MISSING_UNION_BRANCH', path: path || '/', text, subject: name }]
   }
 
-  /** The branches that may do: those without a name, or with the right one. A union can have thousands of others. */
+  /**
+   * Returns the reader's branches that could match: the unnamed ones, or those with the writer's name. A union can have
+   * thousands of others.
+   */
   #candidates(reader: UnionType, writer: AvroType): readonly AvroType[] {
     let byName = this.#branchesByName.get(reader)
     if (byName === undefined) {
@@ -158,14 +173,16 @@ class Comparison {
     })
   }
 
-  /** Stops when there is enough: a pair may be found at many places, with all that is below it each time. */
+  /**
+   * Collects findings up to the limit, because a pair of types that is used in many places repeats all its findings.
+   */
   #collect<T>(items: readonly T[], findingsOf: (item: T, index: number) => readonly Finding[]): readonly Finding[] {
     const all: Finding[] = []
     for (const [index, item] of items.entries()) {
       all.push(...findingsOf(item, index))
       if (all.length >= FINDINGS_MAX) break
     }
-    // A pair of types that is used at several places has been compared once, and is told once.
+    // A pair of types that is used in several places is reported once.
     return [...new Set(all)]
   }
 }
@@ -191,7 +208,7 @@ function writtenField(byName: ReadonlyMap<string, Field>, { name, aliases }: Fie
   return undefined
 }
 
-/** Names count without their namespace, as in Java's Avro. */
+/** Compares type names without their namespace, as Avro for Java does. */
 function nameFindings(reader: NamedType, writer: NamedType, path: string): readonly Finding[] {
   const name = fullName(writer)
   if (reader.name === writer.name || reader.aliases.includes(name)) return []

@@ -22,7 +22,7 @@ it.each([
   [{ type: 'array', items: 'int' }, ['1']],
   [{ type: 'map', values: 'int' }, []],
   [inner, { d: 1 }],
-])('refuses for %j the default %j', (type, value) => {
+])('rejects for %j the default %j', (type, value) => {
   expect(() => schema(type, value).checkStrictly()).toThrow(/of field b of record A is not a value of its type/)
 })
 
@@ -32,6 +32,6 @@ it.each([
   [['null', 'int'], 1],
   [{ type: 'map', values: { type: 'array', items: 'string' } }, { a: ['b'] }],
   [inner, { c: 1 }],
-])('takes for %j the default %j', (type, value) => {
+])('accepts for %j the default %j', (type, value) => {
   expect(() => schema(type, value).checkStrictly()).not.toThrow()
 })

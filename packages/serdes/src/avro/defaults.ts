@@ -5,7 +5,9 @@ import { type AvroType, describeType, fullName } from './type.ts'
 const longMax = 2n ** 63n - 1n
 const intMax = 2n ** 31n - 1n
 
-/** Throws where the default of a field is not a value of its type. Avro takes such schemas, and readers then fail on data. */
+/**
+ * Throws if a field's default is not a value of its type. Avro accepts such schemas, but readers then fail on the data.
+ */
 export function checkDefaults(type: AvroType, seen: Set<AvroType> = new Set()): void {
   if (seen.has(type)) return
   seen.add(type)

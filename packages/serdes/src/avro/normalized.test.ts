@@ -4,13 +4,13 @@ import { AvroSchema } from './avro-schema.ts'
 function normalizedText(schema: unknown, references: unknown[] = []): string {
   const referenced = references.map((one) => ({ name: '', subject: '', version: 1, text: JSON.stringify(one) }))
   const once = AvroSchema.parse(JSON.stringify(schema), referenced).normalizedText()
-  // A schema that clients read and register again keeps its id.
+  // Normalization is idempotent, so a schema that clients fetch and register again keeps its id.
   const again = AvroSchema.parse(once, referenced)
   expect([again.text, again.normalizedText()]).toEqual([once, once])
   return once
 }
 
-it('sorts aliases, properties and what is in them, and leaves fields and symbols in their order', () => {
+it('sorts aliases and properties recursively, and keeps the order of fields and symbols', () => {
   const colour = { type: 'enum', name: 'Colour', symbols: ['RED', 'BLUE'], doc: '', default: 'RED' }
   const fields = [
     { name: 'z', type: colour, aliases: ['y', 'x'], unit: { b: 1, a: [{ d: 1, c: 2 }] }, doc: '' },
@@ -47,7 +47,7 @@ it.each([
     { type: 'long', logicalType: 'date', 'connect.version': 1 },
     '{"type":"long","connect.version":1,"logicalType":"date"}',
   ],
-])('puts a logical type first where it fits its type: %s', (_name, schema, text) => {
+])('puts a logical type first if it is valid for its type: %s', (_name, schema, text) => {
   expect(normalizedText(schema)).toBe(text)
 })
 
@@ -58,12 +58,12 @@ it.each([
   [['double', 'null'], 0, '0.0'],
   [{ type: 'map', values: { type: 'array', items: 'double' } }, { b: [1], a: [] }, '{"a":[],"b":[1.0]}'],
   [{ type: 'record', name: 'Inner', fields: [{ name: 'ratio', type: 'double' }] }, { ratio: 1 }, '{"ratio":1.0}'],
-])('writes a default of type %j as that type has it', (type, value, text) => {
+])('formats a default of type %j according to that type', (type, value, text) => {
   const schema = { type: 'record', name: 'Order', fields: [{ name: 'a', type, default: value }] }
   expect(normalizedText(schema)).toContain(`"default":${text}}`)
 })
 
-it('goes on to name the types of references', () => {
+it('keeps referring to referenced types by name', () => {
   const id = { type: 'fixed', name: 'Id', size: 4, b: 1, a: 2 }
   const user = { type: 'record', name: 'shop.User', fields: [{ name: 'id', type: id }] }
   const fields = [

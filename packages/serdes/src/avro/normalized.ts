@@ -3,15 +3,15 @@ import { shortestFloat } from '@ottla/java-compat/numbers'
 import type { AvroType, Field, FixedType, NamedType, Properties } from './type.ts'
 
 /**
- * The same for all schemas that differ in nothing but the order of what Avro gives no order, or in how they write a default. Types
- * in `known` stay as they are: the schema only names them.
+ * Normalizes a type, so that schemas which differ only in insignificant order or in how they write a default become
+ * equal. Types in `known` come from references and are left unchanged.
  */
 export function normalized(type: AvroType, known: ReadonlySet<NamedType>): AvroType {
   return new Normalizer(known).type(type)
 }
 
 class Normalizer {
-  /** What has been made of each type, since a type may be used again, within itself as well. */
+  /** The normalized form of each named type, which may be used again, even recursively. */
   readonly #done: Map<NamedType, NamedType>
 
   constructor(known: ReadonlySet<NamedType>) {
@@ -65,9 +65,12 @@ class Normalizer {
   }
 }
 
-/** The value as its type has it: 0 is 0.0 for a double. One that does not fit the type stays as it is. */
+/**
+ * Formats a default according to its type, such as 0.0 for a double. A value that does not match the type is left
+ * unchanged.
+ */
 function typedValue(value: Json, type: AvroType | undefined): Json {
-  // The default of a union is one of its first branch.
+  // The default of a union belongs to its first branch.
   if (type?.kind === 'union') return typedValue(value, type.branches[0])
   if (value instanceof JsonNumber) {
     if (type?.kind === 'double') return new JsonNumber(formatJsonDouble(Number(value.text)))
@@ -85,7 +88,7 @@ function typedValue(value: Json, type: AvroType | undefined): Json {
   return (value as readonly Json[]).map((one) => typedValue(one, items))
 }
 
-/** By name, but for those of a logical type, which come first. */
+/** Sorts properties by name, except that those of a logical type come first. */
 function sortedProperties(type: Exclude<AvroType, { readonly kind: 'union' }>): Properties {
   const { properties } = type
   const sorted = new Map(sortedEntries(properties))
@@ -109,7 +112,7 @@ const logicalTypes: Readonly<Record<string, readonly string[]>> = {
   bytes: ['big-decimal'],
 }
 
-/** Avro takes a logical type that does not fit for a property without a meaning. */
+/** Returns whether a logical type is valid for a type. Avro treats an invalid one as an ordinary property. */
 function isLogical(type: AvroType & { readonly properties: Properties }, name: Json): boolean {
   if (name === 'decimal' && (type.kind === 'bytes' || type.kind === 'fixed')) {
     const precision = wholeNumber(type.properties.get('precision'))
@@ -121,7 +124,7 @@ function isLogical(type: AvroType & { readonly properties: Properties }, name: J
   return typeof name === 'string' && logicalTypes[type.kind]?.includes(name) === true
 }
 
-/** So many decimal digits fit into the bytes, whatever they are. */
+/** Returns the largest decimal precision that a `fixed` of this size can hold. */
 function digitsOf({ size }: FixedType): number {
   return Math.floor(Math.log10(2) * (8 * size - 1))
 }

@@ -11,7 +11,7 @@ it.each([
   ],
   [
     record({ name: 'a', type: ['null', ['int']] }),
-    '/fields/0/type/1: a union cannot stand in a union; list its branches here',
+    '/fields/0/type/1: a union cannot contain a union; list its branches here',
   ],
   [record({ name: 'a', type: ['int', 'int'] }), '/fields/0/type/1: int is in this union already'],
   [record({ name: 'a', type: 'int' }, { name: 'a', type: 'int' }), '/fields/1: record Order has a field a already'],
@@ -27,8 +27,8 @@ it.each([
   [{ type: 'record', name: 'Order' }, '/: record Order needs "fields", an array'],
   [{ type: 'array' }, '/: "items" is missing: the type of what is inside'],
   [{ type: 'enum', name: 'E', symbols: ['A'], default: 'B' }, '/: the default B is not among the symbols of enum E'],
-  [{ type: 'fixed', name: 'F', size: -1 }, '/: fixed F needs "size", a whole number of bytes'],
+  [{ type: 'fixed', name: 'F', size: -1 }, '/: fixed F needs "size", an integer number of bytes'],
   [7, '/: 7 is not a type; use a name, an object or an array'],
-])('says where %j is wrong', (schema, message) => {
+])('reports where %j is invalid', (schema, message) => {
   expect(() => new AvroParser().parse(JSON.stringify(schema))).toThrow(new InvalidSchemaError(message))
 })

@@ -16,7 +16,7 @@ const text = JSON.stringify([
   },
 ])
 
-it('finds records and fields by their full names, and leaves the rest of the schema as it is', () => {
+it('finds records and fields by their full names, and leaves the rest of the schema unchanged', () => {
   const schema = AvroSchema.parse(text)
   const seen: [SchemaEntity['entityType'], string, readonly string[]][] = []
   const same = schema.retagged(({ entityType, entityPath }, tags) => {
@@ -34,7 +34,7 @@ it('finds records and fields by their full names, and leaves the rest of the sch
   ])
 })
 
-it('writes tags behind what Avro knows, and takes away the last one with its list', () => {
+it('writes tags after the Avro attributes, and removes an empty tag list', () => {
   const schema = AvroSchema.parse('{"type":"record","name":"A","fields":[{"name":"b","type":"int"}]}')
   const tagged = schema.retagged(({ entityPath }) => (entityPath === 'A.b' ? ['PII', 'KEY'] : []))
   expect(tagged).toBe(

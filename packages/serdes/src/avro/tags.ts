@@ -1,7 +1,10 @@
 import { isJsonObject, type Json, type JsonObject } from '@ottla/java-compat/json'
 import { type Retag, retaggedObject } from '../schema-tags.ts'
 
-/** The schema with other tags at its records and fields, such as `shop.Order` and `shop.Order.id`. */
+/**
+ * Returns the schema with the tags of its records and fields replaced. Paths look like `shop.Order` and
+ * `shop.Order.id`.
+ */
 export function retaggedAvro(json: Json, retag: Retag, namespace = ''): Json {
   if (Array.isArray(json)) return (json as readonly Json[]).map((branch) => retaggedAvro(branch, retag, namespace))
   if (!isJsonObject(json)) return json
@@ -19,7 +22,7 @@ export function retaggedAvro(json: Json, retag: Retag, namespace = ''): Json {
   }
 }
 
-/** Canonical text names a namespace only where it is another one than around. */
+/** Retags a record. Canonical text states a namespace only if it differs from the enclosing one. */
 function retaggedRecord(json: JsonObject, retag: Retag, outer: string): JsonObject {
   const namespace = String(json.get('namespace') ?? outer)
   const name = `${namespace === '' ? '' : `${namespace}.`}${String(json.get('name'))}`

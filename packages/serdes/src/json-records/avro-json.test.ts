@@ -56,7 +56,7 @@ it('accepts union values without a wrapper, omitted fields with a default, and t
   expect(reprint([time, 'string'], '"1970-01-01T00:00:00Z"')).toBe('{"string":"1970-01-01T00:00:00Z"}')
 })
 
-it('names the path of a value that does not fit', () => {
+it('reports the path of an invalid value', () => {
   const schema = record({ name: 'a', type: { type: 'array', items: 'int' } }, { name: 'b', type: ['null', 'string'] })
   const problem = (text: string) => () => reprint(schema, text)
   expect(problem('{"a":[1,2147483648],"b":null}')).toThrow('/a/1: 2147483648 is not a value of type int')

@@ -18,14 +18,14 @@ import {
 import { avroJson, JsonValueError } from './avro-json.ts'
 import { MessageTypeError, protobufCodec } from './protobuf-codec.ts'
 
-/** Data of one schema as JSON, and back. */
+/** Converts the data of one schema to JSON and back. */
 interface JsonCodec {
   readonly hasPath: boolean
   messageType?(path: MessagePath): string
   text(data: Uint8Array, path: MessagePath, style: JsonStyle): string
-  /** The data with their path. */
+  /** Encodes JSON text. For Protobuf, the result starts with the message path. */
   data(text: string): Uint8Array
-  /** Only for Avro. */
+  /** The union branches that readable Avro prints without a wrapper. Absent for other formats. */
   unwrappedBranches?(): readonly string[]
 }
 
@@ -40,7 +40,7 @@ interface DecodedParts {
   readonly valueJson?: string | undefined
 }
 
-/** What searches need to know about a record that is shown as readable Avro. */
+/** The information that a search needs about a record shown as readable Avro. */
 export interface ReadableAvro {
   /** The union branches that are printed without their wrapper. */
   readonly branches: readonly string[]
@@ -51,10 +51,10 @@ export interface ReadableAvro {
 const SCHEMAS_MAX = 1000
 const SCHEMA_NOT_FOUND = 40403
 
-/** Keys and values with schemas in a registry as JSON text, in the form that Confluent's console tools have for them. */
+/** Converts keys and values with registry schemas to and from JSON text, in the format of Confluent's console tools. */
 export class JsonRecords {
   readonly #registry: RegistryClient
-  /** `none` stands for what the registry does not have. */
+  /** The codecs by schema id or GUID. `none` means that the registry does not have the schema. */
   readonly #codecs: Lookups<number | string, JsonCodec | 'none'>
 
   constructor(registry: RegistryClient) {
@@ -64,8 +64,8 @@ export class JsonRecords {
   }
 
   /**
-   * Returns `undefined` if the bytes do not name a schema that the registry has, and a promise only for the first record of a
-   * schema. `avroStyle` selects how Avro is printed; a writer accepts both styles.
+   * Decodes bytes to JSON text. Returns `undefined` if they do not refer to a schema in the registry, and a promise
+   * only for the first record of a schema. `avroStyle` selects how Avro is printed; a writer accepts both styles.
    */
   read(
     bytes: Uint8Array,
@@ -77,10 +77,10 @@ export class JsonRecords {
     if (header === undefined && (bytes.length < PREFIX_BYTES || bytes[0] !== 0)) return undefined
     const id = header === undefined ? schemaIdOf(bytes) : guidOf(header)
     const codec = this.#codecs.known(id)
-    if (codec !== undefined) return textOf(bytes, header, codec, avroStyle)
+    if (codec !== undefined) return decodeToJson(bytes, header, codec, avroStyle)
     return this.#codecs
       .find(id, () => this.#findCodec(id, context))
-      .then((found) => textOf(bytes, header, found, avroStyle))
+      .then((found) => decodeToJson(bytes, header, found, avroStyle))
   }
 
   /** The full name of the Protobuf message in bytes that `read` has decoded. `undefined` for other formats. */
@@ -94,8 +94,8 @@ export class JsonRecords {
   }
 
   /**
-   * `decoded` is what `read` has returned for the record. JSON that the record itself has comes from another decoder, such as that
-   * of binary keys. Returns `undefined` if neither the key nor the value is Avro.
+   * Describes the Avro parts of a record, or returns `undefined` if it has none. `decoded` is what `read` returned for
+   * it. JSON that the record already has comes from another decoder, such as that for binary keys.
    */
   readableAvroOf(record: RecordBytes, decoded: DecodedParts): ReadableAvro | undefined {
     const avroOf = (part: SerdeContext['part']) => {
@@ -105,7 +105,7 @@ export class JsonRecords {
       const header = schemaHeaderIn(record.headers, part)
       const codec = this.#codecs.known(header === undefined ? schemaIdOf(bytes) : guidOf(header))
       if (codec === 'none' || codec?.unwrappedBranches === undefined) return undefined
-      return { branches: codec.unwrappedBranches(), standardJson: () => textOf(bytes, header, codec, 'standard') }
+      return { branches: codec.unwrappedBranches(), standardJson: () => decodeToJson(bytes, header, codec, 'standard') }
     }
     const parts = { key: avroOf('key'), value: avroOf('value') }
     if (parts.key === undefined && parts.value === undefined) return undefined
@@ -147,7 +147,7 @@ export class JsonRecords {
   }
 }
 
-function textOf(
+function decodeToJson(
   bytes: Uint8Array,
   header: Uint8Array | undefined,
   codec: JsonCodec | 'none',
@@ -178,7 +178,7 @@ async function jsonCodec(schema: SchemaText, registry: RegistryClient): Promise<
   const { problemOf } = await compileJsonSchema(schema, registry)
   return {
     hasPath: false,
-    // On one line, with all numbers as they are.
+    // Print on one line, keeping all numbers exactly as written.
     text: (data) => stringifyJson(parseJson(Buffer.from(data).toString()), ({ text }) => text),
     data: (text) => {
       parseValue(text)

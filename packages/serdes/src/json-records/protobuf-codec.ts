@@ -10,7 +10,9 @@ import { JsonValueError } from './avro-json.ts'
 /** The message type that a caller chose does not exist in the schema. */
 export class MessageTypeError extends TypeError {}
 
-/** Reads any message of a .proto file as JSON, and writes the one named `message`, or the first. */
+/**
+ * Creates a codec that reads any message of a .proto file as JSON, and writes the one named `message`, or the first.
+ */
 export function protobufCodec(file: DescFile, message: string | undefined) {
   if (message !== undefined) findMessage(file, message)
   let writer: ((text: string) => Uint8Array) | undefined

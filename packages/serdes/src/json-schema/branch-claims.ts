@@ -19,12 +19,14 @@ function intoBranches(writer: ResolvedNode, reader: CombinedNode, oracle: Oracle
 }
 
 function asAlternative(writer: ResolvedNode, { branches }: CombinedNode, { accepts }: Oracle): Claim[] | undefined {
-  // All are asked at once, or each one that breaks would cause another evaluation.
+  // Check all branches at once; otherwise each one that turns out incompatible would cause another evaluation.
   const [found] = branches.filter(({ node }) => mayContain(resolved(node), writer) && accepts(writer, node))
   return found && [{ writer, reader: found.node, path: '' }, difference('SUM_TYPE_EXTENDED')]
 }
 
-/** A sum is only looked for in a sum. Comparing each of its branches with each branch of the reader would be quadratic. */
+/**
+ * A writer's sum is only matched against a reader's sum, because comparing all pairs of branches would be quadratic.
+ */
 function mayContain(reader: ResolvedNode, writer: ResolvedNode): boolean {
   const isSum = (node: ResolvedNode) => node.kind === 'combined' && node.criterion !== 'allOf'
   return !isSum(writer) || isSum(reader)

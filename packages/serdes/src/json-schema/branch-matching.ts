@@ -63,7 +63,7 @@ export function matchBranches(
 interface Outline {
   /** The type, the title and the constants, which seldom change. */
   readonly rough: string
-  /** The same with all property names. */
+  /** The rough outline plus all property names. */
   readonly exact: string
 }
 

@@ -1,18 +1,18 @@
 import type { Difference, DifferenceKind } from './difference.ts'
 import type { SchemaNode } from './node.ts'
 
-/** States that the reader must accept the data of the writer in a subschema. */
+/** The requirement that a reader's subschema accepts the data of a writer's subschema. */
 export interface Obligation {
   readonly writer: SchemaNode
   readonly reader: SchemaNode
-  /** Relative to the pair of schemas that has this obligation. */
+  /** The path of the subschema, relative to the pair of schemas being compared. */
   readonly path: string
 }
 
 /** One result of comparing two schemas without looking inside their subschemas. */
 export type Claim = Difference | Obligation
 
-/** Answers the questions on which the claims about a pair of schemas depend. */
+/** Provides the facts about subschemas on which the comparison of two schemas depends. */
 export interface Oracle {
   /** Whether the reader accepts all data of the writer, as far as is known. An answer can only change from true to false. */
   accepts(writer: SchemaNode, reader: SchemaNode): boolean

@@ -13,11 +13,11 @@ it.each([
   ['0.00000012', '1.2E-7'],
   ['-0.0', '0.0'],
   ['0e5', '0E+5'],
-])('writes %s as Java has it', (text, written) => {
+])('formats %s as Java does', (text, written) => {
   expect(decimalText(new JsonNumber(text))).toBe(written)
 })
 
-it('compares numbers that are longer than a double', () => {
+it('compares numbers that exceed the precision of a double', () => {
   const [small, large] = ['9007199254740992', '9007199254740993'].map((text) => new JsonNumber(text))
   expect(compareNumbers(small!, large!)).toBe(-1)
   expect(compareNumbers(new JsonNumber('1.0'), new JsonNumber('10e-1'))).toBe(0)

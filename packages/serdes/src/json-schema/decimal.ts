@@ -1,8 +1,10 @@
-/** Numbers of a schema, exactly: 0.3 is a multiple of 0.1, and 9007199254740993 is more than 9007199254740992. */
+/**
+ * Exact arithmetic on schema numbers: 0.3 is a multiple of 0.1, and 9007199254740993 is greater than 9007199254740992.
+ */
 import { formatDecimal, parseDecimal } from '@ottla/java-compat/decimal'
 import type { JsonNumber } from '@ottla/java-compat/json'
 
-/** Numbers beyond this would take a digit for every step of their exponent. */
+/** The largest exponent accepted, because exact comparison needs one digit per unit of the exponent. */
 const EXPONENT_MAX = 400
 const LENGTH_MAX = 400
 
@@ -11,7 +13,7 @@ export function isReasonable(number: JsonNumber): boolean {
   return text.length <= LENGTH_MAX && Math.abs(Number(/[eE](.+)/.exec(text)?.[1] ?? 0)) <= EXPONENT_MAX
 }
 
-/** Below 0 where `one` is less. */
+/** Compares two numbers exactly. The result is negative if the first is smaller. */
 export function compareNumbers(one: JsonNumber, other: JsonNumber): number {
   const [a, b] = aligned(one, other)
   if (a === b) return 0
@@ -23,7 +25,7 @@ export function isMultiple(number: JsonNumber, of: JsonNumber): boolean {
   return b !== 0n && a % b === 0n
 }
 
-/** The same text for 1, 1.0 and 10e-1. */
+/** Returns a canonical string for a number, which is the same for 1, 1.0 and 10e-1. */
 export function plainNumber({ text }: JsonNumber): string {
   let { unscaled, scale } = parseDecimal(text)!
   if (unscaled === 0n) return '0'
@@ -34,7 +36,7 @@ export function plainNumber({ text }: JsonNumber): string {
   return `${unscaled}e${-scale}`
 }
 
-/** As Java's `BigDecimal` writes a number with a fraction or an exponent: with all its digits, 1.50 and 1E+3. */
+/** Formats a number as Java's `BigDecimal` does, keeping all digits: 1.50 and 1E+3. */
 export function decimalText({ text }: JsonNumber): string {
   // A number beyond the range of BigDecimal stays as it is written.
   const decimal = parseDecimal(text)

@@ -1,11 +1,13 @@
 import type { Newer } from '../schema.ts'
 
-/** Whether data of the old schema still do: always, for those who choose LENIENT, or never. */
+/** Whether old data remain valid after a change: always, only under the LENIENT policy, or never. */
 type Verdict = 'fits' | 'lenient' | 'breaks'
 
 interface Explanation {
   readonly verdict: Verdict
-  /** What is wrong where the new schema has to take data of the old one, or the old one data of the new one. */
+  /**
+   * The description of the problem. `reader` and `writer` are the advice, depending on which schema is the newer one.
+   */
   readonly problem: string
   readonly reader: string
   readonly writer: string
@@ -22,26 +24,26 @@ function lenient(problem: string, reader: string, writer = reader): Explanation 
 }
 
 const LENIENT = 'set the compatibilityPolicy of the subject to LENIENT'
-const OPEN = 'data may have had anything under this name, because properties without a schema were allowed'
+const OPEN = 'data may have had anything under this name, because undeclared properties were allowed'
 const UNNAMED = `keep them as they were, or ${LENIENT}`
 
 const added = breaks('data may break this new limit', 'leave it out', 'keep the limit in the new schema')
-const tighter = breaks('data may lie beyond the new limit', 'keep the old one', 'keep the old one')
+const tighter = breaks('data may exceed the new limit', 'keep the old one', 'keep the old one')
 
-/** The names are Confluent's: tools read them. */
+/** The kinds of difference. The names are Confluent's, because tools parse them. */
 const kinds = {
   ID_CHANGED: fits,
   DESCRIPTION_CHANGED: fits,
   TITLE_CHANGED: fits,
   DEFAULT_CHANGED: fits,
   SCHEMA_ADDED: breaks(
-    'any value was allowed here, and now a schema decides',
+    'any value was allowed here, and now a schema restricts it',
     'leave the schema out',
     'keep the schema',
   ),
   SCHEMA_REMOVED: fits,
   TYPE_EXTENDED: fits,
-  TYPE_NARROWED: breaks('data may have numbers that are not whole', 'keep number', 'keep integer'),
+  TYPE_NARROWED: breaks('data may have numbers that are not integers', 'keep number', 'keep integer'),
   TYPE_CHANGED: breaks('data have another type', 'keep the old one, or allow both with "anyOf"', 'keep the old one'),
 
   MAX_LENGTH_ADDED: added,
@@ -74,7 +76,7 @@ const kinds = {
   EXCLUSIVE_MINIMUM_DECREASED: fits,
   MULTIPLE_OF_ADDED: added,
   MULTIPLE_OF_REMOVED: fits,
-  MULTIPLE_OF_EXPANDED: breaks('data may be multiples of the old number alone', 'keep the old one, or leave it out'),
+  MULTIPLE_OF_EXPANDED: breaks('data may be multiples of the old number only', 'keep the old one, or leave it out'),
   MULTIPLE_OF_REDUCED: fits,
   MULTIPLE_OF_CHANGED: breaks('data are multiples of another number', 'keep the old one, or leave it out'),
 
@@ -94,15 +96,15 @@ const kinds = {
   MIN_PROPERTIES_INCREASED: tighter,
   MIN_PROPERTIES_DECREASED: fits,
   ADDITIONAL_PROPERTIES_ADDED: fits,
-  ADDITIONAL_PROPERTIES_REMOVED: lenient('data may have properties without a schema, which were allowed', UNNAMED),
+  ADDITIONAL_PROPERTIES_REMOVED: lenient('data may have undeclared properties, which were allowed', UNNAMED),
   ADDITIONAL_PROPERTIES_EXTENDED: fits,
-  ADDITIONAL_PROPERTIES_NARROWED: lenient('properties without a schema of their own could be anything', UNNAMED),
+  ADDITIONAL_PROPERTIES_NARROWED: lenient('undeclared properties could have any value', UNNAMED),
   UNEVALUATED_PROPERTIES_ADDED: fits,
-  UNEVALUATED_PROPERTIES_REMOVED: lenient('data may have properties without a schema, which were allowed', UNNAMED),
+  UNEVALUATED_PROPERTIES_REMOVED: lenient('data may have undeclared properties, which were allowed', UNNAMED),
   UNEVALUATED_PROPERTIES_EXTENDED: fits,
-  UNEVALUATED_PROPERTIES_NARROWED: lenient('properties without a schema of their own could be anything', UNNAMED),
+  UNEVALUATED_PROPERTIES_NARROWED: lenient('undeclared properties could have any value', UNNAMED),
   DEPENDENCY_ARRAY_ADDED: breaks(
-    'data may have this property without those that it now needs',
+    'data may have this property without the properties that it now requires',
     'leave the rule out',
     'keep the rule',
   ),
@@ -114,7 +116,7 @@ const kinds = {
   DEPENDENCY_ARRAY_NARROWED: fits,
   DEPENDENCY_ARRAY_CHANGED: breaks('this property now needs others, which data may lack', 'keep the old list'),
   DEPENDENCY_SCHEMA_ADDED: breaks(
-    'data with this property may break the schema that it now brings',
+    'data with this property may violate its new dependent schema',
     'leave it out',
     'keep the schema',
   ),
@@ -146,20 +148,20 @@ const kinds = {
   PROPERTY_REMOVED_FROM_OPEN_CONTENT_MODEL: fits,
   PROPERTY_WITH_FALSE_REMOVED_FROM_CLOSED_CONTENT_MODEL: fits,
   PROPERTY_REMOVED_FROM_CLOSED_CONTENT_MODEL: lenient(
-    'data may have this property, and properties without a schema are refused',
+    'data may have this property, and undeclared properties are rejected',
     `keep it, or ${LENIENT}`,
     `leave it out of the new schema, or ${LENIENT}`,
   ),
   PROPERTY_ADDED_IS_COVERED_BY_PARTIALLY_OPEN_CONTENT_MODEL: fits,
   PROPERTY_ADDED_NOT_COVERED_BY_PARTIALLY_OPEN_CONTENT_MODEL: lenient(
-    'data may have had this property by the schema for all others, and it now has another',
-    'give it the schema that it had as one of the others',
+    'data may have had this property as an additional property, and it now has a different schema',
+    'give it the schema for additional properties',
   ),
   PROPERTY_REMOVED_IS_COVERED_BY_PARTIALLY_OPEN_CONTENT_MODEL: fits,
   PROPERTY_REMOVED_NOT_COVERED_BY_PARTIALLY_OPEN_CONTENT_MODEL: lenient(
-    'data may have this property, and the schema for all others does not take it',
+    'data may have this property, and the schema for additional properties rejects it',
     'keep the property',
-    'give it the schema that all others have',
+    'give it the schema for additional properties',
   ),
 
   MAX_ITEMS_ADDED: added,
@@ -181,15 +183,15 @@ const kinds = {
   UNIQUE_ITEMS_ADDED: breaks('data may have an item twice', 'leave "uniqueItems" out', 'keep "uniqueItems"'),
   UNIQUE_ITEMS_REMOVED: fits,
   ADDITIONAL_ITEMS_ADDED: fits,
-  ADDITIONAL_ITEMS_REMOVED: breaks('data may have items without a schema, which were allowed', 'keep them allowed'),
+  ADDITIONAL_ITEMS_REMOVED: breaks('data may have undeclared items, which were allowed', 'keep them allowed'),
   ADDITIONAL_ITEMS_EXTENDED: fits,
-  ADDITIONAL_ITEMS_NARROWED: breaks('items without a schema of their own could be anything', 'keep it so'),
+  ADDITIONAL_ITEMS_NARROWED: breaks('undeclared items could have any value', 'keep them unrestricted'),
   UNEVALUATED_ITEMS_ADDED: fits,
-  UNEVALUATED_ITEMS_REMOVED: breaks('data may have items without a schema, which were allowed', 'keep them allowed'),
+  UNEVALUATED_ITEMS_REMOVED: breaks('data may have undeclared items, which were allowed', 'keep them allowed'),
   UNEVALUATED_ITEMS_EXTENDED: fits,
-  UNEVALUATED_ITEMS_NARROWED: breaks('items without a schema of their own could be anything', 'keep it so'),
+  UNEVALUATED_ITEMS_NARROWED: breaks('undeclared items could have any value', 'keep them unrestricted'),
   ITEM_ADDED_TO_OPEN_CONTENT_MODEL: breaks(
-    'data may have anything at this place of the array',
+    'data may have any value at this position of the array',
     'leave the item without a schema',
   ),
   ITEM_WITH_EMPTY_SCHEMA_ADDED_TO_OPEN_CONTENT_MODEL: fits,
@@ -197,18 +199,18 @@ const kinds = {
   ITEM_REMOVED_FROM_OPEN_CONTENT_MODEL: fits,
   ITEM_WITH_FALSE_REMOVED_FROM_CLOSED_CONTENT_MODEL: fits,
   ITEM_REMOVED_FROM_CLOSED_CONTENT_MODEL: breaks(
-    'data may have this item, and items without a schema are refused',
+    'data may have this item, and undeclared items are rejected',
     'keep it',
   ),
   ITEM_REMOVED_IS_COVERED_BY_PARTIALLY_OPEN_CONTENT_MODEL: fits,
   ITEM_REMOVED_NOT_COVERED_BY_PARTIALLY_OPEN_CONTENT_MODEL: breaks(
-    'data may have this item, and the schema for all others does not take it',
+    'data may have this item, and the schema for additional items rejects it',
     'keep the item',
   ),
   ITEM_ADDED_IS_COVERED_BY_PARTIALLY_OPEN_CONTENT_MODEL: fits,
   ITEM_ADDED_NOT_COVERED_BY_PARTIALLY_OPEN_CONTENT_MODEL: breaks(
-    'data may have had this item by the schema for all others, and it now has another',
-    'give it the schema that it had as one of the others',
+    'data may have had this item as an additional item, and it now has a different schema',
+    'give it the schema for additional items',
   ),
 
   ENUM_ARRAY_EXTENDED: fits,
@@ -225,32 +227,36 @@ const kinds = {
 
   COMBINED_TYPE_EXTENDED: fits,
   COMBINED_TYPE_CHANGED: breaks(
-    'data need not do for the new way of combining schemas',
+    'data may not satisfy the new way of combining schemas',
     'keep the old one, or use "anyOf"',
     'keep the old one',
   ),
   PRODUCT_TYPE_EXTENDED: breaks('data may break the schemas that are new in "allOf"', 'leave them out', 'keep them'),
   PRODUCT_TYPE_NARROWED: fits,
   SUM_TYPE_EXTENDED: fits,
-  SUM_TYPE_NARROWED: breaks('data may be of an alternative that is gone', 'keep it', 'leave the new alternatives out'),
+  SUM_TYPE_NARROWED: breaks(
+    'data may match an alternative that was removed',
+    'keep it',
+    'leave the new alternatives out',
+  ),
   COMBINED_TYPE_SUBSCHEMAS_CHANGED: breaks(
-    'some of the combined schemas has nothing that takes its data',
+    'one of the combined schemas has no counterpart that accepts its data',
     'keep the old schemas, and add new ones beside them',
     'keep the old schemas',
   ),
-  NOT_TYPE_EXTENDED: breaks('more is refused, and data may have it', 'refuse no more than before'),
+  NOT_TYPE_EXTENDED: breaks('more values are excluded, and data may have them', 'exclude no more than before'),
   NOT_TYPE_NARROWED: fits,
 } as const satisfies Readonly<Record<string, Explanation>>
 
 export type DifferenceKind = keyof typeof kinds
 export const differenceKinds = Object.keys(kinds) as readonly DifferenceKind[]
 
-/** Something that two schemas do not have in common, whether or not it matters. */
+/** One difference between two schemas, whether or not it breaks compatibility. */
 export interface Difference {
   readonly kind: DifferenceKind
-  /** Behind the place of the schemas that were compared, as a JSON pointer. */
+  /** A JSON pointer, relative to the schemas that were compared. */
   readonly path: string
-  /** What it was and what it is, where that can be told in a few words. */
+  /** A short description of the old and new values, if there is one. */
   readonly subject?: string
 }
 
@@ -258,7 +264,7 @@ export function verdictOf({ kind }: Difference): Verdict {
   return kinds[kind].verdict
 }
 
-/** Why data do not do, and the way out for the author of the newer schema. */
+/** Explains an incompatibility, with advice for the author of the newer schema. */
 export function explain({ kind, subject }: Difference, newer: Newer): string {
   const explanation: Explanation = kinds[kind]
   const values = subject === undefined ? '' : ` (${subject})`

@@ -1,11 +1,11 @@
 import { isJsonObject, type Json, type JsonObject } from '@ottla/java-compat/json'
 import { InvalidSchemaError, UnknownSchemaError } from '../schema.ts'
 
-/** Where a schema stands: errors name it, and references start from it. */
+/** The location of a subschema, for error messages and for resolving references. */
 export interface Place {
-  /** As a JSON pointer, behind the name of the document where that is another than the schema itself. */
+  /** The JSON pointer, prefixed with the document name in a referenced document. */
   readonly path: string
-  /** What relative references are relative to. */
+  /** The base URI for relative references. */
   readonly base: string
   readonly draft: Draft
 }
@@ -17,7 +17,7 @@ export interface Target {
   readonly place: Place
 }
 
-/** Where documents are that do not say it themselves. */
+/** The base URI of documents that do not declare one. */
 const NOWHERE = 'schema:/'
 
 const drafts: Readonly<Record<string, Draft>> = {
@@ -28,10 +28,10 @@ const drafts: Readonly<Record<string, Draft>> = {
   'json-schema.org/draft/2020-12/schema': 2020,
 }
 
-/** What stands below these is data, and may look like a schema. */
+/** Keywords whose values are data, even if they look like a schema. */
 const dataKeywords = new Set(['enum', 'const', 'default', 'examples', 'example'])
 
-/** The keys below these are names, not keywords. */
+/** Keywords whose object keys are names rather than keywords. */
 const nameKeywords = new Set([
   'properties',
   'patternProperties',
@@ -41,15 +41,18 @@ const nameKeywords = new Set([
   'dependentSchemas',
 ])
 
-/** A schema and those that it refers to, by their names and by the ids within them. */
+/** A schema and the documents that it references, indexed by name and by the ids within them. */
 export class Documents {
   readonly #byUri = new Map<string, Target>()
   readonly #byName = new Map<string, Target>()
   readonly #remote = new Map<string, { readonly read: () => Json; readonly draft: Draft }>()
-  /** Objects that change what references below them are relative to. */
+  /** The base URI of each object that declares its own id. */
   readonly #bases = new Map<JsonObject, string>()
 
-  /** `name` is the one in the references, and empty for the schema itself. `draft` applies if it has no `$schema`. */
+  /**
+   * Adds a document. `name` is its reference name, or empty for the main schema. `draft` applies if it has no
+   * `$schema`.
+   */
   add(name: string, json: Json, draft: Draft = 7): Target {
     const place = { path: name, base: absolute(name, NOWHERE), draft: draftOf(json) ?? draft }
     const target = { json, place }
@@ -59,12 +62,12 @@ export class Documents {
     return target
   }
 
-  /** A schema of another host, which is read when something refers to its address. */
+  /** Adds a remote schema, which is parsed only when a reference uses its address. */
   addRemote(address: string, read: () => Json, draft: Draft = 7): void {
     this.#remote.set(address, { read, draft })
   }
 
-  /** Below an object with an id of its own, references are relative to that. */
+  /** Returns the location inside an object. An object with its own id changes the base URI. */
   enter(json: JsonObject, place: Place): Place {
     const base = this.#bases.get(json)
     return base === undefined ? place : { ...place, base, draft: draftOf(json) ?? place.draft }
@@ -76,8 +79,8 @@ export class Documents {
   }
 
   /**
-   * Resolves a reference of `json`, which is at `outer`. Up to draft 7 an id beside `$ref` is ignored. Bundlers rely on it all the
-   * same, so it is used if the reference leads nowhere without it.
+   * Resolves a reference of `json`, which is at `outer`. Up to draft 7, an id next to `$ref` is ignored. Bundlers rely
+   * on it anyway, so it is used if the reference does not resolve without it.
    */
   findFrom(json: JsonObject, outer: Place, reference: string): Target | undefined {
     const place = this.enter(json, outer)
@@ -90,7 +93,7 @@ export class Documents {
     }
   }
 
-  /** What `$ref` means here. `undefined` stands for a schema of schemas, which every schema conforms to. */
+  /** Resolves a `$ref`. Returns `undefined` for a reference to a standard meta-schema. */
   find(reference: string, place: Place): Target | undefined {
     const hash = reference.indexOf('#')
     const name = hash < 0 ? reference : reference.slice(0, hash)
@@ -101,13 +104,13 @@ export class Documents {
       if (draftOfUri(uri) !== undefined) return undefined
       const hint = 'name the schema that has it in the references'
       const problem = `there is no schema ${JSON.stringify(name)} for "$ref"; ${hint}`
-      throw new UnknownSchemaError(refusal(place, problem).message, uri)
+      throw new UnknownSchemaError(schemaError(place, problem).message, uri)
     }
     if (fragment === '') return document
     const { base } = isJsonObject(document.json) ? this.enter(document.json, document.place) : document.place
     const found = fragment.startsWith('/') ? this.#follow(document, fragment) : this.#byUri.get(`${base}#${fragment}`)
     if (found !== undefined) return found
-    throw refusal(place, `"$ref" names ${JSON.stringify(reference)}, which is not there`)
+    throw schemaError(place, `"$ref" names ${JSON.stringify(reference)}, which is not there`)
   }
 
   #remoteDocument(address: string): Target | undefined {
@@ -144,7 +147,7 @@ export class Documents {
     if (typeof id === 'string' && id !== '') {
       const uri = absolute(id, place.base)
       this.#byUri.set(uri.endsWith('#') ? uri.slice(0, -1) : uri, { json, place })
-      // Until 2019, an id may be nothing but a name within the document.
+      // Before draft 2019-09, an id may be just an anchor within the document.
       if (!id.startsWith('#')) {
         here = { ...place, base: uri.split('#')[0]!, draft: draftOf(json) ?? place.draft }
         this.#bases.set(json, here.base)
@@ -161,11 +164,11 @@ export class Documents {
   }
 }
 
-export function refusal({ path }: Place, problem: string): InvalidSchemaError {
+export function schemaError({ path }: Place, problem: string): InvalidSchemaError {
   return new InvalidSchemaError(`${path === '' ? '/' : path}: ${problem}`)
 }
 
-/** A key as JSON pointers have it. */
+/** Escapes a key for use in a JSON pointer. */
 export function escaped(key: string): string {
   return key.replaceAll('~', '~0').replaceAll('/', '~1')
 }
@@ -184,7 +187,7 @@ function absolute(reference: string, base: string): string {
   try {
     return new URL(reference, base).href
   } catch {
-    // Names of references can be anything, and stand for themselves.
+    // Reference names need not be valid URLs; such a name is used as it is.
     return reference
   }
 }

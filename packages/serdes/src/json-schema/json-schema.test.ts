@@ -5,7 +5,7 @@ import { JsonSchema } from './json-schema.ts'
 
 const reference = (name: string, schema: object) => ({ name, subject: name, version: 1, text: JSON.stringify(schema) })
 
-/** What a schema asks of values, told by what becomes of one that only takes text. */
+/** Returns whether a schema is equivalent to one that accepts only strings. */
 function isString(schema: object, ...references: ReturnType<typeof reference>[]): boolean {
   const text = JsonSchema.parse('{"type":"string"}')
   const differences = JsonSchema.parse(JSON.stringify(schema), references).differencesFrom(text)
@@ -33,7 +33,7 @@ it.each([
     { $id: 'http://shop.test/order.json', $ref: 'http://shop.test/types#/definitions/text' },
   ],
   ['through another schema', { $ref: 'more.json' }],
-])('finds what a reference names %s', (_name, schema) => {
+])('resolves a reference %s', (_name, schema) => {
   const types = { $id: 'http://shop.test/types', definitions: { text: { type: 'string' }, count: { type: 'integer' } } }
   const more = { $ref: 'types.json#/definitions/text' }
   expect(isString(schema, reference('types.json', types), reference('more.json', more))).toBe(true)
@@ -43,7 +43,7 @@ it('reads each draft by its own rules', () => {
   const number = (rules: object) => JsonSchema.parse(JSON.stringify({ type: 'number', ...rules }))
   const old = { $schema: 'http://json-schema.org/draft-04/schema#', maximum: 5, exclusiveMaximum: true }
   expect(number({ exclusiveMaximum: 5 }).differencesFrom(number(old))).toEqual([])
-  // What stands beside `$ref` counts from 2019 on.
+  // Keywords next to `$ref` apply from draft 2019-09 on.
   const schema = { $ref: '#/definitions/text', maxLength: 5, definitions: { text: { type: 'string' } } }
   expect(isString(schema)).toBe(true)
   expect(isString({ $schema: 'https://json-schema.org/draft/2019-09/schema', ...schema })).toBe(false)
@@ -61,13 +61,13 @@ it.each([
     { items: { $ref: 'http://shop.test/a.json' } },
     '/items: there is no schema "http://shop.test/a.json" for "$ref"; name the schema that has it in the references',
   ],
-  [{ $ref: '#' }, '/: a "$ref" leads to itself, and says nothing about the value'],
-])('says where %j is wrong', (schema, message) => {
+  [{ $ref: '#' }, '/: a "$ref" refers only to itself'],
+])('reports where %j is invalid', (schema, message) => {
   expect(() => JsonSchema.parse(JSON.stringify(schema))).toThrow(message)
   expect(() => JsonSchema.parse(JSON.stringify(schema))).toThrow(InvalidSchemaError)
 })
 
-it('keeps the text but for the spaces, and sorts it where it is normalized', () => {
+it('keeps the text except for whitespace, and sorts keys when normalizing', () => {
   const schema = JsonSchema.parse(
     '{ "type" : "object", "properties": {"b": true, "a": {"minimum": 1, "default": 1.0}} }',
   )
@@ -83,7 +83,7 @@ it('gives a schema the same text and GUID however often it is written or normali
   expect(guidOf(twice, [])).toBe(guidOf(once, []))
 })
 
-it('takes schemas as deep as JSON may be', () => {
+it('accepts schemas nested as deeply as the JSON parser allows', () => {
   const deep = JsonSchema.parse(`${'{"items":'.repeat(490)}true${'}'.repeat(490)}`)
   expect(deep.differencesFrom(deep)).toEqual([])
 })

@@ -18,10 +18,10 @@ import { PairGraph } from './pair-graph.ts'
 import { JsonSchemaParser } from './parser.ts'
 import { retaggedJsonSchema } from './tags.ts'
 
-/** Enough to mend a schema by; more would make an answer of megabytes. */
+/** The limit on findings: enough to fix a schema, without a response of megabytes. */
 const FINDINGS_MAX = 100
 
-/** A JSON Schema of draft 4, 6, 7, 2019-09 or 2020-12; draft 7 where it does not say. */
+/** A parsed JSON Schema of draft 4, 6, 7, 2019-09 or 2020-12. The default is draft 7. */
 export class JsonSchema implements Schema {
   readonly text: string
   readonly #json: Json
@@ -43,19 +43,22 @@ export class JsonSchema implements Schema {
     this.text = stringifyJson(json, decimalText)
   }
 
+  /** Returns the text with all object keys sorted. */
   normalizedText(): string {
     return stringifyJson(sorted(this.#json), decimalText)
   }
 
+  /** Returns whether the schema is an object that declares this property. */
   hasField(name: string): boolean {
     return this.#node.kind === 'object' && this.#node.properties.has(name)
   }
 
+  /** Returns the schema's text with its inline tags replaced. */
   retagged(retag: Retag): string {
     return stringifyJson(retaggedJsonSchema(this.#json, retag), decimalText)
   }
 
-  /** All that has changed since an older schema, whether or not its data still do. */
+  /** Lists all changes since an older schema, whether or not they are compatible. */
   differencesFrom(older: JsonSchema, policy: CompatibilityPolicy = 'STRICT'): readonly SchemaDifference[] {
     const graph = new PairGraph(older.#node, this.#node, policy)
     return graph.differences().map((difference) => {
@@ -64,6 +67,7 @@ export class JsonSchema implements Schema {
     })
   }
 
+  /** Returns up to 100 reasons why data of the writer's schema may be invalid for this one. */
   findingsFor(writer: JsonSchema, { newer, policy }: Comparison): readonly SchemaFinding[] {
     const graph = new PairGraph(writer.#node, this.#node, policy)
     return graph

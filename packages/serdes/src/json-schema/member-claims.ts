@@ -4,8 +4,8 @@ import { escaped } from './documents.ts'
 import { type ArrayNode, type ObjectNode, type Rest, resolved, type SchemaNode } from './node.ts'
 
 /**
- * Properties and tuple items are both members. A member that only one schema declares is governed, in the other, by the matching
- * `patternProperties` or else by the schema for the remaining members. That decides the content model for this member.
+ * The content model for one member, which is a property or a tuple item. If only one schema declares the member, the
+ * other governs it by the matching `patternProperties`, or else by its schema for additional members.
  */
 type Model = 'open' | 'closed' | 'partial'
 type Noun = 'PROPERTY' | 'ITEM'
@@ -51,7 +51,7 @@ export function sortedUnion(one: ReadonlyMap<string, unknown>, other: ReadonlyMa
   return [...new Set([...one.keys(), ...other.keys()])].sort()
 }
 
-/** A member that one schema declares, and the schemas that all apply to it in the other. */
+/** A member that only one schema declares, with all the schemas that apply to it in the other. */
 interface Member {
   readonly node: SchemaNode
   readonly path: string
@@ -99,7 +99,10 @@ function addedToPartial(noun: Noun, { node, path, others }: Member, { accepts }:
   ]
 }
 
-/** A pattern that only one schema has stands for remaining properties in the other. It is reported only if it rejects data. */
+/**
+ * Compares `patternProperties`. A pattern that only one schema has is compared with the other's additional properties,
+ * and reported only if it rejects data.
+ */
 function patternClaims(writer: ObjectNode, reader: ObjectNode, { accepts }: Oracle): Claim[] {
   return sortedUnion(writer.patternProperties, reader.patternProperties).flatMap((pattern): Claim[] => {
     const [before, now] = [writer.patternProperties.get(pattern), reader.patternProperties.get(pattern)]

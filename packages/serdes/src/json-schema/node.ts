@@ -1,6 +1,6 @@
 import type { Json, JsonNumber } from '@ottla/java-compat/json'
 
-/** What a schema says of itself. It decides about no value. */
+/** The annotations of a schema, which do not affect validation. */
 export interface Notes {
   readonly id: string | undefined
   readonly title: string | undefined
@@ -12,12 +12,12 @@ interface Noted {
   readonly notes: Notes
 }
 
-/** Takes every value: `true` and `{}`. */
+/** A schema that accepts every value: `true` or `{}`. */
 export interface AnyNode extends Noted {
   readonly kind: 'any'
 }
 
-/** Takes no value: `false`. */
+/** A schema that accepts no value: `false`. */
 export interface NeverNode extends Noted {
   readonly kind: 'never'
 }
@@ -43,10 +43,10 @@ export interface NumberNode extends Noted {
   readonly multipleOf: JsonNumber | undefined
 }
 
-/** What the properties or items have to be that are not named one by one. */
+/** The schema for properties or items that are not declared individually. */
 export interface Rest {
   readonly node: SchemaNode
-  /** The keyword that says so; where several could, the one that counts. */
+  /** The keyword that defines it, or the one that takes precedence if there are several. */
   readonly keyword:
     | 'additionalProperties'
     | 'unevaluatedProperties'
@@ -71,12 +71,12 @@ export interface ObjectNode extends Noted {
 
 export interface ArrayNode extends Noted {
   readonly kind: 'array'
-  /** The schemas of the first items, one by one. */
+  /** The schemas of the leading tuple items. */
   readonly items: readonly SchemaNode[]
   readonly rest: Rest
   readonly contains: SchemaNode | undefined
   readonly maxContains: JsonNumber | undefined
-  /** 1 where the schema has `contains` and does not say. */
+  /** The minimum number of matches for `contains`. Defaults to 1 if the schema has `contains`. */
   readonly minContains: JsonNumber | undefined
   readonly maxItems: JsonNumber | undefined
   readonly minItems: JsonNumber | undefined
@@ -86,7 +86,7 @@ export interface ArrayNode extends Noted {
 export interface EnumNode extends Noted {
   readonly kind: 'enum'
   readonly keyword: 'enum' | 'const'
-  /** Each value by its text, in which values that JSON Schema takes for equal are equal. */
+  /** The values as canonical strings, so that values which JSON Schema considers equal are equal. */
   readonly values: ReadonlySet<string>
 }
 
@@ -97,7 +97,7 @@ export interface NotNode extends Noted {
 
 export interface ConditionalNode extends Noted {
   readonly kind: 'conditional'
-  /** By its text, since two conditions can only be the same or not. */
+  /** The `if` schema as text, since conditions are only compared for equality. */
   readonly condition: string
   readonly then: SchemaNode
   readonly else: SchemaNode
@@ -106,7 +106,9 @@ export interface ConditionalNode extends Noted {
 export type Criterion = 'allOf' | 'anyOf' | 'oneOf'
 
 export interface Branch {
-  /** Such as `/oneOf/1`. Nothing where the branches stand beside each other in one schema, as `type` and `enum` do. */
+  /**
+   * The path of the branch, such as `/oneOf/1`. Empty for sibling keywords of one schema, such as `type` and `enum`.
+   */
   readonly path: string
   readonly node: SchemaNode
 }
@@ -117,10 +119,10 @@ export interface CombinedNode extends Noted {
   readonly branches: readonly Branch[]
 }
 
-/** Schemas may contain themselves, so references stay until something looks behind them. */
+/** A `$ref`. Schemas may be recursive, so references are followed lazily. */
 export interface ReferenceNode {
   readonly kind: 'reference'
-  /** Known when all is parsed; never another reference. */
+  /** The referenced schema, set when parsing is complete. It is never another reference. */
   target: SchemaNode
 }
 

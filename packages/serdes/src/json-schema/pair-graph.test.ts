@@ -24,7 +24,7 @@ const number = { type: 'number' }
 const integer = { type: 'integer' }
 const filled = { type: 'string', default: '' }
 
-/** What changes, and what the way back is called. */
+/** The limit keywords, with the prefix of their difference kinds. */
 const limits: [keyword: string, name: string, type: string, more?: object][] = [
   ['maxLength', 'MAX_LENGTH', 'string'],
   ['minLength', 'MIN_LENGTH', 'string'],
@@ -247,7 +247,7 @@ const table: [original: Json, update: Json, there: string[], back: string[]][] =
   ],
 ]
 
-it.each(table)('tells what changes from %j to %j, and back, wherever it stands', (original, update, there, back) => {
+it.each(table)('reports the changes from %j to %j, and back, at any position', (original, update, there, back) => {
   const places: [place: (schema: Json) => Json, path: string][] = [
     [(schema) => schema, ''],
     [(schema) => closed({ in: schema }), '/properties/in'],
@@ -261,7 +261,7 @@ it.each(table)('tells what changes from %j to %j, and back, wherever it stands',
       .differencesFrom(parse(before, latest))
       .every((one) => one.isCompatible)
   for (const [place, path] of places) {
-    // Where alternatives are combined, one that does not fit any more is told of as such.
+    // Within `oneOf`, an incompatible alternative is reported as a different kind.
     if (path.startsWith('/oneOf') && !isCompatible(original, update)) continue
     expect(differences(place(original), place(update), latest)).toEqual(expected(path, there))
   }
@@ -271,18 +271,18 @@ it.each(table)('tells what changes from %j to %j, and back, wherever it stands',
   }
 })
 
-it('has every kind of difference in this table', () => {
+it('covers every kind of difference in this table', () => {
   const told = new Set(table.flatMap(([, , there, back]) => [...there, ...back]).map((change) => change.split(' ')[0]))
-  // Only older drafts have ids that count.
+  // Only older drafts report a changed id.
   expect(differences({ $id: 'a' }, { $id: 'b' })).toEqual(['ID_CHANGED #/'])
   expect(differenceKinds.filter((kind) => !told.has(kind))).toEqual(['ID_CHANGED'])
 })
 
-it.each(table)('takes a schema for compatible with itself: %j, %j', (...schemas) => {
+it.each(table)('considers a schema compatible with itself: %j, %j', (...schemas) => {
   for (const schema of schemas.slice(0, 2)) expect(differences(schema as Json, schema as Json, latest)).toEqual([])
 })
 
-it('compares schemas that contain themselves, and finds what is behind the second turn', () => {
+it('compares recursive schemas and finds differences within the cycle', () => {
   const list = (value: object) => ({
     $ref: '#/definitions/list',
     definitions: { list: closed({ value, next: { oneOf: [{ type: 'null' }, { $ref: '#/definitions/list' }] } }) },
@@ -292,8 +292,8 @@ it('compares schemas that contain themselves, and finds what is behind the secon
   expect(differences(list(string), list(number))).toContain('TYPE_CHANGED #/properties/value')
 })
 
-it('takes no alternative for compatible because it was not done with what the alternative contains', () => {
-  // `a` contains itself and a value that has changed; `b` is met again behind it, when `a` has been found to be refused.
+it('does not accept an alternative while its contents are still being compared', () => {
+  // `a` is recursive and has a changed value; `b` is reached again after `a` has been found incompatible.
   const schemas = (value: object) => ({
     oneOf: [{ $ref: '#/definitions/a' }],
     definitions: {
@@ -306,7 +306,7 @@ it('takes no alternative for compatible because it was not done with what the al
   expect(found).toEqual(['COMBINED_TYPE_SUBSCHEMAS_CHANGED #/'])
 })
 
-it('explains a refusal, and names what would do', () => {
+it('explains an incompatibility and suggests a fix', () => {
   const [before, now] = [parse(object({})), parse(object({ note: string }))]
   const [finding, ...others] = now.findingsFor(before, { newer: 'reader', policy: 'STRICT' })
   expect(others).toEqual([])
@@ -314,7 +314,7 @@ it('explains a refusal, and names what would do', () => {
     kind: 'OPTIONAL_PROPERTY_ADDED_TO_OPEN_CONTENT_MODEL',
     path: '#/properties/note',
     text:
-      'data may have had anything under this name, because properties without a schema were allowed; ' +
+      'data may have had anything under this name, because undeclared properties were allowed; ' +
       'set the compatibilityPolicy of the subject to LENIENT, or begin with "additionalProperties": false',
   })
   expect(now.findingsFor(before, { newer: 'reader', policy: 'LENIENT' })).toEqual([])
@@ -359,7 +359,7 @@ it('compares large unions that were reordered or changed throughout', () => {
   ])
 })
 
-it('ends with schemas that are made to be compared for ever', () => {
+it('gives up on schemas that are too large or deep to compare', () => {
   const many = (keyword: string) => ({
     oneOf: Array.from({ length: 300 }, (_, n) => closed({ [keyword + n]: string })),
   })

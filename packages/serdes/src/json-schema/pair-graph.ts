@@ -5,7 +5,7 @@ import { type Difference, verdictOf } from './difference.ts'
 import { claimsAbout } from './keyword-claims.ts'
 import { type ResolvedNode, resolved, type SchemaNode } from './node.ts'
 
-/** A schema of the writer and one of the reader. */
+/** A writer's subschema paired with a reader's subschema. */
 interface Pair {
   readonly writer: ResolvedNode
   readonly reader: ResolvedNode
@@ -15,24 +15,29 @@ interface Pair {
   readonly dependents: Set<Pair>
 }
 
-/** Enough for 60,000 pairs, which take well under a second. */
+/** The work limit of one comparison, which is enough for about 60,000 pairs. */
 const STEPS_MAX = 1_500_000
 const STEPS_PER_PAIR = 20
 const PATH_DEPTH_MAX = 1000
-/** Beyond this many differences, a subschema that is used in several places is reported at the first one only. */
+/** Beyond this many differences, a subschema that is used in several places is reported only at the first. */
 const REPEATED_DIFFERENCES_MAX = 1000
 
 /**
- * Decides whether a reader's schema accepts the data of a writer's, as the greatest fixed point over pairs of their subschemas.
+ * Decides whether a reader's schema accepts the data of a writer's, as the greatest fixed point over pairs of their
+ * subschemas.
  *
- * Every pair is assumed to be compatible until its own claims refute that. The pairs that relied on it are then evaluated again.
- * A pair breaks at most once, so this ends, also for recursive schemas. Nothing recurses, so no schema can exhaust the stack.
+ * Every pair is assumed compatible until its own claims refute that. The pairs that relied on it are then evaluated
+ * again. A pair breaks at most once, so this terminates even for recursive schemas. The algorithm is iterative, so no
+ * schema can exhaust the stack.
  */
 export class PairGraph {
   readonly #policy: CompatibilityPolicy
   readonly #pairs = new Map<ResolvedNode, Map<ResolvedNode, Pair>>()
   readonly #patterns = new Map<string, Pattern | undefined>()
-  /** New pairs go first, so that a pair with many subschemas is evaluated again once for all that have broken. */
+  /**
+   * Pairs not yet evaluated. They go first, so that a parent is re-evaluated only once for all of its broken
+   * subschemas.
+   */
   readonly #unseen: Pair[] = []
   readonly #stale = new Set<Pair>()
   readonly #root: Pair
@@ -42,7 +47,7 @@ export class PairGraph {
     this.#policy = policy
     this.#root = this.#pairOf(writer, reader)
     this.#evaluateUnseen()
-    // The iteration of a set includes the pairs that are added meanwhile.
+    // Iterating a set also visits the pairs that are added meanwhile.
     for (const pair of this.#stale) {
       this.#stale.delete(pair)
       this.#evaluate(pair)
@@ -55,7 +60,7 @@ export class PairGraph {
     return verdict === 'fits' || (verdict === 'lenient' && this.#policy === 'LENIENT')
   }
 
-  /** The differences of all pairs that the root leads to, in the order of their claims and with full paths. */
+  /** Returns the differences of all pairs reachable from the root, in the order of their claims and with full paths. */
   differences(): Difference[] {
     const found: Difference[] = []
     /** The pairs on the current path, and those that have nothing more to report. */
@@ -141,7 +146,10 @@ export class PairGraph {
   }
 }
 
-/** The registry stores schemas with invalid patterns. No name matches such a pattern. */
+/**
+ * Compiles a pattern, or returns undefined if it is invalid. The registry stores such schemas; no name matches the
+ * pattern.
+ */
 function compileIfValid(source: string): Pattern | undefined {
   try {
     return new Pattern(source)

@@ -1,6 +1,6 @@
 import { isJsonObject, type Json, JsonNumber, type JsonObject, stringifyJson } from '@ottla/java-compat/json'
 import { isReasonable } from './decimal.ts'
-import { type Documents, escaped, type Place, refusal } from './documents.ts'
+import { type Documents, escaped, type Place, schemaError } from './documents.ts'
 import {
   ANY,
   type ArrayNode,
@@ -20,7 +20,7 @@ import { ValueTexts, valueText } from './value-text.ts'
 const typeNames = ['null', 'boolean', 'string', 'number', 'integer', 'array', 'object'] as const
 type TypeName = (typeof typeNames)[number]
 
-/** Keywords that say what values of a type are like, where no `type` says which type is meant. */
+/** The keywords that imply a type in a schema without `type`. */
 const keywordsOf = {
   array: [
     'items',
@@ -40,10 +40,10 @@ const keywordsOf = {
   string: ['minLength', 'maxLength', 'pattern', 'format'],
 } as const
 
-/** Schemas as what they ask of values, with everything that they refer to. */
+/** Parses a JSON Schema and its references into a graph of constraints. */
 export class JsonSchemaParser {
   readonly #documents: Documents
-  /** Each object is parsed once, and a schema may refer to itself. */
+  /** The parsed nodes by JSON object, so that each is parsed once and recursion terminates. */
   readonly #parsed = new Map<JsonObject, SchemaNode>()
   readonly #texts = new ValueTexts()
   readonly #references: { readonly node: ReferenceNode; readonly find: () => SchemaNode }[] = []
@@ -55,7 +55,7 @@ export class JsonSchemaParser {
   parse(json: Json, place: Place): ResolvedNode {
     const node: ReferenceNode = { kind: 'reference', target: ANY }
     this.#references.push({ node, find: () => this.#node(json, place) })
-    // What is found may hold more references. They wait here, because a chain of them can be longer than the stack.
+    // References are resolved from a queue, which may grow meanwhile, because a chain of them could overflow the stack.
     for (let index = 0; index < this.#references.length; index++) {
       const { node, find } = this.#references[index]!
       node.target = find()
@@ -64,12 +64,12 @@ export class JsonSchemaParser {
     return node.target as ResolvedNode
   }
 
-  /** References to references lead to the end of the chain. */
+  /** Points each reference in a chain directly at the chain's final schema. */
   #shorten(first: ReferenceNode, place: Place): void {
     const chain = new Set<ReferenceNode>()
     let node: SchemaNode = first
     while (node.kind === 'reference') {
-      if (chain.has(node)) throw refusal(place, 'a "$ref" leads to itself, and says nothing about the value')
+      if (chain.has(node)) throw schemaError(place, 'a "$ref" refers only to itself')
       chain.add(node)
       node = node.target
     }
@@ -80,10 +80,10 @@ export class JsonSchemaParser {
     if (json === true) return ANY
     if (json === false) return NEVER
     if (!isJsonObject(json))
-      throw refusal(outer, `${stringifyJson(json)} is not a schema; use an object, true or false`)
+      throw schemaError(outer, `${stringifyJson(json)} is not a schema; use an object, true or false`)
     const known = this.#parsed.get(json)
     if (known !== undefined) return known
-    // Until it is there, it can only be found through a reference, which waits.
+    // While this object is being parsed, it can be reached again only through a reference, which is deferred.
     const node = this.#object(json, outer)
     this.#parsed.set(json, node)
     return node
@@ -105,20 +105,21 @@ export class JsonSchemaParser {
     const keyword = ['$ref', '$dynamicRef', '$recursiveRef'].find((one) => json.has(one))
     if (keyword === undefined) return undefined
     const reference = json.get(keyword)
-    if (typeof reference !== 'string') throw refusal(outer, `"${keyword}" has to be the address of a schema, in quotes`)
+    if (typeof reference !== 'string')
+      throw schemaError(outer, `"${keyword}" has to be the address of a schema, in quotes`)
     const node: ReferenceNode = { kind: 'reference', target: ANY }
     const target = this.#documents.findFrom(json, outer, reference)
     if (target !== undefined) this.#references.push({ node, find: () => this.#node(target.json, target.place) })
     return node
   }
 
-  /** What stands side by side in one schema; a value has to do for all of it. */
+  /** Parses the sibling constraints of one schema. A value must satisfy all of them. */
   #parts(json: JsonObject, place: Place): readonly ResolvedNode[] {
     const parts: ResolvedNode[] = []
     const notes = NO_NOTES
     const values = json.get('enum')
     if (values !== undefined) {
-      if (!Array.isArray(values)) throw refusal(place, '"enum" has to be an array of the values that may be')
+      if (!Array.isArray(values)) throw schemaError(place, '"enum" has to be an array of the allowed values')
       parts.push({
         kind: 'enum',
         notes,
@@ -147,13 +148,15 @@ export class JsonSchemaParser {
     const type = json.get('type')
     if (type === undefined) {
       const kinds = (['array', 'object', 'number', 'string'] as const).filter((kind) =>
-        keywordsOf[kind].some((keyword) => json.has(keyword) && !(place.draft >= 2019 && saysNothing(json, keyword))),
+        keywordsOf[kind].some(
+          (keyword) => json.has(keyword) && !(place.draft >= 2019 && isEmptyProperties(json, keyword)),
+        ),
       )
       return kinds.map((kind) => this.#ofType(json, kind, place))
     }
     if (!Array.isArray(type)) return [this.#ofType(json, typeName(type, place), place)]
     const nodes = (type as readonly Json[]).map((one) => this.#ofType(json, typeName(one, place), place))
-    if (nodes.length === 0) throw refusal(place, '"type" has to name a type')
+    if (nodes.length === 0) throw schemaError(place, '"type" has to name a type')
     return [{ kind: 'combined', notes: NO_NOTES, criterion: 'anyOf', branches: branchesOf(nodes) }]
   }
 
@@ -167,7 +170,7 @@ export class JsonSchemaParser {
       case 'string': {
         const pattern = json.get('pattern')
         if (pattern !== undefined && typeof pattern !== 'string') {
-          throw refusal(place, '"pattern" has to be a regular expression in quotes')
+          throw schemaError(place, '"pattern" has to be a regular expression in quotes')
         }
         return { kind: 'string', notes, maxLength: number('maxLength'), minLength: number('minLength'), pattern }
       }
@@ -175,7 +178,7 @@ export class JsonSchemaParser {
       case 'integer': {
         const multipleOf = number('multipleOf')
         if (multipleOf !== undefined && Number(multipleOf.text) === 0) {
-          throw refusal(place, '"multipleOf" is 0, and nothing is a multiple of that')
+          throw schemaError(place, '"multipleOf" is 0, and nothing is a multiple of that')
         }
         return { kind: 'number', notes, isInteger: type === 'integer', ...limitsOf(json, place), multipleOf }
       }
@@ -188,7 +191,7 @@ export class JsonSchemaParser {
 
   #objectType(json: JsonObject, place: Place): ObjectNode {
     const required = json.get('required') ?? []
-    // Draft 3 had `required: true` within a property, and schemas still carry it.
+    // Draft 3 had `required: true` within a property, and some schemas still use it.
     const names = typeof required === 'boolean' ? [] : namesOf(required, 'required', place)
     const dependentRequired = new Map<string, readonly string[]>()
     const dependentSchemas = new Map(this.#children(json, 'dependentSchemas', place))
@@ -218,7 +221,7 @@ export class JsonSchemaParser {
   #arrayType(json: JsonObject, place: Place): ArrayNode {
     const keyword = Array.isArray(json.get('items')) ? 'items' : 'prefixItems'
     const list = json.get(keyword) ?? []
-    if (!Array.isArray(list)) throw refusal(place, `"${keyword}" has to be an array of schemas`)
+    if (!Array.isArray(list)) throw schemaError(place, `"${keyword}" has to be an array of schemas`)
     const items = (list as readonly Json[]).map((one, index) =>
       this.#node(one, { ...place, path: `${place.path}/${keyword}/${index}` }),
     )
@@ -242,14 +245,14 @@ export class JsonSchemaParser {
   #rest(json: JsonObject, keywords: readonly NonNullable<Rest['keyword']>[], place: Place): Rest {
     const keyword = keywords.find((one) => json.has(one))
     const node = (keyword && this.#child(json, keyword, place)) ?? ANY
-    // Behind `prefixItems`, `items` is what `additionalItems` was before 2020.
+    // Next to `prefixItems`, `items` means what `additionalItems` meant before draft 2020-12.
     return { node, keyword: keyword === 'items' && json.has('prefixItems') ? 'additionalItems' : keyword }
   }
 
   #combined(json: JsonObject, criterion: Criterion, place: Place): ResolvedNode {
     const list = json.get(criterion)
     if (!Array.isArray(list) || list.length === 0) {
-      throw refusal(place, `"${criterion}" has to be an array with at least one schema`)
+      throw schemaError(place, `"${criterion}" has to be an array with at least one schema`)
     }
     const seen = new Set<string>()
     const branches: Branch[] = []
@@ -281,8 +284,8 @@ function branchesOf(nodes: readonly SchemaNode[]): readonly Branch[] {
   return nodes.map((node) => ({ path: '', node }))
 }
 
-/** From 2019 on, `properties` without a property is as good as nothing. */
-function saysNothing(json: JsonObject, keyword: string): boolean {
+/** Returns whether a keyword is an empty `properties`, which implies no type from draft 2019-09 on. */
+function isEmptyProperties(json: JsonObject, keyword: string): boolean {
   const value = json.get(keyword)
   return keyword === 'properties' && isJsonObject(value) && value.size === 0
 }
@@ -291,7 +294,7 @@ function notesOf(json: JsonObject, place: Place): Notes {
   const text = (keyword: string) => {
     const value = json.get(keyword)
     if (value === undefined || typeof value === 'string') return value
-    throw refusal(place, `"${keyword}" has to be a text in quotes`)
+    throw schemaError(place, `"${keyword}" has to be a string`)
   }
   const id = place.draft >= 2019 ? undefined : text(place.draft === 4 ? 'id' : '$id')
   const notes = { id, title: text('title'), description: text('description'), defaultValue: json.get('default') }
@@ -300,7 +303,7 @@ function notesOf(json: JsonObject, place: Place): Notes {
 
 function typeName(given: Json, place: Place): TypeName {
   const name = typeNames.find((one) => one === given)
-  if (name === undefined) throw refusal(place, `${stringifyJson(given)} is not a type; use ${typeNames.join(', ')}`)
+  if (name === undefined) throw schemaError(place, `${stringifyJson(given)} is not a type; use ${typeNames.join(', ')}`)
   return name
 }
 
@@ -308,10 +311,10 @@ function numberOf(json: JsonObject, keyword: string, place: Place): JsonNumber |
   const value = json.get(keyword)
   if (value === undefined) return undefined
   if (value instanceof JsonNumber && isReasonable(value)) return value
-  throw refusal(place, `"${keyword}" has to be a number, of at most 400 digits`)
+  throw schemaError(place, `"${keyword}" has to be a number, of at most 400 digits`)
 }
 
-/** In draft 4, `exclusiveMaximum` is a flag that changes what `maximum` means. */
+/** Parses numeric limits. In draft 4, `exclusiveMaximum` is a flag that changes the meaning of `maximum`. */
 function limitsOf(json: JsonObject, place: Place) {
   const limits = (name: 'maximum' | 'minimum', exclusive: 'exclusiveMaximum' | 'exclusiveMinimum') => {
     const limit = numberOf(json, name, place)
@@ -327,10 +330,10 @@ function limitsOf(json: JsonObject, place: Place) {
 function entriesOf(json: JsonObject, keyword: string, place: Place): Iterable<readonly [string, Json]> {
   const value = json.get(keyword) ?? new Map<string, Json>()
   if (isJsonObject(value)) return value
-  throw refusal(place, `"${keyword}" has to be an object`)
+  throw schemaError(place, `"${keyword}" has to be an object`)
 }
 
 function namesOf(value: Json, keyword: string, place: Place): readonly string[] {
   if (Array.isArray(value) && value.every((one) => typeof one === 'string')) return value as readonly string[]
-  throw refusal(place, `"${keyword}" has to be an array of names of properties`)
+  throw schemaError(place, `"${keyword}" has to be an array of names of properties`)
 }

@@ -10,7 +10,7 @@ const text = JSON.stringify(
   }),
 )
 
-it('finds objects and properties by the way to them', () => {
+it('finds objects and properties by their path', () => {
   const schema = JsonSchema.parse(text)
   const seen: string[] = []
   const same = schema.retagged(({ entityType, entityPath }, tags) => {
@@ -31,7 +31,7 @@ it('finds objects and properties by the way to them', () => {
   ])
 })
 
-it('writes tags where Confluent has them', () => {
+it('writes tags where Confluent stores them', () => {
   const schema = JsonSchema.parse('{"type":"object","properties":{"a":{"type":"string"}}}')
   expect(schema.retagged(({ entityPath }) => (entityPath === 'object.a' ? ['PII'] : []))).toBe(
     '{"type":"object","properties":{"a":{"type":"string","confluent:tags":["PII"]}}}',

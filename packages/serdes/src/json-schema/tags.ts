@@ -4,8 +4,8 @@ import { type Retag, retaggedObject } from '../schema-tags.ts'
 const combinations = ['allOf', 'anyOf', 'oneOf'] as const
 
 /**
- * The schema with other tags at its objects and properties. A path tells the way: `object.lines.array.object.price` is the property
- * `price` of the objects in the array `lines`, and `oneof.0.object` the first alternative.
+ * Returns the schema with the tags of its objects and properties replaced. The path `object.lines.array.object.price`
+ * is the property `price` of the objects in the array `lines`, and `oneof.0.object` is the first alternative.
  */
 export function retaggedJsonSchema(json: Json, retag: Retag, path = ''): Json {
   if (!isJsonObject(json)) return json

@@ -2,7 +2,9 @@ import { createHash } from 'node:crypto'
 import { isJsonObject, type Json, JsonNumber, type JsonObject, quoteJson, stringifyJson } from '@ottla/java-compat/json'
 import { isReasonable, plainNumber } from './decimal.ts'
 
-/** A text that two values share exactly when JSON Schema takes them for equal: 1 is 1.0, and the order of keys is nothing. */
+/**
+ * Returns a string that is equal for values that JSON Schema considers equal: 1 equals 1.0, and key order is ignored.
+ */
 export function valueText(value: Json, inner: (value: Json) => string = valueText): string {
   if (value instanceof JsonNumber) return isReasonable(value) ? plainNumber(value) : value.text
   if (isJsonObject(value)) {
@@ -12,7 +14,10 @@ export function valueText(value: Json, inner: (value: Json) => string = valueTex
   return Array.isArray(value) ? `[${value.map((one) => inner(one)).join(',')}]` : stringifyJson(value)
 }
 
-/** The same for values inside each other: what is within an object counts by its hash, or each level would repeat all below it. */
+/**
+ * Like `valueText`, but represents each object by a cached hash, so that nested values are not serialized again at
+ * every level.
+ */
 export class ValueTexts {
   readonly #known = new Map<JsonObject, string>()
 

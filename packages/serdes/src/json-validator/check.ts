@@ -8,7 +8,9 @@ const CHARACTERS_PER_STEP = 16
 
 /** The state of one validation. */
 export class Run {
-  /** The latest failure, and the JSON pointer of its value, which grows as the checks return. */
+  /**
+   * The message of the latest failure. `path` is the JSON pointer of its value, and is built up as the checks return.
+   */
   message = ''
   path = ''
   depth = 0
@@ -24,7 +26,10 @@ export class Run {
     this.#root = root
   }
 
-  /** Counts visits of items and properties, which references can repeat far more often than the size of the value explains. */
+  /**
+   * Charges steps for visiting items and properties. References can repeat such visits far more often than the value's
+   * size justifies.
+   */
   spend(steps: number): void {
     this.#steps += steps
     if (this.#steps <= STEPS_FREE) return
@@ -36,7 +41,7 @@ export class Run {
     }
   }
 
-  /** Counts a check that reads all of a value, and returns the value. */
+  /** Charges the steps for reading a whole value, and returns the value. */
   scan<T>(value: T): T {
     this.spend(typeof value === 'object' ? sizeOf(value) : scalarSize(value))
     return value
@@ -59,7 +64,7 @@ function scalarSize(value: unknown): number {
   return typeof value === 'string' ? 1 + Math.floor(value.length / CHARACTERS_PER_STEP) : 1
 }
 
-/** The steps that it takes to read a value once. */
+/** Returns the number of steps that reading a value once takes. */
 function sizeOf(root: unknown): number {
   let size = 0
   for (const pending = [root]; pending.length > 0; ) {
@@ -70,7 +75,10 @@ function sizeOf(root: unknown): number {
   return size
 }
 
-/** The keys or indexes of the current value that a schema has looked at. Only collected under `unevaluated…` keywords. */
+/**
+ * The keys or indexes of the current value that a schema has evaluated. Collected only for `unevaluatedProperties` and
+ * `unevaluatedItems`.
+ */
 export type Evaluated = Set<string | number>
 
 export type Check = (value: unknown, run: Run, evaluated: Evaluated | undefined) => boolean

@@ -3,7 +3,7 @@ import { isRecord } from './check.ts'
 
 const DEPTH_MAX = 1000
 
-/** A set of values with the equality of JSON Schema, in which the order of keys does not count. */
+/** A set of values with JSON Schema's equality, which ignores key order. */
 export class ValueSet {
   readonly #primitives = new Set<unknown>()
   readonly #composites = new Set<string>()
@@ -22,7 +22,7 @@ export class ValueSet {
   }
 }
 
-/** The value as `JSON.parse` returns it. */
+/** Converts parsed JSON to the value that `JSON.parse` would return. */
 export function plainValue(json: Json): unknown {
   if (json instanceof JsonNumber) return Number(json.text)
   if (isJsonObject(json)) return Object.fromEntries([...json].map(([key, one]) => [key, plainValue(one)]))

@@ -53,7 +53,7 @@ function alternativesCheck(branches: readonly Check[], keyword: 'anyOf' | 'oneOf
   }
 }
 
-/** Adds `unevaluatedProperties` and `unevaluatedItems`, which apply to the members that `others` has not looked at. */
+/** Adds `unevaluatedProperties` and `unevaluatedItems`, which apply to the members that `others` has not evaluated. */
 export function withUnevaluated(site: Site, others: Check): Check {
   const [properties, items] = ['unevaluatedProperties', 'unevaluatedItems'].map((keyword) => {
     const json = site.get(keyword, 2019)

@@ -1,6 +1,6 @@
 import type { Draft } from '../json-schema/documents.ts'
 
-/** A schema for the schemas of a draft, for values that hold a schema. It checks the type of each keyword's value. */
+/** Returns a simplified meta-schema of a draft, which checks the type of each keyword's value. */
 export function metaSchemaOf(draft: Draft): string {
   const schema = { $ref: '#' }
   const schemas = { type: 'array', minItems: 1, items: schema }

@@ -65,7 +65,7 @@ function membersCheck(site: Site): Check {
   return (value, run, evaluated) => {
     if (!isRecord(value)) return true
     let requiredCount = 0
-    // Values come from JSON.parse or have been found to be plain, so they inherit nothing enumerable.
+    // Values come from JSON.parse or were checked to be plain objects, so they inherit nothing enumerable.
     for (const key in value) {
       run.spend(1)
       const property = named.get(key)

@@ -7,15 +7,17 @@ export class InvalidPatternError extends TypeError {}
 /** A match was stopped at its time limit. */
 export class SlowPatternError extends RangeError {}
 
-/** The worst case that an engine is trusted with: some milliseconds. */
+/** The largest worst case that may run without a time limit: a few milliseconds of work. */
 const BACKTRACKING_STEPS_MAX = 2_000_000
 const LINEAR_STEPS_MAX = 100_000
 
 /**
- * A `pattern` of JSON Schema: ECMA-262 if it is valid as that, and Java's dialect otherwise, in which many schemas were written.
+ * A `pattern` of JSON Schema. It is read as ECMA-262 if valid, and otherwise in Java's dialect, in which many schemas
+ * were written.
  *
- * Both the pattern and the string may come from a peer. JavaScript's engine backtracks, so it runs unguarded only if its worst case
- * is small. Otherwise the match runs in linear time or, where RE2 cannot do it, under a time limit.
+ * Both the pattern and the string may be untrusted. JavaScript's engine backtracks, so it runs unguarded only if its
+ * worst case is small. Otherwise the match runs in linear time or, if RE2 does not support the pattern, under a time
+ * limit.
  */
 export class Pattern {
   readonly #source: string
@@ -61,7 +63,10 @@ export class Pattern {
     }
   }
 
-  /** A quarter of a choice is a factor of two or more, because the base is at least 16. */
+  /**
+   * Estimates the worst case of backtracking. The base is at least 16, so each quarter of the degree at least doubles
+   * it.
+   */
   #backtrackingSteps(text: string): number {
     return Math.max(text.length, 16) ** this.#degree
   }

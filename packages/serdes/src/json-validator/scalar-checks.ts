@@ -17,7 +17,7 @@ const typeTests: ReadonlyMap<unknown, (value: unknown) => boolean> = new Map([
   ['object', isRecord],
 ])
 
-/** The checks of the keywords that have no subschemas and apply to any value, to numbers or to strings. */
+/** Compiles the keywords that have no subschemas and apply to any value, to numbers or to strings. */
 export function* scalarChecks(site: Site, formats: Formats | undefined): Generator<Check> {
   const type = site.get('type')
   if (type !== undefined) yield typeCheck(site, listOf(type) ?? [type])
@@ -93,14 +93,14 @@ function* numberChecks(site: Site): Generator<Check> {
   }
 }
 
-/** Numbers count as the decimals that JSON has for them, so 19.99 is a multiple of 0.01. */
+/** Compiles `multipleOf`. Numbers are compared as decimals, so 19.99 is a multiple of 0.01. */
 function multipleTest(divisor: JsonNumber): (value: number) => boolean {
   const exactly = (value: number) => Number.isFinite(value) && isMultiple(new JsonNumber(String(value)), divisor)
   const [, whole, fraction = ''] = /^(\d{1,7})(?:\.(\d{1,8}))?$/.exec(divisor.text) ?? []
   if (whole === undefined) return exactly
   const [scale, step] = [10 ** fraction.length, Number(whole + fraction)]
   return (value) => {
-    // A decimal of up to 15 digits is the only one of that length that converts to its double.
+    // Fast path: no two decimals of up to 15 digits convert to the same double, so the scaled integer is exact.
     const scaled = Math.round(value * scale)
     return Math.abs(scaled) < 1e15 && scaled / scale === value ? scaled % step === 0 : exactly(value)
   }
@@ -108,7 +108,7 @@ function multipleTest(divisor: JsonNumber): (value: number) => boolean {
 
 function* stringChecks(site: Site): Generator<Check> {
   const [max, min, source] = [site.number('maxLength'), site.number('minLength'), site.get('pattern')]
-  // Lengths count code points, of which a string has at least half as many as UTF-16 units.
+  // Lengths count code points. A string has at least half as many code points as UTF-16 units.
   if (max !== undefined) {
     yield (value, run) =>
       typeof value !== 'string' ||

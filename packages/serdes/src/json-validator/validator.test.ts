@@ -163,11 +163,11 @@ function chain(length: number, link: (next: object) => object) {
   return { $ref: '#/definitions/0', definitions: { ...[...definitions, string] } }
 }
 
-it('compiles a chain of references that is longer than the stack', () => {
+it('compiles a chain of references that is too long for recursion', () => {
   expect(compile(chain(20_000, (items) => ({ type: 'array', items })))([[[1]]])).toBe('/0/0/0 must be array')
 })
 
-it('stops at a schema that refers to itself without end, and can be used again', () => {
+it('stops at infinite self-reference, and remains usable', () => {
   const validate = compile({ anyOf: [string, { not: { $ref: '#' } }] })
   expect(() => validate(1)).toThrow('nests more than 1000 schemas')
   expect(validate('a')).toBeUndefined()

@@ -8,21 +8,21 @@ import { metaSchemaOf } from './meta-schema.ts'
 import { objectChecks } from './object-checks.ts'
 import { type Formats, scalarChecks } from './scalar-checks.ts'
 
-/** Returns the problem of a value, or `undefined` if it is valid. */
+/** Returns a description of why a value is invalid, or `undefined` if it is valid. */
 export type Validate = (value: unknown) => string | undefined
 
-/** Schemas that are applied within each other. Each takes a few stack frames. */
+/** The limit on nested schema applications. Each takes a few stack frames. */
 const DEPTH_MAX = 1000
-/** References can double the work at every level. This many take about a second. */
+/** The limit on references followed per validation, because references can double the work at every level. */
 const REFERENCES_MAX = 10_000_000
 
 const rejectAll: Check = (_value, run) => run.fail('must NOT be present')
 
-/** A schema that references lead to. It is compiled after the one that refers to it, so that chains do not nest calls. */
+/** The target of a reference. It is compiled after the schema that refers to it, so that chains do not recurse. */
 interface Link {
   check: Check
   readonly target: Target
-  /** The address of the resource that contains it. */
+  /** The URI of the schema resource that contains the target. */
   readonly base: string
 }
 
@@ -32,9 +32,9 @@ export class Validator {
   readonly #formats: Formats | undefined
   readonly #links = new Map<Json, Link>()
   readonly #pending: Link[] = []
-  /** A reference may lead into a schema that is compiled already. */
+  /** The compiled schemas, because a reference may point into one. */
   readonly #compiled = new Map<JsonObject, Check>()
-  /** The checks that follow a reference. Only they can nest deeper than a document, so only they count their depth. */
+  /** The checks that follow a reference. Only these can nest deeper than their document, so only these track depth. */
   readonly #referring = new Set<Check>()
 
   constructor(documents: Documents, formats?: Formats) {
@@ -42,7 +42,7 @@ export class Validator {
     this.#formats = formats
   }
 
-  /** The function throws a `RangeError` if a value reaches a limit before it is found to be valid or invalid. */
+  /** Compiles a validator. It throws a `RangeError` if a value exceeds a limit before its validity is known. */
   compile(target: Target): Validate {
     const link = this.#compileNow(target)
     return (value) => {
@@ -102,7 +102,7 @@ export class Validator {
       },
     }
     const references = [...this.#references(site, outer)]
-    // Up to draft 7, a reference replaces the object that it is in.
+    // Up to draft 7, keywords next to a reference are ignored.
     const checks =
       draft <= 7 && references.length > 0
         ? references
@@ -137,7 +137,10 @@ export class Validator {
     }
   }
 
-  /** A dynamic reference whose target has the matching anchor leads to the outermost entered resource that has it too. */
+  /**
+   * Resolves a dynamic reference: if its target has the matching anchor, it refers to the outermost entered resource
+   * with that anchor.
+   */
   #overrideFinder(keyword: string, reference: string, initial: Json): ((run: Run) => Link | undefined) | undefined {
     const name = reference.split('#')[1] ?? ''
     const isRecursive = keyword === '$recursiveRef'
@@ -153,7 +156,10 @@ export class Validator {
     }
   }
 
-  /** A part of a meta-schema accepts every value, because ours is not laid out like the official one. */
+  /**
+   * Resolves a reference to a meta-schema. A fragment of one accepts every value, because ours is structured
+   * differently from the official one.
+   */
   #metaSchema(reference: string): Target {
     const draft = draftOfUri(reference)
     const name = `ottla:meta-schema/${draft}`

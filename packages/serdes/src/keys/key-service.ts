@@ -2,9 +2,11 @@ import { createCipheriv, createDecipheriv, hkdfSync } from 'node:crypto'
 import type { Random } from '@ottla/platform'
 import type { KeyEncryptionKey } from './key.ts'
 
-/** A key management service, as far as the registry needs one: it uses keys that never leave it. */
+/** The operations of a key management service (KMS) that the registry needs. The service's own keys never leave it. */
 export interface KeyService {
+  /** Encrypts a data key with a key encryption key. */
   encrypt(kek: KeyEncryptionKey, material: Uint8Array): Promise<Uint8Array>
+  /** Decrypts a data key with a key encryption key. */
   decrypt(kek: KeyEncryptionKey, encrypted: Uint8Array): Promise<Uint8Array>
 }
 
@@ -14,8 +16,8 @@ const VECTOR_BYTES = 12
 const TAG_BYTES = 16
 
 /**
- * `local-kms`: no service, but a secret that all who use the key know. It is in the `kmsProps` of the key, or given to each program.
- * What it encrypts is a random vector, the data, and a tag.
+ * The `local-kms` provider, which derives its key from a shared secret instead of calling a service. The secret is in
+ * the key's `kmsProps`, or is passed to each application. A ciphertext consists of a random IV, the data and a tag.
  */
 export class LocalKeyService implements KeyService {
   readonly #random: Random
@@ -26,12 +28,14 @@ export class LocalKeyService implements KeyService {
     this.#secret = secret
   }
 
+  /** Encrypts a data key with AES-GCM, under a key derived from the secret. */
   async encrypt(kek: KeyEncryptionKey, material: Uint8Array): Promise<Uint8Array> {
     const vector = this.#random.bytes(VECTOR_BYTES)
     const cipher = createCipheriv(CIPHER, this.#keyOf(kek), vector)
     return Buffer.concat([vector, cipher.update(material), cipher.final(), cipher.getAuthTag()])
   }
 
+  /** Decrypts a data key. Rejects if the secret is missing or wrong. */
   async decrypt(kek: KeyEncryptionKey, encrypted: Uint8Array): Promise<Uint8Array> {
     if (encrypted.length < VECTOR_BYTES + TAG_BYTES) throw new Error('the encrypted key is too short')
     const end = encrypted.length - TAG_BYTES

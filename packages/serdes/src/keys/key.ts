@@ -1,4 +1,4 @@
-/** A key of a key management service (KMS), which never leaves it. It encrypts the keys that data are encrypted with. */
+/** A key encryption key (KEK). It stays inside a key management service (KMS) and encrypts data encryption keys. */
 export interface KeyEncryptionKey {
   readonly name: string
   readonly kmsType: string
@@ -8,11 +8,11 @@ export interface KeyEncryptionKey {
   /** Whether the registry itself may use the key, for clients that have no access to the KMS. */
   readonly shared: boolean
   readonly isDeleted: boolean
-  /** Of its record; clients see it as `ts`. */
+  /** The timestamp of the key's record. Clients see it as `ts`. */
   readonly timestampMs?: number
 }
 
-/** What the data of a subject are encrypted with. The registry has it only as the key encryption key has encrypted it. */
+/** A data encryption key (DEK) of a subject. The registry stores it only encrypted with its key encryption key. */
 export interface DataEncryptionKey {
   readonly kekName: string
   readonly subject: string
@@ -23,6 +23,7 @@ export interface DataEncryptionKey {
   readonly timestampMs?: number
 }
 
-/** In Confluent's order. */
+/** The supported encryption algorithms, in Confluent's order. */
 export const algorithms = ['AES128_GCM', 'AES256_GCM', 'AES256_SIV'] as const
+/** The encryption algorithm of a data key. */
 export type Algorithm = (typeof algorithms)[number]

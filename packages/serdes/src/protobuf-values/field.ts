@@ -38,7 +38,7 @@ export function isGroup(field: AnyField): boolean {
   return 'delimitedEncoding' in field && field.delimitedEncoding
 }
 
-/** Whether an unset field is the same as one with its zero value. */
+/** Returns whether a field has implicit presence, so that unset equals its zero value. */
 export function isImplicit(field: AnyField): boolean {
   return field.presence === FeatureSet_FieldPresence.IMPLICIT
 }
@@ -60,7 +60,9 @@ export function hasSpecialJson(type: DescMessage): boolean {
   )
 }
 
-/** The key of a field in JSON. proto2 allows `user_id` beside `userId`; such fields keep their declared names. */
+/**
+ * Returns the JSON key of a field. proto2 allows both `user_id` and `userId`; such fields keep their declared names.
+ */
 export function jsonKeyOf(field: DescField): string {
   const isShared = field.parent.fields.some((other) => other !== field && other.jsonName === field.jsonName)
   return isShared ? field.name : field.jsonName

@@ -46,6 +46,6 @@ it.each([
   expect(() => encode(json)).toThrow(message)
 })
 
-it('skips unknown fields and enum names if it is asked to', () => {
+it('skips unknown fields and enum names on request', () => {
   expect(encode('{"other":1,"e":"LATE","u":1}', true)).toBe('1001')
 })

@@ -33,7 +33,7 @@ export interface EncodeOptions {
   readonly ignoresUnknown?: boolean
 }
 
-/** Encodes a message that is given in Protobuf's JSON mapping. All digits of a 64-bit integer count. */
+/** Encodes a message given in Protobuf's JSON mapping. 64-bit integers keep all their digits. */
 export function protobufFromJson(type: DescMessage, json: Json, options: EncodeOptions = {}): Uint8Array {
   return new Encoder(knownTypes(type.file), options.ignoresUnknown ?? false).encode(type, json)
 }
@@ -163,7 +163,7 @@ class Encoder {
     else this.#writer.join()
   }
 
-  /** A scalar or the number of an enum value. `undefined` for an unknown enum value that is ignored. */
+  /** Parses a scalar or an enum number. Returns `undefined` for an unknown enum value that is ignored. */
   #valueOf(field: AnyField, json: Json): Scalar | undefined {
     const type = field.enum
     if (type === undefined) return this.#scalar(field.scalar!, json)
@@ -251,7 +251,7 @@ class Encoder {
   }
 }
 
-/** For all other fields, null means that the field is not set. */
+/** Returns whether JSON null is a value of the field. For other fields, null means unset. */
 function acceptsNull(field: AnyField): boolean {
   if (field.fieldKind === 'list' || field.fieldKind === 'map') return false
   return field.message?.typeName === 'google.protobuf.Value' || field.enum?.typeName === 'google.protobuf.NullValue'

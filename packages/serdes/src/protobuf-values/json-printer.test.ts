@@ -42,7 +42,7 @@ it.each([
   expect(print(protobufFromJson(type, parseJson(json)))).toBe(json)
 })
 
-it('prints fields without presence if it is asked to', () => {
+it('prints fields without presence on request', () => {
   expect(protobufToJson(type, new Uint8Array(), { hasDefaults: true })).toBe('{"longs":[],"flags":{}}')
 })
 

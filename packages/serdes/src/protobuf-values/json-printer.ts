@@ -30,7 +30,7 @@ const layoutOf = cached((type: DescMessage) => ({
     .map((field) => ({ field, label: `${JSON.stringify(jsonKeyOf(field))}:` })),
 }))
 
-/** The first name of each number: later ones are aliases. */
+/** Maps enum numbers to their first name. Later names are aliases. */
 const enumNames = cached((type: DescEnum) => new Map(type.values.toReversed().map((one) => [one.number, one.name])))
 
 class Printer {
@@ -152,7 +152,10 @@ function formatScalar(scalar: ScalarType, value: unknown): string {
   return String(scalar === ScalarType.FLOAT ? shortenFloat(value) : value)
 }
 
-/** The number with the fewest digits, but at least six, that is read as the same float: 19.99, not 19.989999771118164. */
+/**
+ * Returns the number with the fewest digits, but at least six, that parses to the same float: 19.99, not
+ * 19.989999771118164.
+ */
 function shortenFloat(value: number): number {
   for (let digits = 6; ; digits++) {
     const rounded = roundHalfEven(value, digits)

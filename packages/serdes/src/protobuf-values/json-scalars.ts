@@ -13,7 +13,7 @@ interface ScalarForm {
 }
 
 const NUMBER = /^([-+]?)(?=\.?\d)(\d*)(?:\.(\d*))?(?:[eE]([-+]?\d+))?$/
-/** No 64-bit integer has more. */
+/** The maximum number of digits of a 64-bit integer. */
 const DIGITS_MAX = 20
 
 /** Every numeric type may be written as a number or as a string. */
@@ -53,7 +53,7 @@ function real(name: string, round: (value: number) => number, write: ScalarForm[
   return { expected: `a number in the range of a ${name}`, parse, write }
 }
 
-/** Both alphabets are accepted, with or without padding. */
+/** Decodes Base64 in the standard or URL-safe alphabet, with or without padding. */
 function parseBase64(json: Json): Uint8Array | undefined {
   if (typeof json !== 'string') return undefined
   const text = json.replace(/\s/g, '').replace(/={1,2}$/, '')

@@ -11,7 +11,10 @@ import { messageAt, messageNamed, messagesOf, pathOf } from './message-index.ts'
 const { OPTIONAL, REPEATED } = FieldDescriptorProto_Label
 const { GROUP, MESSAGE, STRING } = FieldDescriptorProto_Type
 
-/** What protoc makes of `message A { map<string, string> m = 1; optional group G = 2 {} message B {} }`. */
+/**
+ * The descriptor that protoc generates for `message A { map<string, string> m = 1; optional group G = 2 {} message B {}
+ * }`.
+ */
 const descriptor = create(FileDescriptorProtoSchema, {
   name: 'a.proto',
   package: 'p',

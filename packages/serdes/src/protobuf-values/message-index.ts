@@ -1,7 +1,7 @@
 import type { DescFile, DescMessage } from '@bufbuild/protobuf'
 import type { MessagePath } from '../serde/message-path.ts'
 
-/** All messages of a file, each followed by those nested in it. Map entries are not among them. */
+/** Lists all messages of a file, each followed by its nested messages. Map entries are excluded. */
 export function messagesOf(file: DescFile): readonly DescMessage[] {
   const withNested = (message: DescMessage): DescMessage[] => [message, ...message.nestedMessages.flatMap(withNested)]
   return file.messages.flatMap(withNested)
@@ -17,7 +17,10 @@ export function messageNamed(file: DescFile, name: string | undefined): DescMess
   throw new TypeError(`the schema has no message ${name ?? ''}; it has ${names.join(', ') || 'none'}`)
 }
 
-/** Indexes count the nested types of the descriptor, which include the map entries that `nestedMessages` leaves out. */
+/**
+ * Returns a message's index path. Indexes count the descriptor's nested types, including the map entries that
+ * `nestedMessages` omits.
+ */
 export function pathOf(message: DescMessage): MessagePath {
   const { parent, file, proto } = message
   if (parent === undefined) return [file.messages.indexOf(message)]
@@ -29,7 +32,7 @@ export function messageAt(file: DescFile, path: MessagePath): DescMessage {
     follow(file, path, (parent, index) =>
       parent.nestedMessages.find(({ proto }) => proto === parent.proto.nestedType[index]),
     ) ??
-    // No record is a map entry, so a path that leads to one comes from a writer that does not count them.
+    // A record is never a map entry, so a path to one comes from a writer that does not count map entries.
     follow(file, path, (parent, index) => parent.nestedMessages[index])
   if (found !== undefined) return found
   throw new TypeError(`the data are of message ${path.join('.')}, which the schema does not have`)

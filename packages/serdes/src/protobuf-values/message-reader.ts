@@ -16,7 +16,7 @@ import { inheritedNames, isPlainStruct, isUnwrapped, type Members, structToObjec
 type Target = Members & { $unknown?: UnknownField[] }
 type ReadField = (target: Target, input: Input, depth: number) => void
 type ReadScalar = (input: Input) => unknown
-/** By tag, which is the field number and the wire type. A known field with another wire type is thereby unknown. */
+/** Field readers by tag (field number and wire type), so a known field with another wire type is treated as unknown. */
 type FieldReaders = Map<number, ReadField>
 /** Reads a nested message. A field that occurs twice is merged into `previous`. */
 type ReadChild = (input: Input, depth: number, previous: unknown) => unknown
@@ -38,8 +38,9 @@ class Input extends BinaryReader {
 }
 
 /**
- * Decodes bytes into the messages of Protobuf-ES. Its own `fromBinary` ignores wire types, message boundaries and the
- * values of closed enums in lists and maps, so it returns wrong values where Google's libraries keep an unknown field.
+ * Decodes bytes into Protobuf-ES messages. That library's `fromBinary` ignores wire types, message boundaries and the
+ * values of closed enums in lists and maps, so it returns wrong values in cases where Google's libraries keep an
+ * unknown field.
  */
 class MessageReader {
   readonly #isIdiomatic: boolean
@@ -137,7 +138,7 @@ class MessageReader {
       const entry: Target = { key: undefined, value: undefined }
       readFields(entry, input, readers, depth, input.delimitedEnd())
       const value = entry.value ?? missingValue()
-      // A map has no place for an entry that is not fully understood, so all of the entry is kept as an unknown field.
+      // A map cannot hold a partly understood entry, so the whole entry is kept as an unknown field.
       if (entry.$unknown !== undefined || allowed?.has(value) === false) {
         keepUnknown(target, number, WireType.LengthDelimited, input.data.subarray(start, input.pos))
       } else setOwn(target[localName] as Members, String(entry.key ?? scalarZeroValue(field.mapKey, false)), value)
@@ -148,7 +149,7 @@ class MessageReader {
 /** Returns values as Protobuf-ES declares them: wrappers are unwrapped, and a `Struct` is a JSON object. */
 export const idiomaticReader = new MessageReader({ isIdiomatic: true })
 
-/** Returns a message for every message, including wrappers and `Struct`. */
+/** Returns every message as a message object, including wrappers and `Struct`. */
 export const literalReader = new MessageReader({ isIdiomatic: false })
 
 /** Reads fields up to the position `end`, or those of a group up to its `endTag`. */

@@ -14,6 +14,7 @@ export function isPlainStruct(field: AnyField): boolean {
   return field.message?.typeName === 'google.protobuf.Struct' && field.parent?.typeName !== 'google.protobuf.Value'
 }
 
+/** Converts a `google.protobuf.Struct` to a plain JSON object. */
 export function structToObject({ fields }: Struct): JsonObject {
   return Object.fromEntries(Object.entries(fields).map(([key, value]) => [key, valueToJson(value)]))
 }
@@ -35,7 +36,7 @@ const reachesInheritedNames = cached((root: DescMessage) => {
   return [...types].some((type) => inheritedNames(type).length > 0)
 })
 
-/** Like `create` of Protobuf-ES, which would take an inherited method for the value of a field with its name. */
+/** Like `create` of Protobuf-ES, which would mistake an inherited method for the value of a field with that name. */
 export function createMessage(type: DescMessage, init: object): Message {
   return create(type, (reachesInheritedNames(type) ? withoutInherited(type, init) : init) as Members)
 }

@@ -4,9 +4,9 @@ export interface Time {
   readonly nanos: number
 }
 
-/** 0001-01-01T00:00:00Z and 9999-12-31T23:59:59Z. */
+/** The range of a Timestamp: 0001-01-01T00:00:00Z to 9999-12-31T23:59:59Z. */
 const [TIMESTAMP_MIN, TIMESTAMP_MAX] = [-62_135_596_800n, 253_402_300_799n]
-/** 10,000 years. */
+/** The largest Duration: 10,000 years. */
 const DURATION_MAX = 315_576_000_000n
 const NANOS_MAX = 999_999_999
 

@@ -16,8 +16,8 @@ import type {
 } from './file.ts'
 
 /**
- * The file as Confluent's registry writes it, which is the style of Wire: no comments, two spaces, one order of what a message
- * holds. Ids and GUIDs are made from it.
+ * Prints a file as Confluent's registry does, in the style of the Wire library: no comments, two-space indentation and
+ * a fixed order of members. Ids and GUIDs are derived from this text.
  */
 export function canonicalText(file: ProtoFile): string {
   let text = file.hasSyntax ? `syntax = "${file.syntax}";\n` : ''
@@ -56,7 +56,7 @@ function bodyText(message: Message): string {
   ])
 }
 
-/** Sections have an empty line between them, which is indented as the rest. */
+/** Prints a block in braces, with a line break before each section. */
 function block(sections: readonly (readonly string[])[]): string {
   const filled = sections.filter((section) => section.length > 0).map((section) => `\n${indented(section.join(''))}`)
   return ` {${filled.join('')}}\n`

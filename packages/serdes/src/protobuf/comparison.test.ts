@@ -12,7 +12,7 @@ function differences(
   return now!.differencesFrom(before!).map(({ kind, path }) => `${kind} ${path}`)
 }
 
-/** What stands in a message, what becomes of it, and of the way back. Places are told from the message on. */
+/** A message body, its update, and the differences in each direction. Paths are relative to the message. */
 const table: [original: string, update: string, there: string[], back: string[]][] = [
   ['', 'message In {}', ['MESSAGE_ADDED /In'], ['MESSAGE_REMOVED /In']],
   [
@@ -91,30 +91,27 @@ const table: [original: string, update: string, there: string[], back: string[]]
   ],
 ]
 
-it.each(table)(
-  'tells what changes from `%s` to `%s`, and back, wherever it stands',
-  (original, update, there, back) => {
-    const file = (text: string) => `syntax = "proto2"; package shop; ${text} message Order {} message Bill {}`
-    const places: [place: (body: string) => string, path: string][] = [
-      [(body) => file(`message M { ${body} }`), '#/M'],
-      [(body) => file(`message Out { message M { ${body} } }`), '#/Out/M'],
-    ]
-    for (const [place, path] of places) {
-      const expected = (changes: string[]) => changes.map((change) => change.replace(' ', ` ${path}`))
-      expect(differences(place(original), place(update))).toEqual(expected(there))
-      expect(differences(place(update), place(original))).toEqual(expected(back))
-      expect(differences(place(update), place(update))).toEqual([])
-    }
-  },
-)
+it.each(table)('reports the changes from `%s` to `%s`, and back, at any position', (original, update, there, back) => {
+  const file = (text: string) => `syntax = "proto2"; package shop; ${text} message Order {} message Bill {}`
+  const places: [place: (body: string) => string, path: string][] = [
+    [(body) => file(`message M { ${body} }`), '#/M'],
+    [(body) => file(`message Out { message M { ${body} } }`), '#/Out/M'],
+  ]
+  for (const [place, path] of places) {
+    const expected = (changes: string[]) => changes.map((change) => change.replace(' ', ` ${path}`))
+    expect(differences(place(original), place(update))).toEqual(expected(there))
+    expect(differences(place(update), place(original))).toEqual(expected(back))
+    expect(differences(place(update), place(update))).toEqual([])
+  }
+})
 
-it('has every kind of difference in this table', () => {
+it('covers every kind of difference in this table', () => {
   expect(differences('package a;', 'package b;')).toEqual(['PACKAGE_CHANGED #/'])
   const told = new Set(table.flatMap(([, , there, back]) => [...there, ...back]).map((change) => change.split(' ')[0]))
   expect(differenceKinds.filter((kind) => !told.has(kind))).toEqual(['PACKAGE_CHANGED'])
 })
 
-it('compares messages of other files where a field has them, and those that contain themselves once', () => {
+it('compares imported messages where a field uses them, and recursive ones once', () => {
   const importing = 'syntax = "proto3"; import "node.proto"; message Tree { shop.Node root = 1; }'
   const node = (type: string) => {
     const text = `syntax = "proto3"; package shop; message Node { ${type} value = 1; repeated Node children = 2; }`
@@ -126,11 +123,11 @@ it('compares messages of other files where a field has them, and those that cont
   expect(changed).toMatchObject({ kind: 'FIELD_SCALAR_KIND_CHANGED', path: '#/Node/1' })
   expect(named).toMatchObject({ kind: 'FIELD_NAMED_TYPE_CHANGED', path: '#/Tree/1' })
   expect(changed?.text).toBe(
-    'the two types are not written alike (int32 became string); keep the old type, and add a new field beside it',
+    'the two types are encoded differently (int32 became string); keep the old type, and add a new field beside it',
   )
 })
 
-it('ends with files that lead to each other for ever', () => {
+it('gives up on a chain of imported messages that is too long', () => {
   const messages = Array.from({ length: 5000 }, (_, n) => `message M${n} { M${Math.min(n + 1, 4999)} next = 1; }`)
   const chain = { name: 'chain.proto', subject: 'chain', version: 1, text: `syntax = "proto3"; ${messages.join(' ')}` }
   const text = 'syntax = "proto3"; import "chain.proto"; message First { M0 next = 1; }'

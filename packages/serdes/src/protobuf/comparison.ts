@@ -12,18 +12,18 @@ import {
 } from './linked-file.ts'
 import { isScalar, scalarFamilies } from './scalar.ts'
 
-/** Each pair of messages is compared once, so no schema of a sensible size gets there. */
+/** The limit on message comparisons. Each pair is compared once, so no realistic schema reaches it. */
 const COMPARISONS_MAX = 50_000
-/** Imported messages can lead to each other in a chain that is longer than the stack. */
+/** The recursion limit, because a chain of imported messages could overflow the stack. */
 const DEPTH_MAX = 500
 
 export interface Difference extends SchemaDifference {
   readonly kind: DifferenceKind
-  /** What it was and what it is, where that can be told in a few words. */
+  /** A short description of the old and new values, or an empty string. */
   readonly subject: string
 }
 
-/** A field with the oneof that it stands in. */
+/** A field with the oneof that contains it, if any. */
 interface Place {
   readonly field: Field
   readonly oneof: string | undefined
@@ -35,7 +35,7 @@ interface Side {
   readonly fullName: string
 }
 
-/** All that has changed from one file to the next, as it matters for data that are written with the first. */
+/** Lists all changes between two files that are relevant to data written with the first. */
 export function compareFiles(original: LinkedFile, update: LinkedFile): readonly Difference[] {
   return new Comparison(original, update).differences()
 }
@@ -44,7 +44,7 @@ class Comparison {
   readonly #original: LinkedFile
   readonly #update: LinkedFile
   readonly #differences: Difference[] = []
-  /** Messages of other files that were compared, or are under way: a message may contain itself. */
+  /** The verdicts for imported messages. A pair still being compared counts as compatible, which ends recursion. */
   readonly #imported = new Map<Message, Map<Message, boolean>>()
   #count = 0
   #depth = 0
@@ -72,7 +72,7 @@ class Comparison {
     updates: readonly Message[],
     { path, scopes }: { readonly path: string; readonly scopes: readonly [original: string, update: string] },
   ): void {
-    // The entries of a map are a message in a descriptor, and none in a text.
+    // Map entries are skipped because they are messages in a descriptor, but not in a .proto text.
     const [before, now] = [originals, updates].map((messages) => messages.filter((message) => !isMapEntry(message)))
     const [old, next] = [before!, now!].map((messages) => new Map(messages.map((message) => [message.name, message])))
     for (const name of old!.keys()) if (!next!.has(name)) this.#add('MESSAGE_REMOVED', `${path}/${name}`)
@@ -113,7 +113,10 @@ class Comparison {
     }
   }
 
-  /** Data have one field of a oneof at most. Fields that could stand beside each other cannot share one. */
+  /**
+   * Compares oneofs. Data set at most one field of a oneof, so fields that could be set together must not be moved into
+   * one.
+   */
   #oneofs(
     original: Message,
     update: Message,
@@ -168,7 +171,7 @@ class Comparison {
     this.#add(kind, path, now.label === 'repeated' ? 'it is repeated now' : 'it was repeated')
   }
 
-  /** Whether data of the older type are read as they were meant. */
+  /** Compares two field types. Returns whether data of the older type are read correctly. */
   #type(before: Type, now: Type, path: string): boolean {
     if (before.kind === 'scalar' && now.kind === 'scalar') {
       if (before.family === now.family) return true
@@ -185,7 +188,10 @@ class Comparison {
     return isSame
   }
 
-  /** Messages of the files themselves are compared where they stand; those of other files where something uses them. */
+  /**
+   * Compares an imported message at the field that uses it. The files' own messages are compared where they are
+   * declared.
+   */
   #imports(before: LinkedMessage, now: LinkedMessage, path: string): boolean {
     if (before.file === this.#original && now.file === this.#update) return true
     let known = this.#imported.get(before.message)
@@ -197,7 +203,9 @@ class Comparison {
     if (verdict !== undefined) return verdict
     known.set(now.message, true)
     if (++this.#depth > DEPTH_MAX) {
-      throw new TooManyTypesError(`more than ${DEPTH_MAX} messages lead to each other, too many to be compared`)
+      throw new TooManyTypesError(
+        `messages refer to each other more than ${DEPTH_MAX} levels deep, too many to be compared`,
+      )
     }
     const count = this.#differences.length
     this.#fields(before, now, path.replaceAll('.', '/'))
@@ -219,7 +227,7 @@ class Comparison {
 
   #constants(original: Enum, update: Enum, path: string): void {
     const [old, next] = [original, update].map(({ constants }) => {
-      // Several names may stand for one number, and the first is the one that counts.
+      // Several names may alias one number; the first one is used.
       return new Map(constants.toReversed().map(({ number, name }) => [number, name]))
     })
     const numbers = new Set([...old!.keys(), ...next!.keys()])
@@ -266,7 +274,7 @@ function typeOf({ type }: Field, side: Side): Type {
 function typeNamed(name: string, { file, fullName }: Side): Type {
   if (isScalar(name)) return { kind: 'scalar', family: scalarFamilies[name], name }
   const type = file.typeOf(name, fullName)
-  // A constant is written as its number.
+  // Enums are encoded as int32.
   if (type.kind === 'enum') return { kind: 'scalar', family: scalarFamilies.int32, name: type.fullName }
   const { packageName } = type.file.file
   const localName = packageName === undefined ? type.fullName : type.fullName.slice(packageName.length + 1)

@@ -18,7 +18,7 @@ import type { Option, OptionValue } from './file.ts'
 
 type AnyField = DescField | DescExtension
 
-/** The options that a descriptor has, as a file would say them. What no known file defines is left out. */
+/** Converts a descriptor's options to their .proto form. Options that no known file defines are omitted. */
 export function readOptions<Desc extends DescMessage>(
   desc: Desc,
   options: MessageShape<Desc> | undefined,
@@ -43,7 +43,7 @@ function extensionOptions(extension: DescExtension, value: unknown): Option[] {
   })
 }
 
-/** A repeated option is one for each of its values. */
+/** Expands a repeated option to one option per value. */
 function repeated(name: string, value: OptionValue): Option[] {
   return value.kind === 'list' ? value.values.map((one) => ({ name, value: one })) : [{ name, value }]
 }
@@ -62,7 +62,7 @@ function optionValue(field: AnyField, value: unknown): OptionValue {
   const values = [...(value as ReflectMap)].map(([key, one]): OptionValue => {
     const keyValue: OptionValue = { kind: field.mapKey === ScalarType.STRING ? 'text' : 'word', text: String(key) }
     const parts = [['key', keyValue] as const, ['value', singleValue(field, one)] as const]
-    // Confluent's registry has these two the other way round, and the text decides about the id.
+    // Confluent's registry prints value before key for these two parameters, and the text determines the schema id.
     const isTurned = field.parent?.typeName === 'confluent.Meta' && (key === 'precision' || key === 'scale')
     return { kind: 'message', fields: isTurned ? parts.reverse() : parts }
   })
@@ -76,7 +76,7 @@ function singleValue(field: { readonly enum?: DescEnum | undefined }, value: unk
   return typeof value === 'string' ? { kind: 'text', text: value } : { kind: 'word', text: String(value) }
 }
 
-/** The options of a file as a descriptor has them. An option that no known file defines is left out. */
+/** Converts .proto options to their descriptor form. Options that no known file defines are omitted. */
 export function writeOptions<Desc extends DescMessage>(
   desc: Desc,
   options: readonly Option[],
@@ -98,7 +98,9 @@ export function writeOptions<Desc extends DescMessage>(
   }
 }
 
-/** Names count from the package of the file outward; only the end of them is compared, as options may not be ambiguous. */
+/**
+ * Finds the extension that an option names. Relative names are matched by suffix, since options must be unambiguous.
+ */
 function extensionNamed(name: string, extendee: DescMessage, registry: Registry): DescExtension | undefined {
   if (name.startsWith('.')) return registry.getExtension(name.slice(1))
   const exact = registry.getExtension(name)
@@ -112,7 +114,7 @@ function extensionNamed(name: string, extendee: DescMessage, registry: Registry)
 
 interface Assignment {
   readonly field: AnyField
-  /** Fields within the value, where the option names one of them: `(rules).level = 1`. */
+  /** The path to a field within the option's value, as in `(rules).level = 1`. */
   readonly path: readonly string[]
   readonly value: OptionValue
   readonly registry: Registry
@@ -179,7 +181,7 @@ function singleJson({ scalar, message }: Single, value: OptionValue, registry: R
     case undefined:
       return text
     default:
-      // Whole numbers may be longer than JavaScript's. What is not a number is refused with the rest.
+      // Integers may exceed JavaScript's precision, so they stay strings. Non-numbers are rejected later.
       return /^-?(?:\d+|0[xX][\da-fA-F]+)$/.test(text) ? wholeNumber(text) : text
   }
 }

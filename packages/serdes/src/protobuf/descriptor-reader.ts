@@ -23,10 +23,10 @@ import type { Enum, Extend, Field, Group, Label, Message, Option, ProtoFile, Ran
 import { allMessages } from './linked-file.ts'
 import { FIELD_NUMBER_MAX } from './parser.ts'
 
-/** Messages inside each other beyond this are refused. */
+/** The maximum nesting depth of messages. */
 const DEPTH_MAX = 100
 
-/** The file that a descriptor was made from, but for comments and the order of what it does not keep. */
+/** Reconstructs the .proto file of a descriptor, without comments and without any order that descriptors lose. */
 export function fromDescriptor(descriptor: FileDescriptorProto, registry: Registry): ProtoFile {
   return new Reader(descriptor, registry).file()
 }
@@ -74,7 +74,7 @@ class Reader {
   }
 
   #message(descriptor: DescriptorProto, depth: number): Message {
-    if (depth > DEPTH_MAX) throw new InvalidSchemaError(`more than ${DEPTH_MAX} messages stand inside each other`)
+    if (depth > DEPTH_MAX) throw new InvalidSchemaError(`messages are nested more than ${DEPTH_MAX} levels deep`)
     const nested = new Map(descriptor.nestedType.map((one) => [one.name, this.#message(one, depth + 1)]))
     const groups: { readonly group: Group; readonly oneof: number | undefined }[] = []
     const fields: { readonly field: Field; readonly oneof: number | undefined }[] = []
@@ -105,7 +105,7 @@ class Reader {
       reserved: this.#reserved(descriptor.reservedRange.map(closed), descriptor.reservedName),
       options: readOptions(MessageOptionsSchema, descriptor.options, this.#registry),
       fields: fieldsIn(undefined),
-      // An optional field of proto3 has a oneof of its own, which no file names.
+      // Drop the synthetic oneofs of proto3 optional fields.
       oneofs: oneofs.filter(({ fields, groups }) => fields.length + groups.length > 0),
       groups: groupsIn(undefined),
       extends: this.#extends(descriptor.extension),
@@ -171,7 +171,7 @@ class Reader {
   }
 }
 
-/** Records where the messages of groups are among the nested types, unless they are where a .proto text would put them. */
+/** Records the index of each group's message among the nested types, unless it is where a .proto text would put it. */
 function withGroupIndexes(message: Message, { nestedType }: DescriptorProto): Message {
   if (allMessages(message).every(({ name }, index) => nestedType[index]?.name === name)) return message
   const indexes = new Map(nestedType.map(({ name }, index) => [name, index]))
@@ -186,7 +186,7 @@ function closed({ start, end }: { readonly start: number; readonly end: number }
   return start === end - 1 ? start : { from: start, to: end > FIELD_NUMBER_MAX ? 'max' : end - 1 }
 }
 
-/** Whether the descriptor says it, where it would read as 0 or nothing otherwise. */
+/** Returns whether a descriptor field is explicitly set, as opposed to having its default. */
 function isSet(descriptor: FieldDescriptorProto, name: 'oneofIndex' | 'defaultValue' | 'jsonName'): boolean {
   return Object.hasOwn(descriptor, name)
 }

@@ -39,7 +39,7 @@ const labels = {
   repeated: FieldDescriptorProto_Label.REPEATED,
 } as const
 
-/** The file as a message that clients can read without a parser. */
+/** Converts a file to a descriptor, which clients can read without a .proto parser. */
 export function toDescriptor(linked: LinkedFile, registry: Registry): FileDescriptorProto {
   return new Writer(linked, registry).file()
 }
@@ -103,7 +103,7 @@ class Writer {
       const index = oneofOf.get(field.number)
       if (index !== undefined) written.oneofIndex = index
       else if (this.#linked.file.syntax === 'proto3' && field.label === 'optional') {
-        // An optional field of proto3 stands alone in a oneof that no file names.
+        // A proto3 optional field gets its own synthetic oneof.
         written.proto3Optional = true
         written.oneofIndex = oneofs.push(create(OneofDescriptorProtoSchema, { name: `_${field.name}` })) - 1
       }
@@ -121,7 +121,7 @@ class Writer {
     return create(DescriptorProtoSchema, {
       name: message.name,
       field: [...fields, ...groupFields],
-      // Clients name a message by its place among these, so the entries of maps, which no file has, come last.
+      // Clients identify a message by its index here, so map entries, which are not in the .proto text, come last.
       nestedType: [
         ...inIndexOrder(message).map((one) => this.#message(one, scope)),
         ...allFields(message).flatMap((field) => this.#mapEntry(field, scope)),
@@ -235,7 +235,7 @@ function inIndexOrder(message: Message): readonly Message[] {
   return ordered
 }
 
-/** Descriptors name the first number that is not in the range any more. */
+/** Converts an inclusive range to a descriptor range, whose end is exclusive. */
 function halfOpen(range: Range | number): { readonly start: number; readonly end: number } {
   const { from, to } = typeof range === 'number' ? { from: range, to: range } : range
   return { start: from, end: (to === 'max' ? FIELD_NUMBER_MAX : to) + 1 }

@@ -8,7 +8,7 @@ interface Problem {
 
 const KEEP = 'keep the old type, and add a new field beside it'
 
-/** The names are Confluent's: tools read them. What has no problem can be read as it was. */
+/** The kinds of difference; `undefined` marks a compatible one. The names are Confluent's, because tools parse them. */
 const kinds = {
   PACKAGE_CHANGED: {
     text: 'all messages have other names now, and readers look for the old ones',
@@ -31,21 +31,21 @@ const kinds = {
   FIELD_REMOVED: undefined,
   FIELD_NAME_CHANGED: undefined,
   FIELD_KIND_CHANGED: { text: 'data have another type under this number', reader: KEEP, writer: KEEP },
-  FIELD_SCALAR_KIND_CHANGED: { text: 'the two types are not written alike', reader: KEEP, writer: KEEP },
+  FIELD_SCALAR_KIND_CHANGED: { text: 'the two types are encoded differently', reader: KEEP, writer: KEEP },
   FIELD_NAMED_TYPE_CHANGED: { text: 'data have another message under this number', reader: KEEP, writer: KEEP },
   FIELD_NUMERIC_LABEL_CHANGED: {
-    text: 'numbers that are repeated are written in another way than single ones',
+    text: 'repeated numbers are encoded differently from single ones',
     reader: 'keep the label, and add a new field beside it',
     writer: 'keep the label, and add a new field beside it',
   },
   FIELD_STRING_OR_BYTES_LABEL_CHANGED: undefined,
   REQUIRED_FIELD_ADDED: {
-    text: 'data may lack this field, and are refused without it',
+    text: 'data may lack this field, and are rejected without it',
     reader: 'make it optional',
     writer: 'keep it required',
   },
   REQUIRED_FIELD_REMOVED: {
-    text: 'programs that have this field as a required one refuse data without it',
+    text: 'readers that require this field reject data without it',
     reader: 'keep it',
     writer: 'make it optional',
   },
@@ -77,7 +77,7 @@ export function isCompatible(kind: DifferenceKind): boolean {
   return kinds[kind] === undefined
 }
 
-/** Why data cannot be read, and the way out for the author of the newer schema. */
+/** Explains an incompatibility, with advice for the author of the newer schema. */
 export function explain(
   { kind, subject }: { readonly kind: DifferenceKind; readonly subject: string },
   newer: Newer,

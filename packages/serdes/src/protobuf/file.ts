@@ -1,7 +1,7 @@
-/** What a .proto file says, in its own order, as far as Confluent's registry keeps it: comments are nothing. */
+/** The parsed content of a .proto file, in source order. As in Confluent's registry, comments are dropped. */
 export interface ProtoFile {
   readonly syntax: Syntax
-  /** Whether the file names its syntax; without one it is proto2. */
+  /** Whether the file declares its syntax. The default is proto2. */
   readonly hasSyntax: boolean
   readonly edition: string | undefined
   readonly packageName: string | undefined
@@ -38,7 +38,7 @@ export interface Field {
   readonly options: readonly Option[]
 }
 
-/** The name as the file has it; for a map, of the keys and of the values. */
+/** A type name as written in the file, or the key and value types of a map. */
 export type FieldType = string | { readonly key: string; readonly value: string }
 
 export interface Oneof {
@@ -48,15 +48,15 @@ export interface Oneof {
   readonly groups: readonly Group[]
 }
 
-/** A message and a field of its type in one; only proto2 has them. */
+/** A proto2 group, which declares a message and a field of that type at once. */
 export interface Group {
   readonly label: Label | undefined
   readonly number: number
   readonly options: readonly Option[]
   readonly message: Message
   /**
-   * The position of its message among the nested types, which records refer to. It is set if the schema was registered as a
-   * descriptor in which the groups do not come last, and the text keeps it in a comment.
+   * The index of the group's message among the nested types, which records refer to. It is set if the schema was
+   * registered as a descriptor in which the groups do not come last. The text keeps it in a comment.
    */
   readonly messageIndex?: number
 }
@@ -74,7 +74,7 @@ export interface EnumConstant {
   readonly options: readonly Option[]
 }
 
-/** Both ends are within; `max` is the largest number that there may be. A number alone is no range. */
+/** An inclusive range of numbers. `max` is the largest allowed number. */
 export interface Range {
   readonly from: number
   readonly to: number | 'max'
@@ -82,7 +82,7 @@ export interface Range {
 
 export interface Reserved {
   readonly values: readonly (Range | number | string)[]
-  /** Editions have names without quotes here. */
+  /** Whether reserved names are quoted. In editions they are not. */
   readonly isQuoted: boolean
 }
 
@@ -112,12 +112,12 @@ export interface Method {
 }
 
 export interface Option {
-  /** As it is written: `deprecated`, `(shop.rules).level`. */
+  /** The name as written, such as `deprecated` or `(shop.rules).level`. */
   readonly name: string
   readonly value: OptionValue
 }
 
-/** A word is what needs no quotes: a number, `true`, a constant of an enum. */
+/** The value of an option. A `word` is unquoted: a number, `true` or an enum constant. A `text` is a string. */
 export type OptionValue =
   | { readonly kind: 'word' | 'text'; readonly text: string }
   | { readonly kind: 'list'; readonly values: readonly OptionValue[] }

@@ -18,27 +18,27 @@ import { wellKnownDescriptor, wellKnownFile } from './well-known.ts'
 
 const NOTHING = createRegistry()
 
-/** Descriptors of files that every schema may import, made once. */
+/** The cached descriptors of well-known files, which every schema may import. */
 const wellKnown = new Map<string, DescFile>()
 
-/** A schema with all files that it needs, each behind those that it imports. */
+/** A schema with all the files that it needs. Each file is added after its imports. */
 export class Files {
   readonly #linked = new Map<string, LinkedFile>()
   readonly #known: KnownNames = { types: new Map(), extensions: new Map() }
   readonly #described = new Map<string, DescFile>()
 
-  /** Takes a .proto file as text, or its descriptor in base64. */
+  /** Adds a .proto file, given as text or as a Base64 descriptor. */
   add(name: string, text: string): LinkedFile {
-    // No file does without a bracket or a semicolon, and no base64 has any.
+    // Every .proto file has a brace or semicolon, and Base64 has neither.
     return /^[A-Za-z\d+/=\s]+$/.test(text) ? this.#addDescriptor(name, text) : this.#link(name, parseProto(text))
   }
 
-  /** The descriptor of a file in base64, with all options that are defined somewhere. */
+  /** Returns a file's descriptor in Base64, with all options that have a known definition. */
   serialize(linked: LinkedFile): string {
     return Buffer.from(toBinary(FileDescriptorProtoSchema, this.#descriptor(linked))).toString('base64')
   }
 
-  /** What reads and writes the messages of a file. */
+  /** Returns the Protobuf-ES descriptor with which a file's messages are read and written. */
   describe(linked: LinkedFile): DescFile {
     return this.#registry(this.#descriptor(linked)).getFile(linked.name)!
   }
@@ -55,7 +55,8 @@ export class Files {
       const problem = 'the schema is neither a .proto file nor the descriptor of one in base64'
       throw new InvalidSchemaError(problem, { cause: error })
     }
-    // This finds what is wrong with the file, and what it imports. Options can be read when all that defines them is known.
+    // The first pass validates the file and links its imports. The second reads the options, whose definitions are then
+    // known.
     const linked = this.#link(name, fromDescriptor(descriptor, NOTHING))
     return this.#link(name, fromDescriptor(descriptor, this.#registry(toDescriptor(linked, NOTHING))))
   }
@@ -74,7 +75,7 @@ export class Files {
     return linked
   }
 
-  /** What the file defines, and all that it imports. */
+  /** Builds a registry of the types that the file defines and imports. */
   #registry(descriptor: FileDescriptorProto): FileRegistry {
     for (const message of descriptor.messageType) nameFields(message)
     try {
@@ -100,7 +101,7 @@ export class Files {
   }
 }
 
-/** Gives each field the name that it has in JSON, as protoc does: the registry's own descriptors are without, like Confluent's. */
+/** Sets each field's JSON name as protoc does. The registry's own descriptors omit it, as Confluent's do. */
 function nameFields({ field, nestedType }: DescriptorProto): void {
   for (const one of field) {
     if (one.jsonName === '') one.jsonName = one.name.replaceAll(/_+([^_])?/g, (_all, next = '') => next.toUpperCase())

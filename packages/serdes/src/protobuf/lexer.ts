@@ -2,7 +2,7 @@ import { InvalidSchemaError } from '../schema.ts'
 
 export interface Token {
   readonly kind: 'word' | 'number' | 'text' | 'symbol' | 'end'
-  /** Of a text, what it stands for. */
+  /** The token's text. For a string literal, this is the unescaped content. */
   readonly text: string
   readonly at: number
 }
@@ -22,7 +22,7 @@ const escapes: Readonly<Record<string, string>> = {
   v: '\v',
 }
 
-/** The words of a .proto file, one after the other, with one to look ahead. */
+/** Splits a .proto file into tokens, with one token of lookahead. */
 export class Lexer {
   readonly #text: string
   #at = 0
@@ -43,7 +43,7 @@ export class Lexer {
     return token
   }
 
-  /** Takes the symbol or word if it stands here. */
+  /** Consumes the next token if it is this symbol or word. */
   takeIf(text: string): boolean {
     const { kind } = this.#next
     if (this.#next.text !== text || kind === 'text' || kind === 'end') return false
@@ -52,15 +52,15 @@ export class Lexer {
   }
 
   expect(text: string): void {
-    if (!this.takeIf(text)) throw this.error(`${text} has to stand here, not ${this.#named()}`)
+    if (!this.takeIf(text)) throw this.error(`expected ${text}, got ${this.#named()}`)
   }
 
   takeWord(what: string): string {
-    if (this.#next.kind !== 'word') throw this.error(`${what} has to stand here, not ${this.#named()}`)
+    if (this.#next.kind !== 'word') throw this.error(`expected ${what}, got ${this.#named()}`)
     return this.take().text
   }
 
-  /** Such as `shop.Order` or, from the outside in, `.shop.Order`. */
+  /** Consumes a name such as `shop.Order`, or the fully qualified `.shop.Order`. */
   takeDottedName(): string {
     let name = this.takeIf('.') ? '.' : ''
     name += this.takeWord('a name')
@@ -68,9 +68,9 @@ export class Lexer {
     return name
   }
 
-  /** Texts that follow each other are one. */
+  /** Consumes a string literal. Adjacent literals are concatenated. */
   takeText(what: string): string {
-    if (this.#next.kind !== 'text') throw this.error(`${what} in quotes has to stand here, not ${this.#named()}`)
+    if (this.#next.kind !== 'text') throw this.error(`expected ${what} in quotes, got ${this.#named()}`)
     const parts: string[] = []
     while (this.#next.kind === 'text') parts.push(this.take().text)
     return parts.join('')
@@ -81,7 +81,7 @@ export class Lexer {
     const { kind, text } = this.#next
     const value = /^0[0-7]+$/.test(text) ? Number.parseInt(text, 8) : Number(text)
     if (kind !== 'number' || !Number.isInteger(value) || value > 0xffff_ffff) {
-      throw this.error(`${what} has to be a whole number, not ${this.#named()}`)
+      throw this.error(`${what} has to be an integer, not ${this.#named()}`)
     }
     this.take()
     return value === 0 ? 0 : sign * value
@@ -115,8 +115,8 @@ export class Lexer {
     if (digits !== undefined) return { kind: 'number', text: digits, at }
     const quoted = this.#match(quote)
     if (quoted !== undefined) return { kind: 'text', text: unescaped(quoted.slice(1, -1)), at }
-    if (text[at] === '"' || text[at] === "'") throw this.error('this text in quotes has no end', at)
-    if (text.startsWith('/*', at)) throw this.error('this comment has no end', at)
+    if (text[at] === '"' || text[at] === "'") throw this.error('unterminated string', at)
+    if (text.startsWith('/*', at)) throw this.error('unterminated comment', at)
     this.#at++
     return { kind: 'symbol', text: text[at]!, at }
   }

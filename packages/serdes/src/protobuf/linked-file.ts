@@ -4,7 +4,7 @@ import { isScalar } from './scalar.ts'
 
 export interface LinkedMessage {
   readonly kind: 'message'
-  /** With the package, and without a dot in front. */
+  /** The name including the package, without a leading dot. */
   readonly fullName: string
   readonly message: Message
   readonly file: LinkedFile
@@ -24,23 +24,23 @@ export interface LinkedExtension {
   readonly isRepeated: boolean
 }
 
-/** By their full names, what several files define. */
+/** The types and extensions of all linked files, by full name. */
 export interface KnownNames {
   readonly types: Map<string, LinkedType>
   readonly extensions: Map<string, LinkedExtension>
 }
 
-/** A file in which each name of a type means something. */
+/** A .proto file whose type names have all been resolved. */
 export class LinkedFile {
-  /** As other files import it. */
+  /** The name under which other files import it. */
   readonly name: string
   readonly file: ProtoFile
   readonly #own = new Map<string, LinkedType>()
   readonly #known: KnownNames
 
   /**
-   * `known` has what all files define that were linked before, and gets what this one does. Throws an InvalidSchemaError where the
-   * file defines something twice or names what is not there.
+   * Links a file. `known` has the definitions of the files linked before, and receives this file's. Throws an
+   * `InvalidSchemaError` for a duplicate definition or an unknown type.
    */
   constructor(name: string, file: ProtoFile, known: KnownNames) {
     this.name = name
@@ -52,17 +52,17 @@ export class LinkedFile {
     this.#check()
   }
 
-  /** What a name means within `scope`, which is the full name of a message or the package: the innermost that there is. */
+  /** Resolves a type name from the innermost scope outward. `scope` is the full name of a message or the package. */
   find(name: string, scope: string): LinkedType | undefined {
     return innermost(name, scope, (fullName) => this.#lookUp(fullName))
   }
 
-  /** The same for the extension that an option names. */
+  /** Like `find`, for the extension that an option names. */
   findExtension(name: string, scope: string): LinkedExtension | undefined {
     return innermost(name, scope, (fullName) => this.#known.extensions.get(fullName))
   }
 
-  /** The same for a type that has been found to be there. */
+  /** Like `find`, but throws if the type does not exist. */
   typeOf(name: string, scope: string): LinkedType {
     return this.find(name, scope) ?? unknownType(name, scope)
   }
@@ -134,14 +134,14 @@ export class LinkedFile {
     }
     if (!isScalar(type.key) || ['float', 'double', 'bytes'].includes(type.key)) {
       throw new InvalidSchemaError(
-        `${scope}: the keys of map ${name} are of type ${type.key}; use a whole number, bool or string`,
+        `${scope}: the keys of map ${name} are of type ${type.key}; use an integer, bool or string`,
       )
     }
     if (!isScalar(type.value)) this.typeOf(type.value, scope)
   }
 }
 
-/** Fields, wherever they stand in the message. */
+/** Returns all fields of a message, including those in oneofs. */
 export function allFields({ fields, oneofs }: Message): readonly Field[] {
   return [...fields, ...oneofs.flatMap((oneof) => oneof.fields)]
 }
@@ -150,12 +150,12 @@ export function allGroups({ groups, oneofs }: Message): readonly Group[] {
   return [...groups, ...oneofs.flatMap((oneof) => oneof.groups)]
 }
 
-/** With those that groups define. */
+/** Returns the nested messages, including those that groups define. */
 export function allMessages(message: Message): readonly Message[] {
   return [...message.messages, ...allGroups(message).map((group) => group.message)]
 }
 
-/** The field that a group stands for beside its message. */
+/** Returns the field that a group declares. */
 export function groupField({ label, number, options, message: { name } }: Group): Field {
   return { label, number, options, name: name.toLowerCase(), type: name }
 }
@@ -173,7 +173,7 @@ function innermost<T>(name: string, scope: string, lookUp: (fullName: string) =>
 }
 
 function checkEnum({ enum: { constants }, fullName, file }: LinkedEnum): void {
-  // Where constants are in order, those below 0 stand before it.
+  // Negative constants are skipped, because a normalized file sorts them before zero.
   const first = constants.find(({ number }) => number >= 0)
   if (file.file.syntax === 'proto3' && first?.number !== 0) {
     throw new InvalidSchemaError(`${fullName}: in proto3 the first constant has to be 0`)

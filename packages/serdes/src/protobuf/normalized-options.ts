@@ -2,8 +2,8 @@ import type { Option, OptionValue } from './file.ts'
 import type { LinkedFile } from './linked-file.ts'
 
 /**
- * Options by their names, with extensions under their full ones. What several options say of one value becomes one option, as
- * `(rules).level = 1` and `(rules).name = "a"`.
+ * Sorts options by name and qualifies extension names. Options that set parts of one value, such as `(rules).level = 1`
+ * and `(rules).name = "a"`, are merged.
  */
 export function normalizedOptions(linked: LinkedFile, options: readonly Option[], scope: string): readonly Option[] {
   const byName = new Map<string, Option[]>()
@@ -15,7 +15,7 @@ export function normalizedOptions(linked: LinkedFile, options: readonly Option[]
     else if (isRepeated) same.push({ name, value })
     else same[0] = { name, value: merged(last.value, value) }
   }
-  // Parentheses do not count, and options that come several times keep their order.
+  // Sorting ignores parentheses, and repeated options keep their order.
   const sorted = [...byName].sort(([one], [other]) => byText(bare(one), bare(other)))
   return sorted.flatMap(([, same]) => same.map(({ name, value }) => ({ name, value: normalizedValue(value) })))
 }
@@ -67,7 +67,7 @@ function normalizedValue(value: OptionValue): OptionValue {
   }
 }
 
-/** With three digits behind the point at most, as Confluent's registry has them, but never another number than it was. */
+/** Formats a number with at most three decimals, as Confluent's registry does, unless that would change its value. */
 function plainNumber(text: string): string {
   const [, sign = '', digits] = /^(-?)(0[xX][\da-fA-F]+|\d+)$/.exec(text) ?? []
   if (digits !== undefined) {

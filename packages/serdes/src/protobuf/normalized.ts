@@ -5,8 +5,8 @@ import { byText, normalizedOptions } from './normalized-options.ts'
 import { isScalar } from './scalar.ts'
 
 /**
- * The same file in one order and with full names, so that two that mean the same have one text. Messages, enums and services stay
- * where they are: data name a message by its place.
+ * Sorts a file and qualifies its type names, so that equivalent files have the same text. Messages, enums and services
+ * keep their order, because data identify a message by its index.
  */
 export function normalized(linked: LinkedFile): ProtoFile {
   return new Normalizer(linked).file()
@@ -61,7 +61,7 @@ class Normalizer {
       groups: this.#groups(message.groups, scope),
       extensions: sortedExtensions(message.extensions),
       extends: this.#extends(message.extends, scope),
-      // A descriptor has the entries of a map as a message, and a file has the map.
+      // Map entry messages, which come from descriptors, are folded back into map fields.
       messages: message.messages.filter((one) => !isMapEntry(one)).map((one) => this.#message(one, scope)),
       enums: message.enums.map((one) => this.#enum(one, scope)),
     }
@@ -93,7 +93,7 @@ class Normalizer {
     return sorted.sort((one, other) => one.number - other.number)
   }
 
-  /** One for each type that is extended. */
+  /** Merges the `extend` blocks of each extended type. */
   #extends(list: readonly Extend[], scope: string): readonly Extend[] {
     const byType = new Map<string, Field[]>()
     for (const { type, fields } of list) {
@@ -125,7 +125,7 @@ class Normalizer {
   }
 }
 
-/** Each alone: numbers, and then names. */
+/** Splits reserved values into one statement each: numbers first, then names. */
 function sortedReserved(reserved: readonly Reserved[]): readonly Reserved[] {
   const values = reserved.flatMap((one) => one.values)
   const isQuoted = reserved.every((one) => one.isQuoted)

@@ -1,17 +1,17 @@
 import type { Option, OptionValue } from './file.ts'
 import type { Lexer } from './lexer.ts'
 
-/** Values inside each other beyond this are refused. */
+/** The maximum nesting depth of option values. */
 const DEPTH_MAX = 100
 
-/** What follows the word `option`. */
+/** Parses an option statement after the keyword `option`. */
 export function parseOption(lexer: Lexer): Option {
   const option = parseAssignment(lexer)
   lexer.expect(';')
   return option
 }
 
-/** Options in brackets, behind a field or a constant; none where there are no brackets. */
+/** Parses the bracketed options after a field or enum constant, if there are any. */
 export function parseOptionList(lexer: Lexer): readonly Option[] {
   if (!lexer.takeIf('[')) return []
   const options: Option[] = []
@@ -28,7 +28,7 @@ function parseAssignment(lexer: Lexer): Option {
   return { name: parts.join('.'), value: parseValue(lexer, 0) }
 }
 
-/** In parentheses, an extension: its dots belong to its name. */
+/** Parses one part of an option name. A part in parentheses is an extension, whose name may contain dots. */
 function namePart(lexer: Lexer): string {
   if (!lexer.takeIf('(')) return lexer.takeWord('the name of an option')
   const name = lexer.takeDottedName()
@@ -37,7 +37,7 @@ function namePart(lexer: Lexer): string {
 }
 
 function parseValue(lexer: Lexer, depth: number): OptionValue {
-  if (depth > DEPTH_MAX) throw lexer.error(`more than ${DEPTH_MAX} values stand inside each other`)
+  if (depth > DEPTH_MAX) throw lexer.error(`values are nested more than ${DEPTH_MAX} levels deep`)
   const { kind } = lexer.next
   if (kind === 'text') return { kind, text: lexer.takeText('a value') }
   if (lexer.takeIf('{')) return parseMessage(lexer, '}', depth)
@@ -52,18 +52,18 @@ function parseValue(lexer: Lexer, depth: number): OptionValue {
   }
   const sign = lexer.takeIf('-') ? '-' : ''
   if (!sign) lexer.takeIf('+')
-  if (lexer.next.kind !== 'number' && lexer.next.kind !== 'word') throw lexer.error('a value has to stand here')
+  if (lexer.next.kind !== 'number' && lexer.next.kind !== 'word') throw lexer.error('expected a value')
   return { kind: 'word', text: sign + lexer.take().text }
 }
 
-/** The fields of a message as text: `a: 1 b { c: "x" }`, with or without commas. */
+/** Parses a message in text format, such as `a: 1 b { c: "x" }`, with or without commas. */
 function parseMessage(lexer: Lexer, end: string, depth: number): OptionValue {
   const fields = new Map<string, OptionValue>()
   while (!lexer.takeIf(end)) {
     let name = ''
     if (lexer.takeIf('[')) {
       name = `[${lexer.takeDottedName()}`
-      // Of an Any: [type.googleapis.com/shop.Order].
+      // The type URL of an Any, such as [type.googleapis.com/shop.Order].
       if (lexer.takeIf('/')) name += `/${lexer.takeDottedName()}`
       name += ']'
       lexer.expect(']')
@@ -72,7 +72,7 @@ function parseMessage(lexer: Lexer, end: string, depth: number): OptionValue {
     if (!hasColon && lexer.next.text !== '{' && lexer.next.text !== '<') lexer.expect(':')
     const value = parseValue(lexer, depth + 1)
     const known = fields.get(name)
-    // A field that comes again is one more value of it.
+    // A repeated field name appends another value.
     fields.set(name, known === undefined ? value : { kind: 'list', values: [...valuesOf(known), ...valuesOf(value)] })
     if (!lexer.takeIf(',')) lexer.takeIf(';')
   }

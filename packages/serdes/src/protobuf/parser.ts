@@ -20,13 +20,13 @@ import type {
 import { Lexer } from './lexer.ts'
 import { parseOption, parseOptionList } from './option-parser.ts'
 
-/** Messages inside each other beyond this are refused, so that no schema can exhaust the stack of the code that walks it. */
+/** The maximum nesting depth of messages, so that no schema can overflow the stack of the code that walks it. */
 const DEPTH_MAX = 100
 export const FIELD_NUMBER_MAX = 536_870_911
 
 type Mutable<T> = { -readonly [Key in keyof T]: T[Key] extends readonly (infer One)[] ? One[] : T[Key] }
 
-/** Reads the text of a .proto file: proto2, proto3 or an edition. Names are looked up later. */
+/** Parses a .proto file: proto2, proto3 or an edition. Type names are resolved later. */
 export function parseProto(text: string): ProtoFile {
   return new Parser(text).file()
 }
@@ -121,7 +121,7 @@ class Parser {
 
   #messageBody(name: string, depth: number): Message {
     const lexer = this.#lexer
-    if (depth > DEPTH_MAX) throw lexer.error(`more than ${DEPTH_MAX} messages stand inside each other`)
+    if (depth > DEPTH_MAX) throw lexer.error(`messages are nested more than ${DEPTH_MAX} levels deep`)
     const message: Mutable<Message> = {
       name,
       reserved: [],
@@ -142,7 +142,7 @@ class Parser {
     return message
   }
 
-  /** Statements begin with words that may be the names of types as well: `message` is a good name for a field's type. */
+  /** Parses a statement in a message body that starts with a keyword. Returns false if a field comes next. */
   #statement(message: Mutable<Message>, depth: number): boolean {
     const lexer = this.#lexer
     const what = lexer.next.text
@@ -183,7 +183,7 @@ class Parser {
     const { at } = lexer.next
     const label = (['optional', 'required', 'repeated'] as const).find((one) => lexer.takeIf(one))
     if (label === 'required' && this.#syntax !== 'proto2') {
-      throw lexer.error('"required" is for proto2 alone; leave it out', at)
+      throw lexer.error('"required" is allowed only in proto2; leave it out', at)
     }
     return label
   }
@@ -212,7 +212,7 @@ class Parser {
     const number = this.#fieldNumber()
     const given = parseOptionList(lexer)
     lexer.expect(';')
-    // What Protobuf keeps beside the options of a field comes last.
+    // `default` and `json_name` come last, because descriptors store them outside the field's options.
     const named = (wanted: string) => given.filter((option) => option.name === wanted)
     const own = given.filter((option) => option.name !== 'default' && option.name !== 'json_name')
     const options = [...own, ...named('default'), ...named('json_name')]
@@ -357,7 +357,7 @@ class Parser {
   #methodType(): readonly [type: string, isStream: boolean] {
     const lexer = this.#lexer
     lexer.expect('(')
-    // A type may be called `stream` as well, and then nothing follows it.
+    // `stream` is a type name if nothing follows it.
     const isWord = lexer.takeIf('stream')
     const isStream = isWord && lexer.next.text !== ')'
     const type = isWord && !isStream ? 'stream' : lexer.takeDottedName()

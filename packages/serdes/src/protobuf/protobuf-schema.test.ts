@@ -107,10 +107,10 @@ it.each([
   expect(guidOf(twice, [])).toBe(guidOf(once, []))
 })
 
-it('makes a descriptor of a file, and the same file of the descriptor', () => {
+it('converts a file to a descriptor and back', () => {
   const schema = ProtobufSchema.parse(order, [rules])
   const read = ProtobufSchema.parse(schema.formatted('serialized')!, [rules])
-  // As protoc has it: full names, and the entries of a map as a message.
+  // As in protoc's output, names are qualified and map entries are messages.
   expect(read.text).toContain('repeated .shop.Order.PricesEntry prices = 3;')
   expect(read.text).toContain('(shop.rules) = {\n      level: 3,')
   expect(read.differencesFrom(schema)).toEqual([])
@@ -123,7 +123,7 @@ it('makes a descriptor of a file, and the same file of the descriptor', () => {
   )
 })
 
-it('reads what clients send as Confluent does: lists in brackets, the syntax and names for JSON only where they are set', () => {
+it('prints client descriptors as Confluent does: lists in brackets, syntax and JSON names only if set', () => {
   const text = `package a;
 
 import "confluent/meta.proto";
@@ -154,7 +154,7 @@ message M {
   expect(ProtobufSchema.parse(schema.formatted('serialized')!).text).toBe(text)
 })
 
-it('writes options in one form where it is normalized', () => {
+it('normalizes options to one form', () => {
   const normalized = (options: string) =>
     ProtobufSchema.parse(
       `syntax = "proto3"; package shop; import "shop/rules.proto"; message M { double a = 1 [${options}]; }`,
@@ -173,7 +173,7 @@ it('writes options in one form where it is normalized', () => {
   expect(normalized('(shop.rules) = { level: 16 tags: ["b"] }, (marks) = 2, (marks) = 1, deprecated = true')).toBe(text)
 })
 
-it('takes files that mean the same for the same where they are normalized', () => {
+it('normalizes equivalent files to the same text', () => {
   const [one, other] = [
     'syntax = "proto3"; package a; option b = 1; option a = 1; message M { N n = 2; int32 i = 1; } message N {}',
     'syntax = "proto3"; package a; option a = 1; option b = 1; message M { int32 i = 1; .a.N n = 2; } message N {}',
@@ -182,7 +182,7 @@ it('takes files that mean the same for the same where they are normalized', () =
 })
 
 it.each([
-  ['message M { string a = 1 }', 'line 1, column 26: ; has to stand here, not }'],
+  ['message M { string a = 1 }', 'line 1, column 26: expected ;, got }'],
   ['syntax = "proto4";', 'line 1, column 10: the syntax "proto4" is not known; use proto2 or proto3'],
   [
     'message M {\n  optional Order a = 1;\n}',
@@ -195,16 +195,16 @@ it.each([
   ['syntax = "proto3"; enum E { A = 1; }', 'E: in proto3 the first constant has to be 0'],
   [
     'syntax = "proto3"; message M { required int32 a = 1; }',
-    'line 1, column 32: "required" is for proto2 alone; leave it out',
+    'line 1, column 32: "required" is allowed only in proto2; leave it out',
   ],
-  ['message M { /* a', 'line 1, column 13: this comment has no end'],
-  ['message M {'.repeat(1000), 'line 1, column 1122: more than 100 messages stand inside each other'],
+  ['message M { /* a', 'line 1, column 13: unterminated comment'],
+  ['message M {'.repeat(1000), 'line 1, column 1122: messages are nested more than 100 levels deep'],
   ['bm90IGEgZGVzY3JpcHRvcg==', 'the schema is neither a .proto file nor the descriptor of one in base64'],
-])('says where `%.60s` is wrong', (text, message) => {
+])('reports where `%.60s` is invalid', (text, message) => {
   expect(() => ProtobufSchema.parse(text)).toThrow(new InvalidSchemaError(message))
 })
 
-it('refuses new schemas with options that no descriptor can have', () => {
+it('rejects new schemas with options that are invalid in a descriptor', () => {
   const schema = (option: string) =>
     ProtobufSchema.parse(`syntax = "proto3"; import "google/protobuf/descriptor.proto"; import "confluent/meta.proto";
       message M { string a = 1 [${option}]; }`)

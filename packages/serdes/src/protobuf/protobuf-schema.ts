@@ -10,10 +10,10 @@ import { normalized } from './normalized.ts'
 import { retaggedFile } from './tags.ts'
 import { withoutExtensions } from './without-extensions.ts'
 
-/** Enough to mend a schema by; more would make an answer of megabytes. */
+/** The limit on findings: enough to fix a schema, without a response of megabytes. */
 const FINDINGS_MAX = 100
 
-/** A file of Protobuf: proto2, proto3 or an edition, as text or as a descriptor in base64. */
+/** A parsed Protobuf schema: proto2, proto3 or an edition, given as text or as a Base64 descriptor. */
 export class ProtobufSchema implements Schema {
   readonly text: string
   readonly #files: Files
@@ -22,7 +22,7 @@ export class ProtobufSchema implements Schema {
   static parse(text: string, references: readonly ReferencedSchema[] = []): ProtobufSchema {
     const files = new Files()
     for (const reference of references) files.add(reference.name, reference.text)
-    // Descriptors have a name, and this is the one that Confluent's registry gives them.
+    // `default` is the file name that Confluent's registry gives to descriptors.
     return new ProtobufSchema(files, files.add('default', text))
   }
 
@@ -32,40 +32,42 @@ export class ProtobufSchema implements Schema {
     this.text = canonicalText(linked.file)
   }
 
+  /** Returns the text with sorted fields and options, and fully qualified type names. */
   normalizedText(): string {
     return canonicalText(normalized(this.#linked))
   }
 
-  /** The first message is the one that data have where they do not say. */
+  /** Returns whether the first message, which is the default type of records, has this field. */
   hasField(name: string): boolean {
     const [message] = this.#linked.file.messages
     return [message, ...(message?.oneofs ?? [])].some((owner) => owner?.fields.some((field) => field.name === name))
   }
 
-  /** Clients that have no parser take the descriptor, so there has to be one. */
+  /** Throws unless the schema has a valid descriptor, which clients without a .proto parser need. */
   check(): void {
     this.#files.serialize(this.#linked)
   }
 
-  /** What reads and writes the messages of this file. */
+  /** Returns the Protobuf-ES descriptor with which the file's messages are read and written. */
   descriptor(): DescFile {
     return this.#files.describe(this.#linked)
   }
 
   /**
-   * `serialized` is a descriptor in base64, which clients read that have no parser; `ignore_extensions` leaves out extensions and
-   * what they define.
+   * Returns the schema in another format. `serialized` is a Base64 descriptor, for clients without a parser.
+   * `ignore_extensions` omits extensions and the options that they define.
    */
   formatted(format: string): string | undefined {
     if (format === 'serialized') return this.#files.serialize(this.#linked)
     return format === 'ignore_extensions' ? canonicalText(withoutExtensions(this.#linked.file)) : undefined
   }
 
+  /** Returns the schema's text with its inline tags replaced. */
   retagged(retag: Retag): string {
     return canonicalText(retaggedFile(this.#linked.file, retag))
   }
 
-  /** All that has changed since an older schema, whether or not its data can still be read. */
+  /** Lists all changes since an older schema, whether or not they are compatible. */
   differencesFrom(older: ProtobufSchema): readonly SchemaDifference[] {
     return compareFiles(older.#linked, this.#linked).map(({ kind, path, isCompatible }) => ({
       kind,
@@ -74,6 +76,7 @@ export class ProtobufSchema implements Schema {
     }))
   }
 
+  /** Returns up to 100 reasons why data of the writer's schema cannot be read with this one. */
   findingsFor(writer: ProtobufSchema, { newer }: Comparison): readonly SchemaFinding[] {
     return compareFiles(writer.#linked, this.#linked)
       .filter(({ isCompatible }) => !isCompatible)

@@ -1,4 +1,4 @@
-/** The types that fields have besides messages and enums, each with those that are written alike. */
+/** Maps each scalar type to its wire encoding. Types with the same encoding are compatible. */
 export const scalarFamilies = {
   int32: 'varint',
   int64: 'varint',

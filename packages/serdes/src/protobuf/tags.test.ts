@@ -29,7 +29,7 @@ it('finds messages and fields by their full names', () => {
   ])
 })
 
-it('writes tags as options, with the file that defines them, and takes them away again', () => {
+it('writes tags as options with the required import, and removes them again', () => {
   const schema = ProtobufSchema.parse(plain)
   const tagged = ProtobufSchema.parse(
     schema.retagged(({ entityPath }) => (entityPath === 'shop.Order.id' || entityPath === 'shop.Order' ? ['PII'] : [])),
@@ -37,7 +37,7 @@ it('writes tags as options, with the file that defines them, and takes them away
   expect(tagged.text).toContain('import "confluent/meta.proto";')
   expect(tagged.text).toMatch(/int64 id = 1 \[\(confluent\.field_meta\) = \{\s+tags: \[\s+"PII"\s+\]\s+\}\];/)
   expect(tagged.text).toMatch(/option \(confluent\.message_meta\) = \{/)
-  // Clients that have no parser take the descriptor, so the options have to be valid.
+  // Clients without a parser use the descriptor, so the options have to be valid.
   expect(() => tagged.check()).not.toThrow()
   expect(tagged.retagged(() => [])).toBe(
     schema.text.replace('\nmessage', '\nimport "confluent/meta.proto";\n\nmessage'),
@@ -47,7 +47,7 @@ it('writes tags as options, with the file that defines them, and takes them away
 it.each([
   '(confluent.field_meta).tags = "A", (confluent.field_meta).tags = "B", (confluent.field_meta).doc = "x"',
   '(.confluent.field_meta) = { tags: ["A", "B"], doc: "x" }',
-])('reads %s, and keeps what else is said', (options) => {
+])('reads %s and keeps the other option fields', (options) => {
   const text = `syntax = "proto3"; import "confluent/meta.proto"; message A { int32 b = 1 [${options}]; }`
   const schema = ProtobufSchema.parse(text)
   const next = ProtobufSchema.parse(schema.retagged((_entity, tags) => tags.filter((tag) => tag !== 'A')))

@@ -1,10 +1,12 @@
 import type { Retag, SchemaEntity } from '../schema-tags.ts'
 import type { Field, Message, Option, OptionValue, ProtoFile } from './file.ts'
 
-/** Defines the options that tags are in. */
+/** The file that defines the options in which tags are stored. */
 const META_FILE = 'confluent/meta.proto'
 
-/** The file with other tags at its messages and fields, such as `shop.Order` and `shop.Order.id`. */
+/**
+ * Returns the file with the tags of its messages and fields replaced. Paths look like `shop.Order` and `shop.Order.id`.
+ */
 export function retaggedFile(file: ProtoFile, retag: Retag): ProtoFile {
   const prefix = file.packageName === undefined ? '' : `${file.packageName}.`
   let hasTags = false
@@ -35,7 +37,10 @@ function retaggedMessage(message: Message, retag: Retag, prefix: string): Messag
   }
 }
 
-/** An option is set as a whole or part by part, `(confluent.field_meta).doc = ""`; with other tags it is set as a whole. */
+/**
+ * Replaces the tags in Confluent's meta option. It may be set in parts, as in `(confluent.field_meta).doc = ""`; if the
+ * tags change, it is rewritten as one option.
+ */
 function retaggedOptions(
   options: readonly Option[],
   name: 'field_meta' | 'message_meta',
@@ -57,7 +62,7 @@ function retaggedOptions(
   return fields.length === 0 ? rest : [...rest, { name: whole, value: { kind: 'message', fields } }]
 }
 
-/** A name may begin with a dot, which says that it is the whole name. */
+/** Returns an option's name without the leading dot of a fully qualified name. */
 function plainName({ name }: Option): string {
   return name.replace(/^\(\./, '(')
 }

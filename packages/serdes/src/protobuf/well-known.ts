@@ -28,7 +28,7 @@ const fields = (type: string, names: string, from = 1) =>
     .map((name, index) => `${type} ${name} = ${from + index};`)
     .join(' ')
 
-/** What each file defines, behind its syntax and package. */
+/** The content of each well-known file, without its syntax and package lines. */
 const texts: Readonly<Record<string, string>> = {
   'google/type/calendar_period.proto': `enum CalendarPeriod { ${constants('CALENDAR_PERIOD_UNSPECIFIED', periods)} }`,
   'google/type/color.proto': `import "google/protobuf/wrappers.proto";
@@ -63,7 +63,7 @@ const texts: Readonly<Record<string, string>> = {
 
 const known = new Map<string, ProtoFile>()
 
-/** A file that every schema may import without a reference to it, as with Confluent's registry. */
+/** Returns a well-known file, which every schema may import without a reference, as in Confluent's registry. */
 export function wellKnownFile(name: string): ProtoFile | undefined {
   let file = known.get(name)
   if (file !== undefined) return file
@@ -77,7 +77,7 @@ export function wellKnownFile(name: string): ProtoFile | undefined {
   return file
 }
 
-/** The descriptor of a file of Protobuf itself. */
+/** Returns the descriptor of a `google/protobuf` file. */
 export function wellKnownDescriptor(name: string): DescFile | undefined {
   return googleProtobuf.find(({ proto }) => proto.name === name)
 }

@@ -1,6 +1,6 @@
 import type { Enum, Field, Group, Message, Option, ProtoFile } from './file.ts'
 
-/** The file as those see it who do not know its extensions: without them, and without the options that they define. */
+/** Returns the file without its extensions and the options that they define. */
 export function withoutExtensions(file: ProtoFile): ProtoFile {
   return {
     ...file,
@@ -42,7 +42,7 @@ function withPlainOptions<T extends { readonly options: readonly Option[] }>(own
   return { ...owner, options: plain(owner.options) }
 }
 
-/** Confluent's own options stay, since its clients act on them. */
+/** Removes extension options, except Confluent's, which its clients depend on. */
 function plain(options: readonly Option[]): readonly Option[] {
   return options.filter(({ name }) => !name.startsWith('(') || /^\(\.?confluent\./.test(name))
 }

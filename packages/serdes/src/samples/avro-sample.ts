@@ -4,7 +4,10 @@ import { SAMPLE_UUID, type SampleLimits } from './sample-limits.ts'
 
 const FIXED_BYTES_MAX = 1_024
 
-/** A value in the readable style of Avro's JSON, with one item in each array and map, and with the first branch of each union that is not null. */
+/**
+ * Builds a sample value in readable Avro JSON, with one item in each array and map, and the first non-null branch of
+ * each union.
+ */
 export function avroSample(root: AvroType, nowMs: number, limits: SampleLimits): unknown {
   const now = new Date(nowMs).toISOString()
   const sample = (type: AvroType): unknown => {

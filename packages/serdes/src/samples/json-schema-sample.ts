@@ -14,7 +14,9 @@ const isObject = (value: unknown): value is Keywords =>
 const listOf = (value: unknown): readonly unknown[] => (Array.isArray(value) ? value : [])
 const STRING_LENGTH_MAX = 100
 
-/** A value with the shape of a JSON Schema. It is a starting point: patterns and conditions may still reject it. */
+/**
+ * Builds a sample value for a JSON Schema. It is only a starting point: patterns and conditions may still reject it.
+ */
 export function jsonSchemaSample(text: string, { references, nowMs, limits }: SampleOptions): unknown {
   const documents = new Map<string, unknown>(references.map(({ name, text }) => [name, JSON.parse(text)]))
   const sample = (schema: unknown, document: unknown): unknown =>

@@ -1,7 +1,10 @@
 import { type DescEnum, type DescField, type DescMessage, ScalarType } from '@bufbuild/protobuf'
 import type { SampleLimits } from './sample-limits.ts'
 
-/** A message in Protobuf's JSON form, with one item in each list and map, and with the first field of each oneof. */
+/**
+ * Builds a sample message in Protobuf's JSON form, with one item in each list and map, and the first field of each
+ * oneof.
+ */
 export function protobufSample(root: DescMessage, nowMs: number, limits: SampleLimits): unknown {
   const wellKnown = new Map<string, unknown>(
     Object.entries({

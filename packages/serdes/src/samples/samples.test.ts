@@ -15,7 +15,7 @@ async function writableSamples(schema: SchemaText) {
   return samples.map(({ messageType, text }) => ({ messageType, value: JSON.parse(text) }))
 }
 
-it('creates an Avro record that fits a recursive schema with logical types', async () => {
+it('creates a valid Avro record for a recursive schema with logical types', async () => {
   const fields = Object.entries({
     id: { type: 'string', logicalType: 'uuid' },
     at: { type: 'long', logicalType: 'timestamp-micros' },

@@ -8,14 +8,18 @@ import { jsonSchemaSample } from './json-schema-sample.ts'
 import { protobufSample } from './protobuf-sample.ts'
 import { SampleLimits } from './sample-limits.ts'
 
+/** A sample value of a schema. */
 export interface Sample {
   /** The full name of a Protobuf message. */
   readonly messageType?: string
-  /** JSON as `JsonRecords.writer` takes it. */
+  /** The sample as JSON text, which `JsonRecords.writer` accepts. */
   readonly text: string
 }
 
-/** Values of a schema for a person to edit: one for each message of a .proto file, the default first, and one for other schemas. */
+/**
+ * Creates sample values of a schema for a person to edit: one per message of a .proto file, the default message first,
+ * or a single one for other formats.
+ */
 export async function createSamples(schema: SchemaText, registry: RegistryClient): Promise<Sample[]> {
   const nowMs = Math.floor(registry.clock.now() / 1000) * 1000
   const print = (value: unknown) => JSON.stringify(value, null, 2)

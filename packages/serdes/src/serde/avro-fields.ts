@@ -8,11 +8,11 @@ type Owner = Omit<Field, 'type'> | undefined
 export interface AvroFieldsOptions {
   readonly form: ValueForm
   readonly metadata: MetadataTags
-  /** The schemas whose `confluent:tags` count. A reader's own schema may lack the tags that the data were written with. */
+  /** The schemas whose `confluent:tags` apply. The reader's schema may lack tags that the data were written with. */
   readonly tagged: readonly AvroType[]
 }
 
-/** Visits the fields of records for rules. Validation is left to the encoder. */
+/** Creates the field visitor that rules use for Avro records. Validation is left to the encoder. */
 export function avroFields(root: AvroType, { form, metadata, tagged }: AvroFieldsOptions): FieldMap {
   const inline = inlineTags(tagged)
   const finders = new Map<UnionType, (value: unknown) => Branch | undefined>()
@@ -58,7 +58,7 @@ export function avroFields(root: AvroType, { form, metadata, tagged }: AvroField
   return (value, visit) => map(root, value, visit, undefined, 0)
 }
 
-/** By the full name of the field. */
+/** Collects the inline tags by full field name. */
 function inlineTags(roots: readonly AvroType[]): Map<string, readonly string[]> {
   const found = new Map<string, readonly string[]>()
   const types = new Set(roots)

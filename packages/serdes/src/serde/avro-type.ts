@@ -4,17 +4,17 @@ import type { AvroType } from '../avro/type.ts'
 import { referencesOf } from './references.ts'
 import type { RegistryClient, SchemaText } from './registry-client.ts'
 
-/** Parses a schema together with the schemas that it refers to. */
+/** Parses an Avro schema together with its references, which are fetched from the registry. */
 export async function loadAvroType(schema: SchemaText, registry: RegistryClient): Promise<AvroType> {
   if ((schema.schemaType ?? 'AVRO') !== 'AVRO')
     throw new TypeError(`the schema is of type ${schema.schemaType}, not AVRO`)
   const parser = new AvroParser()
-  // Two references may name two types of one schema.
+  // Two references may point to the same schema, which must be parsed only once.
   for (const text of new Set((await referencesOf(schema, registry)).map(({ text }) => text))) parser.parse(text)
   return parser.parse(schema.schema)
 }
 
-/** In a Kafka record, Confluent's serializers leave out the length if the whole schema is `bytes`. This restores it. */
+/** Restores the length prefix that Confluent's serializers omit if the whole schema is `bytes`. */
 export function addLength(bytes: Uint8Array): Buffer {
   const output = new AvroOutput()
   output.bytes(bytes)

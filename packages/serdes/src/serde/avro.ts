@@ -13,14 +13,23 @@ import type { RegistryClient, SchemaText } from './registry-client.ts'
 import { givenText, type SchemaOptions } from './schema-options.ts'
 import { SchemaSerde } from './schema-serde.ts'
 
+/** Options of `avro`. */
 export interface AvroOptions extends SchemaOptions, ValueForm {}
 
 /**
- * Keys or values in Avro, with their schemas in a registry. Records of other schema versions are resolved to `schema`. Without
- * `schema`, they are returned as they were written.
+ * Creates a serde for Avro keys or values whose schemas are in a registry. Records of other schema versions are
+ * resolved to `schema`. Without `schema`, values are read as they were written, and written with the subject's latest
+ * schema.
  *
  * @example
- * const orders = topic('orders', { value: avro<Order>({ registry, schema: orderSchema, logicalTypes: true }) })
+ * ```ts
+ * import { topic } from '@ottla/client'
+ * import { avro, RegistryClient } from '@ottla/serdes'
+ *
+ * const registry = new RegistryClient({ urls: 'http://localhost:8081' })
+ * const schema = { type: 'record', name: 'Order', fields: [{ name: 'total', type: 'double' }] }
+ * export const orders = topic('orders', { value: avro<{ total: number }>({ registry, schema }) })
+ * ```
  */
 export function avro<T = unknown>(options: AvroOptions): Serde<T> {
   return new SchemaSerde<T>(new AvroFormat(options), options)
@@ -32,7 +41,7 @@ class AvroFormat implements Format {
   readonly hasPath = false
   readonly #registry: RegistryClient
   readonly #form: ValueForm
-  /** Rules see the underlying types, so that they do the same for every application. */
+  /** The value form for rules. They see the underlying types, so that they behave the same in every application. */
   readonly #ruleForm: ValueForm
   readonly #output = new AvroOutput()
   readonly #given: GivenSchema | undefined
@@ -134,7 +143,7 @@ function payloadDecoder(written: AvroType, reader: AvroType, form: ReadForm): De
   return written.kind === 'bytes' ? (bytes, start) => decode(addLength(bytes.subarray(start))) : decode
 }
 
-/** Converts by way of the binary encoding, which also validates the value. */
+/** Creates a conversion through the binary encoding, which also validates the value. */
 function converter(from: Representation, to: Representation): (value: unknown) => unknown {
   const encode = compileAvroEncoder(from.type, from.form)
   const decode = compileAvroDecoder(from.type, { ...to.form, reader: to.type })

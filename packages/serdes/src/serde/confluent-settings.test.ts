@@ -12,7 +12,7 @@ let server: Server
 let url: string
 const asked: string[] = []
 
-/** Knows every subject, and says who asked for what. */
+/** Starts a fake registry that accepts every subject and records the requests. */
 beforeAll(async () => {
   server = createServer(async (request, response) => {
     const body = Buffer.concat(await request.toArray()).toString()
@@ -36,7 +36,7 @@ async function write(settings: Record<string, unknown>, part: 'key' | 'value' = 
   const options = serdeOptions({ 'schema.registry.url': url, 'latest.compatibility.strict': false, ...settings })
   const headers: { key: string; value: Uint8Array | null }[] = []
   const serde = avro<number>({ ...options, schema: { type: 'record', name: 'shop.Order', fields: [] } })
-  // Only what it asks for counts: the schemas of this server do not fit the data.
+  // Only the requests matter here: the fake registry's schemas do not match the data.
   await Promise.allSettled([serde.serialize({} as never, { topic: 'orders', part }, headers)])
   options.registry.close()
   return { asked: asked.slice(), headers }
@@ -92,7 +92,7 @@ it.each([
     { ...topicName, 'bearer.auth.credentials.source': 'STATIC_TOKEN', 'bearer.auth.token': 'secret' },
     ['POST /subjects/orders-value/versions Bearer secret'],
   ],
-])('does what %j says', async (settings, requests) => {
+])('applies the settings %j', async (settings, requests) => {
   expect((await write(settings)).asked).toEqual(requests)
 })
 
@@ -112,7 +112,7 @@ it('gets a token from the identity provider', async () => {
   ])
 })
 
-it('trusts the authorities in schema.registry.ssl.*, and shows its own certificate', async () => {
+it('trusts the CAs in schema.registry.ssl.* and presents its client certificate', async () => {
   const authority = new TestAuthority()
   const { certificate: cert, key } = authority.issue({ name: 'registry', hosts: ['127.0.0.1'] })
   const own = authority.issue({ name: 'orders' })
@@ -169,7 +169,7 @@ it('keeps its valid certificate if the key store is replaced by one that has exp
   }
 })
 
-it('puts the GUID into a header, for keys and values as they are told', async () => {
+it('puts the GUID into a header, as configured for keys and values', async () => {
   const settings = { 'value.schema.id.serializer': 'io.confluent.kafka.serializers.schema.id.HeaderSchemaIdSerializer' }
   const { headers } = await write(settings)
   const value = Buffer.from('018979176223364186' + '9674299b90a802e2', 'hex')
@@ -180,14 +180,14 @@ it('puts the GUID into a header, for keys and values as they are told', async ()
 it.each([
   [{ 'schema.registry.url': undefined }, 'schema.registry.url is missing'],
   [{ 'auto.register.schemas': 'yes' }, 'auto.register.schemas is YES; there are TRUE, FALSE'],
-  [{ 'max.retries': 'many' }, 'max.retries is many, not a whole number'],
+  [{ 'max.retries': 'many' }, 'max.retries is many, not an integer'],
   [
     { 'value.subject.name.strategy': 'com.acme.MyStrategy' },
     'value.subject.name.strategy is MyStrategy; there are Topic',
   ],
   [{ 'basic.auth.credentials.source': 'USER_INFO' }, 'basic.auth.user.info is missing'],
   [{ 'use.latest.with.metadata': 'major' }, 'use.latest.with.metadata is major, not name=value'],
-  [{ 'proxy.host': 'proxy' }, 'proxy.host: there are no proxies'],
-])('refuses %j', (settings, message) => {
+  [{ 'proxy.host': 'proxy' }, 'proxy.host: proxies are not supported'],
+])('rejects %j', (settings, message) => {
   expect(() => serdeOptions({ 'schema.registry.url': 'http://127.0.0.1:1', ...settings })).toThrow(message)
 })

@@ -5,31 +5,37 @@ import { RegistryClient, type RegistryClientOptions } from './registry-client.ts
 import type { SerdeOptions } from './schema-options.ts'
 import type { SubjectStrategy } from './subject-names.ts'
 
-/** Names and values as a file for Java's clients has them, those of a producer or consumer among them. */
+/** Settings in the form of a Java client's properties. They may include producer or consumer settings. */
 export type ConfluentSettings = Readonly<Record<string, unknown>>
 
-/** What the settings say beyond `SerdeOptions`, for the types of schemas that they are about. */
+/** The result of `serdeOptions`: `SerdeOptions` plus options specific to Protobuf and JSON Schema. */
 export interface ConfluentSerdeOptions extends SerdeOptions {
   readonly importSubjects?: 'Default' | 'Qualified'
   readonly isValidated?: boolean
 }
 
 /**
- * The options that a configuration for Confluent's serializers stands for, word for word, with its defaults. Settings that are not
- * about schemas, such as `bootstrap.servers`, are passed over. Throws where one asks for what there is not.
+ * Converts the settings of Confluent's serializers to serde options, with Confluent's defaults. Unrelated settings,
+ * such as `bootstrap.servers`, are ignored. Throws a `TypeError` for an unsupported value.
  *
- *     const options = serdeOptions({ 'schema.registry.url': 'http://127.0.0.1:8081', 'auto.register.schemas': false })
- *     const orders = topic('orders', { value: avro<Order>({ ...options, schema: orderSchema }) })
+ * @example
+ * ```ts
+ * import { topic } from '@ottla/client'
+ * import { avro, serdeOptions } from '@ottla/serdes'
+ *
+ * const options = serdeOptions({ 'schema.registry.url': 'http://localhost:8081', 'auto.register.schemas': false })
+ * export const names = topic('names', { value: avro<string>({ ...options, schema: { type: 'string' } }) })
+ * ```
  */
 export function serdeOptions(settings: ConfluentSettings): ConfluentSerdeOptions {
   const read = new Settings(settings)
-  read.refuse('proxy.host', 'proxies')
-  read.refuse('bearer.auth.custom.provider.class', 'classes of Java')
+  read.rejectIfSet('proxy.host', 'proxies')
+  read.rejectIfSet('bearer.auth.custom.provider.class', 'Java classes')
   read.classOf('context.name.strategy', { NullContextNameStrategy: undefined })
-  const schemaId = read.whole('use.schema.id')
+  const schemaId = read.integer('use.schema.id')
   const schemaGuid = read.text('use.schema.guid')
   const isFixed = (schemaId ?? schemaGuid) !== undefined
-  const latestTtl = read.whole('latest.cache.ttl.sec')
+  const latestTtl = read.integer('latest.cache.ttl.sec')
   const latestWith = read.pairs('use.latest.with.metadata')
   const fallback = read.choice('subject.name.strategy.fallback.type', fallbacks)
   const importSubjects = read.classOf('reference.subject.name.strategy', importStrategies)
@@ -72,11 +78,11 @@ const importStrategies = {
 function clientOptions(read: Settings): RegistryClientOptions {
   const urls = read.text('schema.registry.url')
   if (urls === undefined) throw new TypeError('schema.registry.url is missing: the addresses of the registry')
-  const timeoutMs = read.whole('http.read.timeout.ms')
-  const retries = read.whole('max.retries')
-  const retryPauseMs = read.whole('retries.wait.ms')
-  const retryPauseMaxMs = read.whole('retries.max.wait.ms')
-  const missing = read.whole('missing.id.cache.ttl.sec')
+  const timeoutMs = read.integer('http.read.timeout.ms')
+  const retries = read.integer('max.retries')
+  const retryPauseMs = read.integer('retries.wait.ms')
+  const retryPauseMaxMs = read.integer('retries.max.wait.ms')
+  const missing = read.integer('missing.id.cache.ttl.sec')
   const tls = tlsOf(read)
   const token = tokenOf(read)
   return {
@@ -96,27 +102,28 @@ function headersOf(read: Settings): Readonly<Record<string, string>> {
   const cluster = read.text('bearer.auth.logical.cluster')
   const pool = read.text('bearer.auth.identity.pool.id')
   return {
-    ...read.below('request.header.'),
+    ...read.withPrefix('request.header.'),
     ...(cluster !== undefined && { 'target-sr-cluster': cluster }),
     ...(pool !== undefined && { 'Confluent-Identity-Pool-Id': pool }),
   }
 }
 
-/** The login may also stand in the address of the registry, which is the default. */
+/** Reads the basic-auth credentials. By default they are taken from the registry's URL. */
 function loginOf(read: Settings): Pick<RegistryClientOptions, 'username' | 'password'> {
   const source = read.text('basic.auth.credentials.source')?.toUpperCase() ?? 'URL'
   if (source === 'URL') return {}
   if (source === 'USER_INFO') {
-    const [username = '', ...password] = read.needed('basic.auth.user.info').split(':')
+    const [username = '', ...password] = read.required('basic.auth.user.info').split(':')
     return { username, password: password.join(':') }
   }
   if (source !== 'SASL_INHERIT') {
     throw new TypeError(`basic.auth.credentials.source is ${source}, not URL, USER_INFO or SASL_INHERIT`)
   }
-  const jaas = read.needed('sasl.jaas.config')
+  const jaas = read.required('sasl.jaas.config')
   const [username, password] = ['username', 'password'].map((name) => {
     const [, value] = new RegExp(`\\b${name}\\s*=\\s*"((?:[^"\\\\]|\\\\.)*)"`).exec(jaas) ?? []
-    if (value === undefined) throw new TypeError(`sasl.jaas.config has no ${name}, which the registry wants too`)
+    if (value === undefined)
+      throw new TypeError(`sasl.jaas.config has no ${name}, which SASL_INHERIT needs for the registry`)
     return value.replace(/\\(.)/g, '$1')
   }) as [string, string]
   return { username, password }
@@ -125,15 +132,15 @@ function loginOf(read: Settings): Pick<RegistryClientOptions, 'username' | 'pass
 function tokenOf(read: Settings): RegistryClientOptions['token'] {
   const source = read.text('bearer.auth.credentials.source')?.toUpperCase()
   if (source === undefined) return undefined
-  if (source === 'STATIC_TOKEN') return read.needed('bearer.auth.token')
+  if (source === 'STATIC_TOKEN') return read.required('bearer.auth.token')
   if (source !== 'OAUTHBEARER') {
     throw new TypeError(`bearer.auth.credentials.source is ${source}; there are STATIC_TOKEN and OAUTHBEARER`)
   }
   const tokens = clientCredentialsTokens(
     {
-      tokenEndpointUrl: read.needed('bearer.auth.issuer.endpoint.url'),
-      clientId: read.needed('bearer.auth.client.id'),
-      clientSecret: read.needed('bearer.auth.client.secret'),
+      tokenEndpointUrl: read.required('bearer.auth.issuer.endpoint.url'),
+      clientId: read.required('bearer.auth.client.id'),
+      clientSecret: read.required('bearer.auth.client.secret'),
       scope: read.text('bearer.auth.scope'),
     },
     { clock: new NodeClock(), fetch: globalThis.fetch },
@@ -144,9 +151,9 @@ function tokenOf(read: Settings): RegistryClientOptions['token'] {
   }
 }
 
-/** Those without `schema.registry.` in front are about the brokers. */
+/** Reads the TLS settings. Those without the `schema.registry.` prefix are for the brokers and are ignored. */
 function tlsOf(read: Settings): RegistryClientOptions['tls'] {
-  const given = read.below('schema.registry.ssl.')
+  const given = read.withPrefix('schema.registry.ssl.')
   if (Object.keys(given).length === 0) return undefined
   const list = (name: string, otherwise: readonly string[]) =>
     given[name]?.split(',').map((one) => one.trim()) ?? otherwise
@@ -163,7 +170,7 @@ function tlsOf(read: Settings): RegistryClientOptions['tls'] {
     sslEnabledProtocols: list('enabled.protocols', ['TLSv1.2', 'TLSv1.3']),
     sslCipherSuites: list('cipher.suites', []),
   }
-  // With a clock, a certificate that has expired does not replace a valid one.
+  // The clock keeps an expired certificate from replacing a valid one.
   const source = new TlsSource(settings, new NodeDisk(), undefined, new NodeClock())
   return () => source.options()
 }
@@ -177,34 +184,34 @@ class Settings {
     this.#given = given
   }
 
-  /** Settings of the registry may also have its name in front. */
+  /** Returns a setting as a string. Its name may also have the `schema.registry.` prefix. */
   text(name: string): string | undefined {
     const value = this.#given[name] ?? this.#given[`${CLIENT_PREFIX}${name}`]
     return value === undefined || value === null || value === '' ? undefined : String(value).trim()
   }
 
-  needed(name: string): string {
+  required(name: string): string {
     const text = this.text(name)
     if (text === undefined) throw new TypeError(`${name} is missing`)
     return text
   }
 
-  refuse(name: string, what: string): void {
-    if (this.text(name) !== undefined) throw new TypeError(`${name}: there are no ${what}`)
+  rejectIfSet(name: string, what: string): void {
+    if (this.text(name) !== undefined) throw new TypeError(`${name}: ${what} are not supported`)
   }
 
   flag(name: string): boolean | undefined {
     return this.choice(name, { TRUE: true, FALSE: false })
   }
 
-  whole(name: string): number | undefined {
+  integer(name: string): number | undefined {
     const text = this.text(name)
     if (text === undefined) return undefined
-    if (!/^-?\d{1,15}$/.test(text)) throw new TypeError(`${name} is ${text}, not a whole number`)
+    if (!/^-?\d{1,15}$/.test(text)) throw new TypeError(`${name} is ${text}, not an integer`)
     return Number(text)
   }
 
-  /** `major=2,region=west` */
+  /** Parses a list of pairs such as `major=2,region=west`. */
   pairs(name: string): Readonly<Record<string, string>> | undefined {
     const text = this.text(name)
     if (text === undefined) return undefined
@@ -222,7 +229,7 @@ class Settings {
     return text === undefined ? undefined : chosen(name, text.toUpperCase(), choices)
   }
 
-  /** Java's files name a class, with its package. */
+  /** Maps a Java class name to a value, ignoring its package. */
   classOf<T>(name: string, classes: Readonly<Record<string, T>>): T | undefined {
     const text = this.text(name)
     return text === undefined ? undefined : chosen(name, text.slice(text.lastIndexOf('.') + 1), classes)
@@ -233,8 +240,8 @@ class Settings {
     return { ...(key !== undefined && { key }), ...(value !== undefined && { value }) }
   }
 
-  /** All that begin with a prefix, without it. */
-  below(prefix: string): Readonly<Record<string, string>> {
+  /** Returns all settings with a prefix, with the prefix removed. */
+  withPrefix(prefix: string): Readonly<Record<string, string>> {
     const found = Object.entries(this.#given).filter(([name, value]) => name.startsWith(prefix) && value !== undefined)
     return Object.fromEntries(found.map(([name, value]) => [name.slice(prefix.length), String(value)]))
   }

@@ -4,58 +4,65 @@ import type { PrefixedWriter } from './prefix.ts'
 import type { SchemaText } from './registry-client.ts'
 import type { FieldMap, MetadataTags } from './rules/field.ts'
 
-/** What Avro, JSON Schema and Protobuf each do in their own way. */
+/** The format-specific part of a serde, implemented for Avro, JSON Schema and Protobuf. */
 export interface Format {
-  /** Whether data say which message of a file they are. */
+  /** Whether records carry a Protobuf message index path. */
   readonly hasPath: boolean
-  /** The name of the message that a value is, where a serde writes several; empty where it has one type. */
+  /** Returns the message name of a value if the serde writes several types, and otherwise an empty string. */
   typeNameOf(value: unknown): string
-  /** All that `typeNameOf` gives for the types that the program named. Left out where that is only the empty name. */
+  /**
+   * Returns all names that `typeNameOf` can return for the configured types. Omitted if that is only the empty string.
+   */
   typeNames?(): Promise<string[]>
-  /** The schema that the program gave for values of this type. */
+  /** Returns the schema that the application supplied for this type, if any. */
   given(typeName: string): GivenSchema | undefined
-  /** What writes values with a schema of the registry. */
+  /** Creates an encoder for a schema from the registry. */
   encoder(schema: SchemaText, typeName: string): Promise<Encoder>
-  /** What reads data that were written with a schema. */
+  /** Creates a decoder for data that were written with a schema. */
   decoder(schema: SchemaText, path: MessagePath, target?: ReadTarget): Promise<Decoder>
 }
 
-/** The schema as which data are read, where the program wants the newest one. */
+/** The reader's schema, if the application asks for the latest version. */
 export interface ReadTarget {
   readonly schema: SchemaText
-  /** Rules make values of this schema, and not the reader. */
+  /** True if migration rules, rather than the decoder, convert values to this schema. */
   readonly isMigrated: boolean
 }
 
+/** The schema that the application supplied to a serde. */
 export interface GivenSchema {
-  /** The full name of the record or message, or the title; some subjects are named after it. */
+  /** Returns the full name of the record or message, or the JSON Schema's title, for record-based subject names. */
   recordName(): Promise<string | undefined>
-  /** Fails where the schema is not valid: it is then not registered. */
+  /** Creates the encoder. Rejects if the schema is invalid, so that it is not registered. */
   encoder(): Promise<Encoder>
-  /** The schema as the registry wants it. What it refers to is registered. */
+  /** Returns the schema in the registry's form, after registering the schemas that it refers to. */
   text(): Promise<SchemaText>
 }
 
-/** What rules have to know of values. */
+/** The information about decoded values that rules need. */
 export interface Values {
-  /** Formats without it take rules for whole values alone. */
+  /** Creates a visitor over the fields of values. Formats without it support only rules for whole values. */
   fields?(tags: MetadataTags): FieldMap
-  /** Of values in Protobuf, which are more than their properties. */
+  /** The descriptor of Protobuf values. */
   readonly message?: DescMessage
 }
 
+/** Encodes values with one schema. */
 export interface Encoder extends Values {
-  /** What stands between the id and the data. */
+  /** The bytes between the schema id and the payload: Protobuf's message index path, or nothing. */
   readonly path: Uint8Array
+  /** Validates and encodes a value, and returns it after the prefix. */
   encode(value: unknown, output: PrefixedWriter, prefix: Uint8Array): Uint8Array
   /** Present if rules see values in another form than the application: the conversion to that form, and its encoder. */
   forRules?(): { readonly encoder: Encoder; convert(value: unknown): unknown }
 }
 
+/** Decodes the payloads of one writer's schema. */
 export interface Decoder extends Values {
   readonly recordName: string | undefined
+  /** Decodes the payload that begins at `start`. */
   decode(bytes: Uint8Array, start: number): unknown
-  /** Makes what a program gets of what migrations have made. */
+  /** Converts a migrated value to the type that the application receives. */
   settle?(value: unknown): unknown
   /** Present if rules see values in another form than the application: the decoder of that form, and the conversion from it. */
   forRules?(): { readonly decoder: Decoder; convert(value: unknown): unknown }

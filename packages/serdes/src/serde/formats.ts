@@ -25,5 +25,5 @@ export { referencesOf } from './references.ts'
 export type { StoredSchema } from './registry-client.ts'
 export { SchemaSerde } from './schema-serde.ts'
 
-/** Protobuf-ES and the parser of .proto files take a while to load. */
+/** Loads the Protobuf support lazily, because Protobuf-ES and the .proto parser are slow to import. */
 export const protobufTypes = () => import('./protobuf-types.ts')

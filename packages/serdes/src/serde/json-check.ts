@@ -3,7 +3,7 @@ import type { Validate } from '../json-validator/validator.ts'
 import type { JsonDocuments } from './json-fields.ts'
 import type { RegistryClient, SchemaText } from './registry-client.ts'
 
-/** What is wrong with a value; `undefined` where it is valid. */
+/** Returns a description of why a value is invalid, or `undefined` if it is valid. */
 export type JsonCheck = (value: unknown) => string | undefined
 
 export interface JsonType {
@@ -11,10 +11,10 @@ export interface JsonType {
   readonly documents: JsonDocuments
 }
 
-/** The address of a schema that has none itself. */
+/** The URI of a schema that has no id. */
 const UNNAMED = 'schema:'
 
-/** Compiles a JSON Schema, with all that it refers to. With `isFormatChecked`, a `format` is more than a note. */
+/** Compiles a JSON Schema with all its references. With `isFormatChecked`, the `format` keyword is validated too. */
 export async function compileJsonSchema(
   schema: SchemaText,
   registry: RegistryClient,
@@ -22,7 +22,7 @@ export async function compileJsonSchema(
 ): Promise<JsonType> {
   if (schema.schemaType !== 'JSON')
     throw new TypeError(`the schema is of type ${schema.schemaType ?? 'AVRO'}, not JSON`)
-  // The validator is loaded with the first schema.
+  // The validator is imported lazily, with the first schema.
   const [{ parseJson }, { Documents }, { Validator }] = await Promise.all([
     import('../json.ts'),
     import('../json-schema/documents.ts'),

@@ -2,15 +2,15 @@ import type { FieldMap, FieldType, MetadataTags, Visit } from './rules/field.ts'
 
 type Schema = Readonly<Record<string, unknown>>
 
-/** A schema with all that it refers to, each under its address. */
+/** A JSON Schema and the documents that it references, by URI. */
 export interface JsonDocuments {
   readonly root: string
   find(address: string): unknown
-  /** Whether a value is valid by the schema at a place such as `address#/properties/total`. */
+  /** Returns whether a value is valid for the subschema at a location such as `address#/properties/total`. */
   isValid(place: string, value: unknown): boolean
 }
 
-/** Where a schema stands, and the property that the value belongs to. */
+/** The location of a subschema, and the property that the current value belongs to. */
 interface Place {
   readonly address: string
   readonly pointer: string
@@ -25,7 +25,10 @@ const types: Readonly<Record<string, FieldType>> = {
   boolean: 'BOOLEAN',
 }
 
-/** The properties that a JSON Schema names, with the tags in their `confluent:tags`. Their full names begin with `$`. */
+/**
+ * Creates the field visitor that rules use for JSON values, with tags from `confluent:tags`. Full field names start
+ * with `$`.
+ */
 export function jsonFields(documents: JsonDocuments, metadata: MetadataTags): FieldMap {
   const map = (schema: unknown, value: unknown, visit: Visit, place: Place): unknown => {
     if (typeof schema !== 'object' || schema === null || value === null || value === undefined) return value
@@ -40,7 +43,7 @@ export function jsonFields(documents: JsonDocuments, metadata: MetadataTags): Fi
       changed = map(target.schema, changed, visit, { ...place, ...target.place })
     }
     for (const [index, one] of listOf(allOf).entries()) changed = map(one, changed, visit, inner('allOf', index))
-    // Of several alternatives that are valid the first counts: a field is changed once.
+    // Only the first valid alternative is used, so that each field is transformed once.
     const keyword = Array.isArray(oneOf) ? 'oneOf' : 'anyOf'
     for (const [index, one] of listOf(oneOf ?? anyOf).entries()) {
       const choice = inner(keyword, index)
@@ -80,7 +83,7 @@ function targetOf(reference: string, from: Place, documents: JsonDocuments) {
   for (const step of pointer.split('/').slice(1)) {
     schema = (Object(schema) as Schema)[decodeURIComponent(step).replace(/~1/g, '/').replace(/~0/g, '~')]
   }
-  // To pass over it would leave fields as they are that a rule has to encrypt.
+  // Ignoring the reference could leave fields unencrypted that a rule has to encrypt.
   if (schema === undefined || (pointer !== '' && !pointer.startsWith('/'))) {
     throw new TypeError(
       `rules cannot follow the reference ${reference}; use one with a path, such as #/definitions/Order`,

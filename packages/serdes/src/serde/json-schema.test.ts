@@ -10,7 +10,7 @@ let server: Server
 let registry: RegistryClient
 const registered: { readonly schema: string }[] = []
 
-/** Registers everything as 7, and has one schema that others refer to. */
+/** Starts a fake registry that gives every schema the id 7 and serves one referenced schema. */
 beforeAll(async () => {
   server = createServer(async (request, response) => {
     const { url, method } = request
@@ -34,7 +34,7 @@ it.each([
   'http://json-schema.org/draft-07/schema#',
   'https://json-schema.org/draft/2019-09/schema',
   'https://json-schema.org/draft/2020-12/schema',
-])('writes what is valid and refuses the rest, with references, in draft %s', async ($schema) => {
+])('writes valid values and rejects others, with references, in draft %s', async ($schema) => {
   const schema = {
     ...($schema !== undefined && { $schema }),
     [String($schema).includes('draft-04') ? 'id' : '$id']: 'https://example.com/order.json',
@@ -56,14 +56,14 @@ it.each([
   expect(await jsonSchema({ registry }).deserialize(damaged.subarray(5), context, [header])).toEqual({ customer: {} })
 })
 
-it('takes a format for a note, or for more', async () => {
+it('validates format only with isFormatChecked', async () => {
   const schema = { type: 'object', properties: { at: { type: 'string', format: 'date-time' } } }
   expect(await jsonSchema({ registry, schema }).serialize({ at: 'today' }, context, [])).toBeDefined()
   const strict = jsonSchema({ registry, schema, isFormatChecked: true })
   await expect(strict.serialize({ at: 'today' }, context, [])).rejects.toThrow('/at must match format "date-time"')
 })
 
-it('registers the JSON Schema of a zod schema, and has its types', async () => {
+it('registers the JSON Schema of a zod schema and infers its types', async () => {
   const serde = jsonSchema({ registry, schema: z.object({ id: z.int(), note: z.string().default('none') }) })
   const value: { id: number; note?: string | undefined } = { id: 7 }
   const bytes = (await serde.serialize(value, context, [])) as Uint8Array

@@ -10,14 +10,18 @@ import type { FieldMap, MetadataTags } from './rules/field.ts'
 import { givenText, type SchemaOptions } from './schema-options.ts'
 import { SchemaSerde } from './schema-serde.ts'
 
+/** Options of `jsonSchema`. */
 export interface JsonSchemaOptions extends SchemaOptions {
-  /** Whether values have to be valid; by default they have. */
+  /** Whether values are validated against the schema. Default: true. */
   readonly isValidated?: boolean
-  /** Whether a `format`, such as `date-time`, has to be kept too; by default it is a note, as the drafts have it. */
+  /**
+   * Whether `format` keywords, such as `date-time`, are validated too. By default they are annotations, as the drafts
+   * specify.
+   */
   readonly isFormatChecked?: boolean
 }
 
-/** A schema of zod, or of another library that gives JSON Schemas in the same way (Standard JSON Schema). */
+/** A schema from zod or another library that implements Standard JSON Schema. */
 export interface SchemaSource {
   readonly '~standard': {
     readonly types?: { readonly input: unknown } | undefined
@@ -28,11 +32,18 @@ export interface SchemaSource {
 type InputOf<S extends SchemaSource> = NonNullable<S['~standard']['types']>['input']
 
 /**
- * Keys or values in JSON, with their JSON Schemas in a registry. What is written has to be valid; what is read has to be valid by
- * `schema`, where there is one.
+ * Creates a serde for JSON keys or values whose JSON Schemas are in a registry. Values are validated when they are
+ * written and, if `schema` is given, when they are read. With a zod schema, the value type is inferred.
  *
- *     const orders = topic('orders', { value: jsonSchema<Order>({ registry, schema: orderSchema }) })
- *     const bills = topic('bills', { value: jsonSchema({ registry, schema: z.object({ total: z.number() }) }) })
+ * @example
+ * ```ts
+ * import { topic } from '@ottla/client'
+ * import { jsonSchema, RegistryClient } from '@ottla/serdes'
+ * import { z } from 'zod'
+ *
+ * const registry = new RegistryClient({ urls: 'http://localhost:8081' })
+ * export const bills = topic('bills', { value: jsonSchema({ registry, schema: z.object({ total: z.number() }) }) })
+ * ```
  */
 export function jsonSchema<S extends SchemaSource>(
   options: Omit<JsonSchemaOptions, 'schema'> & { readonly schema: S },
@@ -81,7 +92,8 @@ class JsonFormat implements Format {
   }
 
   async decoder(schema: SchemaText, _path: MessagePath, target?: ReadTarget): Promise<Decoder> {
-    // What is read without a schema of the program's own need not be valid, nor is its schema compiled before a rule asks for fields.
+    // Without an application schema, values are not validated on read, so the schema is compiled only if rules need its
+    // fields.
     const given = await this.#givenType?.()
     const needsFields = given === undefined && (schema as StoredSchema).ruleSet !== undefined
     const type = given ?? (needsFields ? await this.#compile(target?.schema ?? schema) : undefined)
@@ -100,7 +112,7 @@ class JsonEncoder implements Encoder {
   encode(value: unknown, output: PrefixedWriter, prefix: Uint8Array): Uint8Array {
     const text = JSON.stringify(value) as string | undefined
     if (text === undefined) throw new TypeError(`a ${typeof value} has no form in JSON`)
-    // A Date, or whatever else has a `toJSON`, is something else for those who read it.
+    // Validate what readers will see: a Date, or anything else with `toJSON`, changes when it is serialized.
     checked(isPlain(value) ? value : JSON.parse(text), this.#type)
     return output.copy(prefix, Buffer.from(text))
   }
@@ -112,7 +124,7 @@ class JsonEncoder implements Encoder {
 
 interface JsonReading {
   readonly type: JsonType | undefined
-  /** Whether values have to be valid by the type. */
+  /** Whether decoded values are validated. */
   readonly isChecked: boolean
   readonly isMigrated: boolean | undefined
 }
@@ -143,7 +155,7 @@ class JsonDecoder implements Decoder {
   }
 }
 
-/** Whether JSON has all of a value as it is. */
+/** Returns whether a value survives JSON serialization unchanged. */
 function isPlain(value: unknown): boolean {
   if (typeof value !== 'object') {
     return (
@@ -152,7 +164,7 @@ function isPlain(value: unknown): boolean {
   }
   if (value === null) return true
   if (Array.isArray(value)) {
-    // Not `every`, which passes over what is missing.
+    // A loop, because `every` would skip the holes of a sparse array.
     for (const item of value) if (!isPlain(item)) return false
     return true
   }

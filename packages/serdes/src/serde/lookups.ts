@@ -8,9 +8,9 @@ interface Failure {
 export interface LookupsOptions {
   readonly clock: Clock
   readonly countMax: number
-  /** How long a failure counts; a function may judge by the error. */
+  /** How long a failure is cached. A function can choose by error. */
   readonly failureTtlMs: number | ((error: unknown) => number)
-  /** How long an answer counts; without it for good. */
+  /** How long a result is cached. The default is forever. */
   readonly ttlMs?: number
 }
 
@@ -20,12 +20,13 @@ interface Known<V> {
 }
 
 /**
- * What was looked up stays known, so that the next record gets it without a promise. Those who ask at the same time share one look-up.
- * A failure is kept for a moment too: a partition full of records without a schema would otherwise ask for each of them.
+ * Caches asynchronous lookups, so that later records get the result without a promise. Concurrent callers share one
+ * lookup. Failures are cached briefly too; otherwise a partition full of records with an unknown schema would cause one
+ * request each.
  */
 export class Lookups<K, V> {
   readonly #known = new Map<K, Known<V>>()
-  readonly #underway = new Map<K, Promise<V>>()
+  readonly #inFlight = new Map<K, Promise<V>>()
   readonly #failed = new Map<K, Failure>()
   readonly #options: LookupsOptions
 
@@ -47,12 +48,12 @@ export class Lookups<K, V> {
     if (failure !== undefined && this.#options.clock.monotonicMs() < failure.untilMs) {
       return Promise.reject(failure.error)
     }
-    let underway = this.#underway.get(key)
-    if (underway === undefined) {
-      underway = this.#lookUp(key, lookUp)
-      this.#underway.set(key, underway)
+    let inFlight = this.#inFlight.get(key)
+    if (inFlight === undefined) {
+      inFlight = this.#lookUp(key, lookUp)
+      this.#inFlight.set(key, inFlight)
     }
-    return underway
+    return inFlight
   }
 
   async #lookUp(key: K, lookUp: () => Promise<V>): Promise<V> {
@@ -71,11 +72,14 @@ export class Lookups<K, V> {
       this.#keep(this.#failed, key, { error, untilMs })
       throw error
     } finally {
-      this.#underway.delete(key)
+      this.#inFlight.delete(key)
     }
   }
 
-  /** The oldest entry makes room: ids come from records, and a producer can make up any number of them. */
+  /**
+   * Stores an entry and evicts the oldest if the cache is full: ids come from records, and a producer can invent any
+   * number of them.
+   */
   #keep<T>(entries: Map<K, T>, key: K, entry: T): void {
     entries.delete(key)
     if (entries.size >= this.#options.countMax) entries.delete(entries.keys().next().value!)
@@ -83,7 +87,7 @@ export class Lookups<K, V> {
   }
 }
 
-/** Calls `make` once for all that ask. After a failure the next one calls it again. */
+/** Memoizes an asynchronous function. After a failure, the next call tries again. */
 export function once<T>(make: () => Promise<T>): () => Promise<T> {
   let made: Promise<T> | undefined
   return () => {

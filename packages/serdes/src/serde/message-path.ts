@@ -1,21 +1,23 @@
 /**
- * Which message of a Protobuf file the data are:
+ * Identifies the message of a Protobuf file that a record contains:
  *
- *   path := count: varint   index: varint, count times
+ * ```
+ * path := count: varint   index: varint, count times
+ * ```
  *
- * Each index counts the messages of one level: [1, 0] is the first message inside the second one of the file. Both are signed
- * (zigzag). The first message of the file, [0], is the single byte 0.
+ * Each index selects a message at one nesting level: [1, 0] is the first message inside the file's second message. The
+ * varints are zigzag-encoded. The first message of the file, [0], is the single byte 0.
  */
 export type MessagePath = readonly number[]
 
-/** Messages inside each other beyond this are not in any schema that the registry takes. */
+/** The maximum path length. The registry accepts no schema that is nested deeper. */
 const DEPTH_MAX = 100
 
 export const FIRST_MESSAGE: MessagePath = [0]
 
 export interface FoundPath {
   readonly path: MessagePath
-  /** The position behind it. */
+  /** The position after the path. */
   readonly end: number
 }
 

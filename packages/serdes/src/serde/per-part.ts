@@ -1,4 +1,4 @@
-/** One choice for keys and values, or one for each. */
+/** An option with one value for both keys and values, or a separate value for each. */
 export type PerPart<T> = T | { readonly key?: T; readonly value?: T }
 
 export function choiceFor<T extends string>(choice: PerPart<T> | undefined, part: 'key' | 'value'): T | undefined {

@@ -2,12 +2,14 @@ import type { SerdeContext } from '@ottla/client'
 import type { RecordHeader } from '@ottla/protocol/record'
 
 /**
- * What tells the schema of data in a registry. It stands before them, or in a header:
+ * The size of the schema id prefix. A record identifies its schema either before the payload or in a header:
  *
- *   prefix := magic: int8 = 0    id:   int32        path?
- *   header := magic: int8 = 1    guid: 16 bytes     path?
+ * ```
+ * prefix := magic: int8 = 0    id:   int32        path?
+ * header := magic: int8 = 1    guid: 16 bytes     path?
+ * ```
  *
- * The path is there with Protobuf alone, whose files define several messages (message-path.ts).
+ * Only Protobuf has the path, because its files define several messages (message-path.ts).
  */
 export const PREFIX_BYTES = 5
 export const HEADER_BYTES = 17
@@ -32,11 +34,11 @@ export function prefixOf(id: number, path: Uint8Array): Uint8Array {
 
 const headerNames = { key: '__key_schema_id', value: '__value_schema_id' } as const
 
-/** The header that names the schema, where the producer put it there; the data then have no prefix. */
+/** Returns the schema GUID header, if the producer wrote one. The payload then has no prefix. */
 export function schemaHeaderIn(headers: readonly RecordHeader[], part: SerdeContext['part']): Uint8Array | undefined {
   if (headers.length === 0) return undefined
   const name = headerNames[part]
-  // Of several the last counts, as for Kafka.
+  // If there are several, the last one applies, as in Kafka.
   for (let index = headers.length - 1; index >= 0; index--) {
     const { key, value } = headers[index]!
     if (key !== name) continue
@@ -63,12 +65,15 @@ export function headerOf(guid: string, path: Uint8Array, part: SerdeContext['par
   return { key: headerNames[part], value }
 }
 
-/** Writes prefixes and data one after the other into large buffers, as one allocation for each record would be dear. */
+/** Writes prefixed payloads into shared slabs, to avoid an allocation per record. */
 export class PrefixedWriter {
   #slab = Buffer.alloc(0)
   #position = 0
 
-  /** `encode` gives the position behind the data, or minus the count of the bytes that were missing. */
+  /**
+   * Writes a prefix and a payload. `encode` returns the position after the payload, or the number of missing bytes as a
+   * negative number.
+   */
   write(prefix: Uint8Array, encode: (buffer: Buffer, position: number) => number): Uint8Array {
     for (;;) {
       const start = this.#position
@@ -78,6 +83,7 @@ export class PrefixedWriter {
     }
   }
 
+  /** Returns the prefix followed by a copy of the bytes. */
   copy(prefix: Uint8Array, bytes: Uint8Array): Uint8Array {
     const size = prefix.length + bytes.length
     if (this.#position + size > this.#slab.length) this.#grow(size)
@@ -92,7 +98,7 @@ export class PrefixedWriter {
 
   #finish(prefix: Uint8Array, end: number): Uint8Array {
     const start = this.#position
-    // A call of `set` takes longer than these few bytes.
+    // A loop is faster than `set` for these few bytes.
     for (let index = 0; index < prefix.length; index++) this.#slab[start + index] = prefix[index]!
     this.#position = end
     return this.#slab.subarray(start, end)

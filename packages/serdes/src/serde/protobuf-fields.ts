@@ -12,7 +12,10 @@ import type { FieldMap, FieldType, MetadataTags, Visit } from './rules/field.ts'
 
 type Values = Record<string, unknown>
 
-/** The fields of messages, with the tags that `confluent.field_meta` gives them. Maps are left as they are, as with Confluent's. */
+/**
+ * Creates the field visitor that rules use for Protobuf messages, with tags from `confluent.field_meta`. Maps are
+ * skipped, as in Confluent's serdes.
+ */
 export function protobufFields(message: DescMessage, metadata: MetadataTags): FieldMap {
   const meta = extensionOf(message.file)
   const tagsOf = ({ proto: { options } }: DescField): readonly string[] => {

@@ -21,28 +21,28 @@ export { messageAt, messageNamed, pathOf } from '../protobuf-values/message-inde
 export interface ImportOptions {
   readonly registry: RegistryClient
   readonly autoRegister: boolean
-  /** The subject of a file that others import. */
+  /** Returns the subject under which an imported file is registered. */
   subjectOf(importName: string): string
 }
 
-/** Compiles a .proto file, with all that it imports. */
+/** Compiles a .proto file with all its imports. */
 export async function compileProtobuf(schema: SchemaText, registry: RegistryClient): Promise<DescFile> {
   if (schema.schemaType !== 'PROTOBUF')
     throw new TypeError(`the schema is of type ${schema.schemaType ?? 'AVRO'}, not PROTOBUF`)
   return ProtobufSchema.parse(schema.schema, await referencesOf(schema, registry)).descriptor()
 }
 
-/** The .proto file that a type was generated from, as text. The files that it imports are registered, each as its own schema. */
+/** Reconstructs the .proto text of a generated type. Each imported file is registered as its own schema. */
 export async function textOfFile(file: DescFile, options: ImportOptions): Promise<SchemaText> {
   const imported = new Map<string, ReferencedSchema>()
-  const textOf = async (one: DescFile): Promise<SchemaText> => {
+  const describeFile = async (one: DescFile): Promise<SchemaText> => {
     const references: SchemaReference[] = []
     for (const dependency of one.dependencies) {
       const { name } = dependency.proto
       if (wellKnownFile(name) !== undefined) continue
       let known = imported.get(name)
       if (known === undefined) {
-        const text = await textOf(dependency)
+        const text = await describeFile(dependency)
         const subject = options.subjectOf(name)
         known = { name, subject, version: await versionOf(subject, text, options), text: text.schema }
         imported.set(name, known)
@@ -53,7 +53,7 @@ export async function textOfFile(file: DescFile, options: ImportOptions): Promis
     const { text } = ProtobufSchema.parse(descriptor, [...imported.values()])
     return { schema: text, schemaType: 'PROTOBUF', references }
   }
-  return textOf(file)
+  return describeFile(file)
 }
 
 async function versionOf(
@@ -68,7 +68,10 @@ async function versionOf(
   return (await registry.lookUp(subject, text)).version!
 }
 
-/** `message` writes the data; `registered` is the same one in the file that the registry has. */
+/**
+ * Creates an encoder. `message` encodes the data; `registered` is the same message in the registry's file, which
+ * determines the index path.
+ */
 export function encoderOf(message: DescMessage, registered: DescMessage): Encoder {
   return {
     path: writeMessagePath(pathOf(registered)),
@@ -81,7 +84,7 @@ export function encoderOf(message: DescMessage, registered: DescMessage): Encode
   }
 }
 
-/** Reads data as the message that is wanted, which the one that was written has become. Migrations are rules for their JSON. */
+/** Creates a decoder that reads `written` data as the `wanted` message. Migration rules work on the JSON form. */
 export function decoderOf(written: DescMessage, wanted: DescMessage, isMigrated = false): Decoder {
   const common = {
     recordName: written.typeName,
@@ -113,12 +116,14 @@ function asMessage(message: DescMessage, value: unknown): Message {
     throw new TypeError(`a ${message.typeName} is an object, not ${value === null ? 'null' : `a ${typeof value}`}`)
   }
   if ('$typeName' in value) return value as Message
-  refuseUnknown(message, value)
+  rejectUnknownFields(message, value)
   return createMessage(message, value)
 }
 
-/** Protobuf-ES leaves out what the message does not have: a name with a typing error, or as the .proto file spells it. */
-function refuseUnknown(message: DescMessage, value: object): void {
+/**
+ * Rejects unknown properties, which Protobuf-ES would silently drop: a typo, or a name spelled as in the .proto file.
+ */
+function rejectUnknownFields(message: DescMessage, value: object): void {
   for (const [name, one] of Object.entries(value)) {
     const member = message.members.find(({ localName }) => localName === name)
     if (member === undefined) {
@@ -130,7 +135,7 @@ function refuseUnknown(message: DescMessage, value: object): void {
     if (type === undefined || type.typeName.startsWith('google.protobuf.')) continue
     const isMany = member.fieldKind === 'list' || member.fieldKind === 'map'
     for (const inner of isMany ? Object.values(Object(one)) : [one]) {
-      if (typeof inner === 'object' && inner !== null && !('$typeName' in inner)) refuseUnknown(type, inner)
+      if (typeof inner === 'object' && inner !== null && !('$typeName' in inner)) rejectUnknownFields(type, inner)
     }
   }
 }

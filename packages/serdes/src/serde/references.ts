@@ -1,7 +1,7 @@
 import type { ReferencedSchema } from '../schema.ts'
 import type { RegistryClient, SchemaText } from './registry-client.ts'
 
-/** All that a schema refers to, those that others refer to first. */
+/** Fetches all transitive references of a schema, dependencies first. */
 export async function referencesOf(schema: SchemaText, registry: RegistryClient): Promise<readonly ReferencedSchema[]> {
   const found = new Map<string, ReferencedSchema>()
   const seen = new Set<string>()

@@ -16,7 +16,7 @@ async function serve(listener: RequestListener): Promise<string> {
   return `http://127.0.0.1:${(server.address() as AddressInfo).port}`
 }
 
-it('logs in, and asks the next node where one cannot answer', async () => {
+it('authenticates, and tries the next node if one is unavailable', async () => {
   const asked: unknown[] = []
   const failing = await serve((_request, response) => response.writeHead(503).end('busy'))
   const working = await serve(({ url, headers }, response) => {
@@ -32,7 +32,7 @@ it('logs in, and asks the next node where one cannot answer', async () => {
   client.close()
 })
 
-it('passes on any request, and logs in with a token', async () => {
+it('sends arbitrary requests, and authenticates with a token', async () => {
   const asked: unknown[] = []
   const url = await serve(({ method, url, headers }, response) => {
     asked.push([method, url, headers.authorization])
@@ -44,7 +44,7 @@ it('passes on any request, and logs in with a token', async () => {
   client.close()
 })
 
-it('says which node failed, once it has asked often enough, and keeps the failure for a moment', async () => {
+it('names the failed node after the last retry, and caches the failure briefly', async () => {
   let count = 0
   const url = await serve((_request, response) => {
     count += 1
@@ -57,7 +57,7 @@ it('says which node failed, once it has asked often enough, and keeps the failur
   client.close()
 })
 
-it('refuses what is not an address of a registry', () => {
+it('rejects an invalid registry URL', () => {
   expect(() => new RegistryClient({ urls: 'ann:secret@registry' })).toThrow('"ann:[redacted]@registry" is not a valid')
   expect(() => new RegistryClient({ urls: 'http://ann:100%@registry' }).close()).not.toThrow()
   expect(() => new RegistryClient({ urls: 'localhost:8081' })).toThrow('"localhost:8081" is not a valid address')

@@ -4,66 +4,70 @@ import { ForwardingError, HttpForwarder, NodeClock, NodeRandom } from '@ottla/pl
 import type { Metadata, RuleSet } from '../data-contract.ts'
 import { Lookups } from './lookups.ts'
 
+/** Options of a `RegistryClient`. Credentials may also be given in the first URL. */
 export interface RegistryClientOptions {
-  /** Addresses of the registry's nodes, such as `http://127.0.0.1:8081`. The next one is asked where one does not answer. */
+  /** The URLs of the registry's nodes, such as `http://127.0.0.1:8081`. If one does not respond, the next is tried. */
   readonly urls: string | readonly string[]
   readonly username?: string
   readonly password?: string
-  /** Logs in with a bearer token, or with what a function gives for each request, instead of a name and a password. */
+  /** A bearer token, or a function that returns one for each request. It replaces `username` and `password`. */
   readonly token?: string | (() => string | Promise<string>)
-  /** Certificates, in PEM, of the authorities that vouch for the registry; the well-known ones where it is left out. */
+  /** The CA certificates, in PEM, that are trusted for the registry. The default is Node's built-in list. */
   readonly authorities?: string
-  /** All that encrypted connections need, instead of `authorities`; asked for each request. */
+  /** Returns the complete TLS options, instead of `authorities`. Called for each request. */
   readonly tls?: () => Promise<TlsClientOptions>
-  /** Sent with each request. */
+  /** HTTP headers to send with each request. */
   readonly headers?: Readonly<Record<string, string>>
-  /** How long a node may take to answer; 10 seconds where it is left out. */
+  /** How long a node may take to respond. Default: 10 seconds. */
   readonly timeoutMs?: number
-  /** How often all nodes are asked again, with growing pauses, where none can answer; 3 times where it is left out. */
+  /** How many times all nodes are retried, with growing backoff, if none is available. Default: 3. */
   readonly retries?: number
-  /** The first of these pauses, and the longest; 1 and 20 seconds where they are left out. */
+  /** The first retry backoff. It grows up to `retryPauseMaxMs`. Defaults: 1 and 20 seconds. */
   readonly retryPauseMs?: number
   readonly retryPauseMaxMs?: number
-  /** How long a failure is kept before the registry is asked again; 1 second where it is left out. */
+  /** How long a failed lookup is cached before it is retried. Default: 1 second. */
   readonly failureTtlMs?: number
-  /** The same for schemas that the registry does not have. */
+  /** How long a "not found" response is cached. The default is `failureTtlMs`. */
   readonly missingTtlMs?: number
   readonly clock?: Clock
 }
 
+/** A reference to a registered schema. `name` is how the referring schema names it: a type, an import or a URI. */
 export interface SchemaReference {
   readonly name: string
   readonly subject: string
   readonly version: number
 }
 
+/** A schema's text with its type and references. */
 export interface SchemaText {
   readonly schema: string
-  /** `AVRO` where it is left out. */
+  /** `AVRO` (the default), `PROTOBUF` or `JSON`. */
   readonly schemaType?: string
   readonly references?: readonly SchemaReference[]
 }
 
-/** What a registry tells of a schema; older ones tell less. */
+/** A schema as the registry returns it. Older registries omit some fields. */
 export interface StoredSchema extends SchemaText {
-  /** The same in every registry. */
+  /** The schema's GUID, which is the same in every registry. */
   readonly guid?: string
   readonly version?: number
   readonly metadata?: Metadata
   readonly ruleSet?: RuleSet
 }
 
+/** A schema with its id in the registry. */
 export interface RegisteredSchema extends StoredSchema {
   readonly id: number
 }
 
 export interface LookUpOptions extends NormalizeOptions {
-  /** Whether a version counts that was deleted. */
+  /** Whether soft-deleted versions match too. */
   readonly deleted?: boolean
 }
 
 export interface NormalizeOptions {
-  /** Whether schemas count as the same that differ in nothing but order and form. */
+  /** Whether schemas that differ only in order and formatting count as the same. */
   readonly normalize?: boolean
 }
 
@@ -73,15 +77,15 @@ export interface TopicPart {
   readonly kafkaClusterId?: string
 }
 
-/** The registry refused a request, or no node of it answered. */
+/** The registry rejected a request, or none of its nodes responded. */
 export class RegistryClientError extends Error {
-  /** The registry's own code, such as 40403 for a schema that it does not have; `undefined` where no node answered. */
+  /** The registry's error code, such as 40403 for an unknown schema. Undefined if no node responded. */
   readonly code: number | undefined
-  /** That of the answer in HTTP. */
+  /** The HTTP status of the response, if there was one. */
   readonly status: number | undefined
   /**
-   * `false` only if the registry rejected the schema or the id itself. After an outage, a rate limit or a rejected login, the record
-   * may be valid, so consumers do not skip it.
+   * False only if the registry rejected the schema or id itself. After an outage, a rate limit or a failed login, the
+   * record may be valid, so consumers do not skip it.
    */
   readonly isTransient: boolean
 
@@ -93,18 +97,30 @@ export class RegistryClientError extends Error {
     this.name = 'RegistryClientError'
     this.code = options.code
     this.status = options.status
-    this.isTransient = options.isTransient ?? !verdicts.has(options.status)
+    this.isTransient = options.isTransient ?? !rejectionStatuses.has(options.status)
   }
 }
 
-/** The statuses with which a registry rejects what a request contains. */
-const verdicts: ReadonlySet<number | undefined> = new Set([400, 404, 405, 409, 413, 422])
-/** Answers that another node, or the same one later, may not give. */
+/** The statuses with which a registry rejects the content of a request. */
+const rejectionStatuses: ReadonlySet<number | undefined> = new Set([400, 404, 405, 409, 413, 422])
+/** The statuses after which a request is retried, on another node or later. */
 const retriable: ReadonlySet<number> = new Set([408, 429, 500, 502, 503, 504])
 const SCHEMAS_MAX = 1000
 const mediaType = 'application/vnd.schemaregistry.v1+json'
 
-/** Asks a Schema Registry for schemas, and registers them. Programs share one among all their serdes. */
+/**
+ * A Schema Registry client that caches schemas and retries across nodes. Share one instance among all serdes.
+ *
+ * @example
+ * ```ts
+ * import { RegistryClient } from '@ottla/serdes'
+ *
+ * const registry = new RegistryClient({ urls: 'http://localhost:8081' })
+ * const { id } = await registry.register('names-value', { schema: '"string"' })
+ * console.log(await registry.schemaOf(id))
+ * registry.close()
+ * ```
+ */
 export class RegistryClient {
   readonly clock: Clock
   readonly failureTtlMs: (error: unknown) => number
@@ -114,7 +130,7 @@ export class RegistryClient {
   readonly #http: HttpForwarder
   readonly #random = new NodeRandom()
   readonly #schemas: Lookups<string, StoredSchema>
-  /** The node that answered last. */
+  /** The index of the node that responded last. */
   #current = 0
 
   constructor(options: RegistryClientOptions) {
@@ -143,53 +159,60 @@ export class RegistryClient {
     this.#schemas = new Lookups({ clock: this.clock, countMax: SCHEMAS_MAX, failureTtlMs: this.failureTtlMs })
   }
 
-  /** Registers a schema, if the subject does not have it. */
+  /** Registers a schema under a subject, or returns the existing registration. */
   async register(subject: string, schema: SchemaText, options: NormalizeOptions = {}): Promise<RegisteredSchema> {
     const path = `/subjects/${encodeURIComponent(subject)}/versions${queryOf(options)}`
-    return { ...schema, ...(await this.#ask<RegisteredSchema>('POST', path, schema)) }
+    return { ...schema, ...(await this.#send<RegisteredSchema>('POST', path, schema)) }
   }
 
-  /** Finds a schema that the subject has. */
+  /** Looks up a schema among the versions of a subject. Rejects if it is not registered there. */
   async lookUp(subject: string, schema: SchemaText, options: LookUpOptions = {}): Promise<RegisteredSchema> {
     const path = `/subjects/${encodeURIComponent(subject)}${queryOf(options)}`
-    return { ...schema, ...(await this.#ask<RegisteredSchema>('POST', path, schema)) }
+    return { ...schema, ...(await this.#send<RegisteredSchema>('POST', path, schema)) }
   }
 
+  /** Fetches the latest version of a subject. The result is not cached. */
   latest(subject: string): Promise<RegisteredSchema> {
-    return this.#ask('GET', `/subjects/${encodeURIComponent(subject)}/versions/latest`)
+    return this.#send('GET', `/subjects/${encodeURIComponent(subject)}/versions/latest`)
   }
 
-  /** The newest schema whose metadata have all these properties. */
+  /** Fetches the latest schema of a subject whose metadata have all these properties. */
   latestWith(subject: string, properties: Readonly<Record<string, string>>): Promise<RegisteredSchema> {
     const wanted = new URLSearchParams()
     for (const [key, value] of Object.entries(properties)) {
       wanted.append('key', key)
       wanted.append('value', value)
     }
-    return this.#ask('GET', `/subjects/${encodeURIComponent(subject)}/metadata?${wanted}`)
+    return this.#send('GET', `/subjects/${encodeURIComponent(subject)}/metadata?${wanted}`)
   }
 
-  /** Ids count for each context, which the subject tells. Without one it is the default context. */
+  /**
+   * Fetches a schema by id. Ids are specific to a context, which is taken from `subject`; without one, the default
+   * context is used.
+   */
   schemaOf(id: number, subject?: string): Promise<StoredSchema> {
     return this.#known(`/schemas/ids/${id}${subject === undefined ? '' : `?subject=${encodeURIComponent(subject)}`}`)
   }
 
-  /** A GUID means the same in every context and registry. */
+  /** Fetches a schema by GUID, which is the same in every context and registry. */
   schemaOfGuid(guid: string): Promise<StoredSchema> {
     return this.#known(`/schemas/guids/${guid}`)
   }
 
-  /** What a schema refers to. Others may still need it after it was deleted. */
+  /** Fetches a referenced schema, even if that version has been soft-deleted. */
   referenced({ subject, version }: SchemaReference): Promise<StoredSchema> {
     return this.#known(`/subjects/${encodeURIComponent(subject)}/versions/${version}?deleted=true`)
   }
 
-  /** The subjects that belong to the keys or the values of a topic: none, where the registry knows nothing of that. */
+  /**
+   * Fetches the subjects associated with a topic's keys or values. Returns none if the registry does not support
+   * associations.
+   */
   async associatedSubjects({ topic, part, kafkaClusterId = '-' }: TopicPart): Promise<readonly string[]> {
     const resource = `${encodeURIComponent(kafkaClusterId)}/${encodeURIComponent(topic)}`
     const path = `/associations/resources/${resource}?resourceType=topic&associationType=${part}`
     try {
-      const found = await this.#ask<unknown>('GET', path)
+      const found = await this.#send<unknown>('GET', path)
       return Array.isArray(found) ? found.map(({ subject }: { subject: string }) => subject) : []
     } catch (error) {
       if (error instanceof RegistryClientError && [404, 405].includes(error.status ?? 0)) return []
@@ -197,41 +220,44 @@ export class RegistryClient {
     }
   }
 
-  /** Any other request of the registry's API: `GET`, `/subjects`. */
+  /** Sends any other request of the registry's REST API, such as `request('GET', '/subjects')`. */
   request<T>(method: string, path: string, body?: unknown): Promise<T> {
-    return this.#ask(method, path, body)
+    return this.#send(method, path, body)
   }
 
-  /** Ends the connections that are kept for the next request. */
+  /** Closes the keep-alive connections. */
   close(): void {
     this.#http.close()
   }
 
   #known(path: string): Promise<StoredSchema> {
-    return this.#schemas.find(path, () => this.#ask('GET', path))
+    return this.#schemas.find(path, () => this.#send('GET', path))
   }
 
-  async #ask<T>(method: string, path: string, body?: unknown): Promise<T> {
+  async #send<T>(method: string, path: string, body?: unknown): Promise<T> {
     const { retries = 3, retryPauseMs = 1000, retryPauseMaxMs = 20_000 } = this.#options
     for (let round = 0; ; round++) {
       let failure: RegistryClientError | undefined
       for (let turn = 0; turn < this.#nodes.length; turn++) {
         const index = this.#current
-        const answer = await this.#askNode(this.#nodes[index]!, { method, path, body })
+        const answer = await this.#sendToNode(this.#nodes[index]!, { method, path, body })
         if (!(answer instanceof RegistryClientError)) return answer as T
         failure = answer
-        // Those who asked at the same time have perhaps gone on to the next node already.
+        // A concurrent request may have moved on to the next node already.
         if (this.#current === index) this.#current = (index + 1) % this.#nodes.length
       }
       if (round >= retries) throw failure
       const pauseMs = backoffAfter(round + 1, { backoffMs: retryPauseMs, backoffMaxMs: retryPauseMaxMs })
-      // Programs that lost the registry at the same time should not all come back at the same time.
+      // Jitter keeps clients that lost the registry together from all retrying at once.
       await this.clock.sleep(pauseMs * (0.5 + this.#random.float() / 2))
     }
   }
 
-  /** The answer, or an error that another node may not give. Throws where no node would answer differently. */
-  async #askNode(
+  /**
+   * Sends a request to one node. Returns the response or a retriable error, and throws if no other node would do
+   * better.
+   */
+  async #sendToNode(
     node: URL,
     { method, path, body }: { method: string; path: string; body: unknown },
   ): Promise<unknown | RegistryClientError> {
@@ -251,11 +277,11 @@ export class RegistryClient {
       const { status } = response
       const answer = parsed(response.body.toString())
       if (status === 200 && answer !== undefined) return answer
-      const { error_code: code = status, message = 'an answer that is not JSON' } = (answer ?? {}) as {
+      const { error_code: code = status, message = 'a response that is not JSON' } = (answer ?? {}) as {
         error_code?: number
         message?: string
       }
-      // A proxy with no registry behind it may respond with 404 too, but not with the registry's error code.
+      // A proxy without a registry behind it may also respond with 404, but without the registry's error code.
       const isFromProxy = status === 404 && (answer as { error_code?: number } | undefined)?.error_code === undefined
       const details = { code, status, ...(isFromProxy && { isTransient: true }) }
       const error = new RegistryClientError(`${method} ${node.origin}${url}: ${message} (${code})`, details)
@@ -295,7 +321,7 @@ function parsed(text: string): unknown {
   try {
     return JSON.parse(text)
   } catch {
-    // The caller tells what came with which status.
+    // The caller reports an unparsable body together with its status.
     return undefined
   }
 }

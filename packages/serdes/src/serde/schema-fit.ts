@@ -2,7 +2,10 @@ import { isSchemaType, schemaTypes } from '../schema-types.ts'
 import { referencesOf } from './references.ts'
 import type { RegisteredSchema, RegistryClient, SchemaText } from './registry-client.ts'
 
-/** Values that fit the program's own schema would be written as something else where the registry's cannot read them. */
+/**
+ * Throws unless the registry's schema can read data of the application's schema. Otherwise values would be written
+ * incorrectly.
+ */
 export async function checkFit(given: SchemaText, schema: RegisteredSchema, registry: RegistryClient): Promise<void> {
   const { schemaType = 'AVRO' } = schema
   if (!isSchemaType(schemaType) || given.schema === schema.schema) return

@@ -3,42 +3,46 @@ import type { RegistryClient, SchemaReference, SchemaText } from './registry-cli
 import type { RuleOptions } from './rules/rule-options.ts'
 import type { SubjectOptions } from './subject-names.ts'
 
-/** What the serdes of all types of schemas take. */
+/** Options common to the Avro, Protobuf and JSON Schema serdes. */
 export interface SerdeOptions extends SubjectOptions {
   readonly registry: RegistryClient
   /**
-   * Whether the schema is registered where the subject does not have it. By default it is, unless one of the options below says
-   * with which schema to write.
+   * Whether to register the schema if the subject does not have it. The default is true, unless `useLatest`,
+   * `latestWith`, `schemaId` or `schemaGuid` selects the schema.
    */
   readonly autoRegister?: boolean
-  /** Writes with the newest schema of the subject, although there is a `schema`. Reads old data as the newest schema says. */
+  /** Writes with the subject's latest schema even if `schema` is given, and migrates old data to it on read. */
   readonly useLatest?: boolean
-  /** The same with the newest schema whose metadata have all these properties. */
+  /** Like `useLatest`, with the latest schema whose metadata have all these properties. */
   readonly latestWith?: Readonly<Record<string, string>>
-  /** Writes with the schema of this id. */
+  /** Writes with the schema that has this id. */
   readonly schemaId?: number
-  /** Writes with the schema of this GUID. The subject must have it. */
+  /** Writes with the schema that has this GUID. It must be registered under the subject. */
   readonly schemaGuid?: string
-  /** How long the newest schema counts as that; by default for as long as the program runs. */
+  /** How long the latest schema is cached. By default it is never refreshed. */
   readonly latestTtlMs?: number
-  /** Whether the registry takes schemas for the same that differ in nothing but order and form. */
+  /** Whether the registry treats schemas that differ only in order and formatting as the same. Default: false. */
   readonly normalize?: boolean
-  /** Whether a `schema` has to fit the one that is written with instead; by default it has. */
+  /** Whether `schema` must be compatible with the registry's schema that is used for writing instead. Default: true. */
   readonly isChecked?: boolean
-  /** Where the schema of a record is named: before the data, by its id, or in a header, by its GUID. Both are read. */
+  /**
+   * How written records identify their schema: by an id prefix (the default) or by a GUID header. Both are always
+   * accepted on read.
+   */
   readonly schemaIdIn?: PerPart<'prefix' | 'header'>
-  /** What the rules of schemas need: keys to encrypt with, and a producer for dead letters. */
+  /** The services that data contract rules need: key management, and a producer for dead letters. */
   readonly rules?: RuleOptions
 }
 
+/** Serde options with a schema in JSON form, for Avro and JSON Schema. */
 export interface SchemaOptions extends SerdeOptions {
-  /** A schema, as an object or as its JSON text. Without it, values are written with the newest schema of the subject. */
+  /** The schema, as an object or JSON text. Without it, values are written with the subject's latest schema. */
   readonly schema?: string | object
-  /** Where the schemas are that `schema` refers to. */
+  /** The registered schemas that `schema` refers to. */
   readonly references?: readonly SchemaReference[]
 }
 
-/** The schema that a program gave, as the registry wants it. */
+/** Converts the application's schema to the form that the registry expects. */
 export function givenText({ schema, references = [] }: SchemaOptions, schemaType: string): SchemaText | undefined {
   if (schema === undefined) return undefined
   const text = typeof schema === 'string' ? schema : JSON.stringify(schema)

@@ -26,7 +26,7 @@ interface Writer {
   readonly id: number
   readonly encoder: Encoder
   readonly prefix: Uint8Array
-  /** Names the schema where the prefix does not. */
+  /** The GUID header, if it is used instead of the id prefix. */
   readonly header: RecordHeader | undefined
   readonly part: SerdeContext['part']
   readonly rules: WriteRules | undefined
@@ -37,28 +37,31 @@ interface Reader {
   readonly rules: ReadRules | undefined
 }
 
-/** What is known of the keys or of the values of one topic. */
+/** The cached writers and readers for the keys or the values of one topic. */
 interface Place {
   readonly context: SerdeContext
-  /** A state store keeps no headers, so its values always have the schema id in front. */
+  /** True for a state store. Stores keep no headers, so their values always have the id prefix. */
   readonly isStore?: boolean
-  /** By the name of their type. */
+  /** The writers by type name. */
   readonly writers: Lookups<string, Writer>
-  /** By id or GUID, with the path where it is not that of the first message. */
+  /** The readers by schema id or GUID, plus the message path unless it is the first message. */
   readonly readers: Lookups<number | string, Reader>
 }
 
 const TYPES_MAX = 1000
 const NOTHING = new Uint8Array(0)
 
-/** Keys or values with their schemas in a registry. Gives a promise for the first record of a schema, and where a schema has rules. */
+/**
+ * A serde for any `Format` with schemas in a registry. It returns a promise only for the first record of a schema, and
+ * for schemas with rules.
+ */
 export class SchemaSerde<T> implements Serde<T> {
   readonly #format: Format
   readonly #options: SerdeOptions
   readonly #subjects: SubjectNames
   readonly #places = { key: new Map<string, Place>(), value: new Map<string, Place>() }
   readonly #output = new PrefixedWriter()
-  /** Records come in batches of one topic. */
+  /** The most recently used entry, since records come in batches of one topic. */
   #last: Place | undefined
 
   constructor(format: Format, options: SerdeOptions) {
@@ -67,6 +70,7 @@ export class SchemaSerde<T> implements Serde<T> {
     this.#subjects = new SubjectNames(options)
   }
 
+  /** Encodes a value with its schema id, or adds the schema's GUID to `headers`. */
   serialize(value: T, context: SerdeContext, headers: RecordHeader[]): Uint8Array | Promise<Uint8Array> {
     const place = this.#placeOf(context)
     const typeName = this.#format.typeNameOf(value)
@@ -76,6 +80,7 @@ export class SchemaSerde<T> implements Serde<T> {
     return found.then((one) => this.#write(value, one, headers))
   }
 
+  /** Decodes a value with the schema that its prefix or header identifies. */
   deserialize(bytes: Uint8Array, context: SerdeContext, headers: readonly RecordHeader[]): T | Promise<T> {
     const place = this.#placeOf(context)
     const header = schemaHeaderIn(headers, context.part)
@@ -100,8 +105,8 @@ export class SchemaSerde<T> implements Serde<T> {
   }
 
   /**
-   * Loads the schema to write with and all versions of its subject, so that a state store gets answers without promises.
-   * They stay until the next call, whatever `latestTtlMs` says.
+   * Loads the writer's schema and all versions of its subject, so that a state store can use the serde synchronously.
+   * They stay cached until the next call, regardless of `latestTtlMs`.
    */
   async prepare(context: SerdeContext): Promise<void> {
     const place = { ...this.#newPlace(context, undefined), isStore: true }
@@ -124,7 +129,7 @@ export class SchemaSerde<T> implements Serde<T> {
     const route = `/subjects/${encodeURIComponent(subject)}/versions`
     for (const version of await registry.request<number[]>('GET', `${route}?deleted=true`)) {
       const schema = await registry.request<{ id: number }>('GET', `${route}/${version}?deleted=true`)
-      // An old version may be unreadable and yet be in no store. Reading a value of it fails then.
+      // An unreadable old version may not occur in the store at all, so only reading a value of it fails.
       await load(schema.id).catch((error: unknown) => {
         if (error instanceof RegistryClientError) throw error
       })
@@ -151,7 +156,7 @@ export class SchemaSerde<T> implements Serde<T> {
   }
 
   #finish(bytes: Uint8Array, { header, part }: Writer, headers: RecordHeader[]): Uint8Array {
-    // A record that is passed on may still name the schema that it was read with.
+    // A forwarded record may still carry the schema header that it was read with.
     if (headers.length > 0) removeSchemaHeader(headers, part)
     if (header !== undefined) headers.push(header)
     return bytes
@@ -192,7 +197,7 @@ export class SchemaSerde<T> implements Serde<T> {
       return { ...common, prefix: prefixOf(schema.id, encoder.path), header: undefined }
     }
     if (schema.guid === undefined) {
-      throw new TypeError('the registry does not tell GUIDs, which headers need; use prefixes')
+      throw new TypeError('the registry does not report GUIDs, which headers need; use prefixes')
     }
     return { ...common, prefix: NOTHING, header: headerOf(schema.guid, encoder.path, part) }
   }
@@ -206,21 +211,21 @@ export class SchemaSerde<T> implements Serde<T> {
     const wantsLatest = useLatest || latestWith !== undefined
     if (!wantsLatest && written.ruleSet === undefined) return { decoder, rules: undefined }
     const subject = await this.#subjects.find(context, decoder.recordName)
-    // Few schemas have rules: what runs them is loaded for those alone.
-    const [{ migrationsOf, readRulesOf }, { RuleWorld }] = await loadRules()
-    const world = new RuleWorld(registry, ruleOptions)
+    // Few schemas have rules, so the rule engine is imported only when needed.
+    const [{ migrationsOf, readRulesOf }, { RuleRuntime }] = await loadRules()
+    const runtime = new RuleRuntime(registry, ruleOptions)
     const place = { ...context, subject }
     if (!wantsLatest)
-      return { decoder, rules: readRulesOf({ written }, place, { values: decoder, migrations: [], world }) }
+      return { decoder, rules: readRulesOf({ written }, place, { values: decoder, migrations: [], runtime }) }
     const target = await (latestWith === undefined
       ? registry.latest(subject)
       : registry.latestWith(subject, latestWith))
-    const migrations = await migrationsOf({ written, target }, place, world)
+    const migrations = await migrationsOf({ written, target }, place, runtime)
     const isMigrated = migrations.length > 0
     const latest = await this.#format.decoder(written, path, { schema: target, isMigrated })
     return {
       decoder: latest,
-      rules: readRulesOf({ written, target }, place, { values: latest, migrations, world }),
+      rules: readRulesOf({ written, target }, place, { values: latest, migrations, runtime }),
     }
   }
 
@@ -230,9 +235,9 @@ export class SchemaSerde<T> implements Serde<T> {
     encoder: Encoder,
   ): Promise<WriteRules | undefined> {
     if (schema.ruleSet === undefined) return undefined
-    const [{ writeRulesOf }, { RuleWorld }] = await loadRules()
+    const [{ writeRulesOf }, { RuleRuntime }] = await loadRules()
     const { registry, rules = {} } = this.#options
-    return writeRulesOf(schema, place, encoder, new RuleWorld(registry, rules))
+    return writeRulesOf(schema, place, encoder, new RuleRuntime(registry, rules))
   }
 }
 
@@ -255,7 +260,7 @@ function readerKeyOf(id: number | string, path: MessagePath): number | string {
   return path === FIRST_MESSAGE ? id : `${id} ${path.join()}`
 }
 
-const loadRules = () => Promise.all([import('./rules/schema-rules.ts'), import('./rules/rule-world.ts')])
+const loadRules = () => Promise.all([import('./rules/schema-rules.ts'), import('./rules/rule-runtime.ts')])
 
 async function readByRules({ bytes, start, headers, decoder, rules }: RuledBytes): Promise<unknown> {
   const ruled = rules.domain !== undefined || rules.migrations.length > 0 ? decoder.forRules?.() : undefined

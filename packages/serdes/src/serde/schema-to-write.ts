@@ -1,12 +1,15 @@
 import type { RegisteredSchema, SchemaText } from './registry-client.ts'
 import type { SerdeOptions } from './schema-options.ts'
 
-/** Whether values are written with the schema that the program gave, and not with one that the subject has already. */
+/** Returns whether values are written with the application's schema, rather than one selected from the registry. */
 export function writesGiven({ autoRegister, useLatest, latestWith, schemaId, schemaGuid }: SerdeOptions): boolean {
   return autoRegister === true || !(useLatest || latestWith !== undefined || (schemaId ?? schemaGuid) !== undefined)
 }
 
-/** What values of a subject are written with, registered if need be. `given` is what the program gave. */
+/**
+ * Determines the schema for writing to a subject, and registers it if needed. `given` supplies the application's
+ * schema.
+ */
 export async function schemaToWrite(
   subject: string,
   given: (() => Promise<SchemaText>) | undefined,
@@ -25,7 +28,7 @@ export async function schemaToWrite(
     const text = await given()
     if (!autoRegister) return registry.lookUp(subject, text, { normalize })
     const registered = await registry.register(subject, text, { normalize })
-    // Older registries answer with the id alone, and the schema may have rules.
+    // Older registries respond with only the id, so the schema is fetched in case it has rules.
     if (registered.guid !== undefined) return registered
     return { ...(await registry.schemaOf(registered.id, subject)), id: registered.id }
   }
@@ -34,7 +37,7 @@ export async function schemaToWrite(
   else if (schemaGuid !== undefined) schema = await registry.lookUp(subject, await registry.schemaOfGuid(schemaGuid))
   else if (latestWith !== undefined) schema = await registry.latestWith(subject, latestWith)
   else schema = await registry.latest(subject)
-  // The parsers are loaded by those alone who need them.
+  // The schema parsers are imported only when this check needs them.
   if (given !== undefined && isChecked)
     await (await import('./schema-fit.ts')).checkFit(await given(), schema, registry)
   return schema

@@ -3,18 +3,21 @@ import { Lookups } from './lookups.ts'
 import { choiceFor, type PerPart } from './per-part.ts'
 import type { RegistryClient } from './registry-client.ts'
 
-/** Kafka's topics and the records in them, as subjects are named after them. */
+/** How a subject name is derived: from the topic, from the record's name, or from both. */
 export type SubjectStrategy = 'TopicName' | 'RecordName' | 'TopicRecordName'
 
+/** Options that determine the subject of a serde's schemas. */
 export interface SubjectOptions {
   /**
-   * The subject of a schema: `orders-value` for `TopicName`, `shop.Order` for `RecordName`, `orders-shop.Order` for
-   * `TopicRecordName`. `Associated`, the default, asks the registry which subject belongs to the topic.
+   * How subjects are named: `orders-value` for `TopicName`, `shop.Order` for `RecordName`, `orders-shop.Order` for
+   * `TopicRecordName`. `Associated`, the default, asks the registry which subject is associated with the topic.
    */
   readonly subjects?: PerPart<SubjectStrategy | 'Associated'>
-  /** What `Associated` does where no subject belongs to the topic; `TopicName` by default. `None` is an error. */
+  /**
+   * The fallback for `Associated` if the topic has no subject. The default is `TopicName`; `None` makes it an error.
+   */
   readonly subjectsOtherwise?: SubjectStrategy | 'None'
-  /** Asks for the subjects that belong to the topic of this cluster, and not of any. */
+  /** Limits `Associated` to the topics of this Kafka cluster. */
   readonly kafkaClusterId?: string
 }
 
@@ -40,7 +43,10 @@ export class SubjectNames {
     return strategy === 'RecordName' ? recordName : `${context.topic}-${recordName}`
   }
 
-  /** Only the schema itself tells a subject that is named after the record: there is none to ask for it with. */
+  /**
+   * Returns the subject to pass when fetching a schema by id. Undefined for record-based names, which only the schema
+   * itself reveals.
+   */
   async findForReading(context: SerdeContext): Promise<string | undefined> {
     const strategy = await this.#strategyFor(context)
     if (typeof strategy === 'object') return strategy.subject

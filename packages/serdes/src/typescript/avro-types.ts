@@ -3,7 +3,7 @@ import { branchName, convertedTypeOf, isWrapped, kindOfType, type ValueForm } fr
 import { type AvroType, fullName, type NamedType, type UnionType } from '../avro/type.ts'
 import { bracketed, capitalized, comment, literal, objectType, type TypeModule, union } from './type-module.ts'
 
-/** What the serde of Avro gives and takes for values of a type. */
+/** Generates the TypeScript types of the values that the Avro serde reads and writes. */
 export class AvroTypes {
   readonly #module: TypeModule
   readonly #form: ValueForm
@@ -13,7 +13,7 @@ export class AvroTypes {
     this.#form = form
   }
 
-  /** The name of a type, which gets the one of its source where it has none itself. */
+  /** Declares a type and returns its name. An unnamed type is named after its source. */
   add(type: AvroType, sourceName: string): string {
     if (type.kind === 'record' || type.kind === 'enum') return this.#type(type)
     return this.#module.name(type, [capitalized(sourceName)], (name) => `export type ${name} = ${this.#type(type)}`)
@@ -48,7 +48,8 @@ export class AvroTypes {
   }
 
   #named(type: NamedType): string {
-    // Several files may have the same type in them, and others of the same name.
+    // The key includes the definition, because several schemas may contain the same type, or different types with one
+    // name.
     const key = `${fullName(type)} ${canonicalText(type, new Set())}`
     return this.#module.name(key, [type.name, fullName(type)], (name) => {
       const doc = comment(type.doc)
@@ -59,7 +60,7 @@ export class AvroTypes {
     })
   }
 
-  /** Branches that are one type in JavaScript have their names with them: `{ long: 5 }`. */
+  /** Generates a union. Branches that share a JavaScript type are wrapped with their name: `{ long: 5 }`. */
   #union(type: UnionType): string {
     const hasWrappers = isWrapped(type, this.#form)
     return union(

@@ -11,7 +11,10 @@ import {
   union,
 } from './type-module.ts'
 
-/** What the serde of JSON Schema gives and takes for valid values. What types cannot say, such as a pattern, is left out. */
+/**
+ * Generates the TypeScript types of a JSON Schema's valid values. Constraints that types cannot express, such as
+ * patterns, are ignored.
+ */
 export class JsonTypes {
   readonly #module: TypeModule
   readonly #documents: Documents
@@ -21,7 +24,7 @@ export class JsonTypes {
     this.#documents = documents
   }
 
-  /** The name of a schema's type: its title, or that of its source. */
+  /** Declares a schema's type and returns its name, which comes from its title or its source. */
   add({ json, place }: Target, sourceName: string): string {
     const title = isJsonObject(json) ? json.get('title') : undefined
     return this.#named({ json, place }, [typeof title === 'string' ? title : '', sourceName])
@@ -32,7 +35,7 @@ export class JsonTypes {
       const doc = isJsonObject(json) ? json.get('description') : undefined
       const type = this.#type(json, place)
       const isInterface = type.startsWith('{') && bracketed(type) === type && !type.endsWith(']')
-      return `${comment(textOf(doc))}export ${isInterface ? `interface ${name}` : `type ${name} =`} ${type}`
+      return `${comment(asString(doc))}export ${isInterface ? `interface ${name}` : `type ${name} =`} ${type}`
     })
   }
 
@@ -44,7 +47,7 @@ export class JsonTypes {
     const reference = json.get('$ref')
     if (typeof reference === 'string') {
       parts.push(this.#reference(reference, place))
-      // Before 2019, nothing beside a reference counts.
+      // Before draft 2019-09, keywords next to a reference are ignored.
       if (place.draft < 2019) return parts[0]!
     }
     const own = this.#ownType(json, place)
@@ -62,13 +65,13 @@ export class JsonTypes {
   #reference(reference: string, place: Place): string {
     const target = this.#documents.find(reference, place)
     if (target === undefined) return 'unknown'
-    const title = isJsonObject(target.json) ? textOf(target.json.get('title')) : undefined
+    const title = isJsonObject(target.json) ? asString(target.json.get('title')) : undefined
     const [file = '', fragment = ''] = reference.split('#')
     const last = (fragment === '' ? file.replace(/\.json$/, '') : fragment).split('/').at(-1) ?? ''
     return this.#named(target, [fragment === '' ? (title ?? last) : last, title ?? ''])
   }
 
-  /** What the keywords beside `allOf` and the like say. */
+  /** Generates the type from a schema's own keywords, excluding combinators such as `allOf`. */
   #ownType(json: JsonObject, place: Place): string {
     if (json.has('const')) return literalType(json.get('const')!)
     const values = json.get('enum')
@@ -97,17 +100,17 @@ export class JsonTypes {
       name,
       type: this.#type(one, place),
       isOptional: !required.has(name),
-      doc: isJsonObject(one) && !one.has('$ref') ? textOf(one.get('description')) : undefined,
+      doc: isJsonObject(one) && !one.has('$ref') ? asString(one.get('description')) : undefined,
     }))
     for (const name of required) if (!named.has(name)) members.push({ name, type: 'unknown' })
     const others = this.#others(json, place)
     if (others === undefined) return objectType(members)
-    // A named property need not be what the others are, so only `unknown` goes for all.
+    // Declared properties may differ from the additional ones, so a shared index signature must be `unknown`.
     if (members.length === 0) return `{ [key: string]: ${others} }`
     return objectType([...members, { name: INDEX, type: 'unknown' }]).replace(`'${INDEX}'`, '[key: string]')
   }
 
-  /** Properties without a name of their own; `undefined` where the schema says nothing of them. */
+  /** Returns the type of undeclared properties, or `undefined` if no index signature is needed. */
   #others(json: JsonObject, place: Place): string | undefined {
     const patterns = json.get('patternProperties')
     const rest = json.get('additionalProperties')
@@ -132,14 +135,14 @@ export class JsonTypes {
   }
 }
 
-/** Stands for the index among the members, until they are printed. */
+/** A placeholder member name for the index signature, replaced after printing. */
 const INDEX = '[key: string]'
 
 function listOf(json: Json | undefined): Json[] {
   return Array.isArray(json) ? [...(json as readonly Json[])] : []
 }
 
-function textOf(json: Json | undefined): string | undefined {
+function asString(json: Json | undefined): string | undefined {
   return typeof json === 'string' ? json : undefined
 }
 

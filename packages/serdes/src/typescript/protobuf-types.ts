@@ -10,8 +10,8 @@ import { DescriptorProtoSchema, EnumDescriptorProtoSchema, FeatureSet_FieldPrese
 import { bracketed, literal, type Member, objectType, type TypeModule, union } from './type-module.ts'
 
 /**
- * What the serde of Protobuf gives and takes for the messages of a file: those of Protobuf-ES, whose `$typeName` may be left out of
- * what is written.
+ * Generates the TypeScript types of the messages that the Protobuf serde reads and writes: Protobuf-ES messages with an
+ * optional `$typeName`.
  */
 export class ProtobufTypes {
   readonly #module: TypeModule
@@ -20,7 +20,7 @@ export class ProtobufTypes {
     this.#module = module
   }
 
-  /** The name of the first message's type, which is the one that data have where they do not say. */
+  /** Declares the types of a file and returns the name of its first message, which is the default type of records. */
   add({ messages, enums }: DescFile): string {
     const names = messages.map((message) => this.#message(message))
     for (const one of enums) this.#enum(one)
@@ -28,7 +28,7 @@ export class ProtobufTypes {
   }
 
   #message(message: DescMessage): string {
-    const key = `${message.typeName} ${textOf(toBinary(DescriptorProtoSchema, message.proto))}`
+    const key = `${message.typeName} ${toBase64(toBinary(DescriptorProtoSchema, message.proto))}`
     return this.#module.name(key, namesOf(message), (name) => {
       const typeName: Member = { name: '$typeName', type: literal(message.typeName), isOptional: true }
       const members = message.members.map((member): Member => {
@@ -52,12 +52,12 @@ export class ProtobufTypes {
     return { name, type: this.#single(field), isOptional }
   }
 
-  /** The type of one value, where the field may have many. */
+  /** Returns the type of a field's value, or of one item if it is a list or map. */
   #single(field: DescField): string {
     if (field.enum !== undefined) return this.#enum(field.enum)
     if (field.message === undefined) return scalarType(field.scalar, 'longAsString' in field && field.longAsString)
     const { typeName, fields } = field.message
-    // Protobuf-ES has JSON objects and bare values for these.
+    // Protobuf-ES represents a Struct as a JSON object and a wrapper as its bare value.
     if (typeName === 'google.protobuf.Struct' && field.parent?.typeName !== 'google.protobuf.Value') {
       return '{ [key: string]: unknown }'
     }
@@ -66,9 +66,12 @@ export class ProtobufTypes {
     return this.#message(field.message)
   }
 
-  /** A number, with a constant for each name. Data may have numbers that a later version has given names to. */
+  /**
+   * Declares an enum as an object of constants. An open enum's type is `number`, because a later version may add
+   * values.
+   */
   #enum(one: DescEnum): string {
-    const key = `${one.typeName} ${textOf(toBinary(EnumDescriptorProtoSchema, one.proto))}`
+    const key = `${one.typeName} ${toBase64(toBinary(EnumDescriptorProtoSchema, one.proto))}`
     return this.#module.name(key, namesOf(one), (name) => {
       const values = one.values.map(({ localName, number }) => `  ${localName}: ${number},`)
       const type = one.open ? 'number' : `(typeof ${name})[keyof typeof ${name}]`
@@ -96,12 +99,14 @@ function scalarType(scalar: ScalarType | undefined, isText: boolean): string {
   }
 }
 
-/** `Order_Line` for the message `Line` in `Order`, as Protobuf-ES has it; then the full name. */
+/**
+ * Returns the candidate names of a type: `Order_Line` for `Line` in `Order`, as in Protobuf-ES, and then the full name.
+ */
 function namesOf({ name, parent, typeName }: DescMessage | DescEnum): readonly string[] {
   const outer = parent === undefined ? [] : [namesOf(parent)[0]!]
   return [[...outer, name].join('_'), typeName]
 }
 
-function textOf(bytes: Uint8Array): string {
+function toBase64(bytes: Uint8Array): string {
   return Buffer.from(bytes).toString('base64')
 }

@@ -1,4 +1,4 @@
-/** A module of TypeScript: types with names, each declared once. */
+/** Builds a TypeScript module in which each named type is declared once. */
 export class TypeModule {
   readonly #declarations: string[] = []
   readonly #names = new Map<unknown, string>()
@@ -6,15 +6,15 @@ export class TypeModule {
   readonly #globals = new Set<string>()
 
   /**
-   * The name of the type that `key` stands for. `declare` writes what stands behind its name, when the type is first needed; it may
-   * need the type itself.
+   * Returns the name of the type identified by `key`. On first use, `declare` generates its declaration, which may
+   * refer to the type itself.
    */
   name(key: unknown, wanted: readonly string[], declare: (name: string) => string): string {
     const known = this.#names.get(key)
     if (known !== undefined) return known
     const name = this.#free(wanted.map(typeName).filter((one) => one !== ''))
     this.#names.set(key, name)
-    // In the order in which the types are named, so that a type comes before those that it has in it.
+    // Reserve the position first, so that a type is declared before the types that it contains.
     const place = this.#declarations.push('') - 1
     this.#declarations[place] = declare(name)
     return name
@@ -32,7 +32,7 @@ export class TypeModule {
     return `${this.#declarations.join('\n\n')}\n`
   }
 
-  /** The first name that is free; one with a number where all are taken. */
+  /** Takes the first unused candidate name, or appends a number if all are taken. */
   #free(wanted: readonly string[]): string {
     const [first = 'Schema'] = wanted
     let name = wanted.find((one) => !this.#taken.has(one))
@@ -44,7 +44,7 @@ export class TypeModule {
   }
 }
 
-/** Names that mean something else to the compiler, or that the types themselves use. */
+/** Reserved words, and global names that the generated types use. */
 const reserved = [
   ...'any bigint boolean never null number object string symbol undefined unknown void Buffer Uint8Array'.split(' '),
   ...'Array BigInt Boolean Number Object String Symbol'.split(' '),
@@ -53,12 +53,12 @@ const reserved = [
   ...'public return static super switch this throw true try typeof var while with yield'.split(' '),
 ]
 
-/** For schemas that have no name in their own language: `order` -> `Order`. */
+/** Capitalizes a name: `order` -> `Order`. */
 export function capitalized(name: string): string {
   return `${name.slice(0, 1).toUpperCase()}${name.slice(1)}`
 }
 
-/** `orders-value` -> `OrdersValue`; what is a name already stays as it is. */
+/** Converts a string to an identifier: `orders-value` -> `OrdersValue`. A valid identifier is unchanged. */
 function typeName(text: string): string {
   if (/^[\p{L}_$][\p{L}\p{N}_$]*$/u.test(text)) return text
   const words = text.split(/[^\p{L}\p{N}_$]+/u).filter((word) => word !== '')
@@ -73,7 +73,7 @@ export interface Member {
   readonly doc?: string | undefined
 }
 
-/** `{ ... }`, with a line for each member. */
+/** Formats an object type, with one line per member. */
 export function objectType(members: readonly Member[]): string {
   if (members.length === 0) return '{}'
   const lines = members.map(
@@ -94,12 +94,12 @@ export function union(types: readonly string[]): string {
   return each.length === 0 ? 'never' : each.join(' | ')
 }
 
-/** In brackets where something that binds closer stands behind or before it. */
+/** Parenthesizes a union, intersection or function type, for use as an operand. */
 export function bracketed(type: string): string {
   return /[|&]|=>/.test(withoutBrackets(type)) ? `(${type})` : type
 }
 
-/** What a schema says of itself, as a comment in front of what it describes. */
+/** Formats a schema's description as a doc comment. */
 export function comment(doc: string | undefined): string {
   const text = doc?.trim().replaceAll('*/', '*\\/') ?? ''
   if (text === '') return ''
@@ -113,7 +113,7 @@ function indented(text: string): string {
   return text.replaceAll(/^(?=.)/gm, '  ')
 }
 
-/** Only what stands at the top of a type. */
+/** Returns the top level of a type, without the content of brackets and strings. */
 function withoutBrackets(type: string): string {
   let [depth, top, quoted] = [0, '', false]
   for (let at = 0; at < type.length; at++) {

@@ -14,7 +14,7 @@ const modules = join(dirname(fileURLToPath(import.meta.url)), '../../../../node_
 let folder: string
 let server: Server
 let registry: RegistryClient
-/** What the registry answers with, whatever it is asked. */
+/** The schema with which the fake registry responds to every request. */
 let schema: object
 
 beforeAll(async () => {
@@ -31,7 +31,7 @@ afterAll(() => {
   rmSync(folder, { recursive: true })
 })
 
-/** Modules that the last test has compiled, all at once. */
+/** The modules that the last test compiles, all at once. */
 const files: string[] = []
 
 function compileLater(types: TypeScriptTypes, uses = ''): void {
@@ -40,7 +40,9 @@ function compileLater(types: TypeScriptTypes, uses = ''): void {
   files.push(file)
 }
 
-/** Has the compiler take `values` and refuse `others` later, and the serde write `values` and give them back. */
+/**
+ * Checks that the serde round-trips `values`, and queues a compiler check that accepts `values` and rejects `others`.
+ */
 async function expectValues(
   serde: Serde<unknown>,
   { types, type, values, others }: { types: TypeScriptTypes; type: string; values: string[]; others: string[] },
@@ -77,7 +79,7 @@ const first = (id: string, amount: string) =>
   `{ id: ${id}, state: 'OPEN', total: 1.5, amount: ${amount}, signature: { 'shop.Hash': Buffer.from('ab') }, ` +
   `lines: ['a', { b: true }], parent: null, other: 'A' }`
 
-it('gives Avro the types of its serde, with longs as numbers', async () => {
+it('generates Avro types that match the serde, with longs as numbers', async () => {
   const types = new TypeScriptTypes()
   schema = { schema: JSON.stringify(order), schemaType: 'AVRO' }
   expect(types.add({ schemaType: 'AVRO', text: JSON.stringify(order), name: 'x' })).toBe('Order')
@@ -97,11 +99,11 @@ export interface Order {
   state: State
   total: null | number
 `)
-  // A name that is taken goes with its namespace.
+  // A name that is already taken is prefixed with its namespace.
   expect(String(types)).toContain("export type OtherState = 'A'")
 })
 
-it('gives Avro logical types the types that the serde converts them to', async () => {
+it('generates the converted types for Avro logical types', async () => {
   const fields = [
     { name: 'day', type: { type: 'enum', name: 'Date', symbols: ['TODAY'] } },
     { name: 'at', type: ['null', 'long', { type: 'int', logicalType: 'date' }] },
@@ -122,7 +124,7 @@ it('gives Avro logical types the types that the serde converts them to', async (
   schema = { schema: JSON.stringify(order), schemaType: 'AVRO' }
 })
 
-it('gives Avro exact longs where it is asked to', async () => {
+it('generates bigint for Avro longs on request', async () => {
   const types = new TypeScriptTypes({ longs: 'bigint' })
   types.add({ schemaType: 'AVRO', text: JSON.stringify(order), name: 'x' })
   const serde = avro({ registry, schema: order, longs: 'bigint' })
@@ -130,7 +132,7 @@ it('gives Avro exact longs where it is asked to', async () => {
   await expectValues(serde, { types, type: 'Order', values, others })
 })
 
-it('gives JSON Schema the types of what is valid', async () => {
+it("generates the types of a JSON Schema's valid values", async () => {
   const text = JSON.stringify({
     title: 'order created',
     type: 'object',
@@ -178,7 +180,7 @@ it('gives JSON Schema the types of what is valid', async () => {
   await expectValues(jsonSchema({ registry, schema: text }), { types, type: 'OrderCreated', values, others })
 })
 
-it('gives Protobuf the types of Protobuf-ES', async () => {
+it('generates the types of Protobuf-ES for Protobuf', async () => {
   const text = `syntax = "proto3";
     package shop;
     import "google/protobuf/struct.proto";
@@ -211,7 +213,7 @@ it('gives Protobuf the types of Protobuf-ES', async () => {
   expect(String(types)).toContain('export const State = {\n  OPEN: 0,\n  PAID: 1,\n} as const\n')
 })
 
-it('puts many schemas into one module, each type once, also where they have nothing but a source to be named after', () => {
+it('combines many schemas in one module, declares each type once, and names anonymous types after their source', () => {
   const types = new TypeScriptTypes()
   const text = JSON.stringify(order)
   const reference = { name: 'shop.Order', subject: 's', version: 1, text }
@@ -227,7 +229,7 @@ it('puts many schemas into one module, each type once, also where they have noth
   compileLater(types)
 })
 
-it('gives all of them types that the compiler takes, and that refuse other values', () => {
+it('generates types that compile and reject other values', () => {
   const options =
     '--ignoreConfig --noEmit --strict --exactOptionalPropertyTypes --target es2022 --module nodenext --types node'
   const run = [join(modules, 'typescript/bin/tsc'), ...options.split(' '), '--typeRoots', join(modules, '@types')]

@@ -11,20 +11,24 @@ import { JsonTypes } from './json-types.ts'
 import { ProtobufTypes } from './protobuf-types.ts'
 import { TypeModule } from './type-module.ts'
 
+/** A schema for which types are generated. */
 export interface TypeSource {
   readonly schemaType: SchemaTypeName
   readonly text: string
-  /** Those that others of them refer to first. */
+  /** The referenced schemas, dependencies first. */
   readonly references?: readonly ReferencedSchema[]
-  /** Names the type where the schema does not: `orders-value`. */
+  /** The fallback name of the type if the schema has none, such as `orders-value`. */
   readonly name: string
 }
 
-/** TypeScript types of schemas, as the serdes of `@ottla/serdes` give and take their values; all in one module. */
+/**
+ * Generates one TypeScript module with the value types that the serdes of `@ottla/serdes` read and write for a set of
+ * schemas.
+ */
 export class TypeScriptTypes {
   readonly #module = new TypeModule()
   readonly #avroForm: ValueForm
-  /** Equal texts are the same schema, whatever refers to them. */
+  /** Parsed JSON by text, so that a schema referenced several times is declared once. */
   readonly #json = new Map<string, Json>()
 
   /** Pass the same `longs` and `logicalTypes` as to the Avro serde. */
@@ -32,7 +36,7 @@ export class TypeScriptTypes {
     this.#avroForm = avroForm
   }
 
-  /** Adds the types of a schema, and gives the name of its own. */
+  /** Adds the types of a schema and returns the name of its root type. */
   add({ schemaType, text, references = [], name }: TypeSource): string {
     if (schemaType === 'PROTOBUF') {
       return new ProtobufTypes(this.#module).add(ProtobufSchema.parse(text, references).descriptor())
@@ -47,6 +51,7 @@ export class TypeScriptTypes {
     return new JsonTypes(this.#module, documents).add(documents.add('', this.#parse(text)), name)
   }
 
+  /** Returns the source of the module. */
   toString(): string {
     return this.#module.toString()
   }

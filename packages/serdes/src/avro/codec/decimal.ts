@@ -2,7 +2,7 @@ import { bigintFromBytes, bigintSizeBytes, bigintToBytes, formatPlainDecimal } f
 import { DECIMAL_BYTES_MAX } from './limits.ts'
 import type { DecimalType } from './logical-type.ts'
 
-/** Returns all digits without an exponent, or `undefined` if there are no bytes or too many. */
+/** Formats a decimal without an exponent. Returns `undefined` if there are no bytes or too many. */
 export function formatDecimal(bytes: Buffer, scale: number): string | undefined {
   const { length } = bytes
   if (length === 0 || length > DECIMAL_BYTES_MAX) return undefined

@@ -15,7 +15,10 @@ import { logicalTypeOf } from './logical-type.ts'
 import { AvroOutput } from './output.ts'
 import { branchName } from './value-form.ts'
 
-/** Why JSON does not fit a type. It is returned and not thrown, and its message is lazy, because unions try their branches. */
+/**
+ * The reason why JSON does not match a type. It is returned rather than thrown, with a lazy message, because unions try
+ * each branch.
+ */
 type Mismatch = { readonly step: string | number; readonly inner: Mismatch } | { readonly describe: () => string }
 
 /**
@@ -31,7 +34,7 @@ export function writeJson(type: AvroType, json: Json, output: AvroOutput): strin
   return mismatch ? describeMismatch(mismatch) : writer.quotedDecimalProblem()
 }
 
-/** The binary encoding of a field's default. Throws if it is invalid, which does not matter until the default is needed. */
+/** Returns the binary encoding of a field's default. An invalid default throws only here, when it is needed. */
 export function defaultBytes(field: Field): Uint8Array {
   const result = encodeDefault(field, 0)
   if (result instanceof Uint8Array) return result
@@ -60,16 +63,16 @@ function encodeDefault(field: Field, depth: number): Uint8Array | Mismatch {
 }
 
 class JsonWriter {
-  /** Ends the whole write, so that a union does not go on to another branch. */
+  /** Set when the size limit is exceeded. It aborts the whole write, so that a union does not try another branch. */
   isOverfilled = false
   readonly #output: AvroOutput
-  /** A default never names the branch of a union, and may have unknown fields. */
+  /** True when writing a field default, which never names a union branch and may have unknown fields. */
   readonly #isDefault: boolean
-  /** Each is tried on all branches of a union before the next. */
+  /** The scalar encodings in order of preference. Each is tried on all branches of a union before the next. */
   readonly #scalarWriters: readonly WriteScalar[]
-  /** Without this, nested unions would try their branches an exponential number of times. */
+  /** Memoized mismatches. Without them, nested unions would try their branches an exponential number of times. */
   #mismatches: Map<Json, Map<AvroType, Mismatch>> | undefined
-  /** Whether the JSON so far is the standard encoding, as a program would print it. */
+  /** Whether all JSON so far is in Avro's standard JSON encoding. */
   #isStandard = true
   #quotedDecimal: string | undefined
 
@@ -80,8 +83,9 @@ class JsonWriter {
   }
 
   /**
-   * The standard encoding reads `"19.99"` as five bytes, which are the decimal 2114127281.21. That is almost never meant, so it is
-   * accepted only if the whole value is in that encoding and the bytes are within the precision.
+   * Reports a decimal in quotes. The standard encoding reads `"19.99"` as five bytes, which are the decimal
+   * 2114127281.21. That is rarely intended, so it is accepted only if the whole value is in that encoding and the bytes
+   * are within the precision.
    */
   quotedDecimalProblem(): string | undefined {
     if (this.#isStandard || this.#quotedDecimal === undefined) return undefined
@@ -176,7 +180,7 @@ class JsonWriter {
     } else if (this.#scalarBranch(union, json)) return undefined
     if (wrapped !== undefined) return { step: step!, inner: wrapped }
     if (mismatches.length === 1) return mismatches[0]
-    // With one branch besides null, its own description says more.
+    // If there is only one non-null branch, its description is more helpful than the union's.
     const [only, another] = branches.filter(({ kind }) => kind !== 'null')
     return unexpected(json, only !== undefined && another === undefined ? only : union)
   }

@@ -16,7 +16,7 @@ import { compileJsonPrinter } from './to-json.ts'
 
 const SCHEMA_COUNT = 200
 
-/** Each case has a schema in the form in which the registry stores it, and a label that replays it. */
+/** Generates random schemas in the registry's canonical form, with values and a label for replaying the case. */
 function* cases() {
   for (let seed = 0; seed < SCHEMA_COUNT; seed++) {
     const random = new SeededRandom(seed)
@@ -29,7 +29,7 @@ function* cases() {
 
 const hex = (bytes: Uint8Array) => Buffer.from(bytes).toString('hex')
 
-/** Returns the error of a function that may reject its input. */
+/** Runs a function and returns its result, or the error that it throws. */
 function attempt<T>(run: () => T): T | Error {
   try {
     return run()
@@ -38,7 +38,7 @@ function attempt<T>(run: () => T): T | Error {
   }
 }
 
-it('writes every value back byte for byte, however it was cut into blocks', () => {
+it('re-encodes every value byte for byte, however it was split into blocks', () => {
   for (const { type, values, label } of cases()) {
     const [decode, encode] = [
       compileAvroDecoder(type, { longs: 'bigint' }),
@@ -48,7 +48,7 @@ it('writes every value back byte for byte, however it was cut into blocks', () =
   }
 })
 
-it.each([{}, { logicalTypes: true }])('is exact or reports the lack of range with %j', (form) => {
+it.each([{}, { logicalTypes: true }])('is exact or reports a range error with %j', (form) => {
   let exactCount = 0
   for (const { type, values, label } of cases()) {
     const [decode, encode] = [compileAvroDecoder(type, form), compileAvroEncoder(type, form)]
@@ -74,7 +74,7 @@ it.each(['standard', 'readable'] as const)('writes %s JSON back byte for byte', 
   }
 })
 
-it('resolves every value of a pair that the registry calls compatible, to a value of the reader', () => {
+it("resolves every value to the reader's schema if the registry considers the pair compatible", () => {
   let compatibleCount = 0
   for (const { random, type, values, label } of cases()) {
     const text = evolveSchema(type, random)
@@ -126,7 +126,7 @@ it('rejects every truncated value', () => {
   }
 })
 
-it('reads damaged data or rejects it with its own errors, the same in each reader', () => {
+it('reads corrupt data or rejects it with its own errors, identically in each reader', () => {
   const known = /^(valid|truncated|trailing data|the data |an? (int|long) in the data|.* do not fit into)/
   for (const { random, type, values, label } of cases()) {
     const readers = consumers(type)

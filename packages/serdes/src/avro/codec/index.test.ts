@@ -71,7 +71,7 @@ describe('values', () => {
     )
   })
 
-  it('names the path of an invalid value, and is not disturbed by it', () => {
+  it('reports the path of an invalid value, and still encodes the next value', () => {
     const encode = compileAvroEncoder(
       parse(record('R', field('lines', array(record('L', field('tags', map('float'))))))),
     )
@@ -207,7 +207,7 @@ describe('resolution', () => {
 
 describe('limits', () => {
   const list = record('L', field('next', ['null', 'L']))
-  /** Each record has two of the previous one, so the last has 2^60 leaves. */
+  /** Builds a schema in which each record contains two of the previous one, so the last has 2^60 leaves. */
   const doubling = (leaf: object) => {
     let schema = record('R0', leaf)
     for (let level = 1; level <= 60; level++) {

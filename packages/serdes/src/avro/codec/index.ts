@@ -5,17 +5,23 @@ import { compileReader } from './reader.ts'
 import type { ValueForm } from './value-form.ts'
 import { compileWriter } from './writer.ts'
 
+/** Options of `compileAvroDecoder`. */
 export interface DecoderOptions extends ValueForm {
-  /** The schema to resolve the data to; by default the one that they were written with. */
+  /** The reader's schema. The default is the writer's. */
   readonly reader?: AvroType
 }
 
 /**
- * Compiles a function that decodes one value, from `start` to the end of the bytes.
+ * Compiles a function that decodes one Avro value, from `start` to the end of the bytes.
  *
  * @example
- * const decode = compileAvroDecoder(parseAvro(oldSchema), { reader: parseAvro(newSchema), longs: 'bigint' })
- * const order = decode(bytes)
+ * ```ts
+ * import { compileAvroDecoder, parseAvro } from '@ottla/serdes/formats'
+ *
+ * declare const bytes: Uint8Array
+ * const decode = compileAvroDecoder(parseAvro('"int"'), { reader: parseAvro('"long"'), longs: 'bigint' })
+ * console.log(decode(bytes))
+ * ```
  */
 export function compileAvroDecoder(
   writer: AvroType,
@@ -31,11 +37,16 @@ export function compileAvroDecoder(
 }
 
 /**
- * Compiles a function that validates and encodes one value, after an optional prefix. Encoders can share one `output`.
+ * Compiles a function that validates and encodes one Avro value, after an optional prefix. Encoders can share one
+ * `output`.
  *
  * @example
- * const encode = compileAvroEncoder(parseAvro(schema), { logicalTypes: true })
- * const bytes = encode({ total: '19.99', createdAt: new Date() })
+ * ```ts
+ * import { compileAvroEncoder, parseAvro } from '@ottla/serdes/formats'
+ *
+ * const type = parseAvro('{"type":"long","logicalType":"timestamp-millis"}')
+ * const bytes = compileAvroEncoder(type, { logicalTypes: true })(new Date())
+ * ```
  */
 export function compileAvroEncoder(
   type: AvroType,
@@ -44,7 +55,7 @@ export function compileAvroEncoder(
 ): (value: unknown, prefix?: Uint8Array) => Buffer {
   const write = compileWriter(type, form)
   return (value, prefix) => {
-    // A value that was rejected has left a part of itself.
+    // Discard any partial output of a previously rejected value.
     output.truncate(0)
     if (prefix !== undefined) output.raw(prefix)
     write(value, output)

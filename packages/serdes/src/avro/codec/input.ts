@@ -19,10 +19,12 @@ export class AvroInput {
     this.#valuesLeft = VALUES_FREE + VALUES_PER_BYTE * (bytes.length - start)
   }
 
+  /** Reads a boolean. */
   boolean(): boolean {
     return this.#byte() === 1
   }
 
+  /** Reads a 32-bit zigzag varint. */
   int(): number {
     let byte = this.#byte()
     let zigzag = byte & 0x7f
@@ -34,7 +36,7 @@ export class AvroInput {
     return (zigzag >>> 1) ^ -(zigzag & 1)
   }
 
-  /** Returns a number if the value is a safe integer, and a bigint otherwise. */
+  /** Reads a long. Returns a number if it is a safe integer, and a bigint otherwise. */
   long(): number | bigint {
     let low = 0
     for (let shift = 0; shift < 28; shift += 7) {
@@ -45,28 +47,31 @@ export class AvroInput {
     return this.#wideLong(low)
   }
 
-  /** A long as a number. Throws if a number cannot hold it exactly. */
+  /** Reads a long as a number. Throws if a number cannot hold it exactly. */
   safeLong(): number {
     const value = this.long()
     if (typeof value === 'number') return value
     throw this.error(`the long ${value} cannot be a number without precision loss; set longs: 'bigint'`)
   }
 
+  /** Reads a 4-byte float. */
   float(): number {
     return this.#bytes.readFloatLE(this.#take(4))
   }
 
+  /** Reads an 8-byte double. */
   double(): number {
     return this.#bytes.readDoubleLE(this.#take(8))
   }
 
+  /** Reads a length-prefixed UTF-8 string. */
   string(): string {
     const size = this.#size()
     const start = this.#take(size)
     return shortAscii(this.#bytes, start, size) ?? this.#bytes.toString('utf8', start, start + size)
   }
 
-  /** Returns a view of the input. Pass the size for a `fixed`. */
+  /** Reads bytes as a view of the input. Pass the size to read a `fixed`. */
   bytes(size = this.#size()): Buffer {
     const start = this.#take(size)
     return this.#bytes.subarray(start, start + size)
@@ -77,26 +82,26 @@ export class AvroInput {
     this.#take(size)
   }
 
-  /** The index of a branch, for a union of `count` branches. */
+  /** Reads the branch index of a union with `count` branches. */
   branch(count: number): number {
     const index = this.int()
     if (index >= 0 && index < count) return index
     throw this.error(`the data have the branch ${index} of a union, which has ${count}`)
   }
 
-  /** The index of a symbol, for an enum of `count` symbols. */
+  /** Reads the symbol index of an enum with `count` symbols. */
   symbol(count: number): number {
     const index = this.int()
     if (index >= 0 && index < count) return index
     throw this.error(`the data have the symbol ${index} of an enum, which has ${count}`)
   }
 
-  /** The number of items in the next block of an array or a map; 0 after the last block. */
+  /** Reads the item count of the next block of an array or map. Returns 0 after the last block. */
   blockCount(): number {
     let count = Number(this.long())
     if (count < 0) {
       count = -count
-      // The size of the block in bytes, which only helps readers that skip it unchecked.
+      // Skip the block's size in bytes, which only helps readers that skip blocks unchecked.
       this.long()
     }
     this.#valuesLeft -= count
@@ -138,7 +143,10 @@ export class AvroInput {
     return this.error(`${what} do not fit into ${this.#sizeBytes} bytes, which may hold ${limit} fields and items`)
   }
 
-  /** Keeps the magnitude apart from the sign: the zigzag form of a safe integer may itself be unsafe. */
+  /**
+   * Reads the rest of a long varint. Sign and magnitude are kept separate, because the zigzag form of a safe integer
+   * may be unsafe.
+   */
   #wideLong(low: number): number | bigint {
     let high = 0
     for (let factor = 1; ; factor *= 0x80) {

@@ -8,12 +8,15 @@ import { formatTemporal, parseTemporal } from './temporal.ts'
 
 export type ScalarType = PrimitiveType | EnumType | FixedType
 
-/** Writes JSON as a value of the type. Returns false, and writes nothing, if it does not fit. */
+/** Writes JSON as a value of the type. Returns false, and writes nothing, if it does not match. */
 export type WriteScalar = (type: ScalarType, json: Json, output: AvroOutput) => boolean
 
 const LONG_DIGITS = 19
 
-/** Avro's JSON encoding. An integer may be written as `5.0`, and NaN and the infinities are strings. */
+/**
+ * Writes a scalar given in Avro's JSON encoding. An integer may be written as `5.0`, and NaN and the infinities are
+ * strings.
+ */
 export const writeStandard: WriteScalar = (type, json, output) => {
   switch (type.kind) {
     case 'null':
@@ -49,7 +52,9 @@ export const writeStandard: WriteScalar = (type, json, output) => {
   }
 }
 
-/** The readable form of logical types. None of these is valid in the standard encoding of the same type. */
+/**
+ * Writes a logical type given in the readable style. No such value is also valid in the standard encoding of that type.
+ */
 export const writeReadable: WriteScalar = (type, json, output) => {
   const logical = logicalTypeOf(type)
   if (logical === undefined) return false
@@ -60,7 +65,9 @@ export const writeReadable: WriteScalar = (type, json, output) => {
   return writeInteger(type, parseTemporal(json, logical), output)
 }
 
-/** A default as Java reads it. This decides between the branches of a union, where `"NaN"` is no double. */
+/**
+ * Writes a field default as Java interprets it. This selects the branch of a union, in which `"NaN"` is not a double.
+ */
 export const writeDefault: WriteScalar = (type, json, output) => {
   if (type.kind === 'float' || type.kind === 'double') {
     // Java parses `-0` as an integer, which has no sign.
@@ -70,7 +77,10 @@ export const writeDefault: WriteScalar = (type, json, output) => {
   return writeStandard(type, json, output)
 }
 
-/** For a default that no branch takes as it is. Java pads or cuts the default of a `fixed`, and registries accept such schemas. */
+/**
+ * Writes a default that matches no branch exactly. Java pads or truncates the default of a `fixed`, and registries
+ * accept such schemas.
+ */
 export const writeLenientDefault: WriteScalar = (type, json, output) => {
   const isResized = type.kind === 'fixed' && typeof json === 'string' && type.size <= DEFAULT_BYTES_MAX
   return writeStandard(type, isResized ? json.slice(0, type.size).padEnd(type.size, '\0') : json, output)
@@ -89,7 +99,7 @@ function writeBytes(type: ScalarType, bytes: Buffer | undefined, output: AvroOut
   return true
 }
 
-/** Completes the sentence "... is not". */
+/** Describes the expected value of a type, to complete the error message "... is not". */
 export function describeExpected(type: AvroType): string {
   const logical = logicalTypeOf(type)
   if (logical !== undefined) return describeLogical(type, logical)

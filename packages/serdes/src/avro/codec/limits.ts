@@ -8,13 +8,19 @@ export const DEPTH_MAX = 1000
 export const VALUES_FREE = 100_000
 export const VALUES_PER_BYTE = 8
 
-/** Defaults of records can include other defaults, so a short schema could describe a huge one. */
+/**
+ * The maximum size of a default. Defaults of records can include other defaults, so a short schema could describe a
+ * huge one.
+ */
 export const DEFAULT_BYTES_MAX = 1024 * 1024
 
-/** Every omitted field adds its default, so short JSON could describe a huge value. */
+/**
+ * The maximum size of a value with defaults filled in. Every omitted field adds its default, so short JSON could
+ * describe a huge value.
+ */
 export const FILLED_BYTES_MAX = 64 * 1024 * 1024
 
-/** Converting between bytes and decimal digits takes more than linear time. */
+/** The maximum size of a decimal, because converting between bytes and digits takes more than linear time. */
 export const DECIMAL_DIGITS_MAX = 1000
 export const DECIMAL_BYTES_MAX = 512
 

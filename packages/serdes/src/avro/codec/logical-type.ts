@@ -12,7 +12,7 @@ export interface DecimalType {
 
 export interface TemporalType {
   readonly kind: 'date' | 'time' | 'timestamp' | 'local-timestamp'
-  /** Digits of a second: 3 for milliseconds, 6 for microseconds, 9 for nanoseconds. */
+  /** The fractional digits of a second: 3 for milliseconds, 6 for microseconds, 9 for nanoseconds. */
   readonly digits: number
 }
 
@@ -31,8 +31,8 @@ const temporalTypes = new Map<string, TemporalType>([
 ])
 
 /**
- * The logical type that changes how values of a type look. As the specification requires, an unknown, misplaced or invalid one
- * is ignored. A `uuid` on a string needs no conversion, so it is not reported either.
+ * Returns the logical type that affects how a type's values are represented. As the specification requires, an unknown,
+ * misplaced or invalid one is ignored. A `uuid` on a string needs no conversion, so it is not reported either.
  */
 export function logicalTypeOf(type: AvroType): LogicalType | undefined {
   const name = type.kind === 'union' ? undefined : type.properties.get('logicalType')

@@ -1,14 +1,14 @@
 const SLAB_BYTES_FIRST = 256
 const SLAB_BYTES = 64 * 1024
-/** The length of such a string takes one byte, and copying it in JavaScript is faster than a call into Node. */
+/** Up to this length, a string's size prefix is one byte, and copying it in JavaScript is faster than a native call. */
 const SHORT_STRING_LENGTH = 48
 const SHORT_COPY_BYTES = 16
 /** The first four bytes of a varint hold the sign and 27 bits of the magnitude. */
 const LOW_FACTOR = 2 ** 27
 
 /**
- * Writes Avro's binary encoding. Values follow each other in one slab, so a value needs no allocation and no copy. A full slab
- * is replaced and never reused: the bytes that `finish` returned stay valid.
+ * Writes Avro's binary encoding. Values are appended to a shared slab, so they need no allocation or copy of their own.
+ * A full slab is replaced and never reused, so the bytes that `finish` returned stay valid.
  */
 export class AvroOutput {
   #bytes = Buffer.allocUnsafeSlow(SLAB_BYTES_FIRST)
@@ -40,11 +40,13 @@ export class AvroOutput {
     return this.finish()
   }
 
+  /** Writes one byte. */
   byte(value: number): void {
     this.#reserve(1)
     this.#bytes[this.#position++] = value
   }
 
+  /** Writes a 32-bit zigzag varint. */
   int(value: number): void {
     this.#reserve(5)
     const bytes = this.#bytes
@@ -55,7 +57,7 @@ export class AvroOutput {
     this.#position = position + 1
   }
 
-  /** The caller checks that the value is an integer of at most 64 bits. */
+  /** Writes a long. The caller must check that the value is an integer of at most 64 bits. */
   long(value: number | bigint): void {
     if (typeof value === 'bigint') this.#bigLong(value)
     else if ((value | 0) === value) this.int(value)
@@ -67,18 +69,21 @@ export class AvroOutput {
     }
   }
 
+  /** Writes a 4-byte float. */
   float(value: number): void {
     this.#reserve(4)
     this.#view.setFloat32(this.#position, value, true)
     this.#position += 4
   }
 
+  /** Writes an 8-byte double. */
   double(value: number): void {
     this.#reserve(8)
     this.#view.setFloat64(this.#position, value, true)
     this.#position += 8
   }
 
+  /** Writes a length-prefixed UTF-8 string. */
   string(value: string): void {
     if (value.length <= SHORT_STRING_LENGTH && this.#asciiString(value)) return
     const size = Buffer.byteLength(value)
@@ -87,6 +92,7 @@ export class AvroOutput {
     this.#position += this.#bytes.write(value, this.#position, size)
   }
 
+  /** Writes length-prefixed bytes. */
   bytes(value: Uint8Array): void {
     this.long(value.length)
     this.raw(value)
@@ -101,7 +107,7 @@ export class AvroOutput {
     this.#position += length
   }
 
-  /** Writes nothing and returns false if a character is not ASCII. */
+  /** Writes a short ASCII string. Writes nothing and returns false if a character is not ASCII. */
   #asciiString(value: string): boolean {
     const { length } = value
     this.#reserve(length + 1)

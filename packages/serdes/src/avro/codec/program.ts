@@ -29,7 +29,7 @@ export class Program {
   /** Returns the declared function `main`. */
   compile<Main>(main: string): Main {
     const functions: string[] = []
-    // The iteration includes the functions that these bodies declare.
+    // The loop also visits functions that are declared while it runs.
     for (const generate of this.#pending) functions.push(generate())
     const constants = [...this.#constants.values()].map((name, index) => `const ${name} = constants[${index}];`)
     const source = ['"use strict";', ...constants, ...functions, `return ${main};`].join('\n')
@@ -41,7 +41,7 @@ export function literal(text: string): string {
   return JSON.stringify(text)
 }
 
-/** A key in an object literal. A plain `"__proto__"` would set the prototype. */
+/** Formats a key for an object literal. A plain `"__proto__"` would set the prototype. */
 export function propertyKey(name: string): string {
   return name === '__proto__' ? `[${literal(name)}]` : literal(name)
 }

@@ -13,19 +13,24 @@ import { branchName, convertedTypeOf, isWrapped, type ValueForm } from './value-
 export type ReadValue = (input: AvroInput, depth: number) => unknown
 
 export interface ReadForm extends ValueForm {
-  /** For underlying values that are converted later by the reader's logical type: fails those of another scale or unit. */
+  /**
+   * Rejects values written with another scale or time unit. For callers that apply the reader's logical types later.
+   */
   readonly rejectsOtherUnits?: boolean
 }
 
 /**
- * Compiles a function that reads data of the `writer` schema as values of the `reader` schema. It never fails for schemas
- * that do not match: a mismatch fails the values that run into it, and no others.
+ * Compiles a function that reads data of the `writer` schema as values of the `reader` schema. Compiling succeeds even
+ * if the schemas do not match: only values that hit a mismatch fail.
  */
 export function compileReader(writer: AvroType, reader: AvroType, form: ReadForm = {}): ReadValue {
   return new ReaderCompiler(form).compile(writer, reader)
 }
 
-/** Most methods return an expression over the variables `input` and `depth`. `place` names the field, for errors. */
+/**
+ * Generates decoder source. Most methods return an expression over the variables `input` and `depth`. `place` names the
+ * field for error messages.
+ */
 class ReaderCompiler {
   readonly #program = new Program()
   readonly #form: ReadForm
@@ -67,7 +72,7 @@ class ReaderCompiler {
     }
   }
 
-  /** Neither type is a union, and `canResolve` holds for them. */
+  /** Generates the read of two matching types. Neither is a union, and `canResolve` holds for them. */
   #matched(writer: AvroType, reader: AvroType, place: string): string {
     if (writer.kind === 'record' && reader.kind === 'record') return `${this.#record(writer, reader)}(input, depth)`
     if (writer.kind === 'enum' && reader.kind === 'enum') return this.#enum(writer, reader, place)
@@ -110,7 +115,7 @@ class ReaderCompiler {
         return writer.kind === 'long' ? `Number(${number})` : number
       case 'bytes':
       case 'fixed':
-        // A copy: a view would keep the whole fetch response in memory.
+        // The bytes are copied because a view would keep the whole fetch response in memory.
         return call(copyOf, bytes)
       default:
         return `input.${reader.kind}()`
@@ -147,7 +152,7 @@ class ReaderCompiler {
     return name
   }
 
-  /** Reads in the writer's order, and creates the object in the reader's order. */
+  /** Generates code that reads fields in the writer's order and creates the object in the reader's order. */
   #recordBody(writer: RecordType, reader: RecordType): string {
     const sources = matchFields(writer, reader)
     for (const [{ name }, [first, second]] of sources) {
@@ -185,7 +190,10 @@ class ReaderCompiler {
   }
 }
 
-/** Decodes an object or an array again for each record, because the application may change it. */
+/**
+ * Returns a function that supplies a field's default. Objects and arrays are decoded again each time, because the
+ * application may change them.
+ */
 function defaultReader(field: Field): (read: ReadValue) => unknown {
   let primitive: unknown
   return (read) => {

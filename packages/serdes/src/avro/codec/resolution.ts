@@ -1,4 +1,4 @@
-/** The rules by which data of a writer's schema are matched to a reader's schema. They follow Apache Avro for Java. */
+/** The type promotions allowed in schema resolution. All rules in this file follow Apache Avro for Java. */
 import { type AvroType, type Field, fullName, isNamed, type RecordType, type UnionType } from '../type.ts'
 import { branchName } from './value-form.ts'
 
@@ -10,7 +10,7 @@ const promotions: Readonly<Partial<Record<AvroType['kind'], readonly string[]>>>
   bytes: ['string'],
 }
 
-/** Compares two types that are not unions, without looking at their fields or items. Namespaces do not count. */
+/** Returns whether one non-union type can be read as another, ignoring fields, items and namespaces. */
 export function canResolve(writer: AvroType, reader: AvroType): boolean {
   if (writer.kind !== reader.kind) return promotions[writer.kind]?.includes(reader.kind) ?? false
   if (!isNamed(writer) || !isNamed(reader)) return true
@@ -35,7 +35,8 @@ export function branchMatcher(
   const byName = new Map(reader.branches.map((branch) => [branchName(branch), branch]))
   const byAlias = new Map<string, AvroType>()
   for (const branch of reader.branches) {
-    // A writer that has the new name is from after the renaming. If it has the old name too, that is another type.
+    // A writer that already has the new name postdates the rename. If it also has the old name, that is a different
+    // type.
     if (!isNamed(branch) || writtenNames.has(fullName(branch))) continue
     for (const alias of aliasNames(branch.aliases)) byAlias.set(alias, branch)
   }
@@ -71,7 +72,7 @@ export function matchFields(writer: RecordType, reader: RecordType): Map<Field, 
   const written = new Map(writer.fields.map((field) => [field.name, field]))
   const targets = new Map(reader.fields.map((field) => [field.name, field]))
   for (const field of reader.fields) {
-    // If the writer has the same alias on the same field, it is from after the renaming, and may use the old name for a new field.
+    // A writer with the same alias on the same field postdates the rename, and may use the old name for a new field.
     const applied = new Set(written.get(field.name)?.aliases)
     for (const alias of field.aliases) if (!applied.has(alias)) targets.set(alias, field)
   }

@@ -5,10 +5,13 @@ type ReadAscii = (bytes: Uint8Array, start: number) => string | undefined
 /** Up to this size, one call of `String.fromCharCode` is faster than a call into Node's UTF-8 decoder. */
 const SIZE_MAX = 48
 
-/** By size, compiled on first use. A fixed number of arguments lets the engine create the string in one step. */
+/**
+ * The string readers by size, compiled on first use. A fixed number of arguments lets the engine create the string in
+ * one step.
+ */
 const readers = Array.from<ReadAscii | undefined>({ length: SIZE_MAX + 1 })
 
-/** Returns `undefined` if the string is long, or if a byte is not ASCII. */
+/** Decodes a short ASCII string. Returns `undefined` if the string is too long or not ASCII. */
 export function shortAscii(bytes: Uint8Array, start: number, size: number): string | undefined {
   if (size > SIZE_MAX) return undefined
   readers[size] ??= compileReader(size)

@@ -1,7 +1,7 @@
 import type { AvroType } from '../type.ts'
 import type { AvroInput } from './input.ts'
 
-/** Moves past a value that the reader has no field for. */
+/** Skips a value for which the reader has no field. */
 export function skipValue(type: AvroType, input: AvroInput, depth: number): void {
   switch (type.kind) {
     case 'null':

@@ -42,10 +42,15 @@ export function parseTemporal(text: string, { kind, digits }: TemporalType): big
 }
 
 /**
- * A `Date` from a `timestamp-micros` or `timestamp-nanos` that is not a whole millisecond. Writing it again keeps every digit.
+ * A `Date` with sub-millisecond precision, for `timestamp-micros` and `timestamp-nanos`. Writing it again keeps every
+ * digit.
  *
  * @example
- * new PreciseDate(Date.parse('2024-05-01T10:00:00.123Z'), 456_000) // 10:00:00.123456
+ * ```ts
+ * import { PreciseDate } from '@ottla/serdes'
+ *
+ * const time = new PreciseDate(Date.parse('2024-05-01T10:00:00.123Z'), 456_000) // 10:00:00.123456
+ * ```
  */
 export class PreciseDate extends Date {
   /** Nanoseconds after `getTime()`, from 0 to 999,999. */
@@ -72,7 +77,7 @@ export function toDate(value: number | bigint, { kind, digits }: TemporalType): 
 /** The inverse of `toDate`. Returns `undefined` if the type cannot hold the Date exactly. */
 export function fromDate(date: Date, { kind, digits }: TemporalType): number | bigint | undefined {
   const ms = date.getTime()
-  // By property, because a program may have loaded this package both as ESM and as CommonJS.
+  // Check the property instead of the class, because this package may be loaded both as ESM and as CommonJS.
   const { extraNanos = 0 } = date as Partial<PreciseDate>
   const rest = extraNanos / 10 ** (9 - digits)
   if (Number.isNaN(ms) || !Number.isInteger(rest)) return undefined

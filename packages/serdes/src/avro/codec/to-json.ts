@@ -7,8 +7,9 @@ import { formatTemporal } from './temporal.ts'
 import { branchName } from './value-form.ts'
 
 /**
- * `standard` is the JSON encoding of the Avro specification. `readable` shows decimals as numbers, dates and times in ISO 8601,
- * and nullable values without the object that names their branch. Both are exact, and `writeJson` accepts both.
+ * How Avro values are printed as JSON. `standard` is the encoding of the Avro specification. `readable` shows decimals
+ * as numbers, dates and times in ISO 8601, and nullable values without the object that names their branch. Both are
+ * exact, and `writeJson` accepts both.
  */
 export type JsonStyle = 'standard' | 'readable'
 
@@ -21,7 +22,9 @@ export interface JsonPrinter {
   readonly unwrapped: readonly string[]
 }
 
-/** Goes from bytes straight to text, so that every digit, branch and key order is kept. */
+/**
+ * Compiles a printer from binary Avro directly to JSON text, which preserves every digit, union branch and key order.
+ */
 export function compileJsonPrinter(type: AvroType, style: JsonStyle): JsonPrinter {
   return new PrinterCompiler(style).compile(type)
 }

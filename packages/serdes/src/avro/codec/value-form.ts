@@ -14,7 +14,10 @@ export interface ValueForm {
 
 export type ValueKind = 'null' | 'boolean' | 'number' | 'bigint' | 'string' | 'bytes' | 'date' | 'array' | 'object'
 
-/** The logical type that the form converts. Times of day and local timestamps are no instants, so they stay numbers. */
+/**
+ * Returns the logical type that the options convert. Times of day and local timestamps are not instants, so they stay
+ * numbers.
+ */
 export function convertedTypeOf(type: AvroType, form: ValueForm): LogicalType | undefined {
   const logical = form.logicalTypes ? logicalTypeOf(type) : undefined
   return logical?.kind === 'time' || logical?.kind === 'local-timestamp' ? undefined : logical
@@ -51,7 +54,7 @@ export function kindOfValue(value: unknown): string {
   return isDate(value) ? 'date' : 'object'
 }
 
-/** Also true for a Date from another realm, as in Jest. */
+/** Tests for a Date, including one from another realm, as in Jest. */
 export function isDate(value: unknown): value is Date {
   return (
     value instanceof Date || (typeof (value as Date | null)?.getTime === 'function' && tagOf(value) === '[object Date]')
@@ -62,7 +65,10 @@ export function tagOf(value: unknown): string {
   return Object.prototype.toString.call(value)
 }
 
-/** If two branches have the same JavaScript type, each value but null is wrapped with its branch name: `{ long: 5 }`. */
+/**
+ * Returns whether a union's non-null values are wrapped with their branch name, as in `{ long: 5 }`. They are if two
+ * branches have the same JavaScript type.
+ */
 export function isWrapped({ branches }: UnionType, form: ValueForm): boolean {
   return new Set(branches.map((branch) => kindOfType(branch, form))).size < branches.length
 }

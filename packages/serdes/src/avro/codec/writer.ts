@@ -44,7 +44,7 @@ class InvalidValue extends Error {
   }
 }
 
-/** Tests that select the branch of a union without a call. */
+/** Inline tests that select a union branch without a function call. */
 const quickTests: Readonly<Partial<Record<ValueKind, string>>> = {
   null: 'value === null',
   boolean: 'typeof value === "boolean"',
@@ -53,7 +53,7 @@ const quickTests: Readonly<Partial<Record<ValueKind, string>>> = {
   string: 'typeof value === "string"',
 }
 
-/** Most methods return statements that write the variable `value` to `output`. */
+/** Generates encoder source. Most methods return statements that write the variable `value` to `output`. */
 class WriterCompiler {
   readonly #program = new Program()
   readonly #form: ValueForm
@@ -142,7 +142,7 @@ class WriterCompiler {
 
   #field(field: Field): string {
     const key = literal(field.name)
-    // Other inherited properties count, so that a class can have getters.
+    // Inherited properties count, so that class getters work, except for those of `Object.prototype`.
     const read =
       field.name in Object.prototype ? `Object.hasOwn(parent, ${key}) ? parent[${key}] : undefined` : `parent[${key}]`
     const write = this.#value(field.type)
@@ -151,7 +151,10 @@ class WriterCompiler {
     return `step = ${key}; value = ${read}; if (value === undefined) ${writeDefault}; else { ${write} }`
   }
 
-  /** `body` sees the container as `parent`, and keeps the current field, index or key in `step`. */
+  /**
+   * Wraps the code for a record, array or map. `body` sees the container as `parent`, and keeps the current field,
+   * index or key in `step`.
+   */
   #container(check: string, body: string): string {
     return `${check}
       if (depth++ >= ${DEPTH_MAX}) throw new TypeError(${literal(`${TOO_DEEP}, or it contains itself`)});
@@ -221,7 +224,7 @@ function isBytes(value: unknown): boolean {
   return value instanceof Uint8Array || tagOf(value) === '[object Uint8Array]'
 }
 
-/** Accepts an object, or a Map whose keys are strings. A Set or a Date has no keys, and would be written as an empty map. */
+/** Accepts an object, or a Map with string keys. Rejects a Set or a Date, which would be written as an empty map. */
 function asDictionary(value: unknown): object | undefined {
   const tag = tagOf(value)
   if (tag === '[object Object]') return value as object

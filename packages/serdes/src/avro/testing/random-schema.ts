@@ -68,7 +68,7 @@ class SchemaGenerator {
     const branches = Array.from({ length: 1 + this.#random.integer(4) }, () => this.#branch(depth - 1))
     if (this.#random.chance(0.6)) {
       branches.push({ kind: 'null', properties: NONE })
-      // With null beside it, a record can contain itself and still end.
+      // A null branch lets a recursive record terminate.
       if (this.#open.length > 0 && this.#random.chance(0.3)) branches.push(this.#random.pick(this.#open))
     }
     return { kind: 'union', branches: distinct(this.#random.shuffled(branches)) }

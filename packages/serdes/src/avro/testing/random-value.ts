@@ -15,7 +15,7 @@ const STRINGS = [
   'z'.repeat(300),
 ]
 const REALS = [0, -0, 0.1, -19.99, 2 ** 53, 1e21, 5e-324, 3.4028234663852886e38, Number.NaN, Number.NEGATIVE_INFINITY]
-/** Below this depth, values end as soon as their type allows it. */
+/** Beyond this depth, values terminate as soon as their type allows. */
 const DEPTH_FULL = 6
 
 /** A zigzag varint, written without the codec under test. */
@@ -27,7 +27,7 @@ export function varint(value: bigint | number): Buffer {
 }
 
 export interface RandomValue {
-  /** In the form that the codec writes: each array and map is one block. */
+  /** The value as the codec writes it, with each array and map in one block. */
   readonly plain: Buffer
   /** The same value in several blocks, some with a negative count and a size. */
   readonly blocked: Buffer

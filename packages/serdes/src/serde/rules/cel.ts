@@ -11,7 +11,7 @@ import { withinLimit } from './time-limit.ts'
 type Variables = Record<string, unknown>
 type Evaluate = (variables: Variables) => unknown
 
-/** Functions that Confluent adds to the language, by the formats that they ask for. */
+/** The functions that Confluent adds to CEL, with the string format that each one tests. */
 const formatTests = {
   isEmail: 'email',
   isHostname: 'hostname',
@@ -32,12 +32,12 @@ const functionsOf = ({ strings, celMethod, CelScalar }: Cel) => [
 ]
 
 /**
- * Such calls run an expression for each item, or make a text many times as long, and one may follow the other. All else takes time by
- * the length of the rule.
+ * Matches CEL calls that loop over items or multiply a string's length, and so need a time limit. Other expressions
+ * take time proportional to their length.
  */
 const mayBeLong = /\.\s*(all|exists|exists_one|existsOne|filter|map|format|join|replace|split)\s*\(/
 
-/** `message` is the value. */
+/** Compiles a CEL rule for whole values. The expression sees the value as `message`. */
 export function celRule(cel: Cel, rule: Rule, place: RulePlace): RuleRun {
   const registry = registryOf(place)
   const evaluate = compile(cel, rule, registry)
@@ -49,7 +49,7 @@ export function celRule(cel: Cel, rule: Rule, place: RulePlace): RuleRun {
   }
 }
 
-/** `value` is the field, and `message` the record that it is in. */
+/** Compiles a CEL rule for fields. The expression sees the field as `value` and its record as `message`. */
 export function celFieldRule(cel: Cel, rule: Rule, place: RulePlace): RuleRun {
   const registry = registryOf(place)
   const evaluate = compile(cel, rule, registry)
@@ -67,7 +67,7 @@ export function celFieldRule(cel: Cel, rule: Rule, place: RulePlace): RuleRun {
   })
 }
 
-/** `guard; expression`: where the guard does not hold, the rule leaves values as they are. */
+/** Compiles `guard; expression`. If the optional guard is false, the rule leaves the value unchanged. */
 function compile(cel: Cel, { expr = '', kind }: Rule, registry: Registry | undefined): Evaluate {
   const environment = cel.celEnv({ funcs: functionsOf(cel), ...(registry !== undefined && { registry }) })
   const evaluator = (text: string): Evaluate => {
@@ -89,7 +89,7 @@ function compile(cel: Cel, { expr = '', kind }: Rule, registry: Registry | undef
   }
 }
 
-/** All messages of the file and of those that it imports. */
+/** Builds a Protobuf registry of the value's file and its imports. Undefined for other formats. */
 function registryOf({ values: { message } }: RulePlace): Registry | undefined {
   if (message === undefined) return undefined
   const files = new Set<DescFile>()
@@ -107,7 +107,7 @@ function reflected(value: unknown, registry: Registry): unknown {
   return reflect(registry.getMessage(message.$typeName)!, message)
 }
 
-/** Whole numbers are others than those with a fraction, for which JavaScript has one type. */
+/** Converts integer fields to bigint, because CEL distinguishes int from double and JavaScript does not. */
 function asCel(value: unknown, type: string): unknown {
   return typeof value === 'number' && (type === 'INT' || type === 'LONG') ? BigInt(value) : value
 }
@@ -117,7 +117,7 @@ function fromCel(cel: Cel, value: unknown): unknown {
   if (cel.isCelUint(value)) return fromCel(cel, value.value)
   if (cel.isCelList(value)) return [...value].map((one) => fromCel(cel, one))
   if (cel.isCelMap(value)) return Object.fromEntries([...value].map(([key, one]) => [String(key), fromCel(cel, one)]))
-  // What Protobuf-ES reflects on.
+  // Unwrap a reflected Protobuf-ES message.
   if (typeof value === 'object' && value !== null && 'message' in value && 'desc' in value) return value.message
   return value
 }

@@ -7,20 +7,20 @@ type AesSiv = Awaited<ReturnType<typeof loadAesSiv>>
 
 const VECTOR_BYTES = 12
 const TAG_BYTES = 16
-/** Tink's form takes nothing beside the data into the tag, but takes it as something that is there. */
+/** Tink passes the associated data as one empty component, which differs from passing none. */
 const NOTHING = new Uint8Array(0)
 
 /**
- * Encrypts with a data encryption key, in Tink's form: for GCM a random vector, the data and a tag; for SIV the vector, which is made
- * of the data, so that the same data always give the same bytes.
+ * Encrypts with a data encryption key in Tink's format. For GCM, that is a random IV, the ciphertext and a tag. For
+ * SIV, the IV is derived from the data, so equal plaintexts give equal ciphertexts.
  */
 export class DataCipher {
   readonly #name: 'aes-128-gcm' | 'aes-256-gcm'
   readonly #key: Uint8Array
-  /** Only for AES256_SIV, which Node does not have. */
+  /** The implementation of AES256_SIV, which Node lacks. Undefined for GCM. */
   readonly #siv: AesSiv | undefined
 
-  /** `material` is the Protobuf message in which Tink keeps a key: its version, which is 0, and then the key itself. */
+  /** Creates a cipher. `material` is Tink's Protobuf key message: its version, which is 0, and the key. */
   static async create(algorithm: Algorithm, material: Uint8Array): Promise<DataCipher> {
     return new DataCipher(algorithm, material, algorithm === 'AES256_SIV' ? await loadAesSiv() : undefined)
   }
@@ -47,7 +47,7 @@ export class DataCipher {
   decrypt(encrypted: Uint8Array): Buffer {
     if (this.#siv) return Buffer.from(this.#siv(this.#key, NOTHING).decrypt(Uint8Array.from(encrypted)))
     const end = encrypted.length - TAG_BYTES
-    if (end < VECTOR_BYTES) throw new TypeError(`${encrypted.length} bytes are too few to have been encrypted`)
+    if (end < VECTOR_BYTES) throw new TypeError(`${encrypted.length} bytes are too few for a ciphertext`)
     const decipher = createDecipheriv(this.#name, this.#key, encrypted.subarray(0, VECTOR_BYTES))
     decipher.setAuthTag(encrypted.subarray(end))
     return Buffer.concat([decipher.update(encrypted.subarray(VECTOR_BYTES, end)), decipher.final()])

@@ -7,10 +7,10 @@ const kek = (kmsType: string, kmsKeyId: string) => {
   return { name: 'main', kmsType, kmsKeyId, kmsProps: {}, shared: false, isDeleted: false }
 }
 const material = Buffer.from('the key')
-/** What the services of these tests do to a key. */
+/** The fake encryption of the services in these tests. */
 const reversed = (bytes: Uint8Array) => Uint8Array.from(bytes).reverse()
 
-it('asks AWS, in the region of the key', async () => {
+it('calls AWS in the region of the key', async () => {
   const arn = 'arn:aws:kms:eu-west-1:123456789012:key/abc'
   const asked: unknown[] = []
   const keys = awsKeys((region) => ({
@@ -27,7 +27,7 @@ it('asks AWS, in the region of the key', async () => {
   await expect(silent.encrypt(kek('aws-kms', arn), material)).rejects.toThrow('answered without the key')
 })
 
-it('asks Azure and Google', async () => {
+it('calls Azure and Google', async () => {
   const azure = azureKeys((id) => ({
     encrypt: async (algorithm, plaintext) => ({
       result: Buffer.concat([Buffer.from(`${id} ${algorithm} `), plaintext]),
@@ -45,7 +45,7 @@ it('asks Azure and Google', async () => {
   expect(await google.decrypt(kek('gcp-kms', 'k'), encrypted)).toEqual(material)
 })
 
-it('asks Vault, and hands its token to no other address', async () => {
+it('calls Vault, and sends its token to no other address', async () => {
   const server = createServer(async (request, response) => {
     const body = JSON.parse(Buffer.concat(await request.toArray()).toString()) as Record<string, string>
     if (request.headers['x-vault-token'] !== 'hush') response.writeHead(403).end('{"errors":["permission denied"]}')
@@ -106,7 +106,7 @@ it('encrypts with a Google key version, and decrypts with its key', async () => 
   expect(String(await google.decrypt(version, material))).toBe(key)
 })
 
-it('uses the mount in a Vault key id, and still opens data keys of the default mount', async () => {
+it('uses the mount in a Vault key id, and still decrypts data keys of the default mount', async () => {
   const server = createServer(async (request, response) => {
     const { plaintext, ciphertext } = JSON.parse(Buffer.concat(await request.toArray()).toString())
     const [, mount, verb] = /^\/v1\/(.+)\/(\w+)\/orders$/.exec(request.url!)!

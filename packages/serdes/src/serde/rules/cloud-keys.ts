@@ -1,13 +1,18 @@
 import { HttpForwarder } from '@ottla/platform/node'
 import type { KeyService } from '../../keys/key-service.ts'
 
-/** A `KMS` of `@aws-sdk/client-kms`, as far as it is needed. */
+/** The methods of `KMS` from `@aws-sdk/client-kms` that `awsKeys` uses. */
 export interface AwsKms {
+  /** Encrypts a data key with a KMS key. */
   encrypt(request: { KeyId: string; Plaintext: Uint8Array }): Promise<{ CiphertextBlob?: Uint8Array | undefined }>
+  /** Decrypts a data key with a KMS key. */
   decrypt(request: { KeyId: string; CiphertextBlob: Uint8Array }): Promise<{ Plaintext?: Uint8Array | undefined }>
 }
 
-/** For keys of type `aws-kms`. `client` may be a function of the region, where keys are in several. */
+/**
+ * Creates the key service for keys of type `aws-kms`. If keys are in several regions, pass a function that returns the
+ * client of a region.
+ */
 export function awsKeys(client: AwsKms | ((region: string) => AwsKms)): KeyService {
   const clientOf = (id: string) => (typeof client === 'function' ? client(id.split(':')[3] ?? '') : client)
   return {
@@ -20,9 +25,11 @@ export function awsKeys(client: AwsKms | ((region: string) => AwsKms)): KeyServi
   }
 }
 
-/** A `CryptographyClient` of `@azure/keyvault-keys`, as far as it is needed. */
+/** The methods of `CryptographyClient` from `@azure/keyvault-keys` that `azureKeys` uses. */
 export interface AzureKey {
+  /** Encrypts a data key with this Key Vault key. */
   encrypt(algorithm: 'RSA-OAEP-256', plaintext: Uint8Array): Promise<{ result: Uint8Array; keyID?: string | undefined }>
+  /** Decrypts a data key with this Key Vault key. */
   decrypt(algorithm: 'RSA-OAEP-256', ciphertext: Uint8Array): Promise<{ result: Uint8Array }>
 }
 
@@ -31,11 +38,11 @@ const AZURE_PREFIX = 'azure:v1:'
 const AZURE_VERSION_LENGTH = 32
 
 /**
- * For keys of type `azure-kms`. Azure's ciphertext does not name the key version that made it, so a rotation makes it unreadable.
- * If the `kmsProps` of the key have `encrypt.azure.key.version.save`, it is stored as `azure:v1:VERSION:CIPHERTEXT`.
+ * Creates the key service for keys of type `azure-kms`. `keyOf` returns the client for a key id, such as `new
+ * CryptographyClient(id, credential)`.
  *
- * @example
- * azureKeys((id) => new CryptographyClient(id, credential))
+ * Azure's ciphertext does not identify the key version, so a rotation makes it unreadable. If the key's `kmsProps`
+ * enable `encrypt.azure.key.version.save`, it is stored as `azure:v1:VERSION:CIPHERTEXT`.
  */
 export function azureKeys(keyOf: (id: string) => AzureKey): KeyService {
   return {
@@ -49,13 +56,13 @@ export function azureKeys(keyOf: (id: string) => AzureKey): KeyService {
       }
       return Buffer.concat([Buffer.from(`${AZURE_PREFIX}${version}:`), result])
     },
-    // Both forms are read, whatever the setting is now.
+    // Both ciphertext formats are accepted, whatever the current setting is.
     async decrypt({ kmsKeyId }, encrypted) {
       const headerBytes = AZURE_PREFIX.length + AZURE_VERSION_LENGTH + 1
       const header = Buffer.from(encrypted.subarray(0, headerBytes)).toString('latin1')
       if (!header.startsWith(AZURE_PREFIX)) return (await keyOf(kmsKeyId).decrypt('RSA-OAEP-256', encrypted)).result
       const version = header.slice(AZURE_PREFIX.length, -1)
-      // The version becomes part of a URL.
+      // Validate the version, because it becomes part of a URL.
       if (!isAzureVersion(version) || !header.endsWith(':')) {
         throw new Error(`the encrypted key starts with ${AZURE_PREFIX}, but no valid key version follows`)
       }
@@ -75,19 +82,21 @@ function isAzureVersion(version: string): boolean {
   return version.length === AZURE_VERSION_LENGTH && /^[\da-f]+$/i.test(version)
 }
 
-/** A `KeyManagementServiceClient` of `@google-cloud/kms`, as far as it is needed. */
+/** The methods of `KeyManagementServiceClient` from `@google-cloud/kms` that `googleKeys` uses. */
 export interface GoogleKms {
+  /** Encrypts a data key with the named key. */
   encrypt(request: {
     name: string
     plaintext: Uint8Array
   }): Promise<[{ ciphertext?: Uint8Array | string | null }, ...unknown[]]>
+  /** Decrypts a data key with the named key. */
   decrypt(request: {
     name: string
     ciphertext: Uint8Array
   }): Promise<[{ plaintext?: Uint8Array | string | null }, ...unknown[]]>
 }
 
-/** For keys of type `gcp-kms`. */
+/** Creates the key service for keys of type `gcp-kms`. */
 export function googleKeys(client: GoogleKms): KeyService {
   return {
     encrypt: async ({ kmsKeyId: name }, plaintext) => given((await client.encrypt({ name, plaintext }))[0].ciphertext),
@@ -99,8 +108,9 @@ export function googleKeys(client: GoogleKms): KeyService {
   }
 }
 
+/** Options of `vaultKeys`. */
 export interface VaultOptions {
-  /** Where Vault is. Keys elsewhere are refused: a schema names them, and they would be handed the token. */
+  /** The URL of Vault. Key ids at any other origin are rejected, because a schema could use one to obtain the token. */
   readonly url: string
   readonly token: string
   readonly namespace?: string
@@ -108,7 +118,10 @@ export interface VaultOptions {
 
 const DEFAULT_MOUNT = 'transit'
 
-/** For keys of type `hcvault`, in a transit engine of HashiCorp's Vault. A key id is `https://VAULT/MOUNT/keys/NAME`. */
+/**
+ * Creates the key service for keys of type `hcvault`, in a transit engine of HashiCorp Vault. A key id is
+ * `https://VAULT/MOUNT/keys/NAME`.
+ */
 export function vaultKeys({ url, token, namespace }: VaultOptions): KeyService {
   const http = new HttpForwarder({ timeoutMs: 10_000 })
   const { origin } = new URL(url)
@@ -144,7 +157,7 @@ export function vaultKeys({ url, token, namespace }: VaultOptions): KeyService {
       const [key, ciphertext] = [parseId(kmsKeyId), Buffer.from(encrypted).toString()]
       const plaintext = await ask('decrypt', key, ciphertext).catch((error: Error) => {
         if (key.mount === DEFAULT_MOUNT || !isRejected(error)) throw error
-        // Data keys exist that were wrapped in the default mount, whichever mount their key id names.
+        // Some existing data keys were encrypted in the default mount, whichever mount their key id names.
         return ask('decrypt', { ...key, mount: DEFAULT_MOUNT }, ciphertext).catch((second: Error) => {
           throw isRejected(second) ? error : second
         })

@@ -16,10 +16,10 @@ export interface DataKeysOptions {
   readonly subject: string
   readonly algorithm: Algorithm
   readonly kekName: string
-  /** Where the key is that encrypts the others; the registry may know it. */
+  /** The KMS of the key encryption key. Needed only if the registry does not know that key yet. */
   readonly kmsType: string | undefined
   readonly kmsKeyId: string | undefined
-  /** How long one key encrypts; 0 for ever. */
+  /** How long a data key is used for encryption before it is rotated. 0 means never. */
   readonly expiryDays: number
 }
 
@@ -28,7 +28,7 @@ export interface DataKey {
   readonly cipher: DataCipher
 }
 
-/** As the registry answers. */
+/** A data encryption key as the registry returns it. */
 interface Dek {
   readonly version?: number
   readonly encryptedKeyMaterial?: string
@@ -42,11 +42,14 @@ type Kek = Pick<KeyEncryptionKey, 'name' | 'kmsType' | 'kmsKeyId' | 'shared'> & 
 
 const VERSIONS_MAX = 1000
 const DAY_MS = 24 * 60 * 60 * 1000
-/** Writers ask so often whether another key is the newest one by now. */
+/** How often writers check for a newer data key. */
 const NEWEST_TTL_MS = 60_000
 const LATEST = -1
 
-/** The keys that the data of a subject are encrypted with. The registry keeps them as another key has encrypted them. */
+/**
+ * Fetches and creates the data encryption keys of a subject. The registry stores them encrypted with a key encryption
+ * key.
+ */
 export class DataKeys {
   readonly #options: DataKeysOptions
   readonly #written: Lookups<'newest', DataKey>
@@ -60,7 +63,7 @@ export class DataKeys {
     this.#written = new Lookups({ ...common, ...(expiryDays > 0 && { ttlMs: NEWEST_TTL_MS }) })
   }
 
-  /** The key of a version, or the one to write with; `undefined` before it was fetched. */
+  /** Returns the cached key of a version, or the current key for writing if `version` is undefined. */
   known(version: number | undefined): DataKey | undefined {
     return version === undefined ? this.#written.known('newest') : this.#read.known(version)
   }
@@ -135,7 +138,7 @@ export class DataKeys {
     return { version, cipher: await DataCipher.create(this.#options.algorithm, material) }
   }
 
-  /** Other keys of the service may stand in where the first cannot be used, such as copies in other regions. */
+  /** Calls the KMS, falling back to alternate key ids, such as replicas in other regions. */
   async #use(kek: Kek, run: (service: KeyService, key: KeyEncryptionKey) => Promise<Uint8Array>): Promise<Uint8Array> {
     const { kmsType, kmsKeyId, kmsProps = {} } = kek
     const service = this.#options.services[kmsType]
@@ -164,7 +167,7 @@ async function found<T>(asked: Promise<T>): Promise<T | undefined> {
   }
 }
 
-/** Another program may have made the same key meanwhile, and all have to take that one. */
+/** Creates a key, or fetches it if another client has created it first, so that all use the same one. */
 async function createOrFind<T>(create: () => Promise<T>, find: () => Promise<T | undefined>): Promise<T> {
   try {
     return await create()

@@ -16,11 +16,14 @@ interface Letter {
   readonly headers: { readonly key: string; readonly value: Uint8Array | string | null }[]
 }
 
-/** Confluent's form: the record with why it failed in its headers. What was read is written as it came, and a value as JSON. */
+/**
+ * Builds a dead letter in Confluent's format, with the failure in its headers. Consumed bytes are kept as they are; a
+ * value being produced is written as JSON.
+ */
 export function deadLetterOf(letter: DeadLetter): Letter {
   const { rule, place, record, reason } = letter
   const { original, headers } = record
-  const bytes = original instanceof Uint8Array ? original : Buffer.from(textOf(redacted(letter)))
+  const bytes = original instanceof Uint8Array ? original : Buffer.from(toJson(redacted(letter)))
   const added = {
     '__rule.name': rule.name,
     '__rule.mode': place.mode,
@@ -34,7 +37,7 @@ export function deadLetterOf(letter: DeadLetter): Letter {
   }
 }
 
-/** What other rules would have encrypted does not go out as it is. */
+/** Redacts the data that encryption rules would have protected. */
 function redacted({ place, record: { original } }: DeadLetter): unknown {
   const { schema } = place
   const rules = schema.ruleSet?.domainRules?.filter(({ type }) => type === 'ENCRYPT') ?? []
@@ -48,6 +51,6 @@ function redacted({ place, record: { original } }: DeadLetter): unknown {
   })
 }
 
-function textOf(value: unknown): string {
+function toJson(value: unknown): string {
   return JSON.stringify(value, (_key, one) => (typeof one === 'bigint' ? String(one) : one))
 }

@@ -5,21 +5,24 @@ import { LocalKeyService } from '../../keys/key-service.ts'
 import { type DataKey, DataKeys } from './data-keys.ts'
 import { forFields } from './field-rule.ts'
 import { parameterOf, RuleError, type RulePlace, type RuleRun } from './rule-context.ts'
-import type { RuleNeeds } from './rule-options.ts'
+import type { RuleDependencies } from './rule-options.ts'
 
 const VERSION_BYTES = 5
 
-/** Encrypts the fields that have one of the rule's tags, and decrypts them on the way back. Text becomes base64. */
-export function encryptFields(world: RuleNeeds): (rule: Rule, place: RulePlace) => RuleRun {
+/**
+ * Creates the ENCRYPT rule, which encrypts tagged fields on write and decrypts them on read. Encrypted strings are
+ * Base64.
+ */
+export function encryptFields(runtime: RuleDependencies): (rule: Rule, place: RulePlace) => RuleRun {
   return (rule, place) => {
-    const crypt = new Crypt(world, rule, place)
+    const crypt = new Crypt(runtime, rule, place)
     return crypt.whenKnown(
       forFields(rule, place, (value, { type, fullName }) => {
         if (type === 'BYTES') return crypt.run(value as Uint8Array)
         if (type !== 'STRING') {
-          // Readers without the key see what is no text as it is.
+          // Other types are never encrypted, so they are read unchanged.
           if (place.mode === 'READ') return value
-          throw new RuleError(`${fullName} is of type ${type}; texts and bytes can be encrypted`)
+          throw new RuleError(`${fullName} is of type ${type}; only strings and bytes can be encrypted`)
         }
         const text = value as string
         return place.mode === 'WRITE'
@@ -30,15 +33,15 @@ export function encryptFields(world: RuleNeeds): (rule: Rule, place: RulePlace) 
   }
 }
 
-/** Encrypts all bytes of a key or a value. */
-export function encryptPayload(world: RuleNeeds): (rule: Rule, place: RulePlace) => RuleRun {
+/** Creates the ENCRYPT_PAYLOAD rule, which encrypts a whole serialized key or value. */
+export function encryptPayload(runtime: RuleDependencies): (rule: Rule, place: RulePlace) => RuleRun {
   return (rule, place) => {
-    const crypt = new Crypt(world, rule, place)
+    const crypt = new Crypt(runtime, rule, place)
     return crypt.whenKnown((bytes) => crypt.run(bytes as Uint8Array))
   }
 }
 
-/** Thrown in the midst of a value, whose other fields are then done again. */
+/** Thrown when a field needs a key that is not cached. The key is fetched and the whole value is processed again. */
 class KeyNeeded extends Error {
   readonly version: number | undefined
 
@@ -51,11 +54,11 @@ class KeyNeeded extends Error {
 class Crypt {
   readonly #keys: DataKeys
   readonly #isWriting: boolean
-  /** Whether keys change, so that the version of the key stands before the data: 00 and four bytes. */
+  /** True if keys rotate. Each ciphertext is then prefixed with a zero byte and the four-byte key version. */
   readonly #hasVersions: boolean
   readonly #random = new NodeRandom()
 
-  constructor({ registry, options }: RuleNeeds, rule: Rule, place: RulePlace) {
+  constructor({ registry, options }: RuleDependencies, rule: Rule, place: RulePlace) {
     const parameter = (name: string) => parameterOf(rule, place, `encrypt.${name}`)
     const [kekName, given = 'AES256_GCM'] = [parameter('kek.name'), parameter('dek.algorithm')]
     const algorithm = algorithms.find((one) => one === given)
@@ -96,7 +99,7 @@ class Crypt {
     return this.#known(version).cipher.decrypt(data.subarray(VERSION_BYTES))
   }
 
-  /** Fetches each key that a value turns out to need. */
+  /** Wraps a rule so that it fetches each missing key and runs again. */
   whenKnown(run: RuleRun): RuleRun {
     return async (value) => {
       for (;;) {

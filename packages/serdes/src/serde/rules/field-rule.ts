@@ -2,7 +2,7 @@ import type { Rule } from '../../data-contract.ts'
 import type { Field } from './field.ts'
 import { fieldsOf, type RulePlace, type RuleRun } from './rule-context.ts'
 
-/** Runs a rule for each field that has one of its tags, or for all where it names none. */
+/** Applies a rule to each field that has one of its tags, or to all fields if it has no tags. */
 export function forFields(rule: Rule, place: RulePlace, change: (value: unknown, field: Field) => unknown): RuleRun {
   const wanted = rule.tags ?? []
   const map = fieldsOf(place)

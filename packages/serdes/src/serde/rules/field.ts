@@ -1,25 +1,25 @@
-/** Confluent's names for the types of fields, which rules can ask for. */
+/** Confluent's names for field types, as rules see them. */
 export type FieldType =
   | ('RECORD' | 'ENUM' | 'ARRAY' | 'MAP' | 'FIXED' | 'STRING' | 'BYTES')
   | ('INT' | 'LONG' | 'FLOAT' | 'DOUBLE' | 'BOOLEAN' | 'NULL')
 
-/** A field that has no fields itself, or an item of it. */
+/** A leaf field, or one item of an array or map field. */
 export interface Field {
-  /** With the record or message that it is in: `shop.Order.email`; `$.email` in JSON. */
+  /** The name including the enclosing record or message: `shop.Order.email`, or `$.email` in JSON. */
   readonly fullName: string
   readonly name: string
   readonly type: FieldType
   readonly tags: ReadonlySet<string>
-  /** The record or message that it is in. */
+  /** The record or message that contains the field. */
   readonly message: unknown
 }
 
 export type Visit = (value: unknown, field: Field) => unknown
 
-/** Gives a copy of a value with what `visit` makes of each field that has no fields itself. Nothing is nothing: it is not visited. */
+/** Returns a copy of a value in which `visit` has transformed each leaf field. Null and undefined are not visited. */
 export type FieldMap = (value: unknown, visit: Visit) => unknown
 
-/** Tags that the metadata of a schema give to fields by their full names, with `*` for one name and `**` for several. */
+/** The tags that a schema's metadata assign by full field name. In a pattern, `*` matches one name and `**` several. */
 export class MetadataTags {
   readonly #patterns: (readonly [pattern: string, tags: readonly string[]])[]
   readonly #known = new Map<string, ReadonlySet<string>>()
@@ -28,7 +28,7 @@ export class MetadataTags {
     this.#patterns = Object.entries(tags)
   }
 
-  /** Together with those that the schema itself gives to the field. */
+  /** Returns the metadata tags of a field together with its inline tags. */
   of(fullName: string, own: Iterable<string> = []): ReadonlySet<string> {
     let tags = this.#known.get(fullName)
     if (tags === undefined) {
@@ -40,7 +40,7 @@ export class MetadataTags {
   }
 }
 
-/** Takes all ways at once, so that no pattern takes long. */
+/** Matches a wildcard pattern by tracking all positions at once, so that no pattern causes backtracking. */
 function matches(pattern: string, name: string): boolean {
   let places = new Set([0])
   for (const token of pattern.match(/\*\*(?:\.?\*+)*|./gs) ?? []) {

@@ -6,7 +6,7 @@ import { RULE_MS_MAX, withinLimit } from './time-limit.ts'
 const DEPTH_MAX = 500
 const ITEMS_MAX = 1_000_000
 
-/** The value is the input, and the result the new value. */
+/** Compiles a JSONata rule. The expression's input is the value, and its result replaces the value. */
 export function jsonataRule(compile: typeof jsonata, { expr = '$' }: Rule): RuleRun {
   const options = { timeout: RULE_MS_MAX, stack: DEPTH_MAX, sequence: ITEMS_MAX, RegexEngine: BoundedRegex }
   let expression: jsonata.Expression
@@ -24,20 +24,23 @@ export function jsonataRule(compile: typeof jsonata, { expr = '$' }: Rule): Rule
   }
 }
 
-/** The library looks at its clock between two steps alone, and one match may take for ever. */
+/**
+ * A regular expression with a time limit. JSONata checks its timeout only between steps, and one match could run
+ * forever.
+ */
 class BoundedRegex extends RegExp {
   override exec(text: string): RegExpExecArray | null {
     return withinLimit(() => super.exec(text))
   }
 }
 
-/** It throws objects that are not errors. */
+/** Converts what JSONata throws, which is not an `Error`. */
 function failure(thrown: unknown): RuleError {
   const { message, code } = Object(thrown) as { message?: string; code?: string }
   return new RuleError(message ?? code ?? String(thrown), { cause: thrown })
 }
 
-/** Its arrays have properties of their own beside their items. */
+/** Strips the extra properties that JSONata adds to its result arrays. */
 function plain(value: unknown): unknown {
   if (Array.isArray(value)) return Array.from(value, plain)
   if (typeof value !== 'object' || value === null || Object.getPrototypeOf(value) !== Object.prototype) return value

@@ -7,7 +7,7 @@ import { expect, it, onTestFinished } from 'vitest'
 
 const PROGRAM = `
   import { RuleList } from './rule-list.ts'
-  import { RuleWorld } from './rule-world.ts'
+  import { RuleWorld } from './rule-runtime.ts'
   for (const type of ['CEL', 'JSONATA']) {
     const rule = { name: 'check', type, mode: 'WRITE', kind: 'TRANSFORM', expr: '1', onFailure: 'NONE' }
     const place = { schema: { ruleSet: { domainRules: [rule] } }, mode: 'WRITE', subject: 'orders-value', values: {} }
@@ -15,7 +15,7 @@ const PROGRAM = `
     await rules.run({}, { headers: [] }).catch((error) => console.log(error.isTransient, error.message))
   }`
 
-/** The optional peers stay out of the bundle. A static import of one would then end the program at its start. */
+/** The optional peer dependencies, which are left out of the bundle. A static import of one would crash at startup. */
 const peers = ['@bufbuild/cel', '@noble/ciphers', 'jsonata']
 
 it('bundles without the optional libraries, and names the one that a rule needs', async () => {

@@ -1,7 +1,13 @@
-/** The optional peers. Each `import()` has its own `catch`, which is how bundlers know that the package may be absent. */
+/**
+ * Loads the optional peer dependencies. Each `import()` has its own `catch`, which tells bundlers that the package may
+ * be absent.
+ */
 import { TransientError } from '@ottla/platform'
 
-/** It counts as an outage rather than as bad data, so that no record is skipped or written without its rule. */
+/**
+ * An optional package is not installed. This counts as an outage rather than bad data, so that no record is skipped or
+ * written without its rule.
+ */
 export class MissingLibraryError extends TransientError {}
 
 function missing(name: string, purpose: string): (cause: unknown) => never {

@@ -3,7 +3,7 @@ import type { RecordHeader } from '@ottla/protocol/record'
 import type { Rule, RuleSet } from '../../data-contract.ts'
 import { MissingLibraryError } from './optional-libraries.ts'
 import { type FailedRecord, RuleError, type RuleMode, type RulePlace, type RuleRun } from './rule-context.ts'
-import type { RuleWorld } from './rule-world.ts'
+import type { RuleRuntime } from './rule-runtime.ts'
 
 export type RuleListName = 'migrationRules' | 'domainRules' | 'encodingRules'
 
@@ -12,28 +12,28 @@ interface Prepared {
   readonly run: () => Promise<RuleRun>
 }
 
-/** Rules of one schema, in the order in which they run on one way of the data. */
+/** The rules of one schema for one phase, in execution order. */
 export class RuleList {
   readonly #prepared: readonly Prepared[]
   readonly #place: RulePlace
-  readonly #world: RuleWorld
+  readonly #runtime: RuleRuntime
 
-  /** Gives none where no rule runs, so that records need not wait for anything. */
-  static of(name: RuleListName, place: RulePlace, world: RuleWorld): RuleList | undefined {
+  /** Returns undefined if no rule applies, so that records need no promise. */
+  static of(name: RuleListName, place: RulePlace, runtime: RuleRuntime): RuleList | undefined {
     const rules = rulesFor(place.schema.ruleSet, name, place.mode)
-    return rules.length === 0 ? undefined : new RuleList(rules, place, world)
+    return rules.length === 0 ? undefined : new RuleList(rules, place, runtime)
   }
 
-  private constructor(rules: readonly Rule[], place: RulePlace, world: RuleWorld) {
+  private constructor(rules: readonly Rule[], place: RulePlace, runtime: RuleRuntime) {
     this.#place = place
-    this.#world = world
-    this.#prepared = rules.map((rule) => ({ rule, run: world.prepare(rule, place) }))
+    this.#runtime = runtime
+    this.#prepared = rules.map((rule) => ({ rule, run: runtime.prepare(rule, place) }))
   }
 
   async run(given: unknown, record: FailedRecord): Promise<unknown> {
     let value = given
     for (const { rule, run } of this.#prepared) {
-      // A dead letter that is tried again would fail by the same rule again.
+      // Skip the rule that made this record a dead letter; on replay it would fail again.
       if (nameIn(record.headers) === rule.name) continue
       let error: unknown
       try {
@@ -42,7 +42,7 @@ export class RuleList {
           if (result === false) throw new RuleError(rule.doc ?? `${rule.expr ?? 'the condition'} does not hold`)
         } else value = result
       } catch (thrown) {
-        // The rule has not run, so its action for a failure does not apply.
+        // The rule has not run, so its failure action does not apply.
         if (thrown instanceof MissingLibraryError) throw thrown
         error = thrown
       }
@@ -58,19 +58,18 @@ export class RuleList {
     { rule, error, record }: { rule: Rule; error: unknown; record: FailedRecord },
   ): Promise<void> {
     if (action === 'NONE') return
-    // What ends a rule that takes too long is no Error of this realm.
-    const { message: reason = 'it gives nothing' } = Object(error) as { readonly message?: string }
+    // The timeout error comes from another realm, so `instanceof Error` would fail.
+    const { message: reason = 'it returned no value' } = Object(error) as { readonly message?: string }
     const failure = new RuleError(`rule ${rule.name} of ${this.#place.subject}: ${reason}`, { cause: error })
     // The record is retried after an outage, so it is not a dead letter.
     if (isTransientFailure(error)) throw failure
-    if (action === 'DLQ') await this.#world.writeDeadLetter({ rule, place: this.#place, record, reason })
-    else if (action !== 'ERROR')
-      throw new RuleError(`rule ${rule.name} asks for the action ${action}, which there is not`)
+    if (action === 'DLQ') await this.#runtime.writeDeadLetter({ rule, place: this.#place, record, reason })
+    else if (action !== 'ERROR') throw new RuleError(`rule ${rule.name} has the unknown action ${action}`)
     throw failure
   }
 }
 
-/** Those of a mode, and those of both ways. Readers undo last what writers did last. */
+/** Selects the enabled rules for a mode, including two-way rules. Reads and downgrades run them in reverse order. */
 function rulesFor(ruleSet: RuleSet | undefined, name: RuleListName, mode: RuleMode): readonly Rule[] {
   const { enableAt = 'ALL' } = ruleSet ?? {}
   if (enableAt !== 'ALL' && enableAt !== 'CLIENT') return []
@@ -79,7 +78,7 @@ function rulesFor(ruleSet: RuleSet | undefined, name: RuleListName, mode: RuleMo
   return mode === 'READ' || mode === 'DOWNGRADE' ? rules.reverse() : rules
 }
 
-/** Rules of both ways may name an action for each: `ERROR,NONE`. */
+/** Selects the action for a mode. Two-way rules may have one for each direction: `ERROR,NONE`. */
 function actionOf(given: string | undefined, mode: RuleMode): string | undefined {
   const [first, second = first] = (given ?? '').split(',').map((one) => one.trim())
   return (mode === 'WRITE' || mode === 'UPGRADE' ? first : second) || undefined

@@ -2,20 +2,20 @@ import type { Producer } from '@ottla/client'
 import type { KeyService } from '../../keys/key-service.ts'
 import type { RegistryClient } from '../registry-client.ts'
 
-/** What rules need of the program. */
+/** The services that data contract rules need from the application. */
 export interface RuleOptions {
-  /** What has the keys that encrypt, by the `kmsType` of a key. Those of `local-kms` are there without being named. */
+  /** The key management services for encryption rules, by `kmsType`. `local-kms` is built in. */
   readonly keyServices?: Readonly<Record<string, KeyService>>
-  /** The secret of `local-kms`, where its keys do not have it. */
+  /** The secret of `local-kms`, for keys that do not have one in their `kmsProps`. */
   readonly secret?: string
-  /** Writes records that fail by a rule with the action `DLQ`. */
+  /** The producer for records that fail a rule whose action is `DLQ`. */
   readonly producer?: Pick<Producer, 'send'>
-  /** Where to; otherwise the rule says it, as `dlq.topic`. */
+  /** The dead letter topic. The default is the rule's `dlq.topic` parameter. */
   readonly deadLetterTopic?: string
 }
 
-/** What runs a rule may ask for. */
-export interface RuleNeeds {
+/** The dependencies available to rule implementations. */
+export interface RuleDependencies {
   readonly registry: RegistryClient
   readonly options: RuleOptions
 }

@@ -2,14 +2,14 @@ import type { Values } from '../format.ts'
 import { type RegistryClient, RegistryClientError, type StoredSchema } from '../registry-client.ts'
 import type { RuleMode, RulePlace } from './rule-context.ts'
 import { RuleList } from './rule-list.ts'
-import type { RuleWorld } from './rule-world.ts'
+import type { RuleRuntime } from './rule-runtime.ts'
 
 type Place = Omit<RulePlace, 'mode' | 'schema' | 'values'>
 
 export interface WriteRules {
-  /** For values, before they are bytes. */
+  /** The rules that run on values, before serialization or after deserialization. */
   readonly domain: RuleList | undefined
-  /** For bytes. */
+  /** The rules that run on the serialized bytes. */
   readonly encoding: RuleList | undefined
 }
 
@@ -17,45 +17,47 @@ export function writeRulesOf(
   schema: StoredSchema,
   place: Place,
   values: Values,
-  world: RuleWorld,
+  runtime: RuleRuntime,
 ): WriteRules | undefined {
   const at: RulePlace = { ...place, values, schema, mode: 'WRITE' }
-  const rules = { domain: RuleList.of('domainRules', at, world), encoding: RuleList.of('encodingRules', at, world) }
+  const rules = { domain: RuleList.of('domainRules', at, runtime), encoding: RuleList.of('encodingRules', at, runtime) }
   return rules.domain === undefined && rules.encoding === undefined ? undefined : rules
 }
 
 export interface ReadRules extends WriteRules {
-  /** From the version that was written to the one that is read, one after the other. */
+  /** The migration rules from the writer's version to the reader's, in order. */
   readonly migrations: readonly RuleList[]
 }
 
-/** `target` is the schema as which values are read, where that is another one than `written`. */
+/** Collects the rules for reading. `target` is the reader's schema, if it differs from `written`. */
 export function readRulesOf(
   { written, target = written }: { readonly written: StoredSchema; readonly target?: StoredSchema | undefined },
   place: Place,
   {
     values,
     migrations,
-    world,
-  }: { readonly values: Values; readonly migrations: readonly RuleList[]; readonly world: RuleWorld },
+    runtime,
+  }: { readonly values: Values; readonly migrations: readonly RuleList[]; readonly runtime: RuleRuntime },
 ): ReadRules | undefined {
   const at = { ...place, values, mode: 'READ' } as const
-  const domain = RuleList.of('domainRules', { ...at, schema: target }, world)
-  const encoding = RuleList.of('encodingRules', { ...at, schema: written }, world)
+  const domain = RuleList.of('domainRules', { ...at, schema: target }, runtime)
+  const encoding = RuleList.of('encodingRules', { ...at, schema: written }, runtime)
   const isNone = domain === undefined && encoding === undefined && migrations.length === 0
   return isNone ? undefined : { domain, encoding, migrations }
 }
 
-/** Migrations are for values between two schemas, whose fields neither of them knows. */
+/** Migration rules see only whole values, because intermediate values match neither schema. */
 const whole: Values = { fields: () => (value) => value }
 
-/** The rules of all versions between two of a subject: up to the newer one, or back from it. */
+/**
+ * Collects the migration rules of all versions between the writer's and the reader's, for an upgrade or a downgrade.
+ */
 export async function migrationsOf(
   { written, target }: { readonly written: StoredSchema; readonly target: StoredSchema },
   place: Place,
-  world: RuleWorld,
+  runtime: RuleRuntime,
 ): Promise<readonly RuleList[]> {
-  const { registry } = world
+  const { registry } = runtime
   const { subject } = place
   const from = written.version ?? (await registry.lookUp(subject, written, { deleted: true })).version ?? 0
   const to = target.version ?? 0
@@ -64,13 +66,13 @@ export async function migrationsOf(
   const found: RuleList[] = []
   for (const version of mode === 'UPGRADE' ? versions : versions.reverse()) {
     const schema = await versionOf(registry, subject, version)
-    const rules = schema && RuleList.of('migrationRules', { ...place, values: whole, schema, mode }, world)
+    const rules = schema && RuleList.of('migrationRules', { ...place, values: whole, schema, mode }, runtime)
     if (rules !== undefined) found.push(rules)
   }
   return found
 }
 
-/** What was deleted for good has no rules any more. */
+/** Fetches a version of a subject. A permanently deleted version yields undefined, and so no rules. */
 async function versionOf(
   registry: RegistryClient,
   subject: string,

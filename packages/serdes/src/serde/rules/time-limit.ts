@@ -1,12 +1,15 @@
 import { createContext, Script } from 'node:vm'
 
-/** Rules come from every client that may register a schema. One that runs for longer than this is ended, and the record fails. */
+/**
+ * The time limit of a rule, which any client that may register schemas can supply. A rule that exceeds it fails the
+ * record.
+ */
 export const RULE_MS_MAX = 1000
 
 const context = createContext({ run: undefined })
 const script = new Script('run()')
 
-/** Ends what does not come to an end by itself, as a timer cannot: nothing else runs meanwhile. */
+/** Runs synchronous code with a time limit. A timer could not interrupt it, because it blocks the event loop. */
 export function withinLimit<T>(run: () => T): T {
   context.run = run
   return script.runInContext(context, { timeout: RULE_MS_MAX }) as T

@@ -4,18 +4,18 @@ import type { RegistryClient } from '../registry-client.ts'
 import type { DeadLetter } from './dead-letter.ts'
 import { loadCel, loadJsonata } from './optional-libraries.ts'
 import { parameterOf, RuleError, type RuleFactory, type RulePlace, type RuleRun } from './rule-context.ts'
-import type { RuleNeeds, RuleOptions } from './rule-options.ts'
+import type { RuleDependencies, RuleOptions } from './rule-options.ts'
 
-/** Each language is loaded when a rule asks for it. */
-const factories: Readonly<Record<string, (world: RuleWorld) => Promise<RuleFactory>>> = {
+/** The rule implementations by type. Each is imported when a rule first needs it. */
+const factories: Readonly<Record<string, (runtime: RuleRuntime) => Promise<RuleFactory>>> = {
   CEL: async () => (await import('./cel.ts')).celRule.bind(undefined, await loadCel()),
   CEL_FIELD: async () => (await import('./cel.ts')).celFieldRule.bind(undefined, await loadCel()),
-  ENCRYPT: async (world) => (await import('./encryption.ts')).encryptFields(world),
-  ENCRYPT_PAYLOAD: async (world) => (await import('./encryption.ts')).encryptPayload(world),
+  ENCRYPT: async (runtime) => (await import('./encryption.ts')).encryptFields(runtime),
+  ENCRYPT_PAYLOAD: async (runtime) => (await import('./encryption.ts')).encryptPayload(runtime),
   JSONATA: async () => (await import('./jsonata.ts')).jsonataRule.bind(undefined, await loadJsonata()),
 }
 
-export class RuleWorld implements RuleNeeds {
+export class RuleRuntime implements RuleDependencies {
   readonly registry: RegistryClient
   readonly options: RuleOptions
 
@@ -24,7 +24,10 @@ export class RuleWorld implements RuleNeeds {
     this.options = options
   }
 
-  /** What runs a rule; made with the first record, so that a rule which is of no use fails by its own action. */
+  /**
+   * Returns a lazy compiler for a rule. It runs with the first record, so that an invalid rule triggers its own failure
+   * action.
+   */
   prepare(rule: Rule, place: RulePlace): () => Promise<RuleRun> {
     return once(async () => {
       const load = Object.hasOwn(factories, rule.type ?? '') ? factories[rule.type!] : undefined
