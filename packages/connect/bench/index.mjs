@@ -1,4 +1,4 @@
-/** Records per second on one core, with schemas: `pnpm build`, then `pnpm --filter @ottla/connect bench`. */
+/** Measures records per second on one core for JsonConverter and the Cast transform. */
 import { converters, findPlugin, schemas, transformations } from '@ottla/connect'
 
 const schema = schemas.struct(

@@ -1,12 +1,15 @@
 import { shareClass } from './shared-class.ts'
 
-/** What went wrong in a connector, a converter or a transform. */
+/** The base class of errors thrown by connectors, converters and transforms. */
 export class ConnectError extends Error {
   static {
     shareClass(ConnectError, 'ConnectError')
   }
 
-  /** The class that Kafka Connect throws for it: dead letter queues tell it in a header, and their readers know these names. */
+  /**
+   * The name of the equivalent Java exception. Dead letter records carry it in a header, and existing consumers expect
+   * these names.
+   */
   readonly javaClass: string
 
   constructor(message: string, options: ErrorOptions & { readonly javaClass?: string } = {}) {
@@ -17,7 +20,7 @@ export class ConnectError extends Error {
   }
 }
 
-/** The worker tries again after this one. */
+/** A temporary failure. The worker retries the operation that threw it. */
 export class RetriableError extends ConnectError {
   static {
     shareClass(RetriableError, 'RetriableError')
@@ -28,7 +31,7 @@ export class RetriableError extends ConnectError {
   }
 }
 
-/** Data that do not fit their schema, or that a converter or transform cannot take. */
+/** Thrown for data that does not match its schema, or that a converter or transform cannot process. */
 export class DataError extends ConnectError {
   static {
     shareClass(DataError, 'DataError')
@@ -39,7 +42,7 @@ export class DataError extends ConnectError {
   }
 }
 
-/** A schema that cannot be, such as one with two fields of the same name. */
+/** Thrown for an invalid schema, such as a struct with two fields of the same name. */
 export class SchemaError extends DataError {
   static {
     shareClass(SchemaError, 'SchemaError')
@@ -50,7 +53,7 @@ export class SchemaError extends DataError {
   }
 }
 
-/** Settings that are missing or not valid. */
+/** Thrown for missing or invalid settings. */
 export class ConfigError extends ConnectError {
   static {
     shareClass(ConfigError, 'ConfigError')

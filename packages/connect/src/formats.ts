@@ -1,4 +1,4 @@
-/** Parts of the converters and the worker for connectors that read or write formats of their own. */
+/** Converter and worker internals for connectors that read or write their own file formats. */
 
 export type { PatternField } from '@ottla/java-compat/dates'
 export { DAY_MS, monthNames, parseZoneAt as zoneOffsetAt } from '@ottla/java-compat/dates'

@@ -30,14 +30,17 @@ export class JavaPattern {
     this.whole = this.#pattern.whole
   }
 
+  /** Whether the whole string matches. */
   matches(text: string): boolean {
     return this.whole.test(text)
   }
 
+  /** Replaces the first match, using Java's replacement syntax. */
   replaceFirst(text: string, replacement: string): string {
     return withConnectErrors(() => this.#pattern.replaceFirst(text, replacement))
   }
 
+  /** Replaces all matches, using Java's replacement syntax. */
   replaceAll(text: string, replacement: string): string {
     return withConnectErrors(() => this.#pattern.replaceAll(text, replacement))
   }

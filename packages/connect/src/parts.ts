@@ -1,4 +1,4 @@
-/** Parts of the worker that Ottla's own connector packages build on. They are not a stable API. */
+/** Worker internals that Ottla's own connector packages use. They are not a stable API. */
 export { atLeast, notEmpty, oneOf, positiveOrDefault } from './config/checks.ts'
 export { definedEntries, listOf, sameProperties, withPrefix } from './config/properties.ts'
 export { JavaPattern } from './java-formats.ts'

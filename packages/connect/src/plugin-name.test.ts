@@ -3,7 +3,7 @@ import { converters, headerConverters } from './converters/index.ts'
 import { findPlugin } from './plugin-name.ts'
 import { transformations } from './transforms/index.ts'
 
-it('finds plug-ins by the names that settings may have for them', () => {
+it('finds plug-ins by class name and by short name', () => {
   const json = 'org.apache.kafka.connect.json.JsonConverter'
   expect(['Json', 'JsonConverter', json].map((name) => findPlugin(converters, name)?.className)).toEqual([
     json,

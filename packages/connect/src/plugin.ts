@@ -4,55 +4,69 @@ import type { ConnectRecord } from './record.ts'
 import type { ConnectSchema, SchemaAndValue } from './values/schema.ts'
 import type { ConnectValue } from './values/value.ts'
 
-/** Makes bytes of a connector's data, and data of bytes. It gives a promise only where it has to ask, for the first record of a schema. */
+/**
+ * Converts record keys or values between Connect data and bytes. A method returns a promise only if it must make a
+ * request, such as to a schema registry for the first record of a schema.
+ */
 export interface Converter {
+  /** Serializes a key or value. Throws a DataError if the converter cannot represent it. */
   fromConnectData(
     topic: string,
     schema: ConnectSchema | null,
     value: ConnectValue,
-    /** The headers of the record; a converter may add its own. */
+    /** The record's headers. A converter may add to them. */
     headers?: RecordHeader[],
   ): Uint8Array | null | Promise<Uint8Array | null>
+  /** Deserializes a key or value. Throws a DataError if the bytes are invalid. */
   toConnectData(
     topic: string,
     bytes: Uint8Array | null,
     headers?: readonly RecordHeader[],
   ): SchemaAndValue | Promise<SchemaAndValue>
+  /** Releases resources when the task stops. */
   close?(): void
 }
 
-/** The same for the value of a header. */
+/** Converts header values between Connect data and bytes. */
 export interface HeaderConverter {
+  /** Serializes a header value. */
   fromConnectHeader(topic: string, name: string, schema: ConnectSchema | null, value: ConnectValue): Uint8Array | null
+  /** Deserializes a header value. */
   toConnectHeader(topic: string, name: string, bytes: Uint8Array | null): SchemaAndValue
+  /** Releases resources when the task stops. */
   close?(): void
 }
 
-/** Changes records one by one. It never alters the record that it gets, and gives null to drop it. */
+/** A single message transform. It never mutates its input, and returns null to drop a record. */
 export interface Transformation {
+  /** Returns the transformed record, or null to drop it. */
   apply<R extends ConnectRecord>(record: R): R | null
+  /** Releases resources when the task stops. */
   close?(): void
 }
 
-/** Tells for which records a transform is meant. */
+/** Selects the records to which a transform applies. */
 export interface Predicate {
+  /** Whether the record matches. */
   test(record: ConnectRecord): boolean
+  /** Releases resources when the task stops. */
   close?(): void
 }
 
-/** What a worker has to know of a plug-in before it makes one. */
+/** Describes a plug-in (a converter, transform or predicate) and creates instances of it. */
 export interface Plugin<T> {
-  /** The name that settings give for it, as Kafka Connect has it: `org.apache.kafka.connect.transforms.Cast$Value`. */
+  /** The class name used in settings, as in Kafka Connect: `org.apache.kafka.connect.transforms.Cast$Value`. */
   readonly className: string
-  /** Other names for it. */
+  /** Other accepted names for the plug-in. */
   readonly aliases?: readonly string[]
   readonly version?: string
   readonly config: ConfigDef
-  /** Throws a ConfigError where the settings are not valid. */
+  /** Creates an instance. Throws a ConfigError if the settings are invalid. */
   create(properties: Properties): T
 }
 
+/** Describes a converter and creates instances of it. */
 export interface ConverterPlugin extends Plugin<Converter> {
-  /** `isKey` is known from the setting that names the converter. */
+  /** Creates a converter. `isKey` is true for `key.converter` and false for `value.converter`. */
   create(properties: Properties, isKey?: boolean): Converter
 }

@@ -1,55 +1,67 @@
 import type { ConnectSchema } from './values/schema.ts'
 import type { ConnectValue } from './values/value.ts'
 
+/** A record header with its deserialized value. `schema` is null for a schemaless value. */
 export interface ConnectHeader {
   readonly key: string
   readonly schema: ConnectSchema | null
   readonly value: ConnectValue
 }
 
-/** What records from a topic and records for a topic have in common. */
+/** The fields that source and sink records have in common. */
 export interface ConnectRecord<K = ConnectValue, V = ConnectValue> {
   readonly topic: string
-  /** Null where the producer is to choose. */
+  /** The partition, or null to let the producer choose. */
   readonly partition: number | null
-  /** Null where there is none. */
+  /** The key's schema, or null for a schemaless key. */
   readonly keySchema: ConnectSchema | null
   readonly key: K
   readonly valueSchema: ConnectSchema | null
   readonly value: V
-  /** Milliseconds since 1970; null where the record has no time. */
+  /** Milliseconds since the Unix epoch, or null if the record has no timestamp. */
   readonly timestamp: number | null
-  /** In their order; a name may come more than once. */
+  /** The headers in order. A key may occur more than once. */
   readonly headers: readonly ConnectHeader[]
 }
 
-/** A record from a topic, on its way to where a sink brings it. */
+/** A record that was read from a topic and is delivered to a sink task. */
 export interface SinkRecord<K = ConnectValue, V = ConnectValue> extends ConnectRecord<K, V> {
   readonly kind: 'sink'
   readonly partition: number
   readonly offset: number
   readonly timestampType: TimestampType
-  /** Where the record came from, whatever transforms have made of its topic since. What a sink commits counts by these. */
+  /**
+   * The topic that the record was read from, before any transforms. Offsets are committed by original topic, partition
+   * and offset.
+   */
   readonly originalTopic: string
   readonly originalPartition: number
   readonly originalOffset: number
 }
 
+/** Whether a record's timestamp was set by the producer (`CreateTime`) or by the broker (`LogAppendTime`). */
 export type TimestampType = 'NoTimestampType' | 'CreateTime' | 'LogAppendTime'
 
-/** A place in what a source reads, such as `{ file: 'orders.csv' }`, and how far it has come there. Both are stored as JSON. */
+/**
+ * A source partition, such as `{ file: 'orders.csv' }`, or a source offset, such as `{ line: 42 }`. Both are stored as
+ * JSON.
+ */
 export type SourcePosition = Readonly<Record<string, ConnectValue>>
 
-/** A record that a source has read, on its way to a topic. */
+/** A record that a source task has read and that will be written to a topic. */
 export interface SourceRecord<K = ConnectValue, V = ConnectValue> extends ConnectRecord<K, V> {
   readonly kind: 'source'
   readonly sourcePartition: SourcePosition | null
   readonly sourceOffset: SourcePosition | null
 }
 
-/** What a source has to say of a record; all else is null, or none. Its data may have any type: the converter checks them. */
+/**
+ * A record as `poll` returns it. Only `topic` is required. Other fields default to null, and headers to none. The key
+ * and value may have any type, because the converter validates them.
+ */
 export type SourceRecordInput = Partial<SourceRecord<unknown, unknown>> & { readonly topic: string }
 
+/** Completes a SourceRecordInput by filling in the defaults, as the worker does after `poll`. */
 export function sourceRecord(input: SourceRecordInput): SourceRecord {
   return {
     kind: 'source',

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest'
 import { ConnectError, DataError, RetriableError } from './errors.ts'
 import { shareClass } from './shared-class.ts'
 
-test('an error of another copy of the package is recognised, and subclasses stay distinct', () => {
+test('recognises errors from another copy of the package, and keeps subclasses distinct', () => {
   class Copy extends Error {}
   class Special extends RetriableError {}
   shareClass(Copy, 'RetriableError')

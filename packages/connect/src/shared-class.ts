@@ -1,6 +1,6 @@
 /**
- * Makes `instanceof` hold between copies of this package. A plug-in from npm brings its own copy, and the worker has to recognise its
- * errors and values. Subclasses that are not shared keep the usual check.
+ * Makes `instanceof` work across copies of this package. A plug-in from npm brings its own copy, and the worker must
+ * recognise its errors and values. Subclasses that are not shared keep the usual check.
  */
 export function shareClass(type: { readonly prototype: object }, name: string): void {
   const brand = Symbol.for(`@ottla/connect/${name}`)

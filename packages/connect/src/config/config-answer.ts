@@ -1,6 +1,6 @@
 import { type ConfigDef, type ConfigKey, type Properties, validateConfig } from './config-def.ts'
 
-/** A setting as Connect's REST API describes it. */
+/** A setting's definition in the format of Connect's REST API. */
 export interface ConfigKeyAnswer {
   readonly name: string
   readonly type: string
@@ -15,6 +15,7 @@ export interface ConfigKeyAnswer {
   readonly dependents: readonly string[]
 }
 
+/** A setting's value and validation errors in the format of Connect's REST API. */
 export interface ConfigValueAnswer {
   readonly name: string
   readonly value: string | null
@@ -23,12 +24,12 @@ export interface ConfigValueAnswer {
   readonly visible: boolean
 }
 
-/** For `GET /connector-plugins/{name}/config`. */
+/** Builds the response of `GET /connector-plugins/{name}/config`. */
 export function describeConfig(def: ConfigDef): readonly ConfigKeyAnswer[] {
   return Object.entries(def).map(([name, key]) => describeKey(name, key))
 }
 
-/** For the `configs` of `PUT /connector-plugins/{name}/config/validate`. */
+/** Builds the `configs` array in the response of `PUT /connector-plugins/{name}/config/validate`. */
 export function answerConfig(
   def: ConfigDef,
   properties: Properties,

@@ -1,21 +1,22 @@
 import { ConfigError } from '../errors.ts'
 import { javaTrim } from '../values/java-trim.ts'
 
-/** Settings as they stand in a file or a request: nothing but text. */
+/** Unparsed settings, as they appear in a properties file or a REST request. */
 export type Properties = Readonly<Record<string, string | undefined>>
 
+/** The type of a setting, as in Kafka's ConfigDef. */
 export type ConfigType = 'BOOLEAN' | 'STRING' | 'INT' | 'SHORT' | 'LONG' | 'DOUBLE' | 'LIST' | 'CLASS' | 'PASSWORD'
 
-/** One setting of a plug-in, with all that consoles show of it. */
+/** The definition of one plug-in setting, including the display hints that consoles use. */
 export interface ConfigKey {
   readonly type: ConfigType
-  /** What it is where the settings leave it out; a setting without a default has to be there. */
+  /** The default value. A setting without a default is required. */
   readonly default?: unknown
   readonly importance: 'HIGH' | 'MEDIUM' | 'LOW'
   readonly doc: string
-  /** Says why a value is not valid. */
+  /** Returns the reason why a value is invalid, or undefined if it is valid. */
   readonly check?: (value: never) => string | undefined
-  /** Values to offer, where there are not too many. */
+  /** Values that a console can suggest. */
   readonly recommended?: readonly string[]
   readonly group?: string
   readonly orderInGroup?: number
@@ -24,7 +25,7 @@ export interface ConfigKey {
   readonly dependents?: readonly string[]
 }
 
-/** The settings of a plug-in by their names. */
+/** A plug-in's setting definitions, keyed by setting name. */
 export type ConfigDef = Readonly<Record<string, ConfigKey>>
 
 type TypeOf<Type extends ConfigType> = Type extends 'BOOLEAN'
@@ -35,18 +36,19 @@ type TypeOf<Type extends ConfigType> = Type extends 'BOOLEAN'
       ? number
       : string
 
+/** The parsed settings for a ConfigDef. A setting whose default is null is nullable. */
 export type ConfigOf<Def extends ConfigDef> = {
   readonly [Name in keyof Def]: TypeOf<Def[Name]['type']> | (Def[Name] extends { default: null } ? null : never)
 }
 
-/** What a setting was given, and what is wrong with it. */
+/** A setting's parsed value and its validation errors. */
 export interface ConfigValue {
   readonly name: string
   readonly value: unknown
   readonly errors: readonly string[]
 }
 
-/** Every setting with its problems. */
+/** Validates every defined setting and returns its value and errors. */
 export function validateConfig(def: ConfigDef, properties: Properties): readonly ConfigValue[] {
   return Object.entries(def).map(([name, key]) => {
     const given = Object.hasOwn(properties, name) ? properties[name] : undefined
@@ -63,7 +65,7 @@ export function validateConfig(def: ConfigDef, properties: Properties): readonly
   })
 }
 
-/** The settings as their types have it. Throws a ConfigError that tells all problems at once. */
+/** Parses settings into their declared types. Throws one ConfigError that lists all problems. */
 export function parseConfig<Def extends ConfigDef>(def: Def, properties: Properties): ConfigOf<Def> {
   const values = validateConfig(def, properties)
   const problems = values.flatMap(({ errors }) => errors)
@@ -73,17 +75,17 @@ export function parseConfig<Def extends ConfigDef>(def: Def, properties: Propert
 
 const typeNames: Readonly<Record<ConfigType, string>> = {
   BOOLEAN: 'true or false',
-  STRING: 'a text',
-  INT: 'a whole number of 32 bits',
-  SHORT: 'a whole number of 16 bits',
-  LONG: 'a whole number of 64 bits',
+  STRING: 'a string',
+  INT: 'a 32-bit integer',
+  SHORT: 'a 16-bit integer',
+  LONG: 'a 64-bit integer',
   DOUBLE: 'a number',
   LIST: 'a list',
   CLASS: 'the name of a class',
   PASSWORD: 'a password',
 }
 
-/** `undefined` for a text that does not fit the type. White space around it never counts. */
+/** Parses a setting's value, ignoring surrounding whitespace. Returns undefined if it is not valid for the type. */
 function parseValue(type: ConfigType, given: string): unknown {
   const text = javaTrim(given)
   switch (type) {

@@ -1,6 +1,6 @@
 import type { Properties } from './config-def.ts'
 
-/** The settings that begin with a prefix, without it. */
+/** Returns the settings whose names start with the prefix, with the prefix removed. */
 export function withPrefix(properties: Properties, prefix: string): Record<string, string> {
   const matching = definedEntries(properties).filter(([name]) => name.startsWith(prefix))
   return Object.fromEntries(matching.map(([name, value]) => [name.slice(prefix.length), value]))

@@ -11,7 +11,9 @@ import { LineReader } from './line-reader.ts'
 
 const valueSchema = schemas.string()
 
-/** Each line of a text file, also of those that are written later, becomes a record. */
+/**
+ * A source connector that produces one record for each line of a text file, including lines that are appended later.
+ */
 export const fileStreamSource = defineSource({
   name: 'org.apache.kafka.connect.file.FileStreamSourceConnector',
   taskClassName: 'org.apache.kafka.connect.file.FileStreamSourceTask',
@@ -20,9 +22,9 @@ export const fileStreamSource = defineSource({
     file: z
       .string()
       .optional()
-      .meta({ description: 'The path of the file; standard input if left out.', importance: 'HIGH' }),
-    topic: z.string().min(1).describe('Where the lines go.'),
-    'batch.size': z.int32().positive().default(2000).describe('How many lines are handed on together at most.'),
+      .meta({ description: 'The file to read. Standard input is read if this is not set.', importance: 'HIGH' }),
+    topic: z.string().min(1).describe('The topic to write the lines to.'),
+    'batch.size': z.int32().positive().default(2000).describe('The maximum number of lines in one batch.'),
   },
   supportsExactlyOnce: ({ file }) => Boolean(file),
   alterOffsets: (_settings, offsets) => {
@@ -51,7 +53,7 @@ export const fileStreamSource = defineSource({
   },
 })
 
-/** Each record becomes a line at the end of a text file. */
+/** A sink connector that appends each record's value to a text file as one line. */
 export const fileStreamSink = defineSink({
   name: 'org.apache.kafka.connect.file.FileStreamSinkConnector',
   taskClassName: 'org.apache.kafka.connect.file.FileStreamSinkTask',
@@ -60,7 +62,7 @@ export const fileStreamSink = defineSink({
     file: z
       .string()
       .optional()
-      .meta({ description: 'The path of the file; standard output if left out.', importance: 'HIGH' }),
+      .meta({ description: 'The file to write. Standard output is used if this is not set.', importance: 'HIGH' }),
   },
   tasks: (_settings, tasksMax) => Array.from({ length: tasksMax }, () => ({})),
   alterOffsets: () => true,
@@ -73,7 +75,7 @@ async function appendTo(path: string): Promise<SinkTask> {
   const isFile = (await handle.stat()).isFile()
   return {
     put: async (records) => {
-      // One write for the batch, so that the lines of tasks that share the file do not mix.
+      // Write the batch at once, so that lines from tasks that share the file do not interleave.
       const bytes = Buffer.from(linesOf(records))
       for (let written = 0; written < bytes.length; ) written += (await handle.write(bytes, written)).bytesWritten
     },

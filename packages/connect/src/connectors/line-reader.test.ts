@@ -18,7 +18,7 @@ function readerOf(content: string | Buffer) {
   return { path, warn, read: async () => (await reader.read(10)).map(({ text, end }) => [text, end]) }
 }
 
-test('any line ending counts once, also when it is written in two parts', async () => {
+test('counts each kind of line ending once, even when CRLF is split across writes', async () => {
   const { path, read } = readerOf('ä\rb\n\nc\r')
   expect(await read()).toEqual([
     ['ä', 3],
@@ -29,7 +29,7 @@ test('any line ending counts once, also when it is written in two parts', async 
   expect(await read()).toEqual([['c', 9]])
 })
 
-test('other encodings are named', async () => {
+test('reports a file that is not UTF-8', async () => {
   await expect(readerOf(Buffer.from('\uFEFFa\n', 'utf16le')).read()).rejects.toThrow('is in UTF-16')
   const { read, warn } = readerOf(Buffer.from('ä\n', 'latin1'))
   await read()

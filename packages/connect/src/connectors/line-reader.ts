@@ -5,7 +5,7 @@ import { DataError } from '../errors.ts'
 
 export interface Line {
   readonly text: string
-  /** The position in the file after its line ending. */
+  /** The byte position in the file after this line's ending. */
   readonly end: number
 }
 
@@ -15,15 +15,18 @@ const LINE_FEED = 10
 const CARRIAGE_RETURN = 13
 const UTF16_MARKS = ['fffe', 'feff']
 
-/** Reads whole lines of UTF-8 from a position on. They end with LF, CRLF or CR. The file may not exist yet. */
+/**
+ * Reads complete UTF-8 lines from a file, starting at a byte position. Lines end with LF, CRLF or CR. The file need not
+ * exist yet.
+ */
 export class LineReader {
-  /** `undefined` for standard input. */
+  /** The file's path, or undefined for standard input. */
   readonly #path: string | undefined
   readonly #logger: Logger
   readonly #warnings = new Set<string>()
   #handle: FileHandle | undefined
   #position: number
-  /** What has been read and not returned yet; it ends at `#position`. */
+  /** Bytes that have been read but not yet returned as lines. They end at `#position`. */
   #rest: Buffer = Buffer.alloc(0)
 
   constructor(path: string | undefined, position: number, logger: Logger) {
@@ -63,7 +66,7 @@ export class LineReader {
     const leftBytes = (await this.#handle.stat()).size - this.#position
     if (leftBytes < 0) this.#warnOnce('the file is shorter than the stored offset; reset the offsets to read it again')
     if (leftBytes <= 0) return null
-    // Reads double within a long line, so that copying it costs no more than twice its size.
+    // The read size doubles within a long line, so that at most twice the line's size is copied.
     const buffer = Buffer.allocUnsafe(Math.min(leftBytes, Math.max(CHUNK_BYTES, this.#rest.length)))
     const { bytesRead } = await this.#handle.read(buffer, 0, buffer.length, this.#position)
     return bytesRead === 0 ? null : buffer.subarray(0, bytesRead)
@@ -77,7 +80,7 @@ export class LineReader {
     for (let end = 0; end < rest.length && lines.length < countMax; end += 1) {
       const byte = rest[end]
       if (byte !== LINE_FEED && byte !== CARRIAGE_RETURN) continue
-      // The line feed of this line ending may not be written yet.
+      // A trailing CR may be the first half of a CRLF whose LF has not been written yet.
       if (byte === CARRIAGE_RETURN && end + 1 === rest.length) break
       const text = rest.toString('utf8', start, end)
       if (byte === CARRIAGE_RETURN && rest[end + 1] === LINE_FEED) end += 1

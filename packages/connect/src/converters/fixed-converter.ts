@@ -5,18 +5,18 @@ import { int64 } from '../values/typed-number.ts'
 import type { ConnectValue } from '../values/value.ts'
 import { bytesOf } from '../values/value-bytes.ts'
 import { described, kindOfValue } from '../values/value-kind.ts'
-import { BothWays } from './both-ways.ts'
+import { DataAndHeaderConverter } from './data-and-header-converter.ts'
 
-/** How the values of one type stand in bytes. */
+/** The binary encoding of one schema type. */
 interface Form {
   readonly type: SchemaType
-  /** `undefined` for a value that is not of the type. */
+  /** Returns undefined if the value has a different type. */
   write(value: ConnectValue, schema: ConnectSchema | null): Buffer | undefined
   read(bytes: Buffer): ConnectValue
 }
 
-/** Converts values of one type alone: the bytes are those of Kafka's serializer for it. */
-export class FixedConverter extends BothWays {
+/** A converter for a single type. It writes the same bytes as Kafka's serializer for that type. */
+export class FixedConverter extends DataAndHeaderConverter {
   readonly #form: Form
   readonly #schema: ConnectSchema
 
@@ -28,14 +28,14 @@ export class FixedConverter extends BothWays {
 
   fromConnectData(_topic: string, schema: ConnectSchema | null, value: ConnectValue): Uint8Array | null {
     const { type, write } = this.#form
-    // Java's converters for numbers look at the value alone.
+    // Java's number converters check only the value, not the schema.
     if (schema !== null && schema.type !== type && numberCheck(type) === undefined) {
-      throw new DataError(`the converter takes data of the type ${type} alone, and not ${schema.type}`)
+      throw new DataError(`the converter accepts only data of the type ${type}, not ${schema.type}`)
     }
     if (value === null || value === undefined) return null
     const bytes = write(value, schema)
     if (bytes !== undefined) return bytes
-    throw new DataError(`the converter takes data of the type ${type} alone, and not ${described(value)}`)
+    throw new DataError(`the converter accepts only data of the type ${type}, not ${described(value)}`)
   }
 
   toConnectData(_topic: string, bytes: Uint8Array | null): SchemaAndValue {

@@ -33,7 +33,7 @@ const order = {
 const orderJson =
   '{"type":"struct","fields":[{"type":"int64","optional":false,"field":"id"},{"type":"double","optional":false,"field":"price"},{"type":"string","optional":true,"default":"none","field":"note"}],"optional":false,"name":"Order"}'
 
-/** What Java's converters write for a value, and read from it. */
+/** Values and the bytes that Java's converters write for them and read them from. */
 const bothWays: readonly Case[] = [
   [
     'a struct in an envelope',
@@ -130,7 +130,7 @@ const bothWays: readonly Case[] = [
   ],
 ]
 
-it.each(bothWays)('%s are the same bytes as those of Java, and come back', (_name, className, config, line, bytes) => {
+it.each(bothWays)('%s: writes the same bytes as Java and reads them back', (_name, className, config, line, bytes) => {
   const isText = className === json
   const hex = Buffer.from(bytes!, isText ? 'utf8' : 'latin1').toString('hex')
   const whole = { id: '1', class: className, config, as: 'value', hex, ...line } as const
@@ -138,7 +138,7 @@ it.each(bothWays)('%s are the same bytes as those of Java, and come back', (_nam
   expect(checkConverter({ ...whole, op: 'to' })).toBeUndefined()
 })
 
-describe('what Java makes of odd data', () => {
+describe('unusual data is handled as in Java', () => {
   const cases: readonly Case[] = [
     [
       'a null takes the default of its field',

@@ -3,7 +3,7 @@ import type { ConverterPlugin, HeaderConverter, Plugin } from '../plugin.ts'
 import { avroConverter } from '../registry/avro/avro-converter.ts'
 import { jsonSchemaConverter } from '../registry/json-schema/json-schema-converter.ts'
 import { protobufConverter } from '../registry/protobuf/protobuf-converter.ts'
-import type { BothWays } from './both-ways.ts'
+import type { DataAndHeaderConverter } from './data-and-header-converter.ts'
 import { FixedConverter, forms } from './fixed-converter.ts'
 import { SimpleHeaderConverter } from './header/simple-header-converter.ts'
 import { JsonConverter } from './json/json-converter.ts'
@@ -13,8 +13,8 @@ import { StringConverter, stringSettings } from './string-converter.ts'
 const fixed = (name: string, form: keyof typeof forms) =>
   plugin(`org.apache.kafka.connect.converters.${name}`, {}, () => new FixedConverter(forms[form]))
 
-/** The converters that serve headers as well as keys and values. */
-const plugins: readonly Plugin<BothWays>[] = [
+/** The converters that can be used for headers as well as for keys and values. */
+const plugins: readonly Plugin<DataAndHeaderConverter>[] = [
   plugin('org.apache.kafka.connect.json.JsonConverter', jsonSettings, (properties) => new JsonConverter(properties)),
   plugin(
     'org.apache.kafka.connect.storage.StringConverter',
@@ -30,11 +30,15 @@ const plugins: readonly Plugin<BothWays>[] = [
   fixed('DoubleConverter', 'float64'),
 ]
 
-function plugin(className: string, config: ConfigDef, create: (properties: Properties) => BothWays): Plugin<BothWays> {
+function plugin(
+  className: string,
+  config: ConfigDef,
+  create: (properties: Properties) => DataAndHeaderConverter,
+): Plugin<DataAndHeaderConverter> {
   return { className, config, create }
 }
 
-/** All converters by the names of their classes. */
+/** All built-in converters, keyed by Java class name. */
 export const converters: ReadonlyMap<string, ConverterPlugin> = new Map(
   [...plugins, avroConverter, jsonSchemaConverter, protobufConverter].map((each) => [each.className, each]),
 )
@@ -45,6 +49,7 @@ const simpleHeaders: Plugin<HeaderConverter> = {
   create: () => new SimpleHeaderConverter(),
 }
 
+/** All built-in header converters, keyed by Java class name. */
 export const headerConverters: ReadonlyMap<string, Plugin<HeaderConverter>> = new Map(
   [simpleHeaders, ...plugins].map((each) => [each.className, each]),
 )

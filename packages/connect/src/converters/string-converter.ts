@@ -2,7 +2,7 @@ import { type ConfigDef, type Properties, parseConfig } from '../config/config-d
 import { javaText } from '../values/java-text.ts'
 import type { ConnectSchema, SchemaAndValue } from '../values/schema.ts'
 import type { ConnectValue } from '../values/value.ts'
-import { BothWays } from './both-ways.ts'
+import { DataAndHeaderConverter } from './data-and-header-converter.ts'
 import { type Encoding, encodingOf } from './string-encoding.ts'
 
 export const stringSettings = {
@@ -10,14 +10,14 @@ export const stringSettings = {
     type: 'STRING',
     default: 'UTF-8',
     importance: 'HIGH',
-    doc: 'The encoding of texts, by the name that Java has for it.',
+    doc: 'The Java name of the character encoding for strings.',
   },
 } as const satisfies ConfigDef
 
 const optionalString: ConnectSchema = { type: 'string', optional: true }
 
-/** Texts as they are, and everything else as Java prints it. */
-export class StringConverter extends BothWays {
+/** Writes strings unchanged, and other values in the format of Java's `toString()`. */
+export class StringConverter extends DataAndHeaderConverter {
   readonly #encoding: Encoding
 
   constructor(properties: Properties) {

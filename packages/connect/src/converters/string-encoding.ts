@@ -8,16 +8,18 @@ export interface Encoding {
 const QUESTION_MARK = 0x3f
 
 const utf8: Encoding = {
-  // Half a pair has no bytes; Java writes a question mark for it, and JavaScript would write U+FFFD.
+  // Java encodes a lone surrogate as a question mark, whereas JavaScript would write U+FFFD.
   encode: (text) => Buffer.from(/[\ud800-\udfff]/.test(text) ? text.replace(/\p{Surrogate}/gu, '?') : text),
   decode: (bytes) => {
     const text = bytes.toString()
-    return text.includes('\ufffd') ? withHalfPairs(bytes) : text
+    return text.includes('\ufffd') ? decodeLoneSurrogates(bytes) : text
   },
 }
 
-/** Half a pair that was encoded all the same is one invalid character to Java, and three to JavaScript. */
-function withHalfPairs(bytes: Buffer): string {
+/**
+ * Decodes a UTF-8 encoded lone surrogate as one replacement character, as Java does. JavaScript would produce three.
+ */
+function decodeLoneSurrogates(bytes: Buffer): string {
   const replaced = bytes.toString('latin1').replace(/\xed[\xa0-\xbf][\x80-\xbf]/g, '\xef\xbf\xbd')
   return Buffer.from(replaced, 'latin1').toString()
 }
@@ -38,7 +40,7 @@ const utf16WithMark: Encoding = {
   },
 }
 
-/** An encoding with one byte for each character, such as ISO-8859-1. What it lacks becomes a question mark. */
+/** Creates a single-byte encoding such as ISO-8859-1. Characters that it cannot represent become question marks. */
 function singleByte(characters: string): Encoding {
   const bytes = new Map([...characters].map((character, byte) => [character, byte]))
   return {
@@ -50,7 +52,7 @@ function singleByte(characters: string): Encoding {
 const allBytes = Uint8Array.from({ length: 256 }, (_, byte) => byte)
 const latin1 = String.fromCharCode(...allBytes)
 
-/** The encodings that Java names otherwise than the web, or that the web takes for others. */
+/** Encodings whose Java names TextDecoder does not know or maps to a different encoding. */
 const encodings: Readonly<Record<string, () => Encoding>> = {
   'utf-8': () => utf8,
   utf8: () => utf8,
@@ -70,7 +72,7 @@ export function encodingOf(name: string): Encoding {
     const characters = new TextDecoder(name).decode(allBytes)
     if (characters.length === 256) return singleByte(characters)
   } catch {
-    // The web does not have it either.
+    // TextDecoder does not support the encoding either, so the error below is thrown.
   }
   throw new ConnectError(`${JSON.stringify(name)} is not an encoding that is supported`, {
     javaClass: 'org.apache.kafka.common.errors.SerializationException',

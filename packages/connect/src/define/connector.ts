@@ -3,44 +3,53 @@ import type { ConfigDef, Properties } from '../config/config-def.ts'
 import type { SinkRecord, SourcePosition, SourceRecord, SourceRecordInput } from '../record.ts'
 import type { ConnectValue } from '../values/value.ts'
 
-/** What a worker gives to a connector and to each of its tasks. */
+/** The context that a worker passes to a connector and to each of its tasks. */
 export interface ConnectorContext {
   readonly connectorName: string
-  /** All settings as text, including those that the connector does not declare. Config providers are resolved. */
+  /**
+   * All settings as strings, including those that the connector does not declare. Config provider references are
+   * already resolved.
+   */
   readonly properties: Properties
-  /** Its lines name the connector and the task. */
+  /** A logger that adds the connector's name and the task ID to each line. */
   readonly logger: Logger
   readonly platform: Platform
-  /** Aborted as soon as the connector or task is to stop. Whatever waits should end with it. */
+  /** Aborted when the connector or task must stop. Pass it to any operation that waits. */
   readonly signal: AbortSignal
 }
 
+/** The context that a worker passes to a task. */
 export interface TaskContext extends ConnectorContext {
-  /** Counts from 0. */
+  /** The zero-based index of the task. */
   readonly taskId: number
 }
 
-/** Problems by the name of the setting that a console should show them at. */
+/** Validation error messages, keyed by the name of the setting that each concerns. */
 export type SettingProblems = Readonly<Record<string, string | undefined>>
 
-/** What a worker has to know of a connector. */
+/** The members that source and sink plug-ins have in common. */
 interface ConnectorPlugin {
-  /** The name that `connector.class` gives for it. */
+  /** The value of `connector.class` that selects this connector. */
   readonly className: string
-  /** Other names for `connector.class`, such as the Java classes that it replaces. */
+  /** Other accepted values of `connector.class`, such as the Java classes that this connector replaces. */
   readonly aliases?: readonly string[]
-  /** The `task.class` in its task configs. Only Java workers in the same group read it. */
+  /** The `task.class` written to the task configs. Only Java workers in the same group read it. */
   readonly taskClassName?: string
   readonly version: string
   readonly config: ConfigDef
-  /** Checks settings against each other, or against the outside. It runs only when each setting is valid by itself. */
+  /**
+   * Validates settings against each other or against the external system. It runs only if every individual setting is
+   * valid.
+   */
   validate?(properties: Properties, context?: ConnectorContext): Promise<SettingProblems>
-  /** Splits the work into `tasksMax` tasks at most, each with settings of its own. The worker retries after an error. */
+  /**
+   * Splits the work into at most `tasksMax` tasks and returns each task's settings. The worker retries after an error.
+   */
   taskConfigs(properties: Properties, tasksMax: number, context?: ConnectorContext): Promise<readonly Properties[]>
   /**
-   * Starts the connector's own background work, on one worker of the cluster, and returns what stops it. `changed` has the worker
-   * call `taskConfigs` again, with the same context object. Tasks restart only if their configs differ. With an error, it
-   * fails the connector.
+   * Starts the connector's background work on one worker of the cluster, and returns a function that stops it. Calling
+   * `changed()` makes the worker call `taskConfigs` again with the same context object. Tasks restart only if their
+   * configs differ. Calling `changed(error)` fails the connector.
    */
   watch?(
     properties: Properties,
@@ -49,102 +58,156 @@ interface ConnectorPlugin {
   ): Promise<() => void | Promise<void>>
 }
 
+/** A source connector as a worker loads it. Create one with `defineSource`. */
 export interface SourcePlugin extends ConnectorPlugin {
   readonly kind: 'source'
+  /** Starts one task with a config that `taskConfigs` returned. An error fails the task. */
   startTask(properties: Properties, context: SourceContext): Promise<SourceTask>
-  /** Whether its tasks resume from their stored offsets alone, as `exactly.once.support=required` demands. */
+  /** Whether tasks can resume using only their stored offsets, as `exactly.once.support=required` demands. */
   supportsExactlyOnce?(properties: Properties): boolean
-  /** Whether its tasks use `context.transaction`, as `transaction.boundary=connector` demands. */
+  /** Whether tasks use `context.transaction`, as `transaction.boundary=connector` demands. */
   definesTransactions?(properties: Properties): boolean
-  /** Checks offsets that a user sets or resets, and throws to refuse them. True says that nothing else has to be changed by hand. */
+  /**
+   * Validates offsets that a user sets or resets, and throws to reject them. Return true if nothing else must be
+   * changed manually.
+   */
   alterOffsets?(properties: Properties, offsets: readonly PlaceOffset[], context?: ConnectorContext): Promise<boolean>
 }
 
+/** A sink connector as a worker loads it. Create one with `defineSink`. */
 export interface SinkPlugin extends ConnectorPlugin {
   readonly kind: 'sink'
+  /** Starts one task with a config that `taskConfigs` returned. An error fails the task. */
   startTask(properties: Properties, context: SinkContext): Promise<SinkTask>
-  /** As for a source. A sink that stores offsets in its target changes them here. */
+  /**
+   * Validates offsets that a user sets or resets, and throws to reject them. A sink that stores offsets in its target
+   * system updates them here. Return true if nothing else must be changed manually.
+   */
   alterOffsets?(properties: Properties, offsets: readonly AlteredOffset[], context?: ConnectorContext): Promise<boolean>
 }
 
-/** A source partition and its offset. Null removes the offset. */
+/** A source partition and its offset. A null offset removes the stored offset. */
 export interface PlaceOffset {
   readonly partition: SourcePosition
   readonly offset: SourcePosition | null
 }
 
+/** The context of a source task, through which it reads its stored offsets and controls transactions. */
 export interface SourceContext extends TaskContext {
-  /** The offset that is stored for a source partition at this moment; null where there is none. */
+  /** Returns the currently stored offset of a source partition, or null if there is none. */
   offsetOf(partition: SourcePosition): Promise<SourcePosition | null>
-  /** Present with `transaction.boundary=connector`, on a worker with exactly-once sources. */
+  /**
+   * Controls transactions. Present only with `transaction.boundary=connector` on a worker with exactly-once source
+   * support.
+   */
   readonly transaction?: TransactionContext | undefined
 }
 
-/** Lets a source end its transactions: after a record that `poll` returns, or, without one, after the batch. */
+/**
+ * Lets a source task commit or abort its transaction, either after a given record that `poll` returns or after the
+ * whole batch.
+ */
 export interface TransactionContext {
+  /** Requests a commit after `record`, or after the current batch if no record is given. */
   commit(record?: SourceRecordInput): void
+  /**
+   * Requests an abort after `record`, or after the current batch if no record is given. The offsets of aborted records
+   * are still stored.
+   */
   abort(record?: SourceRecordInput): void
 }
 
-/** Where a record was written. */
+/** The topic, partition and offset to which a record was written. */
 export interface RecordMetadata extends TopicPartition {
   readonly offset: number
 }
 
-/** Reads from somewhere. The worker calls `poll` again and again, and never twice at the same time. */
+/** A running task that reads from an external system. The worker calls `poll` repeatedly, and never concurrently. */
 export interface SourceTask {
-  /** The next records; none where there are none yet. After a RetriableError the worker polls again. */
+  /**
+   * Returns the next records, or an empty array if none are available. After a RetriableError the worker polls again.
+   */
   poll(): Promise<readonly SourceRecordInput[]>
-  /** A record is in its topic, or was dropped on its way there: then `metadata` is null. It may come while `poll` waits. */
+  /**
+   * Called when a record has been written to its topic, or has been dropped, in which case `metadata` is null. It may
+   * be called while `poll` is pending.
+   */
   commitRecord?(record: SourceRecord, metadata?: RecordMetadata | null): void | Promise<void>
-  /** Offsets have been stored; `offsetOf` tells which. It comes after each flush, and may come while `poll` waits. */
+  /**
+   * Called after each offset flush. Use `context.offsetOf` to read the stored offsets. It may be called while `poll` is
+   * pending.
+   */
   commit?(): void | Promise<void>
+  /**
+   * Called once when the task stops, after the last `poll` has returned. Release connections, files and timers here.
+   */
   stop?(): void | Promise<void>
 }
 
+/** Identifies one partition of a topic. */
 export interface TopicPartition {
   readonly topic: string
   readonly partition: number
 }
 
+/** A position in a topic partition. */
 export interface PartitionOffset extends TopicPartition {
-  /** That of the next record to read. */
+  /** The offset of the next record to read. */
   readonly offset: number
 }
 
-/** An offset of a sink that a user sets, or removes with null. */
+/** A sink offset that a user sets. Null removes the committed offset. */
 export interface AlteredOffset extends TopicPartition {
   readonly offset: number | null
 }
 
+/** The context of a sink task, through which it controls its consumer and reports bad records. */
 export interface SinkContext extends TaskContext {
-  /** Whether a dead letter queue or `errors.log.enable` receives what `reportError` is given. */
+  /**
+   * Whether errors passed to `reportError` go anywhere: to a dead letter queue, or to the log with `errors.log.enable`.
+   */
   readonly canReportErrors: boolean
-  /** Reports a record that cannot be written. It rejects, and the task fails, unless `errors.tolerance` is `all`. */
+  /**
+   * Reports a record that cannot be written. Unless `errors.tolerance` is `all`, the promise rejects and the task
+   * fails.
+   */
   reportError(record: SinkRecord, error: Error): Promise<void>
-  /** Reads on from other offsets. */
+  /** Moves the consumer to the given offsets. */
   seek(offsets: readonly PartitionOffset[]): void
-  /** Asks for a `flush` soon. */
+  /** Asks the worker to flush and commit offsets soon. */
   requestCommit(): void
-  /** The partitions that the task has now. */
+  /** Returns the partitions that are currently assigned to the task. */
   assignment(): readonly TopicPartition[]
-  /** No records of these partitions are put until `resume`. */
+  /** Stops delivering records from these partitions until `resume` is called. */
   pause(partitions: readonly TopicPartition[]): void
+  /** Resumes delivering records from paused partitions. */
   resume(partitions: readonly TopicPartition[]): void
-  /** How long the worker waits before it retries a `put`, or at most for new records. It holds for one wait. */
+  /**
+   * Sets how long the worker waits before retrying `put`, or at most for new records. It applies only to the next wait.
+   */
   timeout(waitMs: number): void
 }
 
-/** Writes to somewhere. The worker calls one function at a time. */
+/** A running task that writes to an external system. The worker never calls two of its methods concurrently. */
 export interface SinkTask<Key = ConnectValue, Value = ConnectValue> {
-  /** These partitions are the task's from now on. */
+  /** Called when partitions are assigned to the task. */
   open?(partitions: readonly TopicPartition[]): void | Promise<void>
-  /** Takes records, perhaps none. An error that is a RetriableError has the worker put the same ones again. */
+  /**
+   * Receives a batch of records, which may be empty. After a RetriableError the worker delivers the same batch again.
+   */
   put(records: readonly SinkRecord<Key, Value>[]): void | Promise<void>
-  /** Writes what it has been given. The worker stores these offsets then, and does not put the records before them again. */
+  /** Writes all buffered records. The worker then commits these offsets and does not deliver earlier records again. */
   flush?(offsets: readonly PartitionOffset[]): void | Promise<void>
-  /** Takes the place of `flush` where not all is safe: it gives the offsets to store. */
+  /**
+   * Called instead of `flush`, for tasks that have not yet stored every record. Returns the offsets that are safe to
+   * commit.
+   */
   preCommit?(offsets: readonly PartitionOffset[]): readonly PartitionOffset[] | Promise<readonly PartitionOffset[]>
+  /**
+   * Called when partitions are revoked or lost, and before the task stops. Revoked partitions are flushed first; lost
+   * ones are not.
+   */
   close?(partitions: readonly TopicPartition[]): void | Promise<void>
+  /** Called once when the task stops. Release connections, files and timers here. */
   stop?(): void | Promise<void>
 }

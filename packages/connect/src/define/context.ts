@@ -1,4 +1,7 @@
-/** Contexts for running a connector without a worker, as its tests do. What the caller leaves out does nothing. */
+/**
+ * Contexts for running a connector without a worker, for example in tests. Members that the caller omits get no-op
+ * defaults.
+ */
 import { silentLogger } from '@ottla/client/parts'
 import { type Logger, MetricRegistry, type Platform } from '@ottla/platform'
 import { nodePlatform } from '@ottla/platform/node'
@@ -6,11 +9,15 @@ import type { ConnectorContext, SinkContext, SourceContext } from './connector.t
 
 const ignore = () => {}
 
-/** The real clock, disk and network, with metrics of its own. */
+/** Creates a platform with the real clock, disk and network, and its own metric registry. */
 export function defaultPlatform(logger: Logger = silentLogger): Platform {
   return nodePlatform({ logger, metrics: new MetricRegistry() })
 }
 
+/**
+ * Creates a ConnectorContext for running a connector without a worker. It defaults to the real platform with logging
+ * disabled.
+ */
 export function connectorContext(given: Partial<ConnectorContext> = {}): ConnectorContext {
   const platform = given.platform ?? defaultPlatform(given.logger)
   return {
@@ -23,10 +30,15 @@ export function connectorContext(given: Partial<ConnectorContext> = {}): Connect
   }
 }
 
+/** Creates a SourceContext for running a task without a worker. By default, there are no stored offsets. */
 export function sourceContext(given: Partial<SourceContext> = {}): SourceContext {
   return { taskId: 0, offsetOf: async () => null, ...connectorContext(given) }
 }
 
+/**
+ * Creates a SinkContext for running a task without a worker. By default, `reportError` rejects and the consumer
+ * controls do nothing.
+ */
 export function sinkContext(given: Partial<SinkContext> = {}): SinkContext {
   return {
     taskId: 0,

@@ -32,7 +32,7 @@ const counter = defineSource({
   },
 })
 
-it('starts tasks with their typed settings, where the last ones ended', async () => {
+it('starts tasks with typed settings, at their stored offsets', async () => {
   const properties = { topic: 'numbers', lanes: 'a, b,c', step: '5', 'tasks.max': '2' }
   const tasks = await counter.taskConfigs(properties, 2)
   expect(tasks).toEqual([
@@ -52,7 +52,7 @@ it('starts tasks with their typed settings, where the last ones ended', async ()
   expect(String(json.fromConnectData('numbers', null, sourceRecord(record!).value))).toBe('15')
 })
 
-it('answers validations of Connect from the same settings', () => {
+it("derives Connect's validation response from the same settings", () => {
   const answers = answerConfig(counter.config, { step: '-1', password: 'secret' })
   expect(answers.map(({ definition, value }) => [definition.name, definition.type, value.value, value.errors])).toEqual(
     [
@@ -77,17 +77,17 @@ it('answers validations of Connect from the same settings', () => {
   })
 })
 
-it('refuses to start with settings that are not valid, and tells all that is wrong', async () => {
+it('rejects invalid settings at start and reports every problem', async () => {
   const start = counter.startTask({ step: 'x' }, sourceContext())
-  await expect(start).rejects.toThrow(/topic has to be set.*step is "x", which is not a whole number/)
-  expect(() => configOf({ a: z.string() })).toThrow('the setting a says nothing of itself')
+  await expect(start).rejects.toThrow(/topic has to be set.*step is "x", which is not a 32-bit integer/)
+  expect(() => configOf({ a: z.string() })).toThrow('the setting a has no description')
 })
 
 interface Order {
   id: number
 }
 
-it('makes sinks and transforms the same way', async () => {
+it('defines sinks and transforms in the same way', async () => {
   const written: unknown[] = []
   const order: Order = { id: 1 }
   const sink = defineSink({

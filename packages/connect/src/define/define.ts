@@ -18,32 +18,44 @@ import { connectorContext } from './context.ts'
 import { configOf, parseSettings, propertiesOf, type SettingsOf, type SettingsShape } from './settings.ts'
 
 interface ConnectorDefinition<Shape extends SettingsShape, Offset> {
-  /** What `connector.class` names it by. */
+  /** The value of `connector.class` that selects this connector. */
   readonly name: string
-  /** Other names for it, such as the Java classes that it replaces. */
+  /** Other accepted values of `connector.class`, such as the Java classes that this connector replaces. */
   readonly aliases?: readonly string[]
-  /** The task class that Java workers in the same group run for it. */
+  /** The task class that Java workers in the same group run for this connector. */
   readonly taskClassName?: string
   readonly version: string
   readonly settings: Shape
-  /** Checks settings against each other, or against the outside: `{ 'pk.fields': 'is required for upserts' }`. */
+  /**
+   * Validates settings against each other or against the external system. Returns error messages keyed by setting name,
+   * such as `{ 'pk.fields': 'is required for upserts' }`.
+   */
   validate?(
     settings: SettingsOf<Shape>,
     context: ConnectorContext,
   ): SettingProblems | undefined | Promise<SettingProblems | undefined>
-  /** Checks offsets that a user sets or resets, and throws to refuse them. True says that nothing else has to be changed by hand. */
+  /**
+   * Validates offsets that a user sets or resets, and throws to reject them. Return true if nothing else must be
+   * changed manually.
+   */
   alterOffsets?(
     settings: SettingsOf<Shape>,
     offsets: readonly Offset[],
     context: ConnectorContext,
   ): boolean | Promise<boolean>
-  /** Splits the work: what each task has to know beside the settings. Without it there is one task. */
+  /**
+   * Splits the work into at most `tasksMax` tasks. Returns, for each task, the settings that override the connector's.
+   * Without this method the connector has one task.
+   */
   tasks?(
     settings: SettingsOf<Shape>,
     tasksMax: number,
     context: ConnectorContext,
   ): readonly Partial<SettingsOf<Shape>>[] | Promise<readonly Partial<SettingsOf<Shape>>[]>
-  /** Watches for what changes the tasks, such as a new table, and calls `changed` then. It gives what ends that. */
+  /**
+   * Watches for events that change the tasks, such as a new table, and calls `changed` when one happens. Returns a
+   * function that stops watching.
+   */
   watch?(
     settings: SettingsOf<Shape>,
     changed: (error?: Error) => void,
@@ -51,28 +63,52 @@ interface ConnectorDefinition<Shape extends SettingsShape, Offset> {
   ): (() => void | Promise<void>) | Promise<() => void | Promise<void>>
 }
 
+/** The argument of `defineSource`. */
 export interface SourceDefinition<Shape extends SettingsShape> extends ConnectorDefinition<Shape, PlaceOffset> {
-  /** Whether its tasks resume from their stored offsets alone, as `exactly.once.support=required` demands. */
+  /**
+   * Whether tasks can resume using only their stored offsets, as `exactly.once.support=required` demands. Defaults to
+   * false.
+   */
   supportsExactlyOnce?(settings: SettingsOf<Shape>): boolean
-  /** Whether its tasks use `context.transaction`, as `transaction.boundary=connector` demands. */
+  /** Whether tasks use `context.transaction`, as `transaction.boundary=connector` demands. Defaults to false. */
   definesTransactions?(settings: SettingsOf<Shape>): boolean
+  /** Starts one task with its parsed settings. An error fails the task. */
   start(settings: SettingsOf<Shape>, context: SourceContext): SourceTask | Promise<SourceTask>
 }
 
+/** The argument of `defineSink`. */
 export interface SinkDefinition<Shape extends SettingsShape, Key = ConnectValue, Value = ConnectValue>
   extends ConnectorDefinition<Shape, AlteredOffset> {
+  /** Starts one task with its parsed settings. An error fails the task. */
   start(settings: SettingsOf<Shape>, context: SinkContext): SinkTask<Key, Value> | Promise<SinkTask<Key, Value>>
 }
 
 /**
- * Makes a connector that reads from somewhere into topics.
+ * Defines a source connector, which reads from an external system and writes to topics.
  *
- *     export default defineSource({
- *       name: 'example.Clock',
- *       version: '1.0.0',
- *       settings: { topic: z.string().describe('Where the time goes.') },
- *       start: ({ topic }) => ({ poll: async () => [{ topic, value: Date.now() }] }),
- *     })
+ * @example
+ * ```ts
+ * import { setTimeout } from 'node:timers/promises'
+ * import { defineSource } from '@ottla/connect'
+ * import { z } from 'zod'
+ *
+ * export default defineSource({
+ *   name: 'example.Counter',
+ *   version: '1.0.0',
+ *   settings: { topic: z.string().describe('The topic to write to.') },
+ *   start: async ({ topic }, { offsetOf }) => {
+ *     const sourcePartition = { counter: 'main' }
+ *     let count = Number((await offsetOf(sourcePartition))?.count ?? 0)
+ *     return {
+ *       poll: async () => {
+ *         await setTimeout(1000)
+ *         count += 1
+ *         return [{ topic, value: count, sourcePartition, sourceOffset: { count } }]
+ *       },
+ *     }
+ *   },
+ * })
+ * ```
  */
 export function defineSource<Shape extends SettingsShape>(definition: SourceDefinition<Shape>): SourcePlugin {
   const { settings, start, supportsExactlyOnce, definesTransactions } = definition
@@ -88,9 +124,26 @@ export function defineSource<Shape extends SettingsShape>(definition: SourceDefi
 }
 
 /**
- * Makes a connector that writes records of topics to somewhere. What it takes for keys and values is up to it:
+ * Defines a sink connector, which reads from topics and writes to an external system. The key and value types that
+ * `put` declares are not checked at run time.
  *
- *     put: async (records: readonly SinkRecord<string, Order>[]) => { ... }
+ * @example
+ * ```ts
+ * import { appendFile } from 'node:fs/promises'
+ * import { defineSink, type SinkRecord } from '@ottla/connect'
+ * import { z } from 'zod'
+ *
+ * export default defineSink({
+ *   name: 'example.OrderLog',
+ *   version: '1.0.0',
+ *   settings: { file: z.string().describe('The file to append to.') },
+ *   start: ({ file }) => ({
+ *     put: async (records: readonly SinkRecord<string, { id: number }>[]) => {
+ *       await appendFile(file, records.map(({ value }) => `${value.id}\n`).join(''))
+ *     },
+ *   }),
+ * })
+ * ```
  */
 export function defineSink<Shape extends SettingsShape, Key = ConnectValue, Value = ConnectValue>(
   definition: SinkDefinition<Shape, Key, Value>,
@@ -142,18 +195,33 @@ function connectorOf<Shape extends SettingsShape, Offset>(definition: ConnectorD
   }
 }
 
+/** The argument of `defineTransform`. */
 export interface TransformDefinition<Shape extends SettingsShape> {
-  /** What `transforms.NAME.type` names it by. */
+  /** The value of `transforms.NAME.type` that selects this transform. */
   readonly name: string
-  /** Other names for it, such as the Java classes that it replaces. */
+  /** Other accepted names, such as the Java classes that this transform replaces. */
   readonly aliases?: readonly string[]
   readonly version?: string
   readonly settings: Shape
-  /** Gives a function for the settings that changes one record, or gives null to drop it. */
+  /** Returns the function that transforms one record. That function returns null to drop the record. */
   create(settings: SettingsOf<Shape>): <R extends ConnectRecord>(record: R) => R | null
 }
 
-/** Makes a transform: `defineTransform({ name: 'example.Upper', settings: {}, create: () => (record) => ... })`. */
+/**
+ * Defines a single message transform.
+ *
+ * @example
+ * ```ts
+ * import { defineTransform } from '@ottla/connect'
+ * import { z } from 'zod'
+ *
+ * export default defineTransform({
+ *   name: 'example.PrefixTopic',
+ *   settings: { prefix: z.string().describe('The prefix to add to the topic name.') },
+ *   create: ({ prefix }) => (record) => ({ ...record, topic: prefix + record.topic }),
+ * })
+ * ```
+ */
 export function defineTransform<Shape extends SettingsShape>(
   definition: TransformDefinition<Shape>,
 ): Plugin<Transformation> & { readonly kind: 'transformation' } {

@@ -1,15 +1,19 @@
 import { z } from 'zod'
 import { type ConfigDef, type ConfigKey, type ConfigType, type Properties, parseConfig } from '../config/config-def.ts'
 
-/** Settings by their names, each a zod schema with a text that says what it is for. */
+/** A connector's settings: zod schemas keyed by setting name. Each schema must have a description. */
 export type SettingsShape = Readonly<Record<string, z.ZodType>>
 
+/** The parsed settings for a SettingsShape, with defaults applied. */
 export type SettingsOf<Shape extends SettingsShape> = { readonly [Name in keyof Shape]: z.output<Shape[Name]> }
 
-/** What a setting may say of itself beside its text: `z.string().meta({ description: 'The password.', isSecret: true })`. */
+/**
+ * Metadata that a setting's schema can carry, as in `z.string().meta({ description: 'The password.', isSecret: true
+ * })`.
+ */
 interface SettingMeta {
   readonly description?: string
-  /** Secrets are not shown, and not logged. */
+  /** Hides the value in validation responses and logs. */
   readonly isSecret?: boolean
   readonly importance?: ConfigKey['importance']
   readonly group?: string
@@ -26,7 +30,7 @@ interface InputSchema {
   readonly exclusiveMaximum?: number
 }
 
-/** The same settings as Connect's REST API and consoles know them. */
+/** Converts zod settings to the ConfigDef that Connect's REST API and consoles use. */
 export function configOf(shape: SettingsShape): ConfigDef {
   return Object.fromEntries(Object.entries(shape).map(([name, schema]) => [name, keyOf(name, schema)]))
 }
@@ -35,7 +39,7 @@ function keyOf(name: string, schema: z.ZodType): ConfigKey {
   const input = z.toJSONSchema(schema, { io: 'input', unrepresentable: 'any' }) as InputSchema
   const meta = (schema.meta() ?? {}) as SettingMeta
   const doc = meta.description ?? schema.description
-  if (doc === undefined) throw new TypeError(`the setting ${name} says nothing of itself; add .describe('...')`)
+  if (doc === undefined) throw new TypeError(`the setting ${name} has no description; add .describe('...')`)
   const isOptional = schema.safeParse(undefined).success
   const recommended = input.enum?.map(String)
   return {
@@ -74,7 +78,7 @@ function problemOf(schema: z.ZodType, value: unknown): string | undefined {
   return success ? undefined : error!.issues.map(({ message }) => message).join('; ')
 }
 
-/** The settings with their types. Throws a ConfigError that tells all problems at once. */
+/** Parses settings with their zod schemas. Throws one ConfigError that lists all problems. */
 export function parseSettings<Shape extends SettingsShape>(
   shape: Shape,
   config: ConfigDef,
@@ -85,7 +89,7 @@ export function parseSettings<Shape extends SettingsShape>(
   return Object.fromEntries(parsed) as SettingsOf<Shape>
 }
 
-/** Settings as text again, to be stored. */
+/** Converts parsed settings back to strings for storage. */
 export function propertiesOf(settings: Readonly<Record<string, unknown>>): Properties {
   const texts = Object.entries(settings)
     .filter(([, value]) => value !== undefined && value !== null)

@@ -14,7 +14,7 @@ function round(assignor: CooperativeAssignor, members: readonly Member[], jobs: 
   })
 }
 
-test('from any reports, two rounds give each job to one member, evenly, and never one that still runs', () => {
+test('from any starting state, two rounds assign each job to one member, evenly, and never a job that is still running', () => {
   const property = fc.property(fc.array(someJobs, { minLength: 1, maxLength: 5 }), someJobs, (reports, jobs) => {
     const assignor = new CooperativeAssignor(300_000)
     const first = reports.map((reported, index) => ({ memberId: `m${index}`, url: `u${index}`, jobs: reported }))
@@ -29,7 +29,7 @@ test('from any reports, two rounds give each job to one member, evenly, and neve
   fc.assert(property, { seed: 415, numRuns: 300 })
 })
 
-test('a new connector does not wait for a lost worker', () => {
+test('assigns a new connector without waiting for a lost worker', () => {
   const assignor = new CooperativeAssignor(1_000)
   const [one, other] = ['a', 'b'].map((name) => ({ memberId: name, url: name, jobs: [jobOf(name)] }))
   assignor.assign([one!, other!], [jobOf('a'), jobOf('b')], 0)

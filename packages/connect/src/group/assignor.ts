@@ -2,9 +2,9 @@ import { isTask, type Job } from '../storage/job.ts'
 
 export interface Member {
   readonly memberId: string
-  /** Identifies a worker across restarts, which its member id does not. */
+  /** The worker's URL. Unlike the member ID, it stays the same across restarts. */
   readonly url: string
-  /** What it says that it runs. */
+  /** The jobs that the member reports as running. */
   readonly jobs: readonly Job[]
 }
 
@@ -16,11 +16,11 @@ export interface Share {
 
 export interface Plan {
   readonly shares: readonly Share[]
-  /** How much longer the jobs of lost workers wait for them. */
+  /** The remaining time for which the jobs of lost workers stay unassigned, in case those workers return. */
   readonly delayMs: number
 }
 
-/** Deals all jobs out in turn. The members have stopped everything before they joined. */
+/** Assigns all jobs round-robin. Under the eager protocol, members stop all their jobs before they join. */
 export function assignEagerly(members: readonly Member[], jobs: readonly Job[]): Plan {
   const shares = emptyShares(members)
   for (const [index, job] of byKind(jobs).flat().entries()) shares[index % shares.length]!.added.push(job)
@@ -30,12 +30,13 @@ export function assignEagerly(members: readonly Member[], jobs: readonly Job[]):
 /**
  * Incremental cooperative assignment (KIP-415).
  *
- * A job is assigned only in a round in which no member runs it. To move a job, one round revokes it and the next assigns it. What runs
- * is always taken from the members' own reports, so a member that missed a round is corrected in the next.
+ * A job is assigned only in a round in which no member runs it. To move a job, one round revokes it and the next
+ * assigns it. The set of running jobs always comes from the members' own reports, so a member that missed a round is
+ * corrected in the next one.
  */
 export class CooperativeAssignor {
   readonly #delayMaxMs: number
-  /** The URL of the worker that had each job after the last round. */
+  /** The URL of the worker that owned each job after the last round. */
   #owners = new Map<Job, string>()
   #waitUntilMs: number | undefined
 
@@ -43,7 +44,7 @@ export class CooperativeAssignor {
     this.#delayMaxMs = delayMaxMs
   }
 
-  /** Another worker has led since the last round, so what this one remembers is stale. */
+  /** Clears the remembered assignment. It is stale once another worker has been the leader. */
   forget(): void {
     this.#owners.clear()
     this.#waitUntilMs = undefined
@@ -65,7 +66,7 @@ export class CooperativeAssignor {
       const free = ofKind.filter((job) => !runCounts.has(job) && !waiting.has(job))
       const loads = shares.map((share) => loadOf(share, running))
       this.#place(free, loads)
-      // Balancing now would move jobs twice: the lost worker may come back.
+      // Do not balance while waiting for a lost worker: if it returns, jobs would move twice.
       if (delayMs === 0) revokeExcess(loads)
     }
     this.#owners = new Map([...waiting, ...shares.flatMap(ownedAfter)])
@@ -79,7 +80,10 @@ export class CooperativeAssignor {
     return delayMs
   }
 
-  /** A worker that is back gets its former jobs, up to an even share. All others go to the least loaded. */
+  /**
+   * Assigns unowned jobs. A returning worker gets its former jobs, up to an even share. The rest go to the least loaded
+   * members.
+   */
   #place(free: readonly Job[], loads: readonly Load[]): void {
     const evenCount = Math.floor((totalOf(loads) + free.length) / loads.length)
     const others: Job[] = []
@@ -95,7 +99,7 @@ export class CooperativeAssignor {
   }
 }
 
-/** A member's connectors, or its tasks: each kind is balanced by itself. */
+/** A member's count of either connectors or tasks. The two kinds are balanced separately. */
 interface Load {
   readonly share: Share
   readonly kept: readonly Job[]

@@ -9,17 +9,17 @@ export interface GroupLeaderOptions {
   readonly url: string
   readonly state: ConfigState
   readonly delayMaxMs: number
-  /** Reads the config topic up to an offset, and says whether it got there in time. */
+  /** Reads the config topic up to an offset. Resolves to false if it times out. */
   readonly catchUp: (offset: number) => Promise<boolean>
   readonly clock: Clock
   readonly logger: Logger
 }
 
-/** What a worker does in the rounds that it leads. */
+/** Computes the assignment in rebalances in which this worker is the group leader. */
 export class GroupLeader {
   /** The URL of the worker that runs each job. */
   readonly owners = new Map<Job, string>()
-  /** Whether the last round revoked jobs. Their members stop them before they join the next. */
+  /** Whether the last round revoked jobs. Members stop their revoked jobs before they join the next round. */
   hasRevoked = false
   readonly #options: GroupLeaderOptions
   readonly #assignor: CooperativeAssignor

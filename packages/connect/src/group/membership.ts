@@ -1,9 +1,9 @@
 import type { Job } from '../storage/job.ts'
 
-/** A worker's place among the workers of its cluster. */
+/** A worker's membership in its Connect cluster: its role and the jobs that it owns. */
 export interface Membership {
   readonly isLeader: boolean
-  /** `undefined` while the worker is not in its group. */
+  /** The leader's URL, or undefined while this worker is not in the group. */
   readonly leaderUrl: string | undefined
   readonly generation: number
   /** Whether requests between workers must be signed. */
@@ -11,15 +11,15 @@ export interface Membership {
   owns(job: Job): boolean
   /** The URL of the worker that runs a job. Only the leader knows it. */
   ownerUrl(job: Job): string | undefined
-  /** Resolves when no rebalance is under way. */
+  /** Resolves when no rebalance is in progress. */
   stable(): Promise<void>
-  /** Resolves when a rebalance has covered the config topic up to this offset. */
+  /** Resolves after a rebalance whose assignment reflects the config topic up to this offset. */
   rebalanced(configOffset: number): Promise<void>
   /** On the leader: resolves when all members have stopped the jobs that no longer exist. */
   released(): Promise<void>
 }
 
-/** A standalone worker leads itself and runs everything. */
+/** The membership of a standalone worker, which is its own leader and runs every job. */
 export const alone: Membership = {
   isLeader: true,
   leaderUrl: '',

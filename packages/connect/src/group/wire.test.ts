@@ -13,7 +13,7 @@ const assignment = {
   delayMs: 5,
 }
 
-test("an assignment has Kafka's layout, and rides inside a member's metadata", () => {
+test("encodes an assignment in Kafka's layout, also inside member metadata", () => {
   const hex = '0002 0000 00016c 000175 0000000000000009 00000001 000178 00000002 ffffffff 00000001 00000000 00000005'
   expect(Buffer.from(encodeAssignment(assignment)).toString('hex')).toBe(hex.replaceAll(' ', ''))
   const metadata = { version: 2, url: 'v', configOffset: -1, allocation: assignment }

@@ -8,22 +8,22 @@
 import { Reader, Writer } from '@ottla/protocol'
 import { type Job, jobOf, parseJob } from '../storage/job.ts'
 
-/** The names on the wire, by version. */
+/** The protocol names used in JoinGroup, indexed by version. */
 export const protocolNames = ['default', 'compatible', 'sessioned'] as const
 export const EAGER = 0
 export const SESSIONED = 2
 
 export interface Assignment {
   readonly version: number
-  /** The leader had not read as much of the config topic as another member, and assigned nothing. */
+  /** Whether the leader was behind another member in the config topic, and therefore assigned nothing. */
   readonly isLeaderBehind: boolean
   readonly leader: string
   readonly leaderUrl: string
   readonly configOffset: number
-  /** In version 0, all that the member runs. Later, only what is new. */
+  /** In version 0, all of the member's jobs. In later versions, only newly assigned jobs. */
   readonly jobs: readonly Job[]
   readonly revoked: readonly Job[]
-  /** When the member is to rejoin; 0 for never. */
+  /** The delay after which the member must rejoin, or 0 if no rejoin is scheduled. */
   readonly delayMs: number
 }
 
@@ -31,7 +31,7 @@ export interface MemberMetadata {
   readonly version: number
   readonly url: string
   readonly configOffset: number
-  /** Its `jobs` are all that the member runs. */
+  /** The member's current assignment. Its `jobs` lists every job that the member runs. */
   readonly allocation: Assignment | undefined
 }
 

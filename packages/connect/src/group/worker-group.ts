@@ -14,18 +14,18 @@ export interface WorkerGroupOptions {
   readonly url: string
   readonly configs: ConfigStore
   readonly logger: Logger
-  /** What the worker owns has changed. It resolves when the jobs that it has lost are stopped. */
+  /** Called when the worker's set of jobs changes. Resolves once the jobs that it lost have stopped. */
   readonly onChanged: () => Promise<void>
   /** Resolves when the tasks whose configs were replaced have stopped. */
   readonly retire: () => Promise<void>
-  /** The group refuses this worker for good. */
+  /** Called when the coordinator rejects this worker with a non-retriable error. */
   readonly onFailed: (error: unknown) => void
 }
 
-/** The values of `connect.protocol`, by the highest version that they offer. */
+/** The values of `connect.protocol`, indexed by the highest protocol version that each offers. */
 export const protocolSettings = ['eager', 'compatible', 'sessioned']
 
-/** A distributed worker as a member of its group. */
+/** Manages a distributed worker's membership in its group. */
 export class WorkerGroup implements Membership {
   generation = -1
   /** The last assignment; `undefined` while the worker is not in the group. */
@@ -39,7 +39,7 @@ export class WorkerGroup implements Membership {
   readonly #changes = new Changes()
   #rebalancingSinceMs: number | undefined
   #isStopped = false
-  /** During a rebalance, when to give all jobs up. After it, when to rejoin. */
+  /** During a rebalance, the deadline for stopping all jobs. After a rebalance, the timer for the scheduled rejoin. */
   #timer: Timer | undefined
 
   constructor(options: WorkerGroupOptions) {
@@ -64,7 +64,7 @@ export class WorkerGroup implements Membership {
         protocols: () => this.#protocols(),
         assign: (round) => this.#leader.assign(round),
         onAssigned: (bytes, generation) => this.#accept(decodeAssignment(bytes), generation),
-        onLost: () => void this.#giveAllUp(),
+        onLost: () => void this.#stopAllJobs(),
       },
     })
   }
@@ -109,7 +109,7 @@ export class WorkerGroup implements Membership {
     this.#member.start()
   }
 
-  /** The caller has stopped all jobs. */
+  /** Leaves the group. The caller must have stopped all jobs. */
   async stop(): Promise<void> {
     this.#isStopped = true
     this.isLeader = false
@@ -122,12 +122,13 @@ export class WorkerGroup implements Membership {
     const { client, config, onChanged, retire } = this.#options
     if (!this.isRebalancing) {
       this.#rebalancingSinceMs = client.clock.monotonicMs()
-      // No heartbeats are sent during a join, so nothing else would tell a worker that is cut off now.
+      // No heartbeats are sent during a join, so this timer is the only way for the worker to detect a network
+      // partition.
       const limitMs = config['rebalance.timeout.ms'] + config['session.timeout.ms']
-      this.#setTimer(limitMs, () => void this.#giveAllUp())
+      this.#setTimer(limitMs, () => void this.#stopAllJobs())
     }
     if (this.assignment?.version === EAGER) this.#owned.clear()
-    // The leader may assign whatever this worker does not name when it joins. All of that must have stopped.
+    // The leader may reassign any job that this worker does not report when joining, so those jobs must stop first.
     if (this.#owned.size === 0) await onChanged()
     await retire()
   }
@@ -144,7 +145,7 @@ export class WorkerGroup implements Membership {
     const isCaughtUp = await this.#catchUp(assignment.configOffset)
     if (this.#member.generation !== generation) return
     if (!isCaughtUp) return this.#backOff()
-    // A worker that gave its jobs up while it joined has named jobs that it no longer runs.
+    // If the worker stopped all its jobs during the join, its metadata listed jobs that it no longer runs.
     const hasGivenUp = this.assignment === undefined && this.generation >= 0
     this.assignment = assignment
     this.generation = generation.generationId
@@ -188,10 +189,13 @@ export class WorkerGroup implements Membership {
     return configs.state.offset >= offset
   }
 
-  /** A worker that cannot read the config topic would run stale configs. It leaves its jobs to the others until it can. */
+  /**
+   * Stops all jobs and leaves the group until the config topic is readable again. Otherwise the worker would run stale
+   * configs.
+   */
   async #backOff(): Promise<void> {
     const { client, configs, config, logger } = this.#options
-    await this.#giveAllUp()
+    await this.#stopAllJobs()
     await this.#member.leave('the worker is behind in the config topic')
     await configs.refresh(config['worker.unsync.backoff.ms']).catch((error: unknown) => {
       logger.warn({ error }, 'the config topic still cannot be read')
@@ -201,8 +205,8 @@ export class WorkerGroup implements Membership {
     })
   }
 
-  /** Other workers may get these jobs at any moment. Running on would make zombies of them. */
-  #giveAllUp(): Promise<void> {
+  /** Stops all jobs. Other workers may be assigned them at any moment, which would make these instances zombies. */
+  #stopAllJobs(): Promise<void> {
     this.#options.logger.warn(
       { jobs: this.#owned.size },
       'the worker is out of its group, and stops its connectors and tasks',

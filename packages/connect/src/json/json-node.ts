@@ -2,27 +2,30 @@ import { JsonNumber, type PlainJson } from '@ottla/java-compat/json'
 import { Decimal } from '../values/decimal.ts'
 
 /**
- * JSON as converters read it: what JSON.parse gives, but that a number may be a Numeral. It is one wherever a number of JavaScript
- * would lose something: digits, or that the producer wrote `1.0` and not `1`.
+ * A parsed JSON value. It is like the result of JSON.parse, except that a number is a Numeral if a JavaScript number
+ * would lose information: digits, or the difference between `1.0` and `1`.
  */
 export type JsonNode = PlainJson<Numeral>
 
+/** A JSON number that keeps its original digits. */
 export class Numeral extends JsonNumber {
-  /** Zero has no sign here: Java reads -0.0 as an exact number first. */
+  /** Converts to a JavaScript number. Negative zero becomes zero, because Java parses -0.0 as a BigDecimal first. */
   toNumber(): number {
     return Number(this.text) + 0
   }
 
+  /** Converts to an exact Decimal. */
   toDecimal(): Decimal | undefined {
     return Decimal.parse(this.text)
   }
 
-  /** The whole part as Java makes an int64 of it: its lowest 64 bits. */
+  /** Returns the lowest 64 bits of the integer part, as Java's conversion to long does. */
   toInt64(): bigint {
     return this.toDecimal()?.lowBits(64) ?? 0n
   }
 }
 
+/** Whether a parsed JSON value is an object. */
 export function isObject(node: JsonNode | undefined): node is { readonly [name: string]: JsonNode } {
   return typeof node === 'object' && node !== null && !Array.isArray(node) && !(node instanceof Numeral)
 }

@@ -27,7 +27,7 @@ const { json } = fc.letrec<{ json: string }>((tie) => ({
   ),
 }))
 
-it('takes the short way only for texts of which JSON.parse loses nothing', () => {
+it('uses the fast path only when JSON.parse loses no information', () => {
   const readExactly = new JsonValueReader({ replacesNull: true }).readerOf(null)
   let shortCount = 0
   fc.assert(
@@ -44,7 +44,7 @@ it('takes the short way only for texts of which JSON.parse loses nothing', () =>
 })
 
 it.each(['{} {}', '1 2', '[1', '"a', 'nul', '{"a":1}}', '', '{"a" 1}', '[1,]'])(
-  'takes %s for more or less than one value',
+  'rejects %s, which is not exactly one value',
   (one) => {
     expect(parseWholeJson(one, 'every digit')).toBeUndefined()
     expect(parseWholeJson(one, 'type')).toBeUndefined()

@@ -3,7 +3,7 @@ import { DataError } from '../errors.ts'
 import type { JsonNode } from './json-node.ts'
 import { JsonParser } from './json-parser.ts'
 
-/** The text of JSON in UTF-8, or in UTF-16, which its first bytes tell. */
+/** Decodes JSON bytes as UTF-8, or as UTF-16 if the first two bytes indicate it. */
 export function jsonText(bytes: Uint8Array): string {
   const buffer = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length)
   if (buffer.length >= 2 && buffer[0] !== 0x7b) {
@@ -28,47 +28,53 @@ function utf16(buffer: Buffer, isBigEndian: boolean): string {
 }
 
 /**
- * Numbers that JSON.parse would take for another one: with more digits than fit, whole in spite of their point, with an exponent, and
- * minus zero. Texts that look alike cost time and nothing else.
+ * Matches numbers for which JSON.parse loses information: too many digits, integers written with a decimal point,
+ * exponents and negative zero. A false positive inside a string only causes the slower parser to be used.
  */
 const inexact = /(?:^|[:,[])\s*(?:-0|-?[\d.]{16}|-?\d+\.0+(?!\d)|-?\d+(?:\.\d+)?[eE])/
 const longNumber = /(?:^|[:,[])\s*-?[\d.]{16}/
 
-/** How much of a number has to be kept: all of it, what tells an int64 from a float64, or what a schema leaves open. */
+/**
+ * How much of a number the parser must preserve: every digit, enough to distinguish int64 from float64 (`type`), or
+ * only the value because the schema supplies the type.
+ */
 export type Exactness = 'every digit' | 'type' | 'value'
 
-/** `undefined` where there is nothing but white space. What follows the first value does not count, as in Java. */
+/**
+ * Parses the first JSON value and ignores anything after it, as Java does. Returns undefined if there is only
+ * whitespace.
+ */
 export function parseJson(text: string, exactness: Exactness): JsonNode | undefined {
   return parsePlain(text, exactness) ?? new JsonParser(text).parse()
 }
 
-/** `undefined` for what is not one valid value from beginning to end. */
+/** Parses a string that must be exactly one JSON value. Returns undefined otherwise. */
 export function parseWholeJson(text: string, exactness: Exactness): JsonNode | undefined {
   const plain = parsePlain(text, exactness)
   if (plain !== undefined) return plain
   try {
     return new JsonParser(text).parseWhole()
   } catch {
-    // The caller reads all of the data then, and tells what is wrong with them.
+    // The caller falls back to parsing the whole record, which reports the error.
     return undefined
   }
 }
 
-/** What JSON.parse makes of a text, where that loses nothing; `undefined` where it would, and for what is not valid. */
+/** Fast path that uses JSON.parse. Returns undefined if that would lose information or if the JSON is invalid. */
 export function parsePlain(text: string, exactness: Exactness): JsonNode | undefined {
   if (exactness === 'every digit' || (exactness === 'type' ? inexact : longNumber).test(text)) return undefined
   if (hasManyOpenings(text)) return undefined
   try {
     return JSON.parse(text) as JsonNode
   } catch {
-    // The other parser takes more, and tells what is wrong.
+    // The caller falls back to JsonParser, which is more lenient and reports the error.
     return undefined
   }
 }
 
 const OPENINGS_MAX = 1000
 
-/** Whether the value might be nested deeper than it may be. */
+/** Whether the JSON has so many opening brackets that it might exceed the nesting limit. */
 function hasManyOpenings(text: string): boolean {
   if (text.length < 2 * OPENINGS_MAX) return false
   let count = 0

@@ -7,7 +7,7 @@ import { discoverPlugins } from './discover-plugins.ts'
 
 const plugin = (name: string) => `{ className: '${name}', config: {}, create() {} }`
 
-test('finds files and packages in plugin.path and marked packages in node_modules, and names what it cannot load', async () => {
+test('finds plug-ins in plugin.path and keyword-tagged packages in node_modules, and reports those that fail to load', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'ottla-plugins-'))
   onTestFinished(() => rmSync(folder, { recursive: true }))
   const files = {

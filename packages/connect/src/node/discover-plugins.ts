@@ -5,10 +5,14 @@ import { pathToFileURL } from 'node:url'
 import type { Logger } from '@ottla/platform'
 import type { AnyPlugin } from '../runtime/plugins.ts'
 
+/** Where `discoverPlugins` looks for plug-ins. */
 export interface DiscoveryOptions {
-  /** `plugin.path`. Each entry is a package, a JavaScript file, or a folder of those. */
+  /**
+   * The entries of `plugin.path`. Each is a package, a JavaScript file, or a directory that contains packages and
+   * files.
+   */
   readonly paths: readonly string[]
-  /** The nearest `node_modules` of this folder is searched for packages with the keyword `ottla-connect-plugin`. */
+  /** The `node_modules` nearest to this directory is searched for packages with the keyword `ottla-connect-plugin`. */
   readonly from?: string
   readonly logger?: Logger | undefined
 }
@@ -23,14 +27,14 @@ const KEYWORD = 'ottla-connect-plugin'
 const MODULES = 'node_modules'
 const CONDITIONS = ['.', 'node', 'import', 'require', 'default']
 
-/** A package or a file with its plug-ins, or with the reason why it has none. */
+/** A package or file, with the plug-ins that it exports or the reason why it could not be loaded. */
 export interface PluginLocation {
   readonly path: string
   readonly plugins: readonly AnyPlugin[]
   readonly problem?: string
 }
 
-/** Imports plug-in packages. One that cannot be loaded is logged and left out, so that the others still run. */
+/** Imports plug-in packages. A package that fails to load is logged and skipped, so that the others still run. */
 export async function discoverPlugins({ logger, ...places }: DiscoveryOptions): Promise<AnyPlugin[]> {
   const locations = await searchPlugins(places)
   for (const { path, plugins, problem } of locations) {
@@ -40,7 +44,7 @@ export async function discoverPlugins({ logger, ...places }: DiscoveryOptions): 
   return [...new Set(locations.flatMap(({ plugins }) => plugins))]
 }
 
-/** The same, with the outcome of each place. */
+/** Like `discoverPlugins`, but returns the result for each location instead of logging it. */
 export async function searchPlugins({ paths, from }: Omit<DiscoveryOptions, 'logger'>): Promise<PluginLocation[]> {
   const outcomes: PluginLocation[] = []
   const orNote = async <T>(path: string, work: () => T[] | Promise<T[]>): Promise<T[]> => {
@@ -63,7 +67,8 @@ export async function searchPlugins({ paths, from }: Omit<DiscoveryOptions, 'log
 function locationsIn(path: string): string[] {
   if (!statSync(path).isDirectory()) return [path]
   if (basename(path) === MODULES) return installedPlugins(path)
-  // `npm install` leaves a package.json without an entry in a folder that only collects plug-ins.
+  // Check for an entry point, because `npm install` also leaves a package.json in a directory that only collects
+  // plug-ins.
   if (entryOf(path) !== undefined) return [path]
   const own = childrenOf(path).filter(
     (child) => /\.([cm]?js|jar)$/.test(child) || existsSync(join(child, 'package.json')),
@@ -107,7 +112,9 @@ function manifestOf(folder: string): Manifest | undefined {
   return existsSync(file) ? (createRequire(file)(file) as Manifest) : undefined
 }
 
-/** Node has no function that resolves the `import` condition of a package from another folder. */
+/**
+ * Resolves a package's entry file. Node has no API that resolves a package's `import` condition from another directory.
+ */
 function entryOf(folder: string): string | undefined {
   const manifest = manifestOf(folder)
   if (manifest === undefined) return undefined

@@ -10,7 +10,10 @@ import type { TaskHost } from '../runtime/task.ts'
 import { TaskCounters } from '../runtime/task-counters.ts'
 import type { FromThread, ThreadData, ToThread } from './thread-message.ts'
 
-/** The body of a worker's `taskModule`: `serveTask(() => [mySource])`. The function gets the worker's settings. */
+/**
+ * Runs a task inside a worker thread. Call it from the worker's `taskModule`, as in `serveTask(() => [mySource])`.
+ * `loadPlugins` receives the worker's settings.
+ */
 export async function serveTask(
   loadPlugins: (worker: Properties) => readonly AnyPlugin[] | Promise<readonly AnyPlugin[]>,
 ): Promise<void> {
@@ -50,9 +53,9 @@ function remoteHost(port: MessagePort): TaskHost {
     waiting.get(message.id)?.(message)
     waiting.delete(message.id)
   })
-  const tell = (method: keyof TaskHost) => (argument?: unknown) =>
+  const notify = (method: keyof TaskHost) => (argument?: unknown) =>
     port.postMessage({ type: 'call', method, argument } satisfies FromThread)
-  const ask = (method: keyof TaskHost) => (argument?: unknown) =>
+  const request = (method: keyof TaskHost) => (argument?: unknown) =>
     new Promise<never>((resolve, reject) => {
       const id = nextId++
       port.postMessage({ type: 'call', id, method, argument } satisfies FromThread)
@@ -61,12 +64,12 @@ function remoteHost(port: MessagePort): TaskHost {
       )
     })
   return {
-    started: tell('started'),
-    usedTopic: tell('usedTopic'),
-    committedOffsets: tell('committedOffsets'),
-    readOffset: ask('readOffset'),
-    storeOffsets: ask('storeOffsets'),
-    prepareOffsets: ask('prepareOffsets'),
-    checkCurrent: ask('checkCurrent'),
+    started: notify('started'),
+    usedTopic: notify('usedTopic'),
+    committedOffsets: notify('committedOffsets'),
+    readOffset: request('readOffset'),
+    storeOffsets: request('storeOffsets'),
+    prepareOffsets: request('prepareOffsets'),
+    checkCurrent: request('checkCurrent'),
   }
 }

@@ -2,8 +2,8 @@ import { AsyncLocalStorage } from 'node:async_hooks'
 import type { Guard } from '../worker/worker-parts.ts'
 
 /**
- * Keeps a connector's uncaught exception or unhandled rejection from ending the process: the task that caused it fails instead.
- * `onFatal` gets those of any other origin. Only a program that owns its process should call this.
+ * Makes an uncaught exception or unhandled rejection in connector code fail the task that caused it, instead of ending
+ * the process. Errors from any other origin go to `onFatal`. Call this only from an application that owns its process.
  */
 export function guardProcess(onFatal: (error: unknown) => void): Guard {
   const handlers = new AsyncLocalStorage<(error: unknown) => void>()

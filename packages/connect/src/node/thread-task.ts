@@ -11,7 +11,9 @@ export interface ThreadOptions {
 
 const LEVELS = ['error', 'warn', 'info', 'debug', 'trace'] as const
 
-/** Runs a task in a thread of its own. An endless loop, an uncaught error or a full heap then ends only that thread. */
+/**
+ * Runs a task in its own thread, so that an infinite loop, an uncaught error or heap exhaustion ends only that thread.
+ */
 export function launchInThread(
   { spec, host, counters, logger }: TaskLaunch,
   { module, heapMb }: ThreadOptions,

@@ -4,19 +4,19 @@ import { DataError } from '../errors.ts'
 import type { ConnectSchema, SchemaAndValue } from '../values/schema.ts'
 import type { ConnectValue } from '../values/value.ts'
 
-/** How Connect's schemas and values stand in one type of schemas. */
+/** Maps Connect schemas and values to one registry schema type: Avro, JSON Schema or Protobuf. */
 export interface SchemaMapping {
   readonly schemaType: 'AVRO' | 'JSON' | 'PROTOBUF'
-  /** The schema of the registry for one of Connect's. */
+  /** Converts a Connect schema to the schema string to register. */
   textOf(schema: ConnectSchema | null): string
   recordNameOf(schema: ConnectSchema | null): string | undefined
-  /** What writes values of Connect's schema with one that the registry has. */
+  /** Creates a writer that encodes values of a Connect schema with a registered schema. */
   writer(text: SchemaText, schema: ConnectSchema | null, registry: RegistryClient): Promise<ValueWriter>
   reader(text: StoredSchema, path: MessagePath, registry: RegistryClient): Promise<ValueReader>
 }
 
 export interface ValueWriter {
-  /** What stands between the id of the schema and the data. */
+  /** The bytes between the schema ID and the payload: Protobuf's message indexes, or empty. */
   readonly path: Uint8Array
   write(value: ConnectValue): Uint8Array
 }
@@ -29,13 +29,16 @@ export interface ValueReader {
 const SCHEMAS_MAX = 1000
 const NO_SCHEMA = 'none'
 
-/** Lets a serde of the registry write and read Connect's data. A value comes with its schema, and each schema is written with its own. */
+/**
+ * Adapts Connect data to the registry serdes. Each value carries its Connect schema, and each Connect schema maps to
+ * its own registry schema.
+ */
 export class ConnectFormat implements Format {
   readonly hasPath: boolean
   readonly #mapping: SchemaMapping
   readonly #registry: RegistryClient
   readonly #names = new WeakMap<ConnectSchema, string>()
-  /** By the names that they have here. */
+  /** Connect schemas, keyed by the type names that `typeNameOf` generated. */
   readonly #schemas = new Map<string, ConnectSchema | null>([[NO_SCHEMA, null]])
   #count = 0
 
@@ -53,7 +56,8 @@ export class ConnectFormat implements Format {
       name ??= String(this.#count++)
       this.#names.set(schema, name)
       this.#schemas.set(name, schema)
-      // A connector may make a new schema for each record. The oldest has been written with by then, or is named again.
+      // A connector may create a new schema for each record, so evict the oldest. It is added again if it is used
+      // later.
       if (this.#schemas.size > SCHEMAS_MAX) this.#schemas.delete(this.#oldest())
     }
     return name

@@ -67,7 +67,7 @@ const value = {
   by: { name: 'Ann' },
 }
 
-it('registers the schema that Confluent registers, and reads all back', async () => {
+it('registers the same schema as Confluent, and reads every value back', async () => {
   const converter = converterWith()
   const bytes = await converter.fromConnectData('orders', order, value)
   const logical = 'org.apache.kafka.connect.data'
@@ -143,7 +143,7 @@ it('registers the schema that Confluent registers, and reads all back', async ()
   expect(converter.fromConnectData('orders', order, value)).toEqual(bytes)
 })
 
-it('writes the bytes that other serdes write', async () => {
+it('writes the same bytes as other serdes', async () => {
   const schema = schemas.struct({ a: schemas.int64(), b: schemas.string({ optional: true }), c: schemas.float64() })
   const records = [
     { a: -1, b: 'x'.repeat(200), c: 0.1 },
@@ -159,7 +159,7 @@ it('writes the bytes that other serdes write', async () => {
   }
 })
 
-describe('values of every kind', () => {
+describe('values of every type', () => {
   const cases: readonly [string, ConnectSchema | null, ConnectValue][] = [
     ['an int64 of 64 bits', schemas.int64(), -(2n ** 63n)],
     ['an int32', schemas.int32(), -(2 ** 31)],
@@ -177,25 +177,25 @@ describe('values of every kind', () => {
     cases.map((one) => [type, ...one, plugin] as const),
   )
 
-  it.each(all)('come back from %s: %s', async (type, name, schema, one, plugin) => {
+  it.each(all)('round-trip through %s: %s', async (type, name, schema, one, plugin) => {
     const converter = converterWith({}, plugin)
     const topic = `${type} ${name}`.replaceAll(' ', '-')
     const bytes = await converter.fromConnectData(topic, schema, one)
-    // As with Confluent's, a schema without a version of its own has that of the subject.
+    // As in Confluent's converter, a schema without its own version gets the subject's version.
     expect(await converter.toConnectData(topic, bytes)).toEqual({ schema: { version: 1, ...schema }, value: one })
   })
 
   it.each([
     ['texts', { a: [1, float64(1), 'x', null, true], b: new TypedNumber('int32', 5) }],
     ['anything', new Map([[true, 1]])],
-  ])('come back from Avro without a schema, in maps with %s as keys', async (name, one) => {
+  ])('round-trip through Avro without a schema, in maps with %s as keys', async (name, one) => {
     const converter = converterWith()
     const bytes = await converter.fromConnectData(`keys-${name}`, null, one)
     expect(await converter.toConnectData(`keys-${name}`, bytes)).toEqual({ schema: null, value: one })
   })
 })
 
-it('writes structs in Protobuf, and says where they stand in their file', async () => {
+it('writes structs in Protobuf with their message indexes', async () => {
   const converter = converterWith({}, protobufConverter)
   const bytes = await converter.fromConnectData('proto', order, { ...value, created: null })
   const read = await converter.toConnectData('proto', bytes)
@@ -206,7 +206,7 @@ it('writes structs in Protobuf, and says where they stand in their file', async 
   expect(Buffer.from(copy!).subarray(5)).toEqual(Buffer.from(bytes!).subarray(5))
 })
 
-it('registers JSON Schemas that say what Connect knows, and reads those of others', async () => {
+it('registers JSON Schemas with Connect metadata, and reads those of other producers', async () => {
   const converter = converterWith({ 'use.optional.for.nonrequired': 'true' }, jsonSchemaConverter)
   const schema = schemas.struct({ id: schemas.int32(), note: schemas.string({ optional: true }) }, { name: 'Note' })
   expect(String(await converter.fromConnectData('notes', schema, { id: 1, note: null })).slice(5)).toBe(
@@ -243,7 +243,7 @@ it('registers JSON Schemas that say what Connect knows, and reads those of other
   expect(String(copy).slice(5)).toBe('{"kind":"OLD","about":"x","size":null}')
 })
 
-it('keeps enums and unions of other producers', async () => {
+it('preserves enums and unions from other producers', async () => {
   const schema = {
     type: 'record',
     name: 'Event',
@@ -287,7 +287,7 @@ it("writes with another producer's schema: decimals in a fixed, without a scale,
   expect((await converter.toConnectData('payment', bytes)).value).toEqual({ total, currency: 'EUR' })
 })
 
-it('keeps apart the branches of a union that have the same short name', async () => {
+it('distinguishes union branches that have the same short name', async () => {
   const schema = ['orders.Created', 'users.Created'].map((name) => ({
     type: 'record',
     name,
@@ -323,7 +323,7 @@ it('reads a field of type null, and rejects an int16 that is out of range', asyn
   await expect(tooLarge()).rejects.toThrow('40000 is out of range')
 })
 
-describe('what it refuses', () => {
+describe('rejects', () => {
   const dataError = { javaClass: 'org.apache.kafka.connect.errors.DataException' }
 
   it.each([
@@ -340,7 +340,7 @@ describe('what it refuses', () => {
     await expect(convert()).rejects.toMatchObject({ ...dataError, message: expect.stringContaining(message) })
   })
 
-  it('data that are damaged', async () => {
+  it('corrupt data', async () => {
     const converter = converterWith()
     const schema = schemas.array(schemas.string())
     const bytes = Buffer.from((await converter.fromConnectData('damaged', schema, ['abc']))!)
@@ -351,13 +351,13 @@ describe('what it refuses', () => {
     await expect(convert(huge)).rejects.toMatchObject({ message: expect.stringContaining('do not fit into') })
   })
 
-  it('settings that it does not know how to follow', () => {
+  it('unsupported settings', () => {
     expect(() => converterWith({ 'allow.optional.map.keys': 'true' })).toThrow('only false is supported')
     expect(() => avroConverter.create({})).toThrow('schema.registry.url has to be set')
   })
 })
 
-describe('a schema that contains itself', () => {
+describe('a recursive schema', () => {
   const leaf = { label: 'b', next: null, children: [] }
   const tree = { label: 'a', next: leaf, children: [{ ...leaf, next: leaf }] }
   const avroNode = JSON.stringify({
@@ -415,7 +415,7 @@ describe('a schema that contains itself', () => {
     )
   })
 
-  it('refuses data that nest without end', async () => {
+  it('rejects data that is nested too deeply', async () => {
     const endless = Buffer.alloc(200_000, '0002', 'hex')
     await expect(read(['AVRO', avroConverter, avroNode, endless])).rejects.toThrow(
       'nested in itself more than 1000 times',
@@ -423,13 +423,19 @@ describe('a schema that contains itself', () => {
   })
 })
 
-it.each([avroConverter, protobufConverter])('$className scrubs the names of columns on request', async (plugin) => {
-  const columns = { 'unit price': 1, '1st': 2, größe: 3 }
-  const fields = Object.fromEntries(Object.keys(columns).map((name) => [name, schemas.int32()]))
-  const schema = schemas.struct(fields, { name: 'my-db.order items' })
-  const topic = `scrubbed-${plugin.className}`
-  await expect(async () => converterWith({}, plugin).fromConnectData(topic, schema, columns)).rejects.toThrow()
-  const converter = converterWith({ 'scrub.invalid.names': 'true' }, plugin)
-  const { value: found } = await converter.toConnectData(topic, await converter.fromConnectData(topic, schema, columns))
-  expect(found).toEqual({ unit_price: 1, x1st: 2, gr_C3_B6_C3_9Fe: 3 })
-})
+it.each([avroConverter, protobufConverter])(
+  '$className scrubs invalid column names if configured to',
+  async (plugin) => {
+    const columns = { 'unit price': 1, '1st': 2, größe: 3 }
+    const fields = Object.fromEntries(Object.keys(columns).map((name) => [name, schemas.int32()]))
+    const schema = schemas.struct(fields, { name: 'my-db.order items' })
+    const topic = `scrubbed-${plugin.className}`
+    await expect(async () => converterWith({}, plugin).fromConnectData(topic, schema, columns)).rejects.toThrow()
+    const converter = converterWith({ 'scrub.invalid.names': 'true' }, plugin)
+    const { value: found } = await converter.toConnectData(
+      topic,
+      await converter.fromConnectData(topic, schema, columns),
+    )
+    expect(found).toEqual({ unit_price: 1, x1st: 2, gr_C3_B6_C3_9Fe: 3 })
+  },
+)

@@ -8,7 +8,10 @@ import type { ConnectSchema, SchemaAndValue } from '../values/schema.ts'
 import type { ConnectValue } from '../values/value.ts'
 import { ConnectFormat, type SchemaMapping } from './connect-format.ts'
 
-/** A converter whose schemas are in a Schema Registry. It gives a promise for the first record of a schema alone. */
+/**
+ * A converter that stores its schemas in a Schema Registry. It returns a promise only for the first record of each
+ * schema.
+ */
 export class RegistryConverter implements Converter {
   readonly #serde: SchemaSerde<SchemaAndValue>
   readonly #options: SerdeOptions
@@ -59,7 +62,10 @@ function translated<T>(convert: () => T | Promise<T>): T | Promise<T> {
   }
 }
 
-/** A registry that did not answer may do so later; the worker tries again as its settings say. */
+/**
+ * Wraps a serde error. A transient registry failure becomes a RetriableError, which the worker retries according to its
+ * settings.
+ */
 function errorFor(error: unknown): Error {
   if (error instanceof ConnectError) return error
   const { message } = error as Error

@@ -2,7 +2,9 @@ import { RegistryClient, type SerdeOptions, type SubjectStrategy } from '@ottla/
 import type { ConfigDef, ConfigKey, ConfigOf } from '../config/config-def.ts'
 import { ConfigError } from '../errors.ts'
 
-/** Settings of Confluent's that change what is written, and that this converter does not act on yet. */
+/**
+ * Defines a Confluent setting that would change the output but is not implemented. Only its default value is accepted.
+ */
 export const unsupported = (defaultValue: boolean) =>
   ({
     type: 'BOOLEAN',
@@ -16,7 +18,7 @@ export const scrubSetting = {
   type: 'BOOLEAN',
   default: false,
   importance: 'MEDIUM',
-  doc: 'Whether names that the format does not allow are made valid: `unit price` becomes `unit_price`.',
+  doc: 'Whether to replace characters that the format does not allow in names: `unit price` becomes `unit_price`.',
 } as const satisfies ConfigKey
 
 const strategies: Readonly<Record<string, SubjectStrategy | 'Associated'>> = {
@@ -31,31 +33,31 @@ const strategy = (part: string) =>
     type: 'CLASS',
     default: 'io.confluent.kafka.serializers.subject.TopicNameStrategy',
     importance: 'MEDIUM',
-    doc: `How the subjects of schemas for ${part}s are named.`,
+    doc: `How subjects are named for ${part} schemas.`,
     check: (name: string) =>
       Object.hasOwn(strategies, name) ? undefined : `it has to be one of ${Object.keys(strategies).join(', ')}`,
     recommended: Object.keys(strategies),
   }) as const satisfies ConfigKey
 
-/** What all converters with a Schema Registry have, by Confluent's names. */
+/** The settings that all Schema Registry converters share, under Confluent's names. */
 export const registrySettings = {
   'schema.registry.url': {
     type: 'LIST',
     importance: 'HIGH',
-    doc: 'The addresses of the nodes of the Schema Registry.',
+    doc: 'The URLs of the Schema Registry nodes.',
     check: (urls: readonly string[]) => (urls.length > 0 ? undefined : 'it has to name one address at least'),
   },
   'auto.register.schemas': {
     type: 'BOOLEAN',
     default: true,
     importance: 'MEDIUM',
-    doc: 'Whether schemas are registered that the subject does not have.',
+    doc: 'Whether to register a schema that the subject does not have yet.',
   },
   'use.latest.version': {
     type: 'BOOLEAN',
     default: false,
     importance: 'LOW',
-    doc: 'Whether data are written with the newest schema of the subject, whatever schema they have themselves.',
+    doc: "Whether to write with the subject's latest schema instead of the record's own schema.",
   },
   'latest.compatibility.strict': {
     type: 'BOOLEAN',
@@ -69,7 +71,7 @@ export const registrySettings = {
     type: 'STRING',
     default: 'URL',
     importance: 'MEDIUM',
-    doc: 'Where the name and the password for the registry stand: URL, or USER_INFO for the setting basic.auth.user.info.',
+    doc: 'Where the registry credentials come from: URL, or USER_INFO for the setting basic.auth.user.info.',
     check: (source: string) =>
       source === 'URL' || source === 'USER_INFO' ? undefined : 'only URL and USER_INFO are supported',
     recommended: ['URL', 'USER_INFO'],
@@ -78,25 +80,25 @@ export const registrySettings = {
     type: 'PASSWORD',
     default: '',
     importance: 'MEDIUM',
-    doc: 'The name and the password for the registry, with a colon between them.',
+    doc: 'The credentials for the registry, as user:password.',
   },
   'bearer.auth.token': {
     type: 'PASSWORD',
     default: null,
     importance: 'MEDIUM',
-    doc: 'A token that logs in to the registry.',
+    doc: 'A bearer token for the registry.',
   },
   'schema.registry.ssl.truststore.certificates': {
     type: 'PASSWORD',
     default: null,
     importance: 'MEDIUM',
-    doc: 'Certificates, in PEM, of the authorities that vouch for the registry.',
+    doc: 'The CA certificates to trust for the registry, in PEM format.',
   },
   'schema.registry.ssl.truststore.location': {
     type: 'STRING',
     default: null,
     importance: 'LOW',
-    doc: 'Not supported: the certificates themselves stand in schema.registry.ssl.truststore.certificates.',
+    doc: 'Not supported. Put the certificates in schema.registry.ssl.truststore.certificates.',
     check: (location: string | null) =>
       location === null
         ? undefined
@@ -104,7 +106,7 @@ export const registrySettings = {
   },
 } as const satisfies ConfigDef
 
-/** The client of the registry, and how schemas are found in it. */
+/** Creates the registry client and the serde options from a converter's settings. */
 export function serdeOptions(config: ConfigOf<typeof registrySettings>, isKey: boolean): SerdeOptions {
   const userInfo = config['basic.auth.credentials.source'] === 'USER_INFO' ? config['basic.auth.user.info'] : undefined
   const colon = userInfo?.indexOf(':') ?? 0

@@ -2,11 +2,11 @@ import { HttpError } from '@ottla/http-server'
 import { z } from 'zod'
 import { isLevel } from '../worker/loggers.ts'
 import * as results from './results.ts'
-import { Answer, parseBody, type RestRequest, type Route, route } from './route.ts'
+import { parseBody, type RestRequest, RestResponse, type Route, route } from './route.ts'
 
 const levelBody = z.object({ level: z.string() })
 const levelQuery = z.object({ scope: z.enum(['worker', 'cluster']).optional() })
-/** Each name that a request brings is kept. */
+/** Bounds memory, because the worker keeps every logger name that a request sets. */
 const LOGGERS_MAX = 1_000
 
 export const adminRoutes: readonly Route[] = [
@@ -37,5 +37,5 @@ async function setLevel(request: RestRequest): Promise<unknown> {
     throw new HttpError(400, `A worker has at most ${LOGGERS_MAX} loggers`)
   if (query.get('scope')?.toLowerCase() !== 'cluster') return loggers.set(name, level)
   await configs.write([{ type: 'logger-cluster', name, level }])
-  return new Answer(204)
+  return new RestResponse(204)
 }

@@ -4,7 +4,10 @@ import { ConfigError } from '../errors.ts'
 import type { RestConfig } from '../settings/rest-settings.ts'
 import type { MountOptions } from './mount-routes.ts'
 
-/** Checks requests against a file in the format of Kafka's PropertyFileLoginModule; `undefined` where the API is open. */
+/**
+ * Creates a Basic authentication check from a file in the format of Kafka's PropertyFileLoginModule. Returns undefined
+ * if no file is configured.
+ */
 export async function basicAuth(config: RestConfig, disk: Disk): Promise<MountOptions['authenticate']> {
   const path = config['rest.basic.auth.file']
   if (path === null) {

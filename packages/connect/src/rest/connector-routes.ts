@@ -4,7 +4,7 @@ import type { PlaceOffset } from '../define/connector.ts'
 import type { Herder, PutOptions } from '../worker/herder.ts'
 import type { GivenProperties } from '../worker/validation.ts'
 import * as results from './results.ts'
-import { Answer, isTrue, parseBody, type RestRequest, type Route, route, scalar, settingsBody } from './route.ts'
+import { isTrue, parseBody, type RestRequest, RestResponse, type Route, route, scalar, settingsBody } from './route.ts'
 
 const createBody = z.object({
   name: scalar.nullish(),
@@ -73,23 +73,23 @@ function list({ herder, query }: RestRequest): unknown {
   if (expand.length === 0) return names
   const entries = names.flatMap((name) => {
     const status = expand.includes('status') ? herder.status(name) : undefined
-    // Consoles count on a status in each entry, so a connector that has none yet is left out.
+    // Consoles expect a status in each entry, so omit a connector that has none yet.
     if (expand.includes('status') && status === undefined) return []
     return [[name, { status, info: expand.includes('info') ? herder.info(name) : undefined }]]
   })
   return Object.fromEntries(entries)
 }
 
-function create(request: RestRequest): Promise<Answer> {
+function create(request: RestRequest): Promise<RestResponse> {
   const { name, config, initial_state: state } = parseBody(request, createBody)
   const initialState = state === 'RUNNING' ? 'STARTED' : (state ?? undefined)
   return put({ ...request, name: (name ?? config.name ?? '').trim() }, config, { mustBeNew: true, initialState })
 }
 
-async function put({ herder, name }: RestRequest, config: GivenProperties, options: PutOptions): Promise<Answer> {
+async function put({ herder, name }: RestRequest, config: GivenProperties, options: PutOptions): Promise<RestResponse> {
   checkName(name, config)
   const { info, isNew } = await herder.putConnector(name, config, options)
-  return isNew ? new Answer(201, info, `/connectors/${encodeURIComponent(name)}`) : new Answer(200, info)
+  return isNew ? new RestResponse(201, info, `/connectors/${encodeURIComponent(name)}`) : new RestResponse(200, info)
 }
 
 function patch(request: RestRequest): Promise<unknown> {
@@ -128,7 +128,7 @@ async function restart({ herder, name, query }: RestRequest): Promise<unknown> {
   const options = { includeTasks: isTrue(query.get('includeTasks')), onlyFailed: isTrue(query.get('onlyFailed')) }
   if (options.includeTasks || options.onlyFailed) return herder.restartAll(name, options)
   await herder.restart(name)
-  return new Answer(204)
+  return new RestResponse(204)
 }
 
 function trackedTopics({ parts }: Herder) {

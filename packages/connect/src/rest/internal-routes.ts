@@ -10,10 +10,10 @@ const tasksBody = z.array(z.record(z.string(), setting)).max(TASK_COUNT_MAX)
 
 /** A follower sends the configs of all tasks of a connector in one request. */
 const TASKS_BYTES_MAX = 16 * 1024 * 1024
-/** Workers sign their requests instead of logging in. */
+/** Internal routes are authenticated by signature instead of credentials. */
 const signed = { isPublic: true, bodyBytesMax: TASKS_BYTES_MAX }
 
-/** What followers ask of the leader. */
+/** The routes that followers call on the leader. */
 export const internalRoutes: readonly Route[] = [
   route('POST /connectors/{name}/tasks', 'Store task configs', { ...signed, body: tasksBody }, async (request) =>
     (await leaderFor(request)).putTasks(request.name, parseBody(request, tasksBody)),

@@ -8,14 +8,14 @@ import { ConfigError, ConnectError } from '../errors.ts'
 import { within } from '../runtime/waiting.ts'
 import { NotLeaderError } from '../worker/leader.ts'
 import { originOf, PEER_HEADERS, type Peers } from './peers.ts'
-import { Answer, isTrue, type RestRequest, type Route, type Served } from './route.ts'
+import { isTrue, type RestRequest, RestResponse, type Route, type Served } from './route.ts'
 import { ALGORITHM_HEADER, SIGNATURE_HEADER } from './signature.ts'
 
 export type Authenticate = (request: FastifyRequest, reply: FastifyReply) => Promise<void>
 
 export interface MountOptions {
   readonly routes: readonly Route[]
-  /** `undefined` while the worker starts. */
+  /** Returns the running worker, or undefined while it is starting. */
   readonly served: () => Served | undefined
   readonly peers?: Peers
   /** Rejects a request that lacks valid credentials. */
@@ -28,11 +28,11 @@ const CATCH_UP_MS = 1_000
 const JSON_TYPE = 'application/json'
 const PASSED_HEADERS = ['authorization', SIGNATURE_HEADER, ALGORITHM_HEADER]
 
-/** Serves routes as Kafka's web server does, and forwards what another worker has to handle. */
+/** Mounts routes with the behaviour of Kafka's REST server, and forwards requests that another worker must handle. */
 export function mountRoutes(server: FastifyInstance, options: MountOptions): void {
   mountApi(server, {
     routes: options.routes.map((route) => ({ bodyBytesMax: BODY_BYTES_MAX, ...route })),
-    // Signatures cover the bytes of a body, and offsets hold 64-bit integers.
+    // Keep bodies as strings: signatures cover the exact bytes, and offsets contain 64-bit integers.
     bodies: 'text',
     acceptsTrailingSlash: true,
     acceptsHead: true,
@@ -55,7 +55,7 @@ async function serve(call: Call, route: Route, options: MountOptions): Promise<H
     const limit = { timeoutMs: REQUEST_TIMEOUT_MS, what: 'The request' }
     const result = await within(served.herder.parts.platform.clock, limit, handle(route, request))
     const { status, body, location } =
-      result instanceof Answer ? result : new Answer(statusOf(route), route.result && result)
+      result instanceof RestResponse ? result : new RestResponse(statusOf(route), route.result && result)
     if (location !== undefined) setLocation(reply, location)
     return jsonResponse(status, body)
   } catch (error) {
@@ -88,7 +88,10 @@ function requestOf({ request: { url, headers }, params, body = '' }: Call, serve
   return { ...served, name, task, query: new URLSearchParams(url.split('?')[1]), headers, body: body as string }
 }
 
-/** A request makes two hops at most: to the leader, and from there to the worker that runs a task. */
+/**
+ * Forwards a request to another worker. There are at most two hops: to the leader, and from there to the worker that
+ * runs a task.
+ */
 async function forward(
   request: RestRequest,
   reply: FastifyReply,
@@ -111,7 +114,7 @@ async function forward(
   return bytes.length === 0 ? new HttpResponse(status) : new HttpResponse(status, bytes, JSON_TYPE)
 }
 
-/** Lets a client read its own write. The answer does not depend on it. */
+/** Reads the config topic so that a client sees its own write. A failure does not affect the response. */
 function catchUp({ herder: { parts } }: Served): Promise<void> {
   return parts.configs.refresh(CATCH_UP_MS).catch((error: unknown) => {
     parts.platform.logger.debug({ error }, 'answered before the config topic was read')

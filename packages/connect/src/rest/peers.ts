@@ -4,7 +4,7 @@ import { type LeaderRequests, NotLeaderError } from '../worker/leader.ts'
 import type { WorkerParts } from '../worker/worker-parts.ts'
 import { ALGORITHM_HEADER, SIGNATURE_HEADER, sign } from './signature.ts'
 
-/** The way to the REST APIs of the other workers. */
+/** The HTTP client for other workers' REST APIs. */
 export type Peers = Pick<HttpForwarder, 'forward'>
 
 export const PEER_HEADERS = {
@@ -13,7 +13,7 @@ export const PEER_HEADERS = {
   'user-agent': 'kafka-connect',
 } as const
 
-/** Workers advertise their URL with a slash at its end. */
+/** Removes the trailing slash with which workers advertise their URLs. */
 export function originOf(url: string): string {
   return url.replace(/\/$/, '')
 }

@@ -95,7 +95,7 @@ async function ask(worker: RunningWorker, request: string, body?: unknown, more:
 const statusOf = async (...request: Parameters<typeof ask>) => (await ask(...request)).status
 const waitFor = (check: () => unknown) => vi.waitFor(check, 60_000)
 
-test('a follower forwards changes, signs its task configs, and restarts reach the worker of each task', async () => {
+test("a follower forwards changes and signs its task configs, and restarts reach each task's worker", async () => {
   for (const name of ['a/b', 'c']) {
     const created = await ask(follower, 'POST /connectors', {
       name,
@@ -115,7 +115,7 @@ test('a follower forwards changes, signs its task configs, and restarts reach th
   expect(await statusOf(follower, 'DELETE /connectors/c?forward=false')).toBe(409)
 })
 
-test('offsets of a stopped connector are altered exactly, and reset', async () => {
+test("alters a stopped connector's offsets without losing precision, and resets them", async () => {
   await ask(leader, 'POST /connectors', {
     name: 'o',
     config: { 'connector.class': 'Counting' },
@@ -130,7 +130,7 @@ test('offsets of a stopped connector are altered exactly, and reset', async () =
   expect(await statusOf(leader, 'DELETE /connectors/o/offsets')).toBe(400)
 })
 
-test('requests need a certificate and a password, and internal ones a valid signature', async () => {
+test('requires a certificate and a password, and a valid signature for internal requests', async () => {
   const plain = new HttpForwarder({ timeoutMs: 60_000, authorities: authority.certificate })
   await expect(plain.forward(leader.url, { method: 'GET', url: '/', headers: {} })).rejects.toThrow('did not answer')
   plain.close()
@@ -145,7 +145,7 @@ test('requests need a certificate and a password, and internal ones a valid sign
   ).toBe(403)
 })
 
-test('CVE-2019-12399: a secret inside a value reaches the task, but no answer and no log', async () => {
+test('CVE-2019-12399: a secret inside a value reaches the task, but no response or log', async () => {
   const reference = `\${file:${join(folder, 'secrets')}:password}`
   const config = { name: 'leaky', 'connector.class': 'Leaky', url: `db://me:${reference}@host` }
   const answers = [await ask(leader, 'PUT /connectors/leaky/config', config)]
@@ -174,7 +174,7 @@ test('CVE-2019-12399: a secret inside a value reaches the task, but no answer an
   ).toBe(400)
 })
 
-test('CVE-2023-25194: the override policy refuses the login settings of a connector', async () => {
+test("CVE-2023-25194: the override policy rejects a connector's login settings", async () => {
   const answer = await ask(leader, 'PUT /connectors/p/config', {
     'connector.class': 'Counting',
     'producer.override.sasl.jaas.config': 'x required;',
@@ -191,7 +191,7 @@ test.each([
   '[]',
   '{"name":"n","config":{"a":{}}}',
   `${'['.repeat(100_000)}1234567890123456789${']'.repeat(100_000)}`,
-])('an invalid body is a 400: %#', async (body) => {
+])('returns 400 for an invalid body: %#', async (body) => {
   expect(await statusOf(leader, 'POST /connectors', body)).toBe(400)
 })
 
@@ -201,7 +201,7 @@ test('describes every route in valid OpenAPI', async () => {
   const routes = workerRoutes({ hasAdmin: true, hasMetrics: false })
   const ids = routes.map(({ method, path }) => document.paths[path][method.toLowerCase()].operationId)
   expect(new Set(ids).size).toBe(routes.length)
-  // The router's own list of the methods of each path.
+  // OPTIONS returns the methods that the router actually serves for each path.
   for (const [path, operations] of Object.entries<object>(document.paths)) {
     const { allow } = (await ask(leader, `OPTIONS ${path.replace(/\{\w+\}/g, '0')}`)).headers
     const served = allow!.split(', ').filter((method) => method !== 'HEAD' && method !== 'OPTIONS')
@@ -213,7 +213,7 @@ test('describes every route in valid OpenAPI', async () => {
   }
 })
 
-test('returns the results that its description declares', async () => {
+test('returns results that match the OpenAPI description', async () => {
   const config = { 'connector.class': 'Counting', name: 'described' }
   await ask(leader, 'PUT /connectors/described/config', config)
   await waitFor(() => expect(leader.herder.status('described')?.tasks).toHaveLength(1))
@@ -222,17 +222,17 @@ test('returns the results that its description declares', async () => {
     if (method !== 'GET' && !path.endsWith('/validate')) continue
     const url = path.replace('{name}', names[path.split('/')[1]!]!).replace('{task}', '0')
     const { status, text } = await ask(leader, `${method} ${url}`, method === 'GET' ? '' : config)
-    // zod drops the fields that a schema lacks.
+    // zod drops undeclared fields, so equality shows that the schema declares them all.
     expect([status, result!.parse(JSON.parse(text))], path).toEqual([200, JSON.parse(text)])
   }
 })
 
-test('a log level reaches the whole cluster', async () => {
+test('sets a log level across the cluster', async () => {
   expect(await statusOf(follower, 'PUT /admin/loggers/org.apache.kafka?scope=cluster', { level: 'error' })).toBe(204)
   await waitFor(() => expect(leader.herder.parts.platform.logger.isEnabled('warn')).toBe(false))
 })
 
-test('settings turn /admin off and add headers, and an unknown extension stops the start', async () => {
+test('can disable /admin and add headers, and fails to start with an unknown extension', async () => {
   await expect(start({ 'rest.extension.classes': 'com.example.Login' })).rejects.toThrow(
     'only BasicAuthSecurityRestExtension',
   )

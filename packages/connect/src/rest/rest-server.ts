@@ -26,7 +26,7 @@ interface Listener extends Endpoint {
   readonly protocol: string
 }
 
-/** The listeners of a worker. They answer 503 until `serve` is called. */
+/** A worker's REST listeners. They respond with 503 until `serve` is called. */
 export class RestServer {
   url = ''
   readonly peers: HttpForwarder
@@ -73,7 +73,7 @@ export class RestServer {
     const urls = config.listeners ?? [isDistributed ? 'http://:8083' : 'http://127.0.0.1:8083']
     const guard = createGuard(config, urls)
     const mount = (routes: readonly Route[]) => (server: FastifyInstance) => {
-      // An unknown path is a 404, whatever its body is.
+      // Remove the body parsers, so that an unknown path returns 404 regardless of its body.
       server.removeAllContentTypeParsers()
       guard.protect(server)
       addHeaders(server)

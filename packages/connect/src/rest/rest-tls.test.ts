@@ -7,7 +7,7 @@ import { defaultPlatform } from '../define/context.ts'
 import { loggerOf } from '../runtime/redaction.ts'
 import { tlsSource } from './rest-tls.ts'
 
-test('takes a renewed certificate, but keeps the valid one if the new one has expired', async () => {
+test('reloads a renewed certificate, but keeps the valid one if the new one has expired', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'ottla-rest-tls-'))
   onTestFinished(() => rmSync(folder, { recursive: true }))
   const path = join(folder, 'worker.pem')

@@ -16,13 +16,19 @@ const clientAuth = {
   ),
 }
 
-/** As in Kafka, one setting with a listener's prefix makes it ignore the worker's own `ssl.*` settings. */
+/**
+ * Selects a listener's TLS settings. As in Kafka, if any setting has the listener's prefix, the worker's own `ssl.*`
+ * settings are ignored.
+ */
 export function tlsSettings(properties: Properties, setting: 'listeners' | 'admin.listeners'): Properties {
   const own = withPrefix(properties, `${setting}.https.`)
   return Object.keys(own).length > 0 ? own : properties
 }
 
-/** With `platform`, a certificate that is not valid now does not replace a valid one, and unusable files are logged. */
+/**
+ * Creates a reloading TLS source. With `platform`, a currently invalid certificate does not replace a valid one, and
+ * unusable files are logged.
+ */
 export function tlsSource(settings: Properties, disk: Disk, platform?: Pick<Platform, 'clock' | 'logger'>): TlsSource {
   const stores = {
     sslTruststoreCertificates: settings['ssl.truststore.certificates'],

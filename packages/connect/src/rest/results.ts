@@ -1,4 +1,4 @@
-/** The results of the REST API, for its OpenAPI description. */
+/** The response schemas of the REST API, used for its OpenAPI description. */
 import { z } from 'zod'
 
 const text = z.string()

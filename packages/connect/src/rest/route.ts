@@ -4,7 +4,7 @@ import { parseExactJson } from '@ottla/java-compat/json'
 import { z } from 'zod'
 import type { Herder } from '../worker/herder.ts'
 
-/** The worker behind the API. */
+/** The worker that the REST API exposes. */
 export interface Served {
   readonly herder: Herder
   readonly version: string
@@ -12,7 +12,7 @@ export interface Served {
 }
 
 export interface RestRequest extends Served {
-  /** The parts of the path. */
+  /** The `{name}` path parameter. */
   readonly name: string
   readonly task: string
   readonly query: URLSearchParams
@@ -20,8 +20,8 @@ export interface RestRequest extends Served {
   readonly body: string
 }
 
-/** A result with another status than the route declares. */
-export class Answer {
+/** A response with an explicit status, for a handler that overrides the route's default. */
+export class RestResponse {
   readonly status: number
   readonly body: unknown
   /** The path of a resource that was created. */
@@ -35,7 +35,10 @@ export class Answer {
 }
 
 export interface Route extends Operation {
-  /** Returns an `Answer` or the result. It parses the query and the body itself: the schemas are for the description. */
+  /**
+   * Returns a `RestResponse` or a plain result. The handler parses the query and body itself; the declared schemas are
+   * only for OpenAPI.
+   */
   readonly handle: (request: RestRequest) => unknown
 }
 
@@ -49,7 +52,7 @@ export function route(
   return { method, path, summary, ...declared, handle }
 }
 
-/** As in Kafka, a number or a boolean counts as its text. */
+/** A setting's value. As in Kafka, numbers and booleans are converted to strings. */
 export const scalar = z
   .union(
     [z.string(), z.number(), z.bigint().meta({ type: 'integer' }), z.boolean()],
@@ -70,7 +73,7 @@ function parseJson(text: string): unknown {
   try {
     return parseExactJson(text.replace(/^\uFEFF/, ''))
   } catch (error) {
-    // The rest of the parser's message quotes the body, which may hold a password.
+    // Report only the position. The rest of the parser's message quotes the body, which may contain a password.
     const place = / at position \d+/.exec((error as Error).message)?.[0] ?? ''
     throw new HttpError(400, `The request body is not valid JSON${place}`)
   }

@@ -5,11 +5,11 @@ import { connectorRoutes } from './connector-routes.ts'
 import { internalRoutes } from './internal-routes.ts'
 import { pluginRoutes } from './plugin-routes.ts'
 import * as results from './results.ts'
-import { Answer, type Route, route, type Served } from './route.ts'
+import { RestResponse, type Route, route, type Served } from './route.ts'
 
 const HEALTH_TIMEOUT_MS = 10_000
 
-/** The description of the route that a worker has if it exposes metrics. */
+/** The OpenAPI operation for `/metrics`, which exists only if the worker exposes metrics. */
 export const metricsOperation = {
   method: 'GET',
   path: '/metrics',
@@ -18,7 +18,7 @@ export const metricsOperation = {
   resultTypes: ['text/plain'],
 } as const
 
-/** The routes of a worker's `listeners`. One of them describes exactly those that the listeners serve. */
+/** Returns the routes for a worker's `listeners`, including `/openapi.json`, which describes exactly these routes. */
 export function workerRoutes({ hasAdmin, hasMetrics }: { hasAdmin: boolean; hasMetrics: boolean }): Route[] {
   let document: object | undefined
   const describe = ({ version }: Served) =>
@@ -49,5 +49,5 @@ function identify({ version, clusterId }: Served): unknown {
 async function health({ herder: { parts } }: Served): Promise<unknown> {
   if (await endsWithin(parts.platform.clock, HEALTH_TIMEOUT_MS, parts.membership.stable()))
     return { status: 'healthy', message: 'Worker has completed startup and is ready to handle requests.' }
-  return new Answer(500, { status: 'unhealthy', message: 'Worker cannot join its group.' })
+  return new RestResponse(500, { status: 'unhealthy', message: 'Worker cannot join its group.' })
 }

@@ -11,14 +11,14 @@ export type ClientRole = (typeof clientRoles)[number]
 export interface ClientsOptions {
   /** The worker's settings. */
   readonly properties: Properties
-  /** Connection settings for all clients. Everything else goes before them. */
+  /** Connection settings for all clients. All other settings take precedence over them. */
   readonly connection?: Properties | undefined
-  /** One client for all connectors, in place of one for each task. It is never closed here. */
+  /** A client shared by all connectors, instead of one per task. The caller closes it. */
   readonly shared?: Client | undefined
   readonly platform: Platform
 }
 
-/** A client of a connector, with the settings for its producer or consumer. */
+/** A connector's client, with the settings for its producer or consumer. */
 export interface ClientLease extends Pick<SettingsByOwner, 'producer' | 'consumer'> {
   readonly client: Client
   release(): Promise<void>
@@ -26,7 +26,10 @@ export interface ClientLease extends Pick<SettingsByOwner, 'producer' | 'consume
 
 const PRINCIPAL_SETTINGS = ['security.protocol', 'sasl.mechanism', 'sasl.jaas.config']
 
-/** Makes the clients of a worker and its connectors. As in Kafka, connectors do not inherit the worker's own credentials. */
+/**
+ * Creates the Kafka clients of a worker and its connectors. As in Kafka, connectors' producers and consumers do not
+ * inherit the worker's credentials.
+ */
 export class Clients {
   readonly #options: ClientsOptions
   readonly #config: WorkerConfig
@@ -40,13 +43,16 @@ export class Clients {
     return this.#create(this.#sort({ ...this.#options.properties, 'client.id': clientId }))
   }
 
-  /** Later settings win: `defaults`, then the worker's `ROLE.*`, then the connector's `ROLE.override.*`. */
+  /**
+   * Merges a client's settings. In increasing precedence: `defaults`, the worker's `ROLE.*`, the connector's
+   * `ROLE.override.*`.
+   */
   settings(role: ClientRole, connector: Properties, defaults: Properties = {}): SettingsByOwner {
     const overrides = withPrefix(connector, `${role}.override.`)
     const problems = Object.keys(overrides).flatMap((name) => this.overrideProblem(name) ?? [])
     if (problems.length > 0) throw new ConfigError(problems.join('; '))
     const { properties } = this.#options
-    // Admin clients are the exception: Kafka gives them the worker's settings.
+    // As in Kafka, only admin clients inherit the worker's own settings.
     const inherited = role === 'admin' ? properties : {}
     return this.#sort({ ...inherited, ...defaults, ...withPrefix(properties, `${role}.`), ...overrides })
   }
@@ -74,7 +80,7 @@ export class Clients {
     }
   }
 
-  /** Why a connector may not override a client setting; `undefined` where it may. */
+  /** Returns the reason why the override policy forbids a client setting, or undefined if it is allowed. */
   overrideProblem(name: string): string | undefined {
     const policy = policyName(this.#config['connector.client.config.override.policy'])
     if (policy === 'All') return undefined

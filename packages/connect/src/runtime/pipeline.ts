@@ -10,7 +10,7 @@ import { workerSettings } from '../settings/worker-settings.ts'
 import type { SchemaAndValue } from '../values/schema.ts'
 import { knownPlugin, type Plugins } from './plugins.ts'
 
-/** Where a record failed, as the headers of dead letters name it. */
+/** The pipeline stage at which a record failed, as named in dead letter headers. */
 export interface Stage {
   readonly name:
     | 'KEY_CONVERTER'
@@ -22,7 +22,7 @@ export interface Stage {
   readonly className: string
 }
 
-/** A record as a producer takes it. */
+/** A serialized record, ready for the producer. */
 export interface EncodedRecord {
   readonly topic: string
   readonly partition: number | undefined
@@ -36,16 +36,19 @@ type Step<Instance> = Stage & { readonly instance: Instance }
 type Link = Step<Transformation> & { readonly predicate: Predicate | undefined; readonly negate: boolean }
 type Later<T> = T | Promise<T>
 
-/** The converters and transforms between a task and its topics. A record costs a promise only where a converter has to wait. */
+/**
+ * The converters and transforms between a task and its topics. A promise is allocated for a record only if a converter
+ * must wait.
+ */
 export class Pipeline {
-  /** The step that ran last, which is the one that failed after an error. */
+  /** The stage that ran last. After an error, it is the stage that failed. */
   stage: Stage
   readonly #key: Step<Converter>
   readonly #value: Step<Converter>
   readonly #headers: Step<HeaderConverter>
   readonly #chain: readonly Link[]
 
-  /** The worker's settings count for the converters that the connector does not name. */
+  /** A converter that the connector does not configure is taken from the worker's settings. */
   constructor(plugins: Plugins, { connector, worker }: Record<'connector' | 'worker', Properties>) {
     const inherited = { 'header.converter': workerSettings['header.converter'].default, ...worker }
     const step = <T>(
@@ -65,7 +68,7 @@ export class Pipeline {
     this.stage = this.#key
   }
 
-  /** Null where a transform drops the record. */
+  /** Applies the transform chain. Returns null if a transform drops the record. */
   transform<R extends ConnectRecord>(record: R): R | null {
     let changed: R | null = record
     for (const link of this.#chain) {
@@ -100,7 +103,7 @@ export class Pipeline {
     })
   }
 
-  /** Converts and transforms. */
+  /** Deserializes a consumed record and applies the transforms. */
   decode(raw: ConsumedRecord): Later<SinkRecord | null> {
     const key = this.#enter(this.#key).toConnectData(raw.topic, raw.key, raw.headers)
     return andThen(key, (keyData) => {

@@ -6,9 +6,10 @@ import { findPlugin } from '../plugin-name.ts'
 import { transformations } from '../transforms/index.ts'
 import { predicates } from '../transforms/predicates.ts'
 
+/** A source or sink connector. */
 export type ConnectorPlugin = SourcePlugin | SinkPlugin
 
-/** Whatever a package can add to a worker. A plug-in without a `kind` is a transform. */
+/** Any plug-in that a package can add to a worker. A plug-in without a `kind` is a transform. */
 export type AnyPlugin =
   | ConnectorPlugin
   | (Plugin<Transformation> & { readonly kind?: 'transformation' })
@@ -16,10 +17,10 @@ export type AnyPlugin =
   | (ConverterPlugin & { readonly kind: 'converter' })
   | (Plugin<HeaderConverter> & { readonly kind: 'header_converter' })
 
-/** The version of a plug-in that states none: the release of Kafka that the built-in ones follow. */
+/** The version reported for a plug-in that declares none: the Kafka release that the built-in plug-ins follow. */
 export const BUILT_IN_VERSION = '4.3.1'
 
-/** The plug-ins of a worker, by class name. A later one replaces an earlier one of the same name. */
+/** A worker's plug-ins, keyed by class name. A later plug-in replaces an earlier one with the same name. */
 export class Plugins {
   readonly connectors = new Map<string, ConnectorPlugin>()
   readonly transformations = new Map<string, Plugin<Transformation>>(transformations)
@@ -37,7 +38,7 @@ export class Plugins {
     }
   }
 
-  /** The connector that settings name; `undefined` where this worker does not have it. */
+  /** Finds the connector named by `connector.class`. Returns undefined if this worker does not have it. */
   findConnector(
     properties: { readonly 'connector.class'?: string | undefined } | undefined,
   ): ConnectorPlugin | undefined {
@@ -49,7 +50,7 @@ export class Plugins {
   }
 }
 
-/** The plug-in that a setting names. Throws a ConfigError where there is none. */
+/** Finds the plug-in that a setting names. Throws a ConfigError if there is none. */
 export function knownPlugin<P extends { readonly className: string }>(
   plugins: ReadonlyMap<string, P>,
   setting: string,
@@ -61,7 +62,10 @@ export function knownPlugin<P extends { readonly className: string }>(
   return found
 }
 
-/** Why a plug-in does not fit a version, or a range in Maven's notation such as `[1.0,2.0)`; `undefined` where it fits. */
+/**
+ * Checks a plug-in against a version, or a Maven range such as `[1.0,2.0)`. Returns the problem, or undefined if it
+ * matches.
+ */
 export function versionProblem(
   plugin: { readonly className: string; readonly version?: string },
   wanted: string | undefined,
@@ -78,7 +82,7 @@ function compareVersions(one: string, other: string): number {
   return Math.sign(withoutZeros(one).localeCompare(withoutZeros(other), 'en', { numeric: true }))
 }
 
-/** 2.0.0 is the same version as 2. */
+/** Removes trailing zero components, so that 2.0.0 equals 2. */
 function withoutZeros(version: string): string {
   return version.trim().replace(/(\.0){1,4}$/, '')
 }

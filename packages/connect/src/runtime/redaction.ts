@@ -14,7 +14,7 @@ export function messageOf(error: unknown): string {
   return error instanceof Error ? error.message : String(error)
 }
 
-/** An error with its causes, as a status shows it. */
+/** Formats an error and its causes for the `trace` field of a status, with secrets redacted. */
 export function traceOf(error: unknown, secrets: readonly string[]): string {
   const parts: string[] = []
   let cause = error
@@ -31,7 +31,7 @@ export interface LogTarget {
   write(level: LogLevel, fields: LogFields, message: string): void
 }
 
-/** A logger from a single function. */
+/** Builds a Logger on top of a single write function. */
 export function loggerOf(target: LogTarget, bound: LogFields = {}): Logger {
   const at = (level: LogLevel) => (fields: LogFields, message: string) => {
     if (target.isEnabled(level)) target.write(level, { ...bound, ...fields }, message)
@@ -47,7 +47,10 @@ export function loggerOf(target: LogTarget, bound: LogFields = {}): Logger {
   }
 }
 
-/** Drivers put connection strings into their errors, so a connector's lines are filtered, whatever it logs. */
+/**
+ * Wraps a logger to redact secrets from everything that a connector logs. Drivers often put connection strings in their
+ * errors.
+ */
 export function redactingLogger(logger: Logger, secrets: readonly string[]): Logger {
   if (secrets.length === 0) return logger
   return loggerOf({
@@ -56,7 +59,10 @@ export function redactingLogger(logger: Logger, secrets: readonly string[]): Log
   })
 }
 
-/** A copy without the secrets. It holds only plain data and errors, so it can also be sent to another thread. */
+/**
+ * Copies log fields with secrets redacted. The copy contains only plain data and errors, so it can be sent to another
+ * thread.
+ */
 export function redactFields(fields: object, secrets: readonly string[], depth = 0): LogFields {
   return Object.fromEntries(
     Object.entries(fields).map(([name, value]) => [name, redactValue(value, secrets, depth + 1)]),

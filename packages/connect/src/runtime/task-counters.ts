@@ -5,18 +5,21 @@ const totals = [
 ] as const
 const samples = ['batchSize', 'batchMs', 'commitMs', 'transactionSize', 'activeCount'] as const
 
-/** The functions of a task that the worker waits for. */
+/** The calls into plug-in code that the worker tracks. */
 export const taskCalls = ['start', 'poll', 'open', 'put', 'flush', 'close', 'stop', 'a converter or transform'] as const
 
 export type Total = (typeof totals)[number]
 export type Sample = (typeof samples)[number]
 export type TaskCall = (typeof taskCalls)[number]
 
-/** A sample has a count, a sum and a maximum. */
+/** Each sample uses three slots: a count, a sum and a maximum. */
 const SAMPLE_SLOTS = 3
 const SIZE_BYTES = (totals.length + samples.length * SAMPLE_SLOTS) * Float64Array.BYTES_PER_ELEMENT
 
-/** The numbers of one task. They lie in shared memory, so that the worker can read them while the task's thread is blocked. */
+/**
+ * A task's metric counters. They are in shared memory, so that the worker can read them while the task's thread is
+ * blocked.
+ */
 export class TaskCounters {
   readonly memory: SharedArrayBuffer
   readonly #slots: Float64Array

@@ -10,17 +10,17 @@ import type { TaskHost, TaskLaunch, TaskSpec } from './task.ts'
 import { type TaskCall, type TaskCounters, taskCalls } from './task-counters.ts'
 import { Changes } from './waiting.ts'
 
-/** What the thread of a task provides. */
+/** The services available in the thread that runs a task. */
 export interface TaskEnvironment {
   readonly plugins: Plugins
   readonly clients: Clients
   readonly platform: Platform
 }
 
-/** Synchronous work beyond this delays the heartbeats of everything in the same thread. */
+/** A warning is logged for synchronous work longer than this, because it delays all heartbeats in the same thread. */
 const BLOCKING_WARN_MS = 2_000
 
-/** One run of a task: its settings, whether it is to pause or stop, and what has to be closed after it. */
+/** The state of one run of a task: its settings, its pause and stop signals, and the resources to close afterwards. */
 export class TaskScope {
   readonly spec: TaskSpec
   readonly host: TaskHost
@@ -62,14 +62,16 @@ export class TaskScope {
     this.changes.notify()
   }
 
-  /** Ends the task. Only the first cause counts: an error while it stops is usually caused by the stop. */
+  /**
+   * Fails the task. Only the first error is kept, because errors during shutdown are usually caused by the shutdown.
+   */
   fail(error: unknown): void {
     if (!this.signal.aborted) this.failure = { error }
     else if (error !== this.failure?.error) this.logger.debug({ error }, 'an error occurred while the task stopped')
     this.stop()
   }
 
-  /** Calls into the connector, and notes the call so that the worker can name a task that blocks. */
+  /** Calls into the connector, and records the call so that the worker can report a blocked task. */
   async call<T>(name: TaskCall, work: () => T | Promise<T>): Promise<T> {
     const sinceMs = this.clock.now()
     this.counters.set('call', taskCalls.indexOf(name))
@@ -93,7 +95,7 @@ export class TaskScope {
     }
   }
 
-  /** Kafka's name for a client of this task, such as `connector-producer-orders-0`. */
+  /** Returns the client ID that Kafka would use, such as `connector-producer-orders-0`. */
   clientId(purpose: string): string {
     return `connector-${purpose}-${this.spec.connectorName}-${this.spec.taskId}`
   }
@@ -105,7 +107,10 @@ export class TaskScope {
     return lease
   }
 
-  /** `fixed` are the settings that neither the worker nor the connector can override. */
+  /**
+   * Creates a producer that is closed with the task. Neither the worker nor the connector can override the `fixed`
+   * settings.
+   */
   producer(defaults: Properties, fixed: Properties = {}): Producer {
     const lease = this.lease('producer', { ...NEVER_GIVE_UP, ...defaults })
     const producer = lease.client.producer({ ...lease.producer, ...fixed } as ProducerOptions)
@@ -117,7 +122,7 @@ export class TaskScope {
     this.#closers.push(close)
   }
 
-  /** Closes what was opened, the last first. */
+  /** Closes the task's resources in reverse order of opening. */
   async close(): Promise<void> {
     this.isClosed = true
     this.stop()

@@ -1,4 +1,4 @@
-/** What passes between a worker and one of its tasks. All of it can cross to another thread. */
+/** The interface between a worker and one of its tasks. All of its data can be sent to another thread. */
 import type { Logger } from '@ottla/platform'
 import type { Properties } from '../config/config-def.ts'
 import type { PlaceOffset } from '../define/connector.ts'
@@ -6,7 +6,7 @@ import type { SourcePosition } from '../record.ts'
 import type { OffsetRecords } from '../storage/connector-offsets.ts'
 import type { TaskCounters } from './task-counters.ts'
 
-/** Config providers are resolved in all of these settings. */
+/** Everything needed to start a task. Config provider references are already resolved in all settings. */
 export interface TaskSpec {
   readonly connectorName: string
   readonly taskId: number
@@ -16,17 +16,17 @@ export interface TaskSpec {
   readonly task: Properties
   /** Set for an exactly-once source. */
   readonly transactionalId: string | undefined
-  /** Values that must not be written anywhere. */
+  /** Secret values that must be redacted from logs and statuses. */
   readonly secrets: readonly string[]
 }
 
-/** What a task asks of its worker. */
+/** The services that a worker provides to a task. */
 export interface TaskHost {
   started(): void
   usedTopic(topic: string): void
   readOffset(partition: SourcePosition): Promise<SourcePosition | null>
   storeOffsets(offsets: readonly PlaceOffset[]): Promise<void>
-  /** The records that store these offsets in the task's transaction. */
+  /** Returns the records that the task must write in its transaction to store these offsets. */
   prepareOffsets(offsets: readonly PlaceOffset[]): Promise<OffsetRecords>
   committedOffsets(offsets: readonly PlaceOffset[]): void
   /** Rejects if the task has been replaced since it was launched. */
@@ -40,13 +40,13 @@ export interface TaskLaunch {
   readonly logger: Logger
 }
 
-/** What a worker asks of a task. */
+/** The worker's handle for controlling a running task. */
 export interface TaskHandle {
-  /** Rejects with what made the task fail. */
+  /** Settles when the task ends. Rejects with the error that failed the task. */
   readonly ended: Promise<void>
   setPaused(isPaused: boolean): void
   /** Asks the task to commit and end. */
   stop(): void
-  /** Cuts the task off from Kafka, whatever its code is doing. */
+  /** Disconnects the task from Kafka, regardless of what its code is doing. */
   kill(): Promise<void>
 }

@@ -16,15 +16,15 @@ export interface Failure<Item> {
 
 export interface ToleranceOptions<Item> {
   readonly pipeline: Pipeline
-  /** Says which record it is, without its key or value. */
+  /** Identifies a record for messages, without revealing its key or value. */
   readonly placeOf: (item: Item) => string
-  /** Receives each record that fails, whether or not the task goes on. */
+  /** Called for each failed record, whether or not the task continues. */
   readonly onFailure?: (failure: Failure<Item>) => void
 }
 
 const FIRST_RETRY_MS = 300
 
-/** What becomes of records that fail: the `errors.*` settings (KIP-298). */
+/** Retries, logs and skips failed records according to the `errors.*` settings (KIP-298). */
 export class Tolerance<Item> {
   readonly isTolerant: boolean
   readonly isLogging: boolean
@@ -40,7 +40,7 @@ export class Tolerance<Item> {
     this.isLogging = this.#config['errors.log.enable']
   }
 
-  /** One result for each item: null where it was dropped or skipped. */
+  /** Converts all items and returns one result for each, or null if it was dropped or skipped. */
   convertAll<Result>(
     items: readonly Item[],
     convert: (item: Item) => Result | Promise<Result>,
@@ -59,7 +59,7 @@ export class Tolerance<Item> {
     })
   }
 
-  /** Returns if the task goes on without the record; throws what ends the task otherwise. */
+  /** Handles a failed record. Returns if the record is skipped, and otherwise throws the error that fails the task. */
   failed(failure: Failure<Item>): void {
     const { counters, clock, logger } = this.#scope
     const { item, stage, error } = failure
@@ -72,7 +72,8 @@ export class Tolerance<Item> {
       logger.error({ stage: stage.name, class: stage.className, ...details, error }, 'a record failed')
       counters.add('logged')
     }
-    // A task that fails because of an outage reads the record again when it restarts, so the record is not a dead letter.
+    // A task that fails because of an outage reads the record again on restart, so do not send it to the dead letter
+    // queue.
     if (this.isTolerant || !isTransientFailure(error)) this.#options.onFailure?.(failure)
     if (!this.isTolerant) {
       throw new ConnectError(`Tolerance exceeded in error handler at ${place}: ${messageOf(error)}`, { cause: error })
@@ -90,7 +91,7 @@ export class Tolerance<Item> {
     const deadlineMs = timeoutMs < 0 ? Infinity : clock.monotonicMs() + timeoutMs
     let error = first
     for (let failureCount = 1; ; failureCount++) {
-      // A tolerant task would skip every valid record for as long as an outage lasts, so it waits without a limit.
+      // A tolerant task would skip every valid record during an outage, so it retries without a time limit instead.
       const isOutage = this.isTolerant && isTransientFailure(error)
       const leftMs = isOutage ? Infinity : deadlineMs - clock.monotonicMs()
       if (!(isOutage || error instanceof RetriableError) || leftMs <= 0) break
@@ -103,7 +104,7 @@ export class Tolerance<Item> {
       const waitMs = delayMs > delayMaxMs ? context.platform.random.float() * delayMaxMs : delayMs
       counters.add('failures')
       await pause(clock, Math.min(waitMs, Math.ceil(leftMs) + 1), signal)
-      // The record is not skipped: the next run of the task reads it again.
+      // Stopping does not skip the record: the task's next run reads it again.
       signal.throwIfAborted()
       counters.add('retries')
       try {

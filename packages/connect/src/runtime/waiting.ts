@@ -1,7 +1,7 @@
 import { type Clock, endsWithin, Lane } from '@ottla/platform'
 import { RetriableError } from '../errors.ts'
 
-/** Waits for a time, or until the signal is aborted. It never rejects. */
+/** Sleeps for `delayMs`, or until the signal is aborted. An abort does not cause a rejection. */
 export async function pause(clock: Clock, delayMs: number, signal: AbortSignal): Promise<void> {
   try {
     await clock.sleep(delayMs, signal)
@@ -10,7 +10,7 @@ export async function pause(clock: Clock, delayMs: number, signal: AbortSignal):
   }
 }
 
-/** The result of the work, or a RetriableError that names what took too long. */
+/** Awaits `work` with a timeout. On timeout it throws a RetriableError that names the operation. */
 export async function within<T>(
   clock: Clock,
   limit: { readonly timeoutMs: number; readonly what: string },
@@ -20,7 +20,7 @@ export async function within<T>(
   throw new RetriableError(`${limit.what} timed out after ${limit.timeoutMs} ms`)
 }
 
-/** Lets callers wait until a condition on changing state holds. */
+/** A condition variable: callers wait until a predicate holds, and it is checked again on each `notify`. */
 export class Changes {
   #waiting: (() => void)[] = []
 
@@ -33,8 +33,8 @@ export class Changes {
   }
 }
 
-/** Work with the same key runs in order; work with different keys runs concurrently. */
-export class KeyedLanes {
+/** A mutex per key. Work with the same key runs in order, and work with different keys runs concurrently. */
+export class KeyedMutex {
   readonly #lanes = new Map<string, { readonly lane: Lane; count: number }>()
 
   async run<T>(key: string, work: () => Promise<T>): Promise<T> {
@@ -42,7 +42,7 @@ export class KeyedLanes {
     this.#lanes.set(key, entry)
     entry.count += 1
     try {
-      // Starting a tick later lets the work itself queue more work under its key.
+      // Start one tick later, so that the work can itself queue more work under the same key.
       return await entry.lane.runExclusive(() => Promise.resolve().then(work))
     } finally {
       entry.count -= 1

@@ -1,11 +1,14 @@
-/** What every connector takes beside its own settings. Groups, order and display names are those that consoles know from Kafka. */
+/**
+ * The settings that every connector has in addition to its own. Groups, order and display names match Kafka's, which
+ * consoles rely on.
+ */
 import { atLeast, notEmpty, oneOf } from '../config/checks.ts'
 import type { ConfigDef, ConfigKey, ConfigOf } from '../config/config-def.ts'
 import type { SinkPlugin, SourcePlugin } from '../define/connector.ts'
 import { TASK_COUNT_MAX } from '../storage/config-record.ts'
 import { optional, required } from './setting.ts'
 
-/** The group protocol and transactional ids carry names in strings of at most 32,767 bytes. */
+/** Limits connector names, which the group protocol and transactional IDs carry in strings of at most 32,767 bytes. */
 const NAME_LENGTH_MAX = 1_000
 
 function inGroup(group: string, importance: ConfigKey['importance']) {
@@ -44,45 +47,50 @@ export const commonSettings = {
   }),
   'connector.class': required(
     'STRING',
-    'What the connector is, by its class or a short name.',
+    "The connector's class name or short name.",
     main(2, 'Connector class', 'LONG'),
   ),
   'connector.plugin.version': optional('STRING', null, VERSION_DOC, {
     ...main(3, 'Connector version', 'MEDIUM'),
     importance: 'MEDIUM',
   }),
-  'tasks.max': optional('INT', 1, 'How many tasks the connector may make at most.', {
+  'tasks.max': optional('INT', 1, 'The maximum number of tasks for the connector.', {
     ...main(4, 'Tasks max'),
     check: checkTaskCount,
   }),
   'tasks.max.enforce': optional(
     'BOOLEAN',
     true,
-    'Whether a connector that makes more tasks fails.',
+    'Whether to fail a connector that generates more tasks than tasks.max.',
     minor(5, 'Enforce tasks max'),
   ),
-  'key.converter': optional('CLASS', null, "For keys, in place of the worker's.", minor(6, 'Key converter class')),
+  'key.converter': optional(
+    'CLASS',
+    null,
+    "The converter for keys. It overrides the worker's.",
+    minor(6, 'Key converter class'),
+  ),
   'key.converter.plugin.version': optional('STRING', null, VERSION_DOC, minor(7, 'Key converter version')),
   'value.converter': optional(
     'CLASS',
     null,
-    "For values, in place of the worker's.",
+    "The converter for values. It overrides the worker's.",
     minor(8, 'Value converter class'),
   ),
   'value.converter.plugin.version': optional('STRING', null, VERSION_DOC, minor(9, 'Value converter version')),
   'header.converter': optional(
     'CLASS',
     null,
-    "For headers, in place of the worker's.",
+    "The converter for headers. It overrides the worker's.",
     minor(10, 'Header converter class'),
   ),
   'header.converter.plugin.version': optional('STRING', null, VERSION_DOC, minor(11, 'Header converter version')),
-  transforms: optional('LIST', [], 'The transforms by their names, in their order.', {
+  transforms: optional('LIST', [], 'The aliases of the transforms to apply, in order.', {
     ...minor(12, 'Transforms', 'LONG'),
     group: 'Transforms',
     check: distinct,
   }),
-  predicates: optional('LIST', [], 'The predicates that transforms name.', {
+  predicates: optional('LIST', [], 'The aliases of the predicates that transforms use.', {
     ...minor(13, 'Predicates', 'LONG'),
     group: 'Predicates',
     check: distinct,
@@ -90,13 +98,13 @@ export const commonSettings = {
   'config.action.reload': optional(
     'STRING',
     'restart',
-    'Without effect: the values of the built-in config providers do not expire.',
+    'Has no effect, because the values of the built-in config providers do not expire.',
     { ...minor(14, 'Reload Action', 'MEDIUM'), ...oneOf('none', 'restart') },
   ),
   'errors.retry.timeout': optional(
     'LONG',
     0,
-    'For how many milliseconds a converter or transform is retried; -1 for ever.',
+    'How long to retry a failed converter or transform, in milliseconds. -1 means no limit.',
     errors(1, 'Retry Timeout for Errors', 'MEDIUM'),
   ),
   'errors.retry.delay.max.ms': optional(
@@ -105,17 +113,15 @@ export const commonSettings = {
     'The longest wait between two retries.',
     errors(2, 'Maximum Delay Between Retries for Errors', 'MEDIUM'),
   ),
-  'errors.tolerance': optional(
-    'STRING',
-    'none',
-    'Whether a record that fails ends its task (none) or is skipped (all).',
-    { ...errors(3, 'Error Tolerance'), ...oneOf('none', 'all') },
-  ),
-  'errors.log.enable': optional('BOOLEAN', false, 'Whether each record that fails is logged.', errors(4, 'Log Errors')),
+  'errors.tolerance': optional('STRING', 'none', 'Whether a failed record fails its task (none) or is skipped (all).', {
+    ...errors(3, 'Error Tolerance'),
+    ...oneOf('none', 'all'),
+  }),
+  'errors.log.enable': optional('BOOLEAN', false, 'Whether to log each failed record.', errors(4, 'Log Errors')),
   'errors.log.include.messages': optional(
     'BOOLEAN',
     false,
-    'Whether that line says which record it was.',
+    'Whether the log entry identifies the failed record.',
     errors(5, 'Log Error Details'),
   ),
 }
@@ -125,70 +131,84 @@ export const sinkSettings = {
   'topics.regex': optional(
     'STRING',
     '',
-    'A pattern for the topics to read, in place of `topics`.',
+    'A regular expression for the topics to read, instead of `topics`.',
     main(4, 'Topics regex', 'LONG'),
   ),
   'errors.deadletterqueue.topic.name': optional(
     'STRING',
     '',
-    'Where records go that fail.',
+    'The dead letter queue topic for failed records.',
     errors(6, 'Dead Letter Queue Topic Name', 'MEDIUM'),
   ),
   'errors.deadletterqueue.topic.replication.factor': optional(
     'SHORT',
     3,
-    'The replicas of that topic, if the task creates it. The default shrinks to the number of brokers.',
+    'The replication factor of the dead letter queue topic, if the task creates it. The default is capped at the number of brokers.',
     errors(7, 'Dead Letter Queue Topic Replication Factor', 'MEDIUM'),
   ),
   'errors.deadletterqueue.context.headers.enable': optional(
     'BOOLEAN',
     false,
-    'Whether headers of dead letters tell what happened.',
+    'Whether to add headers that describe the error to dead letter records.',
     errors(8, 'Enable Error Context Headers', 'MEDIUM'),
   ),
 }
 
 export const sourceSettings = {
-  'topic.creation.groups': optional('LIST', [], 'Groups of topics that are created with settings of their own.', {
-    ...minor(1, 'Topic Creation Groups', 'LONG'),
-    group: 'Topic Creation',
-    check: distinct,
-  }),
+  'topic.creation.groups': optional(
+    'LIST',
+    [],
+    'The names of the topic creation groups, each of which has its own topic settings.',
+    {
+      ...minor(1, 'Topic Creation Groups', 'LONG'),
+      group: 'Topic Creation',
+      check: distinct,
+    },
+  ),
   'exactly.once.support': optional(
     'STRING',
     'requested',
-    'With `required`, the connector is refused unless it delivers exactly once.',
+    'With `required`, the connector is rejected unless it can deliver exactly once.',
     { ...exactlyOnce(2, 'Exactly once support'), ...oneOf('requested', 'required') },
   ),
-  'transaction.boundary': optional('STRING', 'poll', 'What ends a transaction: each batch, a time, or the task.', {
-    ...exactlyOnce(3, 'Transaction Boundary'),
-    ...oneOf('poll', 'interval', 'connector'),
-  }),
+  'transaction.boundary': optional(
+    'STRING',
+    'poll',
+    'When a transaction ends: after each batch (poll), after an interval, or when the connector decides.',
+    {
+      ...exactlyOnce(3, 'Transaction Boundary'),
+      ...oneOf('poll', 'interval', 'connector'),
+    },
+  ),
   'transaction.boundary.interval.ms': optional(
     'LONG',
     null,
-    "That time; the worker's `offset.flush.interval.ms` if left out.",
+    "The transaction length for `transaction.boundary=interval`. Defaults to the worker's `offset.flush.interval.ms`.",
     { ...exactlyOnce(4, 'Transaction boundary interval'), importance: 'LOW', check: atLeast(0) },
   ),
   'offsets.storage.topic': optional(
     'STRING',
     null,
-    "A topic for the offsets of this source, in place of the worker's.",
+    "A separate topic for this source's offsets, instead of the worker's.",
     { ...minor(1, 'Offsets topic', 'LONG'), group: 'offsets.topic', check: notEmpty },
   ),
 }
 
 export const versionSetting = optional('STRING', null, VERSION_DOC)
 
-/** What each transform takes beside its own settings. */
+/** The settings that every transform has in addition to its own. */
 export const conditionSettings = {
   predicate: optional('STRING', null, 'The transform applies only to records for which this predicate holds.'),
-  negate: optional('BOOLEAN', false, 'Whether it applies where the predicate does not hold instead.'),
+  negate: optional(
+    'BOOLEAN',
+    false,
+    'Whether to apply the transform only to records for which the predicate does not hold.',
+  ),
 }
 
 export type CommonConfig = ConfigOf<typeof commonSettings>
 
-/** All settings that a connector takes. */
+/** Returns all settings of a connector: the common ones and its own. */
 export function settingsOf(plugin: SourcePlugin | SinkPlugin): ConfigDef {
   const version = { ...commonSettings['connector.plugin.version'], default: plugin.version }
   return {

@@ -4,13 +4,15 @@ import { optional, required } from './setting.ts'
 
 const positive = { check: atLeast(1) }
 const hmac = oneOf('HmacSHA1', 'HmacSHA224', 'HmacSHA256', 'HmacSHA384', 'HmacSHA512')
-const replicas = optional('SHORT', 3, 'The replicas of that topic, if the worker creates it.', {
+const replicas = optional('SHORT', 3, 'The replication factor of this internal topic, if the worker creates it.', {
   check: positiveOrDefault,
 })
 const partitions = (count: number) =>
-  optional('INT', count, 'The partitions of that topic, if the worker creates it.', { check: positiveOrDefault })
+  optional('INT', count, 'The partition count of this internal topic, if the worker creates it.', {
+    check: positiveOrDefault,
+  })
 
-/** The settings of workers that share their connectors. */
+/** The settings of distributed workers. */
 export const distributedSettings = {
   'group.id': required('STRING', 'The name of the cluster of workers.', { check: notEmpty }),
   'config.storage.topic': required('STRING', 'The topic for connector and task configs.', { check: notEmpty }),
@@ -27,18 +29,23 @@ export const distributedSettings = {
     'The newest group protocol that the worker offers.',
     oneOf('eager', 'compatible', 'sessioned'),
   ),
-  'session.timeout.ms': optional('INT', 10_000, 'A worker that is silent this long is out of the group.', positive),
+  'session.timeout.ms': optional(
+    'INT',
+    10_000,
+    'A worker that sends no heartbeat for this long is removed from the group.',
+    positive,
+  ),
   'heartbeat.interval.ms': optional(
     'INT',
     500,
-    "How soon a worker learns of a rebalance. Kafka's default is 3000.",
+    "The time between heartbeats, which determines how soon a worker learns of a rebalance. Kafka's default is 3000.",
     positive,
   ),
   'rebalance.timeout.ms': optional('INT', 60_000, 'How long a rebalance waits for a worker.', positive),
   'scheduled.rebalance.max.delay.ms': optional(
     'INT',
     300_000,
-    'How long the tasks of a lost worker wait for its return.',
+    'How long the tasks of a lost worker stay unassigned, in case it returns.',
     { check: atLeast(0) },
   ),
   'worker.sync.timeout.ms': optional(
@@ -47,7 +54,12 @@ export const distributedSettings = {
     'A worker that cannot catch up with the config topic in this time leaves the group.',
     positive,
   ),
-  'worker.unsync.backoff.ms': optional('INT', 300_000, 'How long it then stays out at most.', positive),
+  'worker.unsync.backoff.ms': optional(
+    'INT',
+    300_000,
+    'The longest time that a worker stays out of the group after failing to catch up with the config topic.',
+    positive,
+  ),
   'exactly.once.source.support': optional(
     'STRING',
     'disabled',
@@ -60,19 +72,24 @@ export const distributedSettings = {
   'inter.worker.key.generation.algorithm': optional(
     'STRING',
     'HmacSHA256',
-    'The algorithm that session keys are made for.',
+    'The algorithm for which session keys are generated.',
     hmac,
   ),
-  'inter.worker.key.size': optional('INT', 256, 'The bits of a session key.', { check: atLeast(128) }),
+  'inter.worker.key.size': optional('INT', 256, 'The size of a session key in bits.', { check: atLeast(128) }),
   'inter.worker.signature.algorithm': optional(
     'STRING',
     'HmacSHA256',
     'How the worker signs its requests to the leader.',
     hmac,
   ),
-  'inter.worker.verification.algorithms': optional('LIST', ['HmacSHA256'], 'The signatures that the worker accepts.', {
-    check: (names: readonly string[]) => names.map(hmac.check).find((problem) => problem !== undefined),
-  }),
+  'inter.worker.verification.algorithms': optional(
+    'LIST',
+    ['HmacSHA256'],
+    'The signature algorithms that the worker accepts.',
+    {
+      check: (names: readonly string[]) => names.map(hmac.check).find((problem) => problem !== undefined),
+    },
+  ),
 }
 
 export type DistributedConfig = ConfigOf<typeof distributedSettings>

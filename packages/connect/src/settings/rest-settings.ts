@@ -9,7 +9,7 @@ export const restSettings = {
     null,
     'Where the API listens: `http://127.0.0.1:8083` when standalone, `http://:8083` when distributed.',
   ),
-  'admin.listeners': optional('LIST', null, 'Other listeners for `/admin`. An empty value turns it off.'),
+  'admin.listeners': optional('LIST', null, 'Separate listeners for `/admin`. An empty value disables `/admin`.'),
   'rest.advertised.host.name': optional('STRING', null, 'The host at which other workers reach this one.'),
   'rest.advertised.port': optional('INT', null, 'The port at which other workers reach this one.'),
   'rest.advertised.listener': optional(
@@ -39,7 +39,11 @@ export const restSettings = {
     [],
     'The origins from which browsers may call the API, or `*`. Other web pages get status 403.',
   ),
-  'access.control.allow.methods': optional('LIST', [], 'The methods that they may use; GET, POST and HEAD if empty.'),
+  'access.control.allow.methods': optional(
+    'LIST',
+    [],
+    'The methods allowed in cross-origin requests. Empty means GET, POST and HEAD.',
+  ),
   'response.http.headers.config': optional(
     'STRING',
     '',

@@ -2,7 +2,7 @@ import type { ConfigKey, ConfigType } from '../config/config-def.ts'
 
 type Details = Partial<Omit<ConfigKey, 'type' | 'default' | 'doc'>>
 
-/** A setting with a default. */
+/** Defines a setting that has a default value. */
 export function optional<const Type extends ConfigType, const Default>(
   type: Type,
   value: Default,

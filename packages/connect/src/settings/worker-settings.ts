@@ -2,20 +2,25 @@ import { atLeast, oneOf } from '../config/checks.ts'
 import type { ConfigOf } from '../config/config-def.ts'
 import { optional } from './setting.ts'
 
-/** A connector may set these for its own tasks. */
+/** Worker settings that a connector can override for its own tasks. */
 export const isolationSettings = {
   'task.isolation': optional(
     'STRING',
     'none',
-    'With `thread`, each task runs in a thread of its own.',
+    'With `thread`, each task runs in its own thread.',
     oneOf('none', 'thread'),
   ),
-  'task.thread.heap.mb': optional('INT', 512, 'A task whose thread needs a larger heap fails alone.', {
-    check: atLeast(32),
-  }),
+  'task.thread.heap.mb': optional(
+    'INT',
+    512,
+    "The heap limit of a task's thread. A task that exceeds it fails without affecting others.",
+    {
+      check: atLeast(32),
+    },
+  ),
 }
 
-/** The short name of an override policy, such as `All`; `undefined` for an unknown one. */
+/** Returns the short name of an override policy, such as `All`, or undefined if the policy is unknown. */
 export function policyName(className: string): string | undefined {
   return /(?:^|\.)(All|None|Principal|Allowlist)(?:ConnectorClientConfigOverridePolicy)?$/.exec(className)?.[1]
 }
@@ -36,17 +41,17 @@ export const workerSettings = {
   'task.shutdown.graceful.timeout.ms': optional(
     'LONG',
     5_000,
-    'How long a task may take to stop before it is cut off.',
+    'How long a task may take to stop before it is cancelled.',
     { check: atLeast(0) },
   ),
   'task.blocked.warn.ms': optional(
     'LONG',
     60_000,
-    'A task that stays in one call this long is named in the log and in its status.',
+    'A task that stays in one call for this long is reported in the log and in its status.',
     { check: atLeast(1) },
   ),
   ...isolationSettings,
-  'plugin.path': optional('LIST', [], 'Folders with plug-ins: npm packages or JavaScript files.'),
+  'plugin.path': optional('LIST', [], 'Directories that contain plug-ins, as npm packages or JavaScript files.'),
   'config.providers': optional('LIST', [], 'The config providers that settings may refer to.'),
   'connector.client.config.override.policy': optional(
     'STRING',

@@ -8,7 +8,7 @@ const targetState = z.enum(['STARTED', 'PAUSED', 'STOPPED'])
 export type TargetState = z.infer<typeof targetState>
 
 export interface SessionKey {
-  /** In base64. */
+  /** The key, base64-encoded. */
   readonly key: string
   readonly algorithm: string
   readonly createdMs: number
@@ -59,7 +59,10 @@ function fieldsOf(record: ConfigRecord): object | null {
   }
 }
 
-/** Far more tasks than a connector has. It bounds what a corrupt record or a wrong `tasks.max` can make a worker allocate. */
+/**
+ * An upper bound on a connector's task count. It limits the memory that a corrupt record or a wrong `tasks.max` can
+ * make a worker allocate.
+ */
 export const TASK_COUNT_MAX = 100_000
 
 const text = z.string()
@@ -71,7 +74,7 @@ const properties = z.record(
 )
 const KEY = /^(connector|target-state|task|commit|tasks-fencing|restart-connector|logger-cluster)-(.*)$/s
 
-/** Throws for a record that is not valid. */
+/** Decodes a config topic record. Throws if it is invalid. */
 export function decodeConfigRecord({ key, value }: TextRecord): ConfigRecord {
   const fields = JSON.parse(value ?? 'null') as Readonly<Record<string, unknown>> | null
   const [, type = key, name = ''] = KEY.exec(key) ?? []

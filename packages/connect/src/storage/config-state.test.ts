@@ -17,7 +17,7 @@ function replay(...records: (readonly [string, string | null])[]): ConfigState {
   return state
 }
 
-test('tasks count only when all of them are committed', () => {
+test('task configs take effect only when all of them are committed', () => {
   expect(replay(connector, task(0), task(1), commit).taskConfigs('x-1')).toHaveLength(2)
   expect(replay(connector, task(0), task(1)).taskConfigs('x-1')).toEqual([])
   expect(replay(connector, task(1), commit, task(0)).taskConfigs('x-1')).toEqual([])
@@ -28,6 +28,6 @@ test('a connector does not inherit the tasks of a deleted one, before or after c
   expect(replay(task(0), task(1), commit, connector).taskConfigs('x-1')).toEqual([])
 })
 
-test('a stop is a pause to older workers', () => {
+test('prefers state.v2, in which STOPPED is stored, over the PAUSED that older workers read', () => {
   expect(replay(['target-state-x', '{"state":"PAUSED","state.v2":"STOPPED"}']).targetState('x')).toBe('STOPPED')
 })

@@ -7,20 +7,26 @@ export interface TaskSet {
   readonly configs: readonly Properties[]
   /** The connector's settings at the time of the commit. */
   readonly connectorProperties: Properties
-  /** A rebalance from this offset on shows that the tasks before these have stopped. */
+  /** A rebalance at or after this config offset proves that the previous generation of tasks has stopped. */
   readonly jobsOffset: number
 }
 
-/** What the config topic says. Each record brings new objects, so identity tells whether a config was written again. */
+/**
+ * The state built from the config topic. Each record creates new objects, so object identity shows whether a config was
+ * rewritten.
+ */
 export class ConfigState {
-  /** The offset after the last record; -1 before the first. Workers compare it when they rebalance. */
+  /** The offset after the last applied record, or -1 if there is none. Workers compare it during a rebalance. */
   offset = -1
-  /** The same, for the last record that added or removed a job, or may have moved work between tasks. */
+  /** The offset after the last record that added or removed a job, or may have moved work between tasks. */
   jobsOffset = -1
   sessionKey: SessionKey | undefined
   readonly connectors = new Map<string, Properties>()
   readonly taskSets = new Map<string, TaskSet>()
-  /** How many tasks of a connector may have a transactional producer. It outlives the connector, as its zombies may. */
+  /**
+   * For each connector, how many of its tasks may have a transactional producer. It is kept after the connector is
+   * deleted, because zombie tasks may remain.
+   */
   readonly fencedCounts = new Map<string, number>()
   /** Connectors whose earlier tasks have not been fenced since their task configs changed. */
   readonly unfenced = new Set<string>()
@@ -35,13 +41,13 @@ export class ConfigState {
     return this.taskSets.get(name)?.configs ?? []
   }
 
-  /** The settings of a job; `undefined` where it does not exist. */
+  /** Returns the config of a connector or task, or undefined if it does not exist. */
   configOf(job: Job): Properties | undefined {
     const { connector, task } = parseJob(job)
     return task === CONNECTOR ? this.connectors.get(connector) : this.taskConfigs(connector)[task]
   }
 
-  /** The connector, then its tasks. */
+  /** Returns a connector's jobs: the connector itself, then its tasks. */
   jobsOf(name: string): Job[] {
     if (!this.connectors.has(name)) return []
     return [jobOf(name), ...this.taskConfigs(name).map((_, task) => jobOf(name, task))]

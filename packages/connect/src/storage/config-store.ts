@@ -6,7 +6,7 @@ import type { OpenLog, RecordLog } from './record-log.ts'
 
 const TIMEOUT_MS = 30_000
 
-/** The config topic with the state that it adds up to. */
+/** The config topic and the state built from its records. */
 export class ConfigStore {
   readonly state = new ConfigState()
   readonly log: RecordLog
@@ -16,7 +16,7 @@ export class ConfigStore {
   constructor(openLog: OpenLog, clock: Clock) {
     this.#clock = clock
     this.log = openLog((text, offset) => {
-      // An invalid record counts too: all workers must arrive at the same offset.
+      // Advance past invalid records too, because all workers must reach the same offset.
       this.state.offset = offset + 1
       const record = decodeConfigRecord(text)
       this.state.apply(record)
@@ -24,7 +24,7 @@ export class ConfigStore {
     })
   }
 
-  /** Calls the listener for each record from now on, after the state has changed. */
+  /** Registers a listener that is called for each later record, after the record has been applied. */
   onRecord(listener: (record: ConfigRecord) => void): void {
     this.#listeners.push(listener)
   }
@@ -33,7 +33,7 @@ export class ConfigStore {
     return within(this.#clock, { timeoutMs, what: 'reading the config topic' }, this.log.readToEnd())
   }
 
-  /** Resolves when the state shows the records. */
+  /** Writes records, and resolves once they have been read back into the state. */
   async write(records: readonly ConfigRecord[], writer: Pick<RecordLog, 'write'> = this.log): Promise<void> {
     const written = writer.write(records.map(encodeConfigRecord))
     await within(this.#clock, { timeoutMs: TIMEOUT_MS, what: 'writing the config topic' }, written)

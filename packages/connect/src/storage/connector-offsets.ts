@@ -7,20 +7,23 @@ import type { TextRecord } from './record-log.ts'
 
 export interface ConnectorOffsetsOptions {
   readonly connector: string
-  /** The worker's store. */
+  /** The worker's offset store. */
   readonly shared: OffsetStore
-  /** The connector's `offsets.storage.topic`, where it has one. */
+  /** The store for the connector's `offsets.storage.topic`, if it has one. */
   readonly own: TopicOffsetStore | undefined
   readonly logger: Logger
 }
 
-/** What a transaction has to write in order to store offsets. */
+/** The records that a transaction must write to store offsets. */
 export interface OffsetRecords {
   readonly topic: string
   readonly records: readonly TextRecord[]
 }
 
-/** The offsets of one source. Its own topic goes first; the worker's store gets a copy, and fills the gaps (KIP-618). */
+/**
+ * A source connector's offsets. Its own offsets topic takes precedence. The worker's store receives a copy and is the
+ * fallback for reads (KIP-618).
+ */
 export class ConnectorOffsets {
   readonly #options: ConnectorOffsetsOptions
 
@@ -46,7 +49,7 @@ export class ConnectorOffsets {
     this.committed(offsets)
   }
 
-  /** The first half of `put` for a caller with a transaction. It writes the records, commits, and calls `committed`. */
+  /** The transactional form of `put`. The caller writes the returned records, commits, and then calls `committed`. */
   async prepare(offsets: readonly PlaceOffset[]): Promise<OffsetRecords> {
     const { connector, own, shared } = this.#options
     const store = own ?? shared
@@ -67,7 +70,7 @@ export class ConnectorOffsets {
     await this.#options.own?.log.stop()
   }
 
-  /** A copy must go before its original, or the removed offset would come back from the worker's store. */
+  /** Deletes removed offsets from the worker's store first. Otherwise reads would fall back to the stale copy there. */
   async #removeCopies(offsets: readonly PlaceOffset[]): Promise<void> {
     const { connector, own, shared } = this.#options
     const removed = offsets.filter(({ offset }) => offset === null)

@@ -1,7 +1,10 @@
 import type { Client, TopicToCreate } from '@ottla/client'
 import { ConfigError } from '../errors.ts'
 
-/** Creates a topic unless it exists, and says whether it did. A client without the right to create can use an existing topic. */
+/**
+ * Creates a topic if it does not exist, and returns whether it did. An existing topic can be used without the
+ * permission to create topics.
+ */
 export async function ensureTopic({ admin }: Client, topic: TopicToCreate): Promise<boolean> {
   const [described] = await admin.topics.describe([topic.name])
   if (described?.error === undefined) return false

@@ -8,7 +8,7 @@ export interface FencingWriterOptions {
   readonly transactionalId: string
 }
 
-/** Writes the config topic in transactions, so that a new leader locks the former one out (KIP-618). */
+/** Writes to the config topic in transactions, so that a new leader fences the previous one (KIP-618). */
 export class FencingWriter {
   readonly #options: FencingWriterOptions
   readonly #lane = new Lane()
@@ -18,7 +18,7 @@ export class FencingWriter {
     this.#options = options
   }
 
-  /** Fences the former leader, unless that is done already. */
+  /** Fences the previous leader, unless this writer already has. */
   claim(): Promise<void> {
     return this.#exclusive(async () => {
       if (this.#producer !== undefined) return

@@ -22,7 +22,7 @@ function open(content: string | Uint8Array) {
   return openOffsetFile(path, defaultPlatform())
 }
 
-test("takes over Java's file with exact numbers, finds a partition in any order of fields, and keeps a copy", async () => {
+test("imports Java's offset file with exact numbers, finds a partition in any field order, and keeps a copy", async () => {
   const store = await open(ofJava)
   const partition = { protocol: '1', table: 't' }
   expect(await store.get('db', partition)).toEqual({ id: 9007199254740993n })
@@ -38,7 +38,7 @@ test('reads the indented JSON of earlier releases', async () => {
 })
 
 test.each([ofJava.subarray(0, -9), '{"a":', '{"a":1}'])(
-  'refuses a corrupt file and leaves it alone: %#',
+  'rejects a corrupt file without changing it: %#',
   async (content) => {
     await expect(open(content)).rejects.toThrow(`the offset file ${path} cannot be read`)
     expect(readFileSync(path)).toEqual(Buffer.from(content))

@@ -4,7 +4,10 @@ import { ConfigError } from '../errors.ts'
 import { isJavaOffsetFile, readJavaOffsetFile } from './java-offset-file.ts'
 import { offsetsText, TextOffsetStore } from './offset-store.ts'
 
-/** The offsets of a standalone worker. A file of Kafka's worker is taken over, and a copy of it is kept as `PATH.java`. */
+/**
+ * Opens a standalone worker's offset file. A file written by Kafka's Java worker is imported, and a copy of it is kept
+ * as `PATH.java`.
+ */
 export async function openOffsetFile(
   path: string,
   { disk, logger }: Pick<Platform, 'disk' | 'logger'>,
@@ -24,7 +27,7 @@ export async function openOffsetFile(
   }
 }
 
-/** A crash leaves the old content or the new, never a part of either. */
+/** Replaces a file atomically: a crash leaves either the old or the new content. */
 async function replaceFile(disk: Disk, path: string, bytes: Uint8Array): Promise<void> {
   const temporary = `${path}.tmp`
   const file = await disk.open(temporary, 'create')

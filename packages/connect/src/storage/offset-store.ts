@@ -5,32 +5,38 @@ import type { SourcePosition } from '../record.ts'
 import { OffsetTable } from './offset-table.ts'
 import type { OpenLog, RecordLog, TextRecord } from './record-log.ts'
 
-/** The offsets of sources, by connector and source partition. */
+/** Stores source offsets by connector and source partition. */
 export interface OffsetStore {
+  /** Returns a source partition's offset, or null if none is stored. */
   get(connector: string, partition: SourcePosition): Promise<SourcePosition | null>
-  /** A null offset removes its partition. */
+  /** Stores offsets. A null offset deletes the partition's entry. */
   put(connector: string, offsets: readonly PlaceOffset[]): Promise<void>
+  /** Returns all stored offsets of a connector. */
   all(connector: string): Promise<readonly PlaceOffset[]>
 }
 
-/** Keeps offsets as text, which `save` puts somewhere safe. */
+/** An offset store that serializes all offsets to one JSON string, which the `save` callback persists. */
 export class TextOffsetStore implements OffsetStore {
   readonly #table = new OffsetTable()
   readonly #save: (text: string) => Promise<void>
   readonly #saves = new Lane()
 
-  /** `text` is what `save` was given last; empty at first. */
+  /** `text` is the string last passed to `save`, or empty for a new store. */
   constructor(text: string, save: (text: string) => Promise<void>) {
     const stored = parseExactJson(text.trim() || '{}') as object
     for (const [key, offset] of Object.entries(stored)) this.#table.apply({ key, value: stringifyExactJson(offset) })
     this.#save = save
   }
 
+  /** Returns a source partition's offset, or null if none is stored. */
   async get(connector: string, partition: SourcePosition): Promise<SourcePosition | null> {
     return this.#table.get(connector, partition)
   }
 
-  /** An offset is visible only once it is saved: a source may discard its data up to the offset that it reads here. */
+  /**
+   * Offsets become visible only after they are saved, because a source may discard its data up to the offset that it
+   * reads.
+   */
   put(connector: string, offsets: readonly PlaceOffset[]): Promise<void> {
     return this.#saves.runExclusive(async () => {
       const changes = this.#table.encode(connector, offsets)
@@ -39,18 +45,19 @@ export class TextOffsetStore implements OffsetStore {
     })
   }
 
+  /** Returns all stored offsets of a connector. */
   async all(connector: string): Promise<readonly PlaceOffset[]> {
     return this.#table.all(connector)
   }
 }
 
-/** One JSON object with the last value of each key. */
+/** Serializes records as one JSON object with the latest value of each key. */
 export function offsetsText(records: readonly TextRecord[]): string {
   const latest = [...new Map(records.map(({ key, value }) => [key, value]))].filter(([, value]) => value !== null)
   return `{\n${latest.map(([key, value]) => `  ${JSON.stringify(key)}: ${value}`).join(',\n')}\n}\n`
 }
 
-/** Keeps offsets in a topic. Each read first catches up with what other workers have written. */
+/** An offset store backed by a topic. Each read first catches up with other workers' writes. */
 export class TopicOffsetStore implements OffsetStore {
   readonly topic: string
   readonly table = new OffsetTable()

@@ -3,7 +3,7 @@ import type { PlaceOffset } from '../define/connector.ts'
 import type { SourcePosition } from '../record.ts'
 import type { TextRecord } from './record-log.ts'
 
-/** The same text for equal source partitions, whatever the order of their fields. */
+/** Returns a canonical string for a source partition, independent of the order of its fields. */
 export function partitionId(partition: SourcePosition): string {
   return stringifyExactJson(partition, { isSorted: true })
 }
@@ -11,20 +11,22 @@ export function partitionId(partition: SourcePosition): string {
 /**
  * Source offsets, built from records with the key `["connector",{partition}]`.
  *
- * A Java connector writes the fields of a partition in the order of its hash map. The table finds a partition in any order, and keeps
- * writing under the key that it has read. Compaction then works, and a Java worker still finds the offset.
+ * A Java connector writes a partition's fields in the order of its hash map. This table finds a partition in any field
+ * order, and keeps writing under the key that it first read. That way compaction works, and a Java worker still finds
+ * the offset.
  */
 export class OffsetTable {
   readonly #connectors = new Map<string, Map<string, TextRecord>>()
 
-  /** Throws for a record that is not valid. */
+  /** Applies an offset record. Throws if it is invalid. */
   apply(record: TextRecord): void {
     const { connector, partition, offset } = decodeOffsetRecord(record)
     const records = this.#connectors.get(connector) ?? new Map<string, TextRecord>()
     this.#connectors.set(connector, records)
     const id = partitionId(partition)
     if (offset !== null) records.set(id, record)
-    // A tombstone under another spelling is from an earlier life of the partition, and may be read late.
+    // Ignore a tombstone whose key has a different field order. It belongs to an earlier use of the partition and may
+    // be read late.
     else if (records.get(id)?.key === record.key) records.delete(id)
   }
 

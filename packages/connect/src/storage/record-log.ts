@@ -4,14 +4,17 @@ export interface TextRecord {
   readonly value: string | null
 }
 
-/** Receives each record of a log, in order. It throws for a record that it cannot parse, which is then skipped. */
+/** Receives each record of a log in order. It throws for a record that it cannot parse, which is then skipped. */
 export type ApplyRecord = (record: TextRecord, offset: number) => void
 
-/** An internal topic, or its stand-in for a standalone worker. State changes only by reading the log, also for the writer. */
+/**
+ * An internal topic, or its in-memory substitute for a standalone worker. State changes only by reading the log, even
+ * on the worker that writes.
+ */
 export interface RecordLog {
-  /** Begins to apply records, from the first on. */
+  /** Starts applying records from the beginning of the log. */
   start(): Promise<void>
-  /** Resolves when all that was written before the call has been applied. */
+  /** Resolves when every record written before the call has been applied. */
   readToEnd(): Promise<void>
   write(records: readonly TextRecord[]): Promise<void>
   stop(): Promise<void>
@@ -19,7 +22,7 @@ export interface RecordLog {
 
 export type OpenLog = (apply: ApplyRecord) => RecordLog
 
-/** A log that applies each record at once and keeps nothing. */
+/** Creates a log that applies each record immediately and stores nothing. */
 export function memoryLog(apply: ApplyRecord): RecordLog {
   let nextOffset = 0
   const done = () => Promise.resolve()

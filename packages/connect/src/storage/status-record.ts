@@ -30,7 +30,7 @@ export function encodeStatusRecord(record: StatusRecord): TextRecord {
   return { key, value: record.status && JSON.stringify(record.status) }
 }
 
-/** Throws for a record that is not valid. */
+/** Decodes a status topic record. Throws if it is invalid. */
 export function decodeStatusRecord({ key, value }: TextRecord): StatusRecord {
   const fields = JSON.parse(value ?? 'null') as { readonly topic?: unknown } | null
   const [, topic, connector = ''] = /^status-topic-([^:]+):connector-(.*)$/s.exec(key) ?? []

@@ -20,7 +20,7 @@ export class StatusStore {
     this.#listeners.push(listener)
   }
 
-  /** Writes in the background, in the order of the calls. Null deletes the status. */
+  /** Writes a status in the background, in call order. Null deletes the status. */
   put(job: Job, status: JobStatus | null): void {
     this.#writeLater({ job, status })
   }
@@ -33,7 +33,7 @@ export class StatusStore {
     const { connector, task } = parseJob(job)
     if (this.#topics.get(connector)?.has(topic)) return
     const record = { topic, connector, use: { task, discoverTimestamp: this.#platform.clock.now() } }
-    // Applied at once, or each batch would write the record again until it is read back.
+    // Apply the record now. Otherwise every batch would write it again until it is read back.
     this.#apply(record)
     this.#writeLater(record)
   }

@@ -6,21 +6,21 @@ import { ensureTopic } from './ensure-topic.ts'
 import type { ApplyRecord, RecordLog, TextRecord } from './record-log.ts'
 
 export interface TopicLogOptions {
-  /** The log closes it when it stops. */
+  /** The client to use. It is closed when the log stops. */
   readonly client: Client
   readonly topic: TopicToCreate
-  /** Refuses a topic with several partitions, because the order of all records counts. */
+  /** Whether to reject a topic with several partitions, because all records must be totally ordered. */
   readonly isOrdered?: boolean
   readonly logger: Logger
 }
 
 const CLOSE_MS = 2_000
-/** A write outlasts any outage: a status or an offset that was given up would stay wrong. */
+/** Producer settings that retry through any outage, because a dropped status or offset would stay wrong. */
 export const NEVER_GIVE_UP = { 'delivery.timeout.ms': '2147483647', 'max.block.ms': '2147483647' } as const
 
 const decoder = new TextDecoder()
 
-/** A compacted topic that is read from its start and then followed. */
+/** A RecordLog backed by a compacted topic, which is read from the beginning and then followed. */
 export class TopicLog implements RecordLog {
   readonly #options: TopicLogOptions
   readonly #apply: ApplyRecord

@@ -1,9 +1,9 @@
 import { z } from 'zod'
 import { defineSource } from '../define/define.ts'
 
-/** A source whose tasks write `TASK:1`, `TASK:2` and so on, and which notes which of its tasks are alive. */
+/** Creates a source whose tasks write `TASK:1`, `TASK:2` and so on, and which tracks its running tasks. */
 export function countingSource() {
-  /** `NAME-N` of each live task. A name stands twice if the task runs twice. */
+  /** The `NAME-N` of each running task. An ID appears twice if the task is running twice. */
   const live: string[] = []
   const doubled: string[] = []
   const starts: string[] = []

@@ -15,7 +15,7 @@ interface RecordedError {
   readonly message?: string
 }
 
-/** What a converter made of data, or of bytes. */
+/** One recorded call of a Java converter, with its input and result. */
 export interface ConverterLine {
   readonly id: string
   readonly class: string
@@ -35,7 +35,7 @@ interface RecordedData {
   readonly value: RecordedValue
 }
 
-/** A record as it was recorded: numbers and topics as they are, and its data in the form of the recordings. */
+/** A record in the format of the recordings: plain topic and numbers, and type-tagged data. */
 export interface RecordedRecord {
   readonly kind: 'sink' | 'source'
   readonly topic: string
@@ -52,20 +52,20 @@ export interface RecordedRecord {
   readonly headers: readonly (RecordedData & { readonly key: string })[]
 }
 
-/** What a transform or a predicate made of a record. */
+/** One recorded call of a Java transform or predicate, with its input and result. */
 export interface TransformLine {
   readonly id: string
   readonly class: string
   readonly config: Properties
   readonly input: RecordedRecord
-  /** Null where the record was dropped. */
+  /** The transform's output, or null if it dropped the record. */
   readonly output?: RecordedRecord | null
-  /** Of a predicate. */
+  /** The result of a predicate. */
   readonly result?: boolean
   readonly error?: RecordedError
 }
 
-/** What differs from the recording; `undefined` where nothing does. */
+/** Replays a recorded transform call. Returns a description of the difference, or undefined if the results match. */
 export function checkTransform(line: TransformLine): string | undefined {
   const { error, result, output = null } = line
   const wanted =
@@ -121,12 +121,15 @@ function recordText(record: ConnectRecord | null): string {
   return [JSON.stringify(rest), ...data, ...headerTexts].join('; ')
 }
 
-/** Whether a recording lacks what the converter got: a buffer that had been read to its end before, and was written all the same. */
+/**
+ * Whether a recording lacks the converter's input: the buffer had been consumed before it was recorded, although the
+ * converter wrote its bytes.
+ */
 export function lacksInput({ op, value, hex }: ConverterLine): boolean {
   return op === 'from' && hex !== '' && JSON.stringify(value) === '{"buffer":""}'
 }
 
-/** What differs from the recording; `undefined` where nothing does. */
+/** Replays a recorded converter call. Returns a description of the difference, or undefined if the results match. */
 export function checkConverter(line: ConverterLine): string | undefined {
   return difference(
     wantedOf(line),
@@ -175,7 +178,10 @@ function converterOf({ class: className, config, as }: ConverterLine) {
   }
 }
 
-/** Recordings sort the entries of a map, but the text shows the order in which the converter got them. */
+/**
+ * Restores the order of map entries. Recordings sort them, but the recorded output shows the order in which the
+ * converter saw them.
+ */
 function inOrderOf(value: RecordedValue, text: string): RecordedValue {
   if (value === null || typeof value !== 'object') return value
   if (Array.isArray(value)) return value.map((item) => inOrderOf(item, text))
@@ -212,7 +218,7 @@ function errorText({ at, class: className }: RecordedError): string {
   return `${className} at ${at}`
 }
 
-/** Runs to the end, and tells an error with the stage that was named last. */
+/** Runs a generator to its result. A ConnectError is reported with the stage that the generator yielded last. */
 function outcome(run: () => Generator<string, string>): string {
   let stage = ''
   try {

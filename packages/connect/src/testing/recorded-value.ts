@@ -5,7 +5,7 @@ import { Struct, schemaOfStruct } from '../values/struct.ts'
 import { float64, int64, isInt64, type NumberType, TypedNumber } from '../values/typed-number.ts'
 import { type ConnectValue, setOwn } from '../values/value.ts'
 
-/** JSON that says the Java type of each value: `{"int32": 5}`, `{"struct": {"id": {"int64": "5"}}}`. */
+/** JSON in which each value is tagged with its Java type: `{"int32": 5}`, `{"struct": {"id": {"int64": "5"}}}`. */
 export type RecordedValue =
   | null
   | boolean
@@ -18,7 +18,7 @@ type Tagged = Readonly<Record<string, never>> & { readonly schema?: RecordedSche
 
 export type RecordedSchema = Omit<ConnectSchema, 'default'> & { readonly default?: RecordedValue }
 
-/** Something that no Connect type fits. */
+/** A Java value that has no Connect type. */
 class Foreign {
   readonly #text: string
 
@@ -45,7 +45,7 @@ export function schemaFrom(recorded: RecordedSchema | null | undefined): Connect
   return defaultValue === undefined ? schema : { ...schema, default: valueFrom(defaultValue, schema) }
 }
 
-/** The value as connectors have it. `schema` is the one around it, null where there is none. */
+/** Converts a recorded value to a Connect value. `schema` is the value's schema, or null if it has none. */
 export function valueFrom(recorded: RecordedValue, schema: ConnectSchema | null): ConnectValue {
   if (recorded === null || typeof recorded !== 'object') return recorded
   if (Array.isArray(recorded)) return recorded.map((item) => valueFrom(item, schema?.valueSchema ?? null))
@@ -112,7 +112,7 @@ function structFrom(
   return own === undefined ? object : new Struct(schema!, object)
 }
 
-/** One text for all that is the same to Connect: types count, the order of a map does not. */
+/** Formats a value canonically for comparison. Types matter, but the order of map entries does not. */
 export function textOf(value: ConnectValue, schema: ConnectSchema | null): string {
   if (value === null || value === undefined) return 'null'
   if (typeof value === 'number') return `${typeOfNumber(value, schema)} ${Object.is(value, -0) ? '-0' : value}`
@@ -146,7 +146,7 @@ function mapText(entries: readonly (readonly [ConnectValue, ConnectValue])[], sc
   return `map {${shown.sort().join(', ')}}`
 }
 
-/** The same for schemas. */
+/** Formats a schema canonically for comparison. */
 export function schemaText(schema: ConnectSchema | null | undefined): string {
   if (schema === null || schema === undefined) return 'none'
   const parts: string[] = [schema.type]

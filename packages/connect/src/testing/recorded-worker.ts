@@ -4,7 +4,7 @@ import { decodeOffsetRecord, OffsetTable } from '../storage/offset-table.ts'
 import type { TextRecord } from '../storage/record-log.ts'
 import { decodeStatusRecord, encodeStatusRecord } from '../storage/status-record.ts'
 
-/** Parses a record that another worker has written, and writes it as this one would. */
+/** Decodes an internal topic record that another worker wrote and encodes it again, to compare the formats. */
 export function rewriteInternalRecord(topic: 'config' | 'status' | 'offset', record: TextRecord): TextRecord {
   if (topic === 'config') return encodeConfigRecord(decodeConfigRecord(record))
   if (topic === 'status') return encodeStatusRecord(decodeStatusRecord(record))
@@ -12,7 +12,7 @@ export function rewriteInternalRecord(topic: 'config' | 'status' | 'offset', rec
   return new OffsetTable().encode(offset.connector, [offset])[0]!
 }
 
-/** The same for a member's metadata, or its assignment. */
+/** Decodes a group member's metadata or assignment and encodes it again, to compare the formats. */
 export function rewriteMemberBytes(request: 'JOIN_GROUP' | 'SYNC_GROUP', bytes: Uint8Array): Uint8Array {
   return request === 'JOIN_GROUP' ? encodeMetadata(decodeMetadata(bytes)) : encodeAssignment(decodeAssignment(bytes))
 }

@@ -10,9 +10,9 @@ export interface SimulatedConnect {
   readonly world: World
   readonly broker: SimulatedBroker
   readonly client: Client
-  /** Starts a worker on the machine of that name. */
+  /** Starts a worker on the simulated machine with this name. */
   start(name: string, plugins: readonly AnyPlugin[], properties?: Properties): Promise<RunningWorker>
-  /** Lets time pass until the check no longer throws. */
+  /** Advances simulated time until the check no longer throws. */
   eventually(check: () => unknown): Promise<void>
   /** The committed records of partition 0. */
   read(topic: string): Promise<ConsumedRecord[]>
@@ -21,7 +21,7 @@ export interface SimulatedConnect {
 
 export const textConverters = { 'key.converter': 'StringConverter', 'value.converter': 'StringConverter' }
 
-/** The settings of a cluster of workers on one broker. */
+/** Returns the settings for a distributed worker cluster on a single broker. */
 export function clusterSettings(groupId: string): Properties {
   const topics = ['config', 'offset', 'status'].flatMap((kind) => [
     [`${kind}.storage.topic`, `${groupId}-${kind}`],

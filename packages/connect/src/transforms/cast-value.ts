@@ -8,13 +8,13 @@ import { float64, int64, TypedNumber } from '../values/typed-number.ts'
 import type { ConnectValue } from '../values/value.ts'
 import { bytesOf } from '../values/value-bytes.ts'
 import { described, kindOfValue } from '../values/value-kind.ts'
-import { floatOfText, narrowed, wholeOfFloat, wholeOfText } from './java-cast.ts'
+import { floatToInteger, narrowed, parseFloatLikeJava, parseInteger } from './java-cast.ts'
 
 /** The types that a value can be cast to. */
 export const castTypes = ['int8', 'int16', 'int32', 'int64', 'float32', 'float64', 'boolean', 'string'] as const
 export type CastType = (typeof castTypes)[number]
 
-/** A value as another type, by Java's rules: numbers lose what does not fit, and every text but "true" is false. */
+/** Casts a value by Java's rules: numbers are narrowed to fit, and every string except "true" is false. */
 export function castValue(value: ConnectValue, schema: ConnectSchema | null, type: CastType): ConnectValue {
   if (value === null || value === undefined) return null
   const source = schema?.type ?? kindOfValue(value)
@@ -52,12 +52,12 @@ function numberOf(value: ConnectValue, source: SchemaType | string, type: CastTy
   }
   const bits = Number(type.slice(3))
   const isText = typeof value === 'string'
-  const whole = isText ? wholeOfText(value, bits) : wholeOf(value, bits === 64 ? 64 : 32, source)
+  const whole = isText ? parseInteger(value, bits) : wholeOf(value, bits === 64 ? 64 : 32, source)
   return whole === undefined ? undefined : int64(narrowed(whole, bits))
 }
 
 function floatOf(value: ConnectValue): number | undefined {
-  if (typeof value === 'string') return floatOfText(value)
+  if (typeof value === 'string') return parseFloatLikeJava(value)
   if (typeof value === 'boolean') return value ? 1 : 0
   if (value instanceof Decimal) return value.toNumber()
   return typeof value === 'number' || typeof value === 'bigint' || value instanceof TypedNumber
@@ -72,5 +72,5 @@ function wholeOf(value: ConnectValue, bits: 32 | 64, source?: string): bigint | 
   if (typeof value !== 'number' && !(value instanceof TypedNumber)) return undefined
   const number = Number(value)
   const isFloat = source?.startsWith('float') ?? !Number.isSafeInteger(number)
-  return isFloat ? wholeOfFloat(number, bits) : BigInt(number)
+  return isFloat ? floatToInteger(number, bits) : BigInt(number)
 }

@@ -8,30 +8,30 @@ import {
   entryOf,
   fieldsOf,
   fieldValue,
-  mapIn,
+  memoizeBySchema,
   newStruct,
-  onceForEach,
   replaceNull,
-  structIn,
+  requireMap,
+  requireStruct,
   withEntries,
   withFields,
 } from './fields.ts'
-import { forBothSides } from './side.ts'
+import { keyAndValueTransforms } from './side.ts'
 
 const settings = {
   spec: {
     type: 'LIST',
     importance: 'HIGH',
-    doc: 'The fields to cast, as a list of field:type, or one type for the whole of the data. Types are int8, int16, int32, int64, float32, float64, boolean and string.',
+    doc: 'The fields to cast, as a list of field:type, or a single type for the whole key or value. The types are int8, int16, int32, int64, float32, float64, boolean and string.',
     check: (spec: readonly string[]) => (spec.length > 0 ? undefined : 'it has to name one type at least'),
   },
   'replace.null.with.default': replaceNull,
 } as const satisfies ConfigDef
 
-/** Gives fields, or the whole of the data, another type. */
-export const cast = forBothSides('Cast', settings, ({ spec, 'replace.null.with.default': takesDefault }) => {
+/** Casts fields, or the whole key or value, to another type. */
+export const cast = keyAndValueTransforms('Cast', settings, ({ spec, 'replace.null.with.default': takesDefault }) => {
   const { whole, fields: types } = parseSpec(spec)
-  const schemaWith = onceForEach((schema) => {
+  const schemaWith = memoizeBySchema((schema) => {
     if (whole !== undefined) return { ...withoutType(schema), ...recast(schema, whole) }
     const fields = fieldsOf(schema).map(({ name, schema: field }): Field => {
       const type = types.get(name)
@@ -43,7 +43,8 @@ export const cast = forBothSides('Cast', settings, ({ spec, 'replace.null.with.d
     if (value === null) return undefined
     if (whole !== undefined) {
       const result = castValue(value, schema, whole)
-      // The name of the schema stays, as in Java. Where it stands for dates or decimals, the value has to say that it is neither.
+      // As in Java, the schema keeps its name. If that names a date or decimal type, a TypedNumber marks the value as a
+      // plain number.
       const isMisnamed = schema !== null && logicalTypeOf(schema) !== undefined && typeof result === 'number'
       return {
         schema: schema === null ? null : schemaWith(schema),
@@ -51,11 +52,11 @@ export const cast = forBothSides('Cast', settings, ({ spec, 'replace.null.with.d
       }
     }
     if (schema === null) {
-      const map = mapIn(value)
+      const map = requireMap(value)
       const entries = [...types].map(([name, type]) => [name, castValue(entryOf(map, name), null, type)] as const)
       return { schema, value: withEntries(map, entries) }
     }
-    const struct = structIn(value)
+    const struct = requireStruct(value)
     const newSchema = schemaWith(schema)
     const fields = fieldsOf(schema).map((field, index) => {
       const before = fieldValue(struct, field, takesDefault)

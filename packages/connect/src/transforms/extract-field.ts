@@ -1,22 +1,22 @@
 import type { ConfigDef } from '../config/config-def.ts'
 import { ConnectError } from '../errors.ts'
 import { fieldPath, pathSettings } from './field-path.ts'
-import { mapIn, replaceNull, structIn } from './fields.ts'
-import { forBothSides } from './side.ts'
+import { replaceNull, requireMap, requireStruct } from './fields.ts'
+import { keyAndValueTransforms } from './side.ts'
 
 const settings = {
-  field: { type: 'STRING', importance: 'MEDIUM', doc: 'The field to take out.' },
+  field: { type: 'STRING', importance: 'MEDIUM', doc: 'The field to extract.' },
   ...pathSettings,
   'replace.null.with.default': replaceNull,
 } as const satisfies ConfigDef
 
-/** Puts one field of the data in the place of all of them. */
-export const extractField = forBothSides('ExtractField', settings, (config) => {
+/** Replaces the key or value with one of its fields. */
+export const extractField = keyAndValueTransforms('ExtractField', settings, (config) => {
   const path = fieldPath(config.field, config['field.syntax.version'])
   const takesDefault = config['replace.null.with.default']
   return (schema, value) => {
-    if (schema === null) return { schema, value: value === null ? null : path.valueInMap(mapIn(value)) }
-    const struct = value === null ? null : structIn(value)
+    if (schema === null) return { schema, value: value === null ? null : path.valueInMap(requireMap(value)) }
+    const struct = value === null ? null : requireStruct(value)
     const field = path.fieldOf(schema)
     if (field === undefined) {
       const message = `there is no field ${JSON.stringify(config.field)} in the schema of the data`

@@ -3,20 +3,20 @@ import { ConfigError, ConnectError } from '../errors.ts'
 import { type ConnectSchema, type Field, fieldOf } from '../values/schema.ts'
 import { isPlainObject } from '../values/struct.ts'
 import type { ConnectValue } from '../values/value.ts'
-import { entryOf, fieldsOf, fieldValue, type MapValue, mapIn, type StructValue, structIn } from './fields.ts'
+import { entryOf, fieldsOf, fieldValue, type MapValue, requireMap, requireStruct, type StructValue } from './fields.ts'
 
 export const pathSettings = {
   'field.syntax.version': {
     type: 'STRING',
     default: 'V1',
     importance: 'HIGH',
-    doc: 'How fields are named. V1 knows the fields at the top alone. V2 also reaches those inside, with dots between the names, and with backticks around a name that has dots itself.',
+    doc: 'The syntax of field names. V1 addresses only top-level fields. V2 also addresses nested fields, with dots between names and backticks around a name that contains dots.',
     check: (value: string) => (/^v[12]$/i.test(value) ? undefined : 'the versions are V1 and V2'),
     recommended: ['V1', 'V2'],
   },
 } as const satisfies ConfigDef
 
-/** The way to a field, through the structs or maps around it. */
+/** A path to a field through nested structs or maps. */
 export interface FieldPath {
   readonly steps: readonly string[]
   fieldOf(schema: ConnectSchema): Field | undefined
@@ -43,7 +43,7 @@ export function fieldPath(path: string, version: string): FieldPath {
       for (const step of steps) {
         const field = fieldOf(inside, step)
         if (value === null || field === undefined) return null
-        value = fieldValue(structIn(value), field, takesDefault)
+        value = fieldValue(requireStruct(value), field, takesDefault)
         inside = field.schema
       }
       return value
@@ -52,7 +52,7 @@ export function fieldPath(path: string, version: string): FieldPath {
       let value: ConnectValue = map
       for (const step of known(steps)) {
         if (value === null) return null
-        if (value !== map && !(value instanceof Map) && !isPlainObject(value)) mapIn(value)
+        if (value !== map && !(value instanceof Map) && !isPlainObject(value)) requireMap(value)
         value = entryOf(value as MapValue, step)
       }
       return value
@@ -66,10 +66,9 @@ function known(steps: readonly string[]): readonly string[] {
 }
 
 /**
- *   path := step ("." step)*
- *   step := "`" any text "`" | text without dots
- *
- * The backtick that ends a step has a dot or the end behind it. One that does not end it there has a backslash before it.
+ * Parses a V2 field path: steps separated by dots, each either a name without dots or any name in backticks. A closing
+ * backtick is followed by a dot or the end of the path. A backtick before a dot inside a name is escaped with a
+ * backslash.
  */
 function stepsOf(path: string): readonly string[] {
   const steps: string[] = []

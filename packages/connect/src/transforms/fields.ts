@@ -10,19 +10,19 @@ export const replaceNull = {
   type: 'BOOLEAN',
   default: true,
   importance: 'MEDIUM',
-  doc: 'Whether a field that is null takes its default, if it has one.',
+  doc: 'Whether to replace a null field with its default value, if it has one.',
 } as const satisfies ConfigKey
 
 export type StructValue = Readonly<Record<string, ConnectValue>>
 export type MapValue = StructValue | ReadonlyMap<ConnectValue, ConnectValue>
 
-export function structIn(value: ConnectValue): StructValue {
+export function requireStruct(value: ConnectValue): StructValue {
   if (isPlainObject(value)) return value
   throw new DataError(`the transform takes a struct, and not ${described(value)}`)
 }
 
-/** A map without a schema. */
-export function mapIn(value: ConnectValue): MapValue {
+/** Returns a schemaless value as a map. Throws a DataError if it is not one. */
+export function requireMap(value: ConnectValue): MapValue {
   if (value instanceof Map) return value
   if (isPlainObject(value) && schemaOfStruct(value) === undefined) return value
   throw new DataError(`without a schema the transform takes a map, and not ${described(value)}`)
@@ -36,7 +36,7 @@ export function entryOf(map: MapValue, name: string): ConnectValue {
   return (map instanceof Map ? map.get(name) : getOwn(map as StructValue, name)) ?? null
 }
 
-/** The same map with other entries. */
+/** Returns a copy of a map with entries added or replaced. */
 export function withEntries(map: MapValue, entries: readonly (readonly [string, ConnectValue])[]): MapValue {
   if (map instanceof Map) return new Map([...map, ...entries])
   const copy = { ...map }
@@ -51,13 +51,16 @@ export function mapOf(entries: readonly (readonly [ConnectValue, ConnectValue])[
   return object
 }
 
-/** The value of a field, or its default where that takes the place of null. */
+/** Returns a field's value. With `takesDefault`, null is replaced with the field's default. */
 export function fieldValue(struct: StructValue, { name, schema }: Field, takesDefault: boolean): ConnectValue {
   const value = (name in Object.prototype ? getOwn(struct, name) : struct[name]) ?? null
   return value === null && takesDefault ? (schema.default ?? null) : value
 }
 
-/** Other fields for a struct schema. Its name, version, doc and parameters stay; whether null may stand for it has to be said. */
+/**
+ * Copies a struct schema with different fields. It keeps the name, version, doc and parameters, and keeps `optional`
+ * only with `keepsOptional`.
+ */
 export function withFields(schema: ConnectSchema, fields: readonly Field[], keepsOptional: boolean): ConnectSchema {
   const { name, version, doc, parameters, optional } = schema
   return structOf(fields, {
@@ -69,7 +72,7 @@ export function withFields(schema: ConnectSchema, fields: readonly Field[], keep
   })
 }
 
-/** A struct without a value for a field that needs one is an error of the data, and no field is written without its name. */
+/** Builds a struct value. Throws a DataError if a required field without a default is null. */
 export function newStruct(fields: readonly (readonly [Field, ConnectValue])[]): StructValue {
   const struct = {}
   for (const [{ name, schema }, value] of fields) {
@@ -86,8 +89,8 @@ export function fieldsOf(schema: ConnectSchema): readonly Field[] {
   throw new DataError(`a schema of type ${schema.type} has no fields`)
 }
 
-/** What was made of a schema once holds for every record that has it. */
-export function onceForEach<T>(make: (schema: ConnectSchema) => T): (schema: ConnectSchema) => T {
+/** Memoizes a function by schema identity, so that it runs once per schema instead of once per record. */
+export function memoizeBySchema<T>(make: (schema: ConnectSchema) => T): (schema: ConnectSchema) => T {
   const made = new WeakMap<ConnectSchema, { readonly result: T }>()
   return (schema) => {
     let found = made.get(schema)

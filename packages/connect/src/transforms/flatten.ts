@@ -8,33 +8,33 @@ import {
   entriesOf,
   fieldsOf,
   fieldValue,
-  mapIn,
   mapOf,
+  memoizeBySchema,
   newStruct,
-  onceForEach,
+  requireMap,
+  requireStruct,
   type StructValue,
-  structIn,
   withFields,
 } from './fields.ts'
-import { forBothSides } from './side.ts'
+import { keyAndValueTransforms } from './side.ts'
 
 const settings = {
   delimiter: {
     type: 'STRING',
     default: '.',
     importance: 'MEDIUM',
-    doc: 'What stands between the name of a struct or map and the name of its field.',
+    doc: 'The separator between the name of a struct or map and the names of its fields.',
   },
 } as const satisfies ConfigDef
 
-/** Puts the fields of structs inside into the one around them: `address.city`. */
-export const flatten = forBothSides('Flatten', settings, ({ delimiter }) => {
-  const schemaOf = onceForEach((schema) => withFields(schema, flatFields(schema, '', delimiter, false), false))
+/** Flattens nested structs or maps into top-level fields such as `address.city`. */
+export const flatten = keyAndValueTransforms('Flatten', settings, ({ delimiter }) => {
+  const schemaOf = memoizeBySchema((schema) => withFields(schema, flatFields(schema, '', delimiter, false), false))
   return (schema, value) => {
     if (value === null) return undefined
-    if (schema === null) return { schema, value: mapOf(flatEntries(mapIn(value), '', delimiter)) }
+    if (schema === null) return { schema, value: mapOf(flatEntries(requireMap(value), '', delimiter)) }
     const flat = schemaOf(schema)
-    const values = flatValues(schema, structIn(value))
+    const values = flatValues(schema, requireStruct(value))
     return { schema: flat, value: newStruct(flat.fields!.map((field, index) => [field, values[index]!])) }
   }
 })
@@ -54,7 +54,7 @@ function flatFields(schema: ConnectSchema, prefix: string, delimiter: string, is
   })
 }
 
-/** Arrays are not flattened, so a cycle through one does no harm. */
+/** Whether a struct contains itself. A cycle through an array does not count, because arrays are not flattened. */
 function nestsItself(struct: ConnectSchema, around: readonly unknown[] = []): boolean {
   const { fields } = struct
   return (
@@ -66,7 +66,9 @@ function nestsItself(struct: ConnectSchema, around: readonly unknown[] = []): bo
 function flatValues(schema: ConnectSchema, struct: StructValue | null): readonly ConnectValue[] {
   return fieldsOf(schema).flatMap((field): readonly ConnectValue[] => {
     const value = struct === null ? null : fieldValue(struct, field, true)
-    return field.schema.type === 'struct' ? flatValues(field.schema, value === null ? null : structIn(value)) : [value]
+    return field.schema.type === 'struct'
+      ? flatValues(field.schema, value === null ? null : requireStruct(value))
+      : [value]
   })
 }
 

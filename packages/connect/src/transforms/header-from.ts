@@ -9,12 +9,12 @@ import {
   entryOf,
   fieldsOf,
   fieldValue,
-  mapIn,
   mapOf,
+  memoizeBySchema,
   newStruct,
-  onceForEach,
   replaceNull,
-  structIn,
+  requireMap,
+  requireStruct,
   withFields,
 } from './fields.ts'
 
@@ -29,7 +29,7 @@ const settings = {
   operation: {
     type: 'STRING',
     importance: 'HIGH',
-    doc: 'Either move, which takes the fields out of the data, or copy, which leaves them there.',
+    doc: 'Either move, which removes the fields from the key or value, or copy, which keeps them.',
     check: (value: string) => (value === 'move' || value === 'copy' ? undefined : 'it has to be move or copy'),
     recommended: ['move', 'copy'],
   },
@@ -40,7 +40,7 @@ function notEmpty(list: readonly string[]): string | undefined {
   return list.length > 0 ? undefined : 'it cannot be empty'
 }
 
-/** Makes headers from fields of the key or of the value. */
+/** Copies or moves fields of the key or value to headers. */
 export const headerFrom: readonly Plugin<Transformation>[] = [
   {
     className: 'org.apache.kafka.connect.transforms.HeaderFrom$Key',
@@ -87,7 +87,7 @@ function splitterFor(config: ConfigOf<typeof settings>): Split {
     )
   }
   const moved = new Set(operation === 'move' ? fields : [])
-  const restOf = onceForEach((schema) =>
+  const restOf = memoizeBySchema((schema) =>
     withFields(
       schema,
       fieldsOf(schema).filter(({ name }) => !moved.has(name)),
@@ -96,12 +96,12 @@ function splitterFor(config: ConfigOf<typeof settings>): Split {
   )
   return (schema, value) => {
     if (schema === null) {
-      const map = mapIn(value)
+      const map = requireMap(value)
       const made = fields.map((name, index) => ({ key: headers[index]!, schema: null, value: entryOf(map, name) }))
       const rest = moved.size === 0 ? map : mapOf(entriesOf(map).filter(([name]) => !moved.has(name as string)))
       return { headers: made, rest: { schema, value: rest } }
     }
-    const struct = structIn(value)
+    const struct = requireStruct(value)
     const made = fields.map((name, index) => {
       const field = fieldOf(schema, name)
       if (field !== undefined) {

@@ -8,7 +8,7 @@ const insertSettings = {
   'value.literal': {
     type: 'STRING',
     importance: 'HIGH',
-    doc: 'The value of the header. Its type is guessed, as that of other headers is: 5 is an int8.',
+    doc: 'The value of the header. Its type is inferred as for other headers: 5 is an int8.',
   },
 } as const satisfies ConfigDef
 
@@ -27,12 +27,12 @@ const dropSettings = {
   headers: {
     type: 'LIST',
     importance: 'HIGH',
-    doc: 'The names of the headers to take off.',
+    doc: 'The names of the headers to remove.',
     check: (headers: readonly string[]) => (headers.length > 0 ? undefined : 'it has to name one header at least'),
   },
 } as const satisfies ConfigDef
 
-/** Takes headers off each record. */
+/** Removes headers from each record. */
 export const dropHeaders: Plugin<Transformation> = {
   className: 'org.apache.kafka.connect.transforms.DropHeaders',
   config: dropSettings,

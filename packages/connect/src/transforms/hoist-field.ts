@@ -1,18 +1,18 @@
 import type { ConfigDef } from '../config/config-def.ts'
 import { structOf } from '../values/schema.ts'
-import { onceForEach } from './fields.ts'
-import { forBothSides } from './side.ts'
+import { memoizeBySchema } from './fields.ts'
+import { keyAndValueTransforms } from './side.ts'
 
 const settings = {
   field: {
     type: 'STRING',
     importance: 'MEDIUM',
-    doc: 'The name of the only field of the struct or map that will hold the data.',
+    doc: 'The name of the single field of the struct or map that wraps the key or value.',
   },
 } as const satisfies ConfigDef
 
-/** Wraps the data in a struct with one field, or in a map without a schema. */
-export const hoistField = forBothSides('HoistField', settings, ({ field }) => {
-  const schemaAround = onceForEach((schema) => structOf([{ name: field, schema }]))
+/** Wraps the key or value in a struct with one field, or in a map if it has no schema. */
+export const hoistField = keyAndValueTransforms('HoistField', settings, ({ field }) => {
+  const schemaAround = memoizeBySchema((schema) => structOf([{ name: field, schema }]))
   return (schema, value) => ({ schema: schema === null ? null : schemaAround(schema), value: { [field]: value } })
 })

@@ -37,7 +37,10 @@ const record: RecordedRecord = {
   headers: [],
 }
 
-/** What comes out is the record that went in, with these changes; null where it is dropped, or the class of an error. */
+/**
+ * A test case. `output` is the expected change to the input record, null if it is dropped, or the class name of an
+ * error.
+ */
 type Case = [name: string, config: TransformLine['config'], input: Changes, output: Changes | null | string]
 
 const cases: readonly Case[] = [
@@ -227,7 +230,7 @@ const cases: readonly Case[] = [
   ['ValueToKey', { fields: 'nosuch' }, ab, dataException],
 ]
 
-it.each(cases)('%s with %o does what Java does', (name, config, input, output) => {
+it.each(cases)('%s with %o matches Java', (name, config, input, output) => {
   const given = { ...record, ...input }
   const wanted =
     typeof output === 'string'
@@ -244,7 +247,7 @@ it.each([
   ['RecordIsTombstone', {}, map, false],
   ['TopicNameMatches', { pattern: 'ord\\p{Alpha}+' }, {}, true],
   ['TopicNameMatches', { pattern: 'ord' }, {}, false],
-] as const)('%s with %o tells for which records a transform is meant', (name, config, input, result) => {
+] as const)('%s with %o selects the expected records', (name, config, input, result) => {
   const className = `org.apache.kafka.connect.transforms.predicates.${name}`
   expect(checkTransform({ id: '1', class: className, config, input: { ...record, ...input }, result })).toBeUndefined()
 })

@@ -13,7 +13,7 @@ import { setSchemaMetadata } from './set-schema-metadata.ts'
 import { timestampConverter } from './timestamp-converter.ts'
 import { valueToKey } from './value-to-key.ts'
 
-/** Drops each record. It is meant to stand behind a predicate. */
+/** Drops every record. It is meant to be used with a predicate. */
 const filter: Plugin<Transformation> = {
   className: 'org.apache.kafka.connect.transforms.Filter',
   config: {},
@@ -39,7 +39,7 @@ const all = [
   valueToKey,
 ]
 
-/** All transforms by the names of their classes. */
+/** All built-in transforms, keyed by Java class name. */
 export const transformations: ReadonlyMap<string, Plugin<Transformation>> = new Map(
   all.map((each) => [each.className, each]),
 )

@@ -8,47 +8,47 @@ import type { ConnectValue } from '../values/value.ts'
 import {
   fieldsOf,
   fieldValue,
-  mapIn,
+  memoizeBySchema,
   newStruct,
-  onceForEach,
   replaceNull,
-  structIn,
+  requireMap,
+  requireStruct,
   withEntries,
   withFields,
 } from './fields.ts'
-import { forBothSides } from './side.ts'
+import { keyAndValueTransforms } from './side.ts'
 
 const field = (what: string) =>
   ({
     type: 'STRING',
     default: null,
     importance: 'MEDIUM',
-    doc: `The name of the field for ${what}. An exclamation mark behind it makes it a required one, and a question mark an optional one, which it is by default.`,
+    doc: `The name of the field for ${what}. A trailing ! makes the field required, and a trailing ? makes it optional, which is the default.`,
   }) as const satisfies ConfigKey
 
 const settings = {
   'topic.field': field('the topic'),
   'partition.field': field('the partition'),
-  'offset.field': field('the offset, for sinks alone'),
+  'offset.field': field('the offset (sink connectors only)'),
   'timestamp.field': field('the timestamp of the record'),
-  'static.field': field('a value that is always the same'),
+  'static.field': field('a static value'),
   'static.value': {
     type: 'STRING',
     default: null,
     importance: 'MEDIUM',
-    doc: 'The value that is always the same, where there is a field for it.',
+    doc: 'The value for static.field.',
   },
   'replace.null.with.default': replaceNull,
 } as const satisfies ConfigDef
 
 interface Insertion {
   readonly field: Field
-  /** Null where the record does not have it. */
+  /** Returns the value to insert, or null if the record does not have it. */
   readonly valueFor: (record: ConnectRecord, hasSchema: boolean) => ConnectValue
 }
 
-/** Adds what is known of the record to its data. */
-export const insertField = forBothSides('InsertField', settings, (config) => {
+/** Inserts record metadata or a static value as fields of the key or value. */
+export const insertField = keyAndValueTransforms('InsertField', settings, (config) => {
   const staticValue = config['static.value']
   if (config['static.field'] !== null && staticValue === null) {
     throw new ConfigError('static.field is set, and static.value is not')
@@ -66,13 +66,13 @@ export const insertField = forBothSides('InsertField', settings, (config) => {
   ].filter((each) => each !== undefined)
   if (insertions.length === 0) throw new ConfigError('no field is named that would be inserted')
   const takesDefault = config['replace.null.with.default']
-  const schemaWith = onceForEach((schema) =>
+  const schemaWith = memoizeBySchema((schema) =>
     withFields(schema, [...fieldsOf(schema), ...insertions.map((each) => each.field)], false),
   )
   return (schema, value, record) => {
     if (value === null) return undefined
     if (schema === null) {
-      const map = mapIn(value)
+      const map = requireMap(value)
       const entries = insertions.map((each) => [each.field.name, each.valueFor(record, false)] as const)
       return {
         schema,
@@ -82,7 +82,7 @@ export const insertField = forBothSides('InsertField', settings, (config) => {
         ),
       }
     }
-    const struct = structIn(value)
+    const struct = requireStruct(value)
     const fields = fieldsOf(schema).map((each) => [each, fieldValue(struct, each, takesDefault)] as const)
     const inserted = insertions.map((each) => [each.field, each.valueFor(record, true)] as const)
     return { schema: schemaWith(schema), value: newStruct([...fields, ...inserted]) }

@@ -6,8 +6,17 @@ import { type ConnectSchema, logicalTypeOf } from '../values/schema.ts'
 import { float64, int64, TypedNumber } from '../values/typed-number.ts'
 import type { ConnectValue } from '../values/value.ts'
 import { described, kindOfValue } from '../values/value-kind.ts'
-import { entryOf, fieldsOf, fieldValue, mapIn, newStruct, replaceNull, structIn, withEntries } from './fields.ts'
-import { forBothSides } from './side.ts'
+import {
+  entryOf,
+  fieldsOf,
+  fieldValue,
+  newStruct,
+  replaceNull,
+  requireMap,
+  requireStruct,
+  withEntries,
+} from './fields.ts'
+import { keyAndValueTransforms } from './side.ts'
 
 const settings = {
   fields: {
@@ -20,14 +29,14 @@ const settings = {
     type: 'STRING',
     default: null,
     importance: 'LOW',
-    doc: 'What takes the place of every number and text that is masked. Without it that is 0, false, an empty text, list or map.',
+    doc: 'The replacement for masked numbers and strings. Without it, a masked value becomes 0, false, or an empty string, list or map.',
     check: (text: string | null) => (text === '' ? 'it cannot be empty' : undefined),
   },
   'replace.null.with.default': replaceNull,
 } as const satisfies ConfigDef
 
-/** Takes the data out of fields, and leaves their types. */
-export const maskField = forBothSides('MaskField', settings, (config) => {
+/** Replaces the values of fields while keeping their types. */
+export const maskField = keyAndValueTransforms('MaskField', settings, (config) => {
   const masked = new Set(config.fields)
   const mask = (value: ConnectValue, schema: ConnectSchema | null) =>
     value === null || value === undefined
@@ -37,7 +46,7 @@ export const maskField = forBothSides('MaskField', settings, (config) => {
         : replaced(value, schema, config.replacement)
   return (schema, value) => {
     if (schema === null) {
-      const map = mapIn(value)
+      const map = requireMap(value)
       return {
         schema,
         value: withEntries(
@@ -46,7 +55,7 @@ export const maskField = forBothSides('MaskField', settings, (config) => {
         ),
       }
     }
-    const struct = structIn(value)
+    const struct = requireStruct(value)
     const fields = fieldsOf(schema).map((field) => {
       const before = fieldValue(struct, field, config['replace.null.with.default'])
       return [field, masked.has(field.name) ? mask(before, field.schema) : before] as const
@@ -55,7 +64,7 @@ export const maskField = forBothSides('MaskField', settings, (config) => {
   }
 })
 
-/** The type of a value, whether its schema tells it or the value itself. */
+/** Returns a value's type, from its schema for a plain number and otherwise from the value itself. */
 function typeOf(value: ConnectValue, schema: ConnectSchema | null): string {
   return typeof value === 'number' && schema !== null && logicalTypeOf(schema) === undefined
     ? schema.type

@@ -17,7 +17,7 @@ const topicSettings = {
   pattern: {
     type: 'STRING',
     importance: 'MEDIUM',
-    doc: 'The regular expression, in the syntax of Java, that the whole name of the topic has to match.',
+    doc: 'The Java regular expression that the whole topic name must match.',
     check: (pattern: string) => {
       try {
         new JavaPattern(pattern)
@@ -53,5 +53,5 @@ const all: readonly Plugin<Predicate>[] = [
   },
 ]
 
-/** All predicates by the names of their classes. */
+/** All built-in predicates, keyed by Java class name. */
 export const predicates: ReadonlyMap<string, Plugin<Predicate>> = new Map(all.map((each) => [each.className, each]))

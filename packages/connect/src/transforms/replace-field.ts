@@ -3,28 +3,28 @@ import {
   entriesOf,
   fieldsOf,
   fieldValue,
-  mapIn,
   mapOf,
+  memoizeBySchema,
   newStruct,
-  onceForEach,
   replaceNull,
-  structIn,
+  requireMap,
+  requireStruct,
   withFields,
 } from './fields.ts'
-import { forBothSides } from './side.ts'
+import { keyAndValueTransforms } from './side.ts'
 
 const settings = {
   exclude: {
     type: 'LIST',
     default: [],
     importance: 'MEDIUM',
-    doc: 'Fields to leave out. They are left out even if "include" names them.',
+    doc: 'The fields to remove. This takes precedence over "include".',
   },
   include: {
     type: 'LIST',
     default: [],
     importance: 'MEDIUM',
-    doc: 'Fields to keep; all others are left out.',
+    doc: 'The fields to keep. All others are removed.',
   },
   renames: {
     type: 'LIST',
@@ -37,15 +37,15 @@ const settings = {
   'replace.null.with.default': replaceNull,
 } as const satisfies ConfigDef
 
-/** Leaves fields out, or gives them other names. */
-export const replaceField = forBothSides('ReplaceField', settings, (config) => {
+/** Removes or renames fields. */
+export const replaceField = keyAndValueTransforms('ReplaceField', settings, (config) => {
   const excluded = new Set(config.exclude)
   const included = new Set(config.include)
   const newNames = new Map(config.renames.map((pair) => pair.split(':') as [string, string]))
   const isKept = (name: string) => !excluded.has(name) && (included.size === 0 || included.has(name))
   const newName = (name: string) => newNames.get(name) ?? name
   const takesDefault = config['replace.null.with.default']
-  const changed = onceForEach((schema) => {
+  const changed = memoizeBySchema((schema) => {
     const fields = fieldsOf(schema)
       .filter(({ name }) => isKept(name))
       .map((field) => ({ before: field, after: { name: newName(field.name), schema: field.schema } }))
@@ -61,10 +61,10 @@ export const replaceField = forBothSides('ReplaceField', settings, (config) => {
   return (schema, value) => {
     if (value === null) return undefined
     if (schema === null) {
-      const entries = entriesOf(mapIn(value)).filter(([name]) => isKept(name as string))
+      const entries = entriesOf(requireMap(value)).filter(([name]) => isKept(name as string))
       return { schema, value: mapOf(entries.map(([name, item]) => [newName(name as string), item])) }
     }
-    const struct = structIn(value)
+    const struct = requireStruct(value)
     const { fields, schema: newSchema } = changed(schema)
     const values = fields.map(({ before, after }) => [after, fieldValue(struct, before, takesDefault)] as const)
     return { schema: newSchema, value: newStruct(values) }

@@ -5,15 +5,15 @@ import { JavaPattern, withConnectErrors } from '../java-formats.ts'
 import type { Plugin, Transformation } from '../plugin.ts'
 
 const regexSettings = {
-  regex: { type: 'STRING', importance: 'HIGH', doc: 'The pattern that the whole name of the topic has to match.' },
+  regex: { type: 'STRING', importance: 'HIGH', doc: 'The regular expression that the whole topic name must match.' },
   replacement: {
     type: 'STRING',
     importance: 'HIGH',
-    doc: 'What takes the place of the name; $1 stands for what the first group of the pattern matched.',
+    doc: 'The new topic name. $1 is replaced with the match of the first group.',
   },
 } as const satisfies ConfigDef
 
-/** Sends records to another topic where the name of their own matches a pattern. */
+/** Renames a record's topic if it matches a regular expression. */
 export const regexRouter: Plugin<Transformation> = {
   className: 'org.apache.kafka.connect.transforms.RegexRouter',
   config: regexSettings,
@@ -34,7 +34,7 @@ const timestampSettings = {
     default: '${topic}-${timestamp}',
     importance: 'HIGH',
     // biome-ignore lint/suspicious/noTemplateCurlyInString: as above.
-    doc: 'The name of the new topic, in which ${topic} and ${timestamp} stand for those of the record.',
+    doc: 'The new topic name, in which ${topic} and ${timestamp} are replaced with those of the record.',
   },
   'timestamp.format': {
     type: 'STRING',
@@ -44,13 +44,13 @@ const timestampSettings = {
   },
 } as const satisfies ConfigDef
 
-/** Sends records to a topic for their day, or for any other time. */
+/** Routes each record to a topic whose name includes the record's formatted timestamp. */
 export const timestampRouter: Plugin<Transformation> = {
   className: 'org.apache.kafka.connect.transforms.TimestampRouter',
   config: timestampSettings,
   create: (properties) => {
     const config = parseConfig(timestampSettings, properties)
-    // As in Java, a pattern that is not valid fails the records, and not the connector.
+    // As in Java, an invalid pattern fails each record instead of the connector.
     let format: SimpleDateFormat | undefined
     return {
       apply: (record) => {

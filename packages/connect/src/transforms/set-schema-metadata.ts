@@ -1,7 +1,7 @@
 import type { ConfigDef } from '../config/config-def.ts'
 import { ConfigError, DataError } from '../errors.ts'
-import { fieldsOf, fieldValue, newStruct, onceForEach, replaceNull, structIn } from './fields.ts'
-import { forBothSides } from './side.ts'
+import { fieldsOf, fieldValue, memoizeBySchema, newStruct, replaceNull, requireStruct } from './fields.ts'
+import { keyAndValueTransforms } from './side.ts'
 
 const settings = {
   'schema.name': { type: 'STRING', default: null, importance: 'HIGH', doc: 'The new name of the schema.' },
@@ -9,11 +9,11 @@ const settings = {
   'replace.null.with.default': replaceNull,
 } as const satisfies ConfigDef
 
-/** Gives the schema another name or version. As in Java, that works for structs alone. */
-export const setSchemaMetadata = forBothSides('SetSchemaMetadata', settings, (config) => {
+/** Sets a schema's name or version. As in Java, it works only for structs. */
+export const setSchemaMetadata = keyAndValueTransforms('SetSchemaMetadata', settings, (config) => {
   const { 'schema.name': name, 'schema.version': version, 'replace.null.with.default': takesDefault } = config
   if (name === null && version === null) throw new ConfigError('neither schema.name nor schema.version is set')
-  const schemaWith = onceForEach((schema) => ({
+  const schemaWith = memoizeBySchema((schema) => ({
     ...schema,
     fields: fieldsOf(schema),
     ...(name !== null && { name }),
@@ -26,7 +26,7 @@ export const setSchemaMetadata = forBothSides('SetSchemaMetadata', settings, (co
     }
     const updated = schemaWith(schema)
     if (value === null) return { schema: updated, value }
-    const struct = structIn(value)
+    const struct = requireStruct(value)
     return {
       schema: updated,
       value: newStruct(updated.fields.map((field) => [field, fieldValue(struct, field, takesDefault)])),

@@ -4,15 +4,15 @@ import type { ConnectRecord } from '../record.ts'
 import type { ConnectSchema, SchemaAndValue } from '../values/schema.ts'
 import type { ConnectValue } from '../values/value.ts'
 
-/** Makes something else of the key or the value of a record; `undefined` leaves the record as it is. */
+/** Transforms a record's key or value. Returning undefined leaves the record unchanged. */
 export type Change = (
   schema: ConnectSchema | null,
   value: ConnectValue,
   record: ConnectRecord,
 ) => SchemaAndValue | undefined
 
-/** The same transform for keys and for values: `...HoistField$Key` and `...HoistField$Value`. */
-export function forBothSides<Def extends ConfigDef>(
+/** Creates the key and value variants of a transform, such as `HoistField$Key` and `HoistField$Value`. */
+export function keyAndValueTransforms<Def extends ConfigDef>(
   name: string,
   config: Def,
   changeWith: (settings: ConfigOf<Def>) => Change,

@@ -11,15 +11,15 @@ import {
   entryOf,
   fieldsOf,
   fieldValue,
-  mapIn,
+  memoizeBySchema,
   newStruct,
-  onceForEach,
   replaceNull,
-  structIn,
+  requireMap,
+  requireStruct,
   withEntries,
   withFields,
 } from './fields.ts'
-import { forBothSides } from './side.ts'
+import { keyAndValueTransforms } from './side.ts'
 
 const targets = ['string', 'unix', 'Date', 'Time', 'Timestamp'] as const
 const precisions = ['nanoseconds', 'microseconds', 'milliseconds', 'seconds'] as const
@@ -29,12 +29,12 @@ const settings = {
     type: 'STRING',
     default: '',
     importance: 'HIGH',
-    doc: 'The field with the timestamp. Without it, the whole of the data is one.',
+    doc: 'The field that holds the timestamp. If empty, the whole key or value is the timestamp.',
   },
   'target.type': {
     type: 'STRING',
     importance: 'HIGH',
-    doc: 'What the timestamp becomes: string, unix, Date, Time or Timestamp.',
+    doc: 'The type to convert to: string, unix, Date, Time or Timestamp.',
     check: (value: string) => oneOf(targets, value),
     recommended: targets,
   },
@@ -42,13 +42,13 @@ const settings = {
     type: 'STRING',
     default: '',
     importance: 'MEDIUM',
-    doc: 'How texts stand for timestamps, as a pattern of java.text.SimpleDateFormat. It is needed to read texts and to write them.',
+    doc: 'The java.text.SimpleDateFormat pattern for timestamps. It is required to read or write strings.',
   },
   'unix.precision': {
     type: 'STRING',
     default: 'milliseconds',
     importance: 'LOW',
-    doc: 'What numbers count since 1970: seconds, milliseconds, microseconds or nanoseconds. Java and Connect know no smaller parts than milliseconds, so that some is lost of the last two.',
+    doc: 'The unit of Unix timestamps: seconds, milliseconds, microseconds or nanoseconds. Connect timestamps have millisecond precision, so finer digits are lost.',
     check: (value: string) => oneOf(precisions, value),
     recommended: precisions,
   },
@@ -59,8 +59,8 @@ function oneOf(values: readonly string[], value: string): string | undefined {
   return values.includes(value) ? undefined : `it has to be one of ${values.join(', ')}`
 }
 
-/** Gives timestamps another form: texts, numbers, or the types that Connect has for them. */
-export const timestampConverter = forBothSides('TimestampConverter', settings, (config) => {
+/** Converts timestamps between strings, Unix times and Connect's logical types. */
+export const timestampConverter = keyAndValueTransforms('TimestampConverter', settings, (config) => {
   const { field: name, 'target.type': target, 'replace.null.with.default': takesDefault } = config
   if (target === 'string' && config.format === '')
     throw new ConfigError('format has to be set where the target.type is string')
@@ -73,7 +73,7 @@ export const timestampConverter = forBothSides('TimestampConverter', settings, (
     if (value === null || value === undefined) return null
     return written(readMilliseconds(value, format, precision), target, format, precision)
   }
-  const schemaWith = onceForEach((schema) => {
+  const schemaWith = memoizeBySchema((schema) => {
     if (name === '') return typeFor(schema)
     const fields = fieldsOf(schema).map((each) => (each.name === name ? { name, schema: typeFor(each.schema) } : each))
     return withFields(schema, fields, true)
@@ -82,12 +82,12 @@ export const timestampConverter = forBothSides('TimestampConverter', settings, (
     if (name === '') return { schema: schema === null ? null : schemaWith(schema), value: convert(value, schema) }
     if (schema === null) {
       if (value === null) return undefined
-      const map = mapIn(value)
+      const map = requireMap(value)
       return { schema, value: withEntries(map, [[name, convert(entryOf(map, name), null)]]) }
     }
     const newSchema = schemaWith(schema)
     if (value === null) return { schema: newSchema, value }
-    const struct = structIn(value)
+    const struct = requireStruct(value)
     const fields = fieldsOf(schema).map((field, index) => {
       const before = fieldValue(struct, field, takesDefault)
       return [newSchema.fields![index]!, field.name === name ? convert(before, field.schema) : before] as const
@@ -128,7 +128,7 @@ function readMilliseconds(
   if (kindOfValue(value) === 'int64') return toMilliseconds(value as number | bigint, precision)
   if (typeof value !== 'string') throw new DataError(`${described(value)} is not a timestamp`)
   if (format === undefined) {
-    throw new ConnectError('a text can only be read as a timestamp where the setting format is set', {
+    throw new ConnectError('a string can only be read as a timestamp if the setting format is set', {
       javaClass: 'java.lang.NullPointerException',
     })
   }
@@ -151,7 +151,7 @@ function written(
   return dateOf(target === 'Time' ? timeOfDay : int64(BigInt(milliseconds) - timeOfDay))
 }
 
-/** How many of a unit a millisecond has, or how many milliseconds it has itself. */
+/** The conversion factors between each unit and milliseconds. */
 const units = {
   nanoseconds: { perMillisecond: 1_000_000n, milliseconds: 1n },
   microseconds: { perMillisecond: 1000n, milliseconds: 1n },
@@ -169,7 +169,7 @@ function fromMilliseconds(value: number | bigint, precision: (typeof precisions)
   return precision === 'milliseconds' ? value : limited((BigInt(value) * perMillisecond) / milliseconds)
 }
 
-/** What does not fit into 64 bits becomes the number next to it that does. */
+/** Clamps an integer to the int64 range. */
 function limited(value: bigint): number | bigint {
   const limit = 2n ** 63n
   return int64(value >= limit ? limit - 1n : value < -limit ? -limit : value)

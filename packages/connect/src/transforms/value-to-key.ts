@@ -2,7 +2,16 @@ import { type ConfigDef, parseConfig } from '../config/config-def.ts'
 import { DataError } from '../errors.ts'
 import type { Plugin, Transformation } from '../plugin.ts'
 import { fieldOf, structOf } from '../values/schema.ts'
-import { entryOf, fieldValue, mapIn, mapOf, newStruct, onceForEach, replaceNull, structIn } from './fields.ts'
+import {
+  entryOf,
+  fieldValue,
+  mapOf,
+  memoizeBySchema,
+  newStruct,
+  replaceNull,
+  requireMap,
+  requireStruct,
+} from './fields.ts'
 
 const settings = {
   fields: {
@@ -15,13 +24,13 @@ const settings = {
   'replace.null.with.default': replaceNull,
 } as const satisfies ConfigDef
 
-/** Makes the key of a record from fields of its value. */
+/** Builds a record's key from fields of its value. */
 export const valueToKey: Plugin<Transformation> = {
   className: 'org.apache.kafka.connect.transforms.ValueToKey',
   config: settings,
   create: (properties) => {
     const { fields, 'replace.null.with.default': takesDefault } = parseConfig(settings, properties)
-    const keySchemaOf = onceForEach((schema) =>
+    const keySchemaOf = memoizeBySchema((schema) =>
       structOf(
         fields.map((name) => {
           const field = fieldOf(schema, name)
@@ -34,10 +43,10 @@ export const valueToKey: Plugin<Transformation> = {
       apply: (record) => {
         const { valueSchema, value } = record
         if (valueSchema === null) {
-          const map = mapIn(value)
+          const map = requireMap(value)
           return { ...record, keySchema: null, key: mapOf(fields.map((name) => [name, entryOf(map, name)])) }
         }
-        const struct = structIn(value)
+        const struct = requireStruct(value)
         const keySchema = keySchemaOf(valueSchema)
         const key = newStruct(keySchema.fields!.map((field) => [field, fieldValue(struct, field, takesDefault)]))
         return { ...record, keySchema, key }

@@ -1,7 +1,9 @@
 import { formatDecimal, formatPlainDecimal, parseDecimal } from '@ottla/java-compat/decimal'
 import { shareClass } from '../shared-class.ts'
 
-/** An exact number: `unscaled` with its point `scale` digits from the right. 12.34 is 1234 with scale 2. */
+/**
+ * An arbitrary-precision decimal number, like Java's BigDecimal: `unscaled` × 10^-`scale`. 12.34 is 1234 with scale 2.
+ */
 export class Decimal {
   static {
     shareClass(Decimal, 'Decimal')
@@ -15,13 +17,13 @@ export class Decimal {
     this.scale = scale
   }
 
-  /** Reads `12.34` and `1.2E+3`; `undefined` for what is not a number. The digits behind the point give the scale. */
+  /** Parses a string such as `12.34` or `1.2E+3`, keeping its scale. Returns undefined if it is not a number. */
   static parse(text: string): Decimal | undefined {
     const parts = parseDecimal(text)
     return parts && new Decimal(parts.unscaled, parts.scale)
   }
 
-  /** The number with another scale; `undefined` where digits would be lost. */
+  /** Returns the same number with another scale, or undefined if that would lose digits. */
   withScale(scale: number): Decimal | undefined {
     if (scale === this.scale) return this
     if (scale > this.scale) return new Decimal(this.unscaled * 10n ** BigInt(scale - this.scale), scale)
@@ -29,34 +31,40 @@ export class Decimal {
     return this.unscaled % divisor === 0n ? new Decimal(this.unscaled / divisor, scale) : undefined
   }
 
-  /** The whole part. */
+  /** Returns the integer part, truncating towards zero. */
   toBigInt(): bigint {
     if (this.scale <= 0) return this.unscaled * 10n ** BigInt(-this.scale)
-    // More digits behind the point than there are: dividing would only make a huge divisor first.
+    // The magnitude is below 1, so skip computing a possibly huge divisor.
     if (this.scale > digitCount(this.unscaled)) return 0n
     return this.unscaled / 10n ** BigInt(this.scale)
   }
 
-  /** The lowest bits of the whole part, as Java makes an integer of it. */
+  /** Returns the lowest `bits` bits of the integer part as a signed integer, like Java's `intValue` and `longValue`. */
   lowBits(bits: number): bigint {
-    // Ten to the power of 64 ends in as many zeros of bits. Without this, a few digits would ask for a gigabyte.
+    // The lowest 64 bits of a multiple of 10^64 are zero. Without this shortcut, a large exponent could allocate a
+    // gigabyte.
     return this.scale < -64 ? 0n : BigInt.asIntN(bits, this.toBigInt())
   }
 
+  /** Returns the nearest JavaScript number, which may lose digits. */
   toNumber(): number {
     return Number(`${this.unscaled}e${-this.scale}`)
   }
 
-  /** As Java prints it: with an exponent where the scale is negative or the number very small. */
+  /**
+   * Formats the number as Java's BigDecimal does, with an exponent if the scale is negative or the number is very
+   * small.
+   */
   toString(): string {
     return formatDecimal(this.unscaled, this.scale)
   }
 
-  /** The digits in full, without an exponent. */
+  /** Formats the number without an exponent. */
   toPlainString(): string {
     return formatPlainDecimal(this.unscaled, this.scale)
   }
 
+  /** Serializes as a string, so that JSON.stringify loses no digits. */
   toJSON(): string {
     return this.toString()
   }

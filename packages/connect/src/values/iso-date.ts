@@ -1,14 +1,20 @@
 import { DAY_MS, SimpleDateFormat } from '@ottla/java-compat/dates'
 import { millisecondsOf } from './far-date.ts'
 
-/** The forms in which Connect writes dates into texts. None has a short year, so that the time of today does not count. */
+/**
+ * The formats in which Connect writes dates as strings. None has a two-digit year, so parsing does not depend on the
+ * current time.
+ */
 export const isoForms = {
   date: new SimpleDateFormat('yyyy-MM-dd'),
   time: new SimpleDateFormat("HH:mm:ss.SSS'Z'"),
   timestamp: new SimpleDateFormat("yyyy-MM-dd'T'HH:mm:ss.SSS'Z'"),
 } as const
 
-/** Connect looks at the value and not at its schema: what lies before the second of January 1970 is taken for a time of the day. */
+/**
+ * Formats a date as Connect does, by its value and not its schema: anything before 1970-01-02 is formatted as a time of
+ * day.
+ */
 export function isoText(date: Date): string {
   const milliseconds = millisecondsOf(date)
   if (milliseconds < DAY_MS) return isoForms.time.format(milliseconds)

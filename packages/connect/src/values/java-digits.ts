@@ -1,4 +1,4 @@
-/** Java takes the digits of every script for numbers. */
+/** Replaces the digits of other scripts with ASCII digits, because Java's number parsers accept them all. */
 export function withAsciiDigits(text: string): string {
   return text.replace(/(?![0-9])\p{Nd}/gu, (digit) => {
     const code = digit.codePointAt(0)!

@@ -8,10 +8,10 @@ import { TypedNumber } from './typed-number.ts'
 import type { ConnectValue } from './value.ts'
 import { kindOfValue } from './value-kind.ts'
 
-/** `Date.toString` uses the zone of the JVM. Here the zone is always UTC. */
+/** The format of Java's `Date.toString`. Java uses the JVM's time zone, whereas this always uses UTC. */
 const dateFormat = new SimpleDateFormat('EEE MMM dd HH:mm:ss z y')
 
-/** A value as Java's `toString` has it, which is what StringConverter writes. */
+/** Formats a value like Java's `toString`, which is what StringConverter writes. */
 export function javaText(value: ConnectValue, schema: ConnectSchema | null): string {
   if (value === null || value === undefined) return 'null'
   if (typeof value === 'string') return value
@@ -62,7 +62,10 @@ function bufferText({ byteLength }: DataView): string {
   return `java.nio.HeapByteBuffer[pos=0 lim=${byteLength} cap=${byteLength}]`
 }
 
-/** Java shows where an array is in its memory. This tells at least whether two are alike. */
+/**
+ * Hashes the bytes. Java prints an array's identity hash, but a content hash at least shows whether two arrays are
+ * equal.
+ */
 function hashOf(bytes: Uint8Array): number {
   let hash = 1
   for (const byte of bytes) hash = (31 * hash + byte) | 0

@@ -1,4 +1,4 @@
-/** Takes off what Java's `trim` does: spaces and control characters, and not the other kinds of white space. */
+/** Trims like Java's `trim`, which removes spaces and control characters but no other Unicode whitespace. */
 export function javaTrim(text: string): string {
   let start = 0
   let end = text.length

@@ -8,7 +8,7 @@ import { described } from './value-kind.ts'
 
 const DAY_MS = 86_400_000
 
-/** The number that stands for a Date under the schema of a day, a time or a moment. */
+/** Converts a Date to the number that encodes it in the Date, Time or Timestamp logical type. */
 export function numberOfDate(type: 'date' | 'time' | 'timestamp', value: ConnectValue): number | bigint {
   if (!(value instanceof Date)) throw new DataError(`${described(value)} is not a valid ${type}: it has to be a Date`)
   const milliseconds = millisecondsOf(value)
@@ -30,16 +30,17 @@ export function dateOfNumber(type: 'date' | 'time' | 'timestamp', value: number 
   throw new DataError(`${value} is not a valid time of the day: those are from 0 to ${DAY_MS} milliseconds`)
 }
 
-/** The scale of the schema of a decimal. */
+/** Returns the scale of a Decimal schema. Throws a DataError if it is missing or invalid. */
 export function scaleOf({ parameters }: ConnectSchema): number {
   const text = parameters?.scale
   const scale = /^[+-]?\d+$/.test(text ?? '') ? Number(text) : Number.NaN
   if (scale === (scale | 0)) return scale
   throw new DataError(
-    `the schema of a decimal has ${text === undefined ? 'no scale' : `the scale ${text}`}, which is not a whole number`,
+    `the schema of a decimal has ${text === undefined ? 'no scale' : `the scale ${text}`}, which is not an integer`,
   )
 }
 
+/** Returns the value if it is a Decimal, and otherwise throws a DataError. */
 export function decimalOf(value: ConnectValue): Decimal {
   if (value instanceof Decimal) return value
   throw new DataError(`${described(value)} is not a valid decimal: it has to be a Decimal`)

@@ -2,7 +2,7 @@ import type { SchemaType } from './schema.ts'
 import { TypedNumber } from './typed-number.ts'
 import type { ConnectValue } from './value.ts'
 
-/** The number that a value is under a schema of a type for numbers; `undefined` for what does not fit. */
+/** Returns a value as a number of a numeric schema type, or undefined if it is not valid for that type. */
 export type CheckNumber = (value: ConnectValue) => number | bigint | undefined
 
 const whole = (type: SchemaType, bits: number): CheckNumber => {
@@ -33,6 +33,7 @@ const checks: Partial<Record<SchemaType, CheckNumber>> = {
   float64: float('float64'),
 }
 
+/** Returns the validator for a numeric schema type, or undefined if the type is not numeric. */
 export function numberCheck(type: SchemaType): CheckNumber | undefined {
   return checks[type]
 }

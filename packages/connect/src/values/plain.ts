@@ -1,7 +1,9 @@
 import { TypedNumber } from './typed-number.ts'
 import type { ConnectValue } from './value.ts'
 
-/** The value with plain numbers alone. It is the same object where there was nothing to change. */
+/**
+ * Replaces every TypedNumber in a value with a plain number. Arrays and objects are copied only if they contain one.
+ */
 export function plain(value: ConnectValue): ConnectValue {
   if (typeof value !== 'object' || value === null) return value
   if (value instanceof TypedNumber) return Number(value)

@@ -1,14 +1,17 @@
 /**
- * Structs that contain themselves. Such a struct appears under several schema objects, for example with and without `optional`.
- * All of them share one array of `fields`, so that array identifies the struct.
+ * Support for recursive structs. Such a struct appears as several schema objects, for example with and without
+ * `optional`. They all share one `fields` array, so that array identifies the struct.
  */
 import { DataError } from '../errors.ts'
 import { type ConnectSchema, type Field, structOf } from './schema.ts'
 
-/** The same limit as for JSON. */
+/** The nesting limit for recursive data. JSON has the same limit. */
 const NESTING_MAX = 1_000
 
-/** The fields of the struct for a foreign type. A call from within `make` gets the array before it is filled. */
+/**
+ * Returns the shared `fields` array for an Avro, JSON Schema or Protobuf type. A recursive call from `make` receives
+ * the array before it is filled.
+ */
 export function sharedFields<Type>(
   known: Map<Type, Field[]>,
   type: Type,
@@ -23,7 +26,10 @@ export function sharedFields<Type>(
   return fields
 }
 
-/** The fields of the structs in a schema at which a cycle closes. It is empty for most schemas. */
+/**
+ * Returns the `fields` arrays of the structs at which a schema's cycles close. The set is empty unless the schema is
+ * recursive.
+ */
 export function recursiveStructs(schema: ConnectSchema): Set<readonly Field[]> {
   const found = new Set<readonly Field[]>()
   const isOpen = new Map<readonly Field[], boolean>()
@@ -43,11 +49,14 @@ export function recursiveStructs(schema: ConnectSchema): Set<readonly Field[]> {
   return found
 }
 
-/** Compiles the reader or writer of a struct once for each pair of a foreign type and a struct. */
+/** Compiles a reader or writer once for each pair of an external type and a struct schema. */
 export class StructCompiler<Run extends (first: never, second: never) => unknown> {
   readonly #compiled = new WeakMap<object, WeakMap<object, Run>>()
 
-  /** A call from within `make` gets a function that forwards to the result, and limits how deep data may nest. */
+  /**
+   * Returns the compiled function. A recursive call from `make` receives a stub that forwards to it and limits the
+   * nesting depth.
+   */
   compile(type: object, schema: ConnectSchema, make: () => Run): Run {
     const key = schema.fields ?? schema
     const byType = this.#compiled.get(key) ?? new WeakMap<object, Run>()

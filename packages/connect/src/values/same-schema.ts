@@ -2,10 +2,13 @@ import { isDeepStrictEqual } from 'node:util'
 import type { ConnectSchema, Field } from './schema.ts'
 
 type MaybeSchema = ConnectSchema | null | undefined
-/** The pairs of structs that are being compared, or are known to be equal. They end the walk through a struct that contains itself. */
+/**
+ * Pairs of structs that are being compared or are known to be equal. They terminate the comparison of recursive
+ * structs.
+ */
 type Assumed = Map<readonly Field[], Set<readonly Field[]>>
 
-/** Whether two schemas say the same. */
+/** Whether two schemas are structurally equal. */
 export function isSameSchema(one: MaybeSchema, other: MaybeSchema): boolean {
   return one === other || isSame(one, other, new Map())
 }

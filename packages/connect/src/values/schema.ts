@@ -1,6 +1,7 @@
 import { SchemaError } from '../errors.ts'
 import type { ConnectValue } from './value.ts'
 
+/** All Connect schema types. */
 export const schemaTypes = [
   'int8',
   'int16',
@@ -16,9 +17,13 @@ export const schemaTypes = [
   'struct',
 ] as const
 
+/** The type of a Connect schema. Logical types such as Decimal are one of these with a special name. */
 export type SchemaType = (typeof schemaTypes)[number]
 
-/** What a value is, in Connect's words. A schema is plain data, and does not change once it is in use. */
+/**
+ * Describes the type of a key, value or header. A schema is plain data and must not be changed once it is in use.
+ * Create schemas with `schemas`.
+ */
 export interface ConnectSchema {
   readonly type: SchemaType
   /** Whether the value may be null. */
@@ -27,28 +32,30 @@ export interface ConnectSchema {
   readonly version?: number
   readonly doc?: string
   readonly parameters?: Readonly<Record<string, string>>
-  /** What null stands for. */
+  /** The value that replaces null. */
   readonly default?: ConnectValue
-  /** Of the keys of a map. */
+  /** The schema of a map's keys. */
   readonly keySchema?: ConnectSchema | null
-  /** Of the items of an array and the values of a map; null where each of them may be something else. */
+  /** The schema of an array's elements or a map's values, or null if they can have any type. */
   readonly valueSchema?: ConnectSchema | null
-  /** Of a struct, in their order. */
+  /** The fields of a struct, in order. */
   readonly fields?: readonly Field[]
 }
 
+/** One field of a struct schema. */
 export interface Field {
   readonly name: string
   readonly schema: ConnectSchema
 }
 
+/** A value together with its schema. */
 export interface SchemaAndValue {
-  /** Null for a value that has none. */
+  /** The value's schema, or null for a schemaless value. */
   readonly schema: ConnectSchema | null
   readonly value: ConnectValue
 }
 
-/** What may be said of a schema beside its type. */
+/** The optional attributes of a schema, such as `optional`, `name` and `default`. */
 export type SchemaOptions = Omit<ConnectSchema, 'type' | 'keySchema' | 'valueSchema' | 'fields'>
 
 type MakeSchema = (options?: SchemaOptions) => ConnectSchema
@@ -58,9 +65,28 @@ const typed =
   (options = {}) => ({ type, ...options })
 
 /**
- * Makes schemas:
+ * Builders for Connect schemas. A schema is required unless its options say `optional: true`.
  *
- *     schemas.struct({ id: schemas.int64(), note: schemas.string({ optional: true }) }, { name: 'com.example.Order' })
+ * @example
+ * ```ts
+ * import { Decimal, type SourceRecordInput, schemas } from '@ottla/connect'
+ *
+ * const order = schemas.struct(
+ *   {
+ *     id: schemas.int64(),
+ *     total: schemas.decimal(2),
+ *     created: schemas.timestamp(),
+ *     note: schemas.string({ optional: true }),
+ *   },
+ *   { name: 'com.example.Order' },
+ * )
+ *
+ * export const record: SourceRecordInput = {
+ *   topic: 'orders',
+ *   valueSchema: order,
+ *   value: { id: 1, total: Decimal.parse('12.30'), created: new Date(), note: null },
+ * }
+ * ```
  */
 export const schemas = {
   int8: typed('int8'),
@@ -87,7 +113,7 @@ export const schemas = {
       Object.entries(fields).map(([name, schema]) => ({ name, schema })),
       options,
     ),
-  /** Exact numbers with `scale` digits behind the point: values are of the class Decimal. */
+  /** The Decimal logical type, with `scale` digits after the decimal point. Values are instances of Decimal. */
   decimal: (scale: number, options: SchemaOptions = {}): ConnectSchema => ({
     type: 'bytes',
     name: DECIMAL,
@@ -95,11 +121,11 @@ export const schemas = {
     ...options,
     parameters: { ...options.parameters, scale: String(scale) },
   }),
-  /** A day: a Date at midnight UTC. */
+  /** The Date logical type. Values are Dates at midnight UTC. */
   date: (options: SchemaOptions = {}): ConnectSchema => ({ type: 'int32', name: DATE, version: 1, ...options }),
-  /** A time of the day: a Date on the first of January 1970. */
+  /** The Time logical type. Values are Dates on 1970-01-01 UTC. */
   time: (options: SchemaOptions = {}): ConnectSchema => ({ type: 'int32', name: TIME, version: 1, ...options }),
-  /** A moment: a Date. */
+  /** The Timestamp logical type. Values are Dates. */
   timestamp: (options: SchemaOptions = {}): ConnectSchema => ({
     type: 'int64',
     name: TIMESTAMP,
@@ -115,7 +141,7 @@ export const TIMESTAMP = 'org.apache.kafka.connect.data.Timestamp'
 
 export type LogicalType = 'decimal' | 'date' | 'time' | 'timestamp'
 
-/** What the name of a schema makes of its type. Values are then a Decimal or a Date. */
+/** Returns the logical type that a schema's name denotes. Values of logical types are Decimals or Dates. */
 export function logicalTypeOf(schema: ConnectSchema): LogicalType | undefined {
   if (schema.name === undefined) return undefined
   return logicalTypes.get(schema.name)
@@ -128,6 +154,7 @@ const logicalTypes: ReadonlyMap<string, LogicalType> = new Map([
   [TIMESTAMP, 'timestamp'],
 ])
 
+/** Creates a struct schema from a list of fields. Throws a SchemaError for an empty or duplicate field name. */
 export function structOf(fields: readonly Field[], options: SchemaOptions = {}): ConnectSchema {
   const names = new Set<string>()
   for (const { name } of fields) {
@@ -142,7 +169,7 @@ export function fieldOf(schema: ConnectSchema, name: string): Field | undefined 
   return schema.fields?.find((field) => field.name === name)
 }
 
-/** The schema of the value inside, as it stands for an array, a map or a struct. */
+/** Returns a copy of a schema with the given options applied. */
 export function withOptions(schema: ConnectSchema, options: SchemaOptions): ConnectSchema {
   return { ...schema, ...options }
 }

@@ -5,8 +5,17 @@ import { type ConnectValue, setOwn } from './value.ts'
 const ownSchema = Symbol.for('@ottla/connect/schema')
 
 /**
- * A struct that carries its schema with it. The schema beside a value says as much of any object; this is for places that have none,
- * where a plain object is a map.
+ * A struct value that carries its own schema. A plain object is enough if a schema accompanies the value. Use Struct
+ * inside schemaless data, where a plain object is treated as a map.
+ *
+ * @example
+ * ```ts
+ * import { type ConnectHeader, Struct, schemas } from '@ottla/connect'
+ *
+ * const point = schemas.struct({ x: schemas.int32(), y: schemas.int32() })
+ *
+ * export const header: ConnectHeader = { key: 'position', schema: null, value: new Struct(point, { x: 1, y: 2 }) }
+ * ```
  */
 export class Struct {
   static {
@@ -21,12 +30,12 @@ export class Struct {
   }
 }
 
-/** The schema that a Struct carries. */
+/** Returns the schema that a Struct carries, or undefined for any other object. */
 export function schemaOfStruct(value: object): ConnectSchema | undefined {
   return (value as { [ownSchema]?: ConnectSchema })[ownSchema]
 }
 
-/** Whether a value is an object with fields or string keys, and of no other kind. */
+/** Whether a value is a plain object or a Struct. */
 export function isPlainObject(value: unknown): value is Readonly<Record<string, ConnectValue>> {
   if (typeof value !== 'object' || value === null) return false
   const prototype = Object.getPrototypeOf(value)

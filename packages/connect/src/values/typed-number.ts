@@ -1,10 +1,11 @@
 import { shareClass } from '../shared-class.ts'
 
+/** The numeric types that a TypedNumber can carry. An int64 needs no wrapper. */
 export type NumberType = 'int8' | 'int16' | 'int32' | 'float32' | 'float64'
 
 /**
- * A number that tells its type, for values without a schema. It counts, prints and becomes JSON as the number that it is; only
- * `typeof` and `===` need `Number(value)`.
+ * A number that carries its Connect type, for schemaless values. It behaves like a number in arithmetic, strings and
+ * JSON. For `typeof` and `===`, convert it with `Number(value)`.
  */
 export class TypedNumber extends Number {
   static {
@@ -19,22 +20,26 @@ export class TypedNumber extends Number {
   }
 }
 
-/** A float64 without a schema. Most are plain numbers: only 1.0 could be taken for the int64 1. */
+/**
+ * Marks a schemaless number as a float64. It returns a TypedNumber only for integers such as 1.0, which would otherwise
+ * be treated as int64.
+ */
 export function float64(value: number): number | TypedNumber {
   return isInt64(value) ? new TypedNumber('float64', value) : value
 }
 
-/** An int64: a number where that is exact. */
+/** Returns an int64 value: a number if it is a safe integer, and otherwise a bigint. */
 export function int64(value: bigint | number): number | bigint {
   const number = Number(value)
   return Number.isSafeInteger(number) ? number + 0 : BigInt(value)
 }
 
+/** Marks a schemaless number as an int32. */
 export function int32(value: number): TypedNumber {
   return new TypedNumber('int32', value)
 }
 
-/** What a plain number is where no schema says it. */
+/** Whether a schemaless number is treated as an int64 rather than a float64. */
 export function isInt64(value: number): boolean {
   return Number.isSafeInteger(value) && !Object.is(value, -0)
 }

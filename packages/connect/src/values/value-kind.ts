@@ -3,7 +3,7 @@ import { schemaOfStruct } from './struct.ts'
 import { isInt64, type NumberType, TypedNumber } from './typed-number.ts'
 import type { ConnectValue } from './value.ts'
 
-/** What a value is by itself, without a schema. `other` is nothing that Connect has a type for. */
+/** The type inferred from a value without its schema. `other` means that Connect has no type for it. */
 export type ValueKind =
   | 'null'
   | NumberType
@@ -16,7 +16,7 @@ export type ValueKind =
   | 'array'
   | 'map'
   | 'struct'
-  /** A whole number without limits, which no schema has. */
+  /** An integer outside the int64 range, or a boxed BigInt. No schema type matches it. */
   | 'bigint'
   | 'other'
 
@@ -50,7 +50,7 @@ function kindOfObject(value: object): ValueKind {
   return value instanceof BigInt ? 'bigint' : 'other'
 }
 
-/** A value for an error: short, and never the whole of a user's data. */
+/** Describes a value briefly for an error message, without quoting strings or other possibly sensitive content. */
 export function described(value: ConnectValue): string {
   const kind = kindOfValue(value)
   if (kind === 'null') return 'null'

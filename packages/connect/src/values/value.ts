@@ -2,18 +2,22 @@ import type { Decimal } from './decimal.ts'
 import type { TypedNumber } from './typed-number.ts'
 
 /**
- * A value as connectors have it in their hands: plain JavaScript wherever that says it all.
+ * A key, value or header value as connectors see it. Plain JavaScript values are used wherever possible:
  *
- *   int8, int16, int32       number
- *   int64                    number, or bigint beyond 2^53
- *   float32, float64         number
- *   bytes                    Uint8Array
- *   array, map, struct       array; object (a Map where not all keys are strings); object
- *   Decimal                  Decimal
- *   Date, Time, Timestamp    Date
+ * ```text
+ * int8, int16, int32       number
+ * int64                    number, or bigint beyond 2^53
+ * float32, float64         number
+ * bytes                    Uint8Array
+ * array                    array
+ * map                      object, or a Map if some keys are not strings
+ * struct                   object
+ * Decimal                  Decimal
+ * Date, Time, Timestamp    Date
+ * ```
  *
- * Without a schema the value alone has to say what it is. A number is then an int64 if it is whole and exact, and a float64 if not.
- * Whatever else it may be, such as the float64 1.0, is a TypedNumber.
+ * Without a schema, the type is inferred from the value: a safe integer is an int64, and any other number is a float64.
+ * Other numeric types, such as the float64 1.0, need a TypedNumber.
  */
 export type ConnectValue =
   | null
@@ -26,13 +30,13 @@ export type ConnectValue =
   | Decimal
   | Date
   | Uint8Array
-  /** What a ByteBuffer is to Java. */
+  /** The equivalent of Java's ByteBuffer. */
   | DataView
   | readonly ConnectValue[]
   | ReadonlyMap<ConnectValue, ConnectValue>
   | { readonly [name: string]: ConnectValue }
 
-/** An assignment to `__proto__` would change what the object inherits. */
+/** Sets an own property. A plain assignment to `__proto__` would change the object's prototype instead. */
 export function setOwn(object: object, name: string, value: ConnectValue): void {
   if (name === '__proto__') {
     Object.defineProperty(object, name, { value, enumerable: true, writable: true, configurable: true })
@@ -41,7 +45,7 @@ export function setOwn(object: object, name: string, value: ConnectValue): void 
   }
 }
 
-/** A field or entry of an object, and never what the object inherits. */
+/** Returns an own property of an object, ignoring inherited ones. */
 export function getOwn(object: Readonly<Record<string, ConnectValue>>, name: string): ConnectValue {
   return Object.hasOwn(object, name) ? object[name] : undefined
 }

@@ -11,7 +11,7 @@ import { contextOf } from './worker-parts.ts'
 
 class TooManyTasksError extends ConnectError {}
 
-/** A connector on the worker that it is assigned to. Its job is to keep the task configs in the config topic up to date. */
+/** Runs a connector on its assigned worker, and keeps its task configs in the config topic up to date. */
 export class ConnectorRun extends JobRun {
   readonly #properties = this.options.parts.configs.state.connectors.get(this.name)!
   readonly #target = this.target
@@ -68,7 +68,7 @@ export class ConnectorRun extends JobRun {
       if (!context.signal.aborted && !this.#areStored(complete)) await this.options.leader.putTasks(this.name, complete)
       this.report('RUNNING')
     } catch (error) {
-      // Kafka tells only its log why a running connector has no tasks.
+      // Show in the status why a running connector has no tasks. Kafka reports this only in its log.
       this.report('RUNNING', traceOf(error, this.secrets))
       throw error
     } finally {
@@ -89,7 +89,10 @@ export class ConnectorRun extends JobRun {
     return configs.map((task) => ({ ...task, topics: properties.topics, 'topics.regex': properties['topics.regex'] }))
   }
 
-  /** Tasks also use settings of the connector, such as converters, so a change of those counts too. */
+  /**
+   * Whether the stored task configs are current. A changed connector config also makes them stale, because tasks use
+   * settings such as its converters.
+   */
   #areStored(configs: readonly Properties[]): boolean {
     const stored = this.options.parts.configs.state.taskSets.get(this.name)
     if (stored === undefined) return configs.length === 0

@@ -14,7 +14,7 @@ const places = ({ herder }: RunningWorker) =>
     .sort()
 const shared = ['RUNNING a', 'RUNNING a', 'RUNNING b', 'RUNNING b']
 
-/** Workers `a`, which leads, and `b`, with two tasks of the connector `x` each. */
+/** Starts the workers `a` (the leader) and `b`, each running two tasks of the connector `x`. */
 async function twoWorkers(
   { start, eventually }: SimulatedConnect,
   settings: Properties = {},
@@ -55,7 +55,7 @@ test.each([
   }),
 )
 
-test('the tasks of a lost worker wait for it, and go to the others when the delay is over', () =>
+test('the tasks of a lost worker wait for its return, and are reassigned after the delay', () =>
   simulateConnect(async (simulated) => {
     const { world, eventually } = simulated
     const { a, b, join, starts } = await twoWorkers(simulated, { 'scheduled.rebalance.max.delay.ms': '20000' })
@@ -93,7 +93,7 @@ test('KAFKA-9841: a worker that returns with an outdated assignment leaves no ta
     await eventually(() => expect([places(a), [...live].sort()]).toEqual([shared, ['x-0', 'x-1', 'x-2', 'x-3']]))
   }))
 
-test('KAFKA-9849: a worker that cannot read the config topic gives its tasks up', () =>
+test('KAFKA-9849: a worker that cannot read the config topic gives up its tasks', () =>
   simulateConnect(async (simulated) => {
     const { a, b, live, doubled } = await twoWorkers(simulated)
     await b.herder.parts.configs.log.stop()
@@ -137,7 +137,7 @@ test('source partitions that move between tasks and workers are not read again',
     expect(await values('x')).toHaveLength(240)
   }))
 
-test('a reset of offsets waits for the last commits of the tasks, and a delete leaves no status', () =>
+test("an offset reset waits for the tasks' last commits, and a delete leaves no status", () =>
   simulateConnect(async (simulated) => {
     const { a, b, live } = await twoWorkers(simulated, {}, { count: '1000', 'stop.ms': '2000' })
     await a.herder.setTargetState('x', 'STOPPED')
@@ -170,7 +170,7 @@ test.each([
     await eventually(async () =>
       expect((await b.herder.offsets('x')).map(({ offset }) => offset?.last)).toEqual([100, 100, 100, 100]),
     )
-    // The marker of a transaction may reach the topic of offsets before that of the records.
+    // The transaction marker may reach the offsets topic before it reaches the records' topic.
     await eventually(async () => expect((await values('x')).length).toBeGreaterThanOrEqual(400))
     const written = await values('x')
     for (const task of [0, 1, 2, 3]) {
@@ -181,7 +181,7 @@ test.each([
   }, seed),
 )
 
-test('invalid records in the internal topics are skipped, and topics that would lose records are refused', () =>
+test('skips invalid records in the internal topics, and rejects topics that would lose records', () =>
   simulateConnect(async (simulated) => {
     const { client, start } = simulated
     const { a, join } = await twoWorkers(simulated)

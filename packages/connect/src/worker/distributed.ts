@@ -19,7 +19,7 @@ export interface DistributedOptions {
   readonly distributed: DistributedConfig
   readonly client: Client
   readonly workerId: string
-  /** Where the other workers reach this one. */
+  /** The URL at which other workers reach this one. */
   readonly url: string
   readonly peers: Peers | undefined
   readonly shutdown: Shutdown
@@ -44,7 +44,7 @@ export async function distributedHerder(base: WorkerBase, options: DistributedOp
   const { distributed, client, workerId, url, peers, shutdown, onFailed } = options
   const stores = await openStores(base, options)
   const onChanged = () => {
-    void herder.leader.doDuties()
+    void herder.leader.runLeaderTasks()
     return herder.supervisor.reassign()
   }
   const membership = new WorkerGroup({
@@ -89,7 +89,8 @@ async function openStores(
   const logs = [configs.log, statuses.log, offsets.log]
   shutdown.add('internal topics', () => Promise.all(logs.map((log) => log.stop())))
   await Promise.all(logs.map((log) => log.start()))
-  // The offsets are not waited for. A killed task may have left a transaction open there, which only its successor ends.
+  // Do not wait for the offsets topic. A killed task may have left an open transaction there, which only its successor
+  // ends.
   await Promise.all([configs.log.readToEnd(), statuses.log.readToEnd()])
   if (distributed['exactly.once.source.support'].toLowerCase() === 'disabled')
     return { configs, statuses, offsets, fencingWriter: undefined }

@@ -12,6 +12,7 @@ import { Supervisor } from './supervisor.ts'
 import { type GivenProperties, validateConnector } from './validation.ts'
 import { isExactlyOnce, type WorkerParts } from './worker-parts.ts'
 
+/** A connector's config and task IDs, as `GET /connectors/{name}` returns them. */
 export interface ConnectorInfo {
   readonly name: string
   readonly config: Properties
@@ -19,6 +20,7 @@ export interface ConnectorInfo {
   readonly type: 'source' | 'sink' | 'unknown'
 }
 
+/** The state of one connector or task, and the worker that reported it. */
 export interface StateInfo {
   readonly state: JobState
   readonly worker_id: string
@@ -26,6 +28,7 @@ export interface StateInfo {
   readonly trace?: string
 }
 
+/** The state of a connector and its tasks, as `GET /connectors/{name}/status` returns it. */
 export interface ConnectorStatus {
   readonly name: string
   readonly connector: StateInfo
@@ -33,22 +36,24 @@ export interface ConnectorStatus {
   readonly type: ConnectorInfo['type']
 }
 
+/** Options for `Herder.putConnector`. */
 export interface PutOptions {
-  /** Refuses a name that exists, with a 409. */
+  /** Whether to reject an existing connector name with status 409. */
   readonly mustBeNew?: boolean
   readonly initialState?: TargetState | undefined
 }
 
 /**
- * Manages the connectors of a cluster: all that the REST API can do, as functions. Invalid settings are a ConfigError, other refusals an
- * HttpError. A change that another worker has to make is a NotLeaderError.
+ * Manages a cluster's connectors. It offers every operation of the REST API as a method. Invalid settings throw a
+ * ConfigError, and other rejected requests an HttpError. A change that another worker must make throws a
+ * NotLeaderError.
  */
 export class Herder {
   readonly parts: WorkerParts
   readonly leader: Leader
   readonly supervisor: Supervisor
 
-  /** `remoteLeader` reaches the leader while this worker follows. */
+  /** `remoteLeader` forwards requests to the leader while this worker is a follower. */
   constructor(parts: WorkerParts, remoteLeader?: LeaderRequests) {
     this.parts = parts
     this.leader = new Leader(parts)
@@ -63,22 +68,24 @@ export class Herder {
     return this.parts.membership.isLeader
   }
 
+  /** Returns the names of all connectors in the cluster. */
   connectorNames(): string[] {
     return [...this.parts.configs.state.connectors.keys()]
   }
 
+  /** Returns a connector's config and task IDs. Throws a 404 HttpError if it does not exist. */
   info(name: string): ConnectorInfo {
     const config = connectorNamed(this.parts, name)
     const tasks = this.parts.configs.state.taskConfigs(name).map((_, task) => ({ connector: name, task }))
     return { name, config, tasks, type: this.parts.plugins.findConnector(config)?.kind ?? 'unknown' }
   }
 
-  /** `undefined` until a worker has reported on the connector. */
+  /** Returns a connector's status, or undefined until a worker has reported one. */
   status(name: string): ConnectorStatus | undefined {
     return this.#status(name, new Set())
   }
 
-  /** Throws a ConfigError that tells all problems of a connector's settings. Any worker can do this. */
+  /** Validates a connector config on any worker. Throws one ConfigError that lists all problems. */
   async checkConnector(properties: GivenProperties): Promise<void> {
     const { configs } = await validateConnector(this.parts, properties)
     const problems = configs.flatMap(({ value }) =>
@@ -87,6 +94,7 @@ export class Herder {
     if (problems.length > 0) throw new ConfigError([...new Set(problems)].join('; '))
   }
 
+  /** Validates a config, then creates the connector or replaces its config. */
   async putConnector(
     name: string,
     given: GivenProperties,
@@ -96,7 +104,7 @@ export class Herder {
     return { info: this.info(name), isNew }
   }
 
-  /** A null removes its setting (KIP-477). */
+  /** Updates some settings of a connector. A null value removes its setting (KIP-477). */
   async patchConnector(name: string, patch: GivenProperties): Promise<ConnectorInfo> {
     await this.#change(name, () => {
       const merged = { ...connectorNamed(this.parts, name), ...patch } as Properties
@@ -105,6 +113,7 @@ export class Herder {
     return this.info(name)
   }
 
+  /** Deletes a connector and stops its tasks. Its offsets are kept. */
   async deleteConnector(name: string): Promise<void> {
     await this.#write(name, [
       { type: 'connector', name, properties: null },
@@ -113,7 +122,10 @@ export class Herder {
     if (this.parts.config['topic.tracking.allow.reset']) this.parts.statuses.resetTopics(name)
   }
 
-  /** Any worker can pause and resume. Only the leader can stop, because that removes the tasks. */
+  /**
+   * Pauses, resumes or stops a connector. Any worker can pause and resume, but only the leader can stop, because that
+   * removes the tasks.
+   */
   async setTargetState(name: string, state: TargetState): Promise<void> {
     const record = { type: 'target-state', name, state } as const
     if (state === 'STOPPED') return this.#write(name, [{ type: 'commit', name, count: 0 }, record])
@@ -122,14 +134,17 @@ export class Herder {
     await this.#settle(name)
   }
 
-  /** Restarts a connector and its tasks wherever they run. Returns the status with what will restart. */
+  /**
+   * Restarts a connector and its tasks on whichever workers run them. In the returned status, the affected ones are
+   * RESTARTING.
+   */
   async restartAll(name: string, options: RestartOptions): Promise<ConnectorStatus | undefined> {
     const planned = this.#status(name, new Set(this.supervisor.restartPlan(name, options)))
     await this.#write(name, [{ type: 'restart-connector', name, ...options }])
     return planned
   }
 
-  /** Restarts one task, or the connector alone. Only the worker that runs it can. */
+  /** Restarts one task, or only the connector. It must be called on the worker that runs it. */
   async restart(name: string, task?: number): Promise<void> {
     const { configs, membership } = this.parts
     const job = jobOf(name, task)
@@ -140,11 +155,15 @@ export class Herder {
     await this.supervisor.restart(job)
   }
 
+  /** Returns a source's stored offsets, or a sink's committed offsets. */
   async offsets(name: string): Promise<readonly PlaceOffset[]> {
     return new OffsetAdmin(this.parts, name).read()
   }
 
-  /** Resets all offsets where none are given. False means that the connector may keep other offsets in its own system. */
+  /**
+   * Alters a stopped connector's offsets, or resets all of them if `offsets` is omitted. Returns false if the connector
+   * may keep other offsets in its external system.
+   */
   alterOffsets(name: string, offsets?: readonly PlaceOffset[]): Promise<boolean> {
     return this.#change(name, async () => {
       const { state } = this.parts.configs
@@ -155,14 +174,14 @@ export class Herder {
           `Connectors must be in the STOPPED state before their offsets can be modified: PUT /connectors/${name}/stop`,
         )
       }
-      // The last commit of a task that is still stopping would undo the change.
+      // Wait for the tasks to stop, because the final commit of a stopping task would undo the change.
       await this.parts.membership.released()
       if (admin.plugin.kind === 'source' && isExactlyOnce(this.parts)) await this.leader.fenceZombies(name)
       return admin.alter(offsets)
     })
   }
 
-  /** Ends all tasks of this worker; what they have done is committed. */
+  /** Stops all tasks on this worker and commits their progress. */
   stop(): Promise<void> {
     this.leader.stop()
     return this.supervisor.stop()
@@ -174,11 +193,12 @@ export class Herder {
     const stored = state.connectors.get(name)
     if (stored !== undefined && mustBeNew) throw new HttpError(409, `Connector ${name} already exists`)
     await this.checkConnector(properties)
-    // A pause that crossed the deletion of an earlier connector of this name may have left its record behind.
+    // A pause that raced with the deletion of an earlier connector of the same name may have left a stale target state.
     const target =
       initialState ?? (stored === undefined && state.targetState(name) !== 'STARTED' ? 'STARTED' : undefined)
     const records: ConfigRecord[] = target === undefined ? [] : [{ type: 'target-state', name, state: target }]
-    // Writing equal settings again would put them behind their tasks after compaction, and new workers would ignore those tasks.
+    // Restart instead of rewriting an unchanged config. After compaction the rewritten config would follow its task
+    // configs, and new workers would ignore those tasks.
     if (stored !== undefined && sameProperties(stored, properties))
       records.push({ type: 'restart-connector', name, includeTasks: false, onlyFailed: false })
     else records.push({ type: 'connector', name, properties })
@@ -200,7 +220,10 @@ export class Herder {
     return result
   }
 
-  /** A standalone worker answers when a change has taken effect, a cluster when it is stored. */
+  /**
+   * On a standalone worker, waits until a change has taken effect. A distributed worker responds as soon as the change
+   * is stored.
+   */
   async #settle(name: string): Promise<void> {
     if (this.parts.distributed === undefined) await this.supervisor.settled(name)
   }

@@ -6,7 +6,10 @@ import { TopicOffsetStore } from '../storage/offset-store.ts'
 import { TopicLog } from '../storage/topic-log.ts'
 import { isExactlyOnce, type WorkerParts } from './worker-parts.ts'
 
-/** How the worker creates one of its topics. Other settings with the same prefix are topic configs (KIP-605). */
+/**
+ * Returns the specification of an internal topic. Other worker settings with the same prefix become topic configs
+ * (KIP-605).
+ */
 export function internalTopic(
   { properties, distributed }: Pick<WorkerParts, 'properties' | 'distributed'>,
   kind: 'config' | 'offset' | 'status',
@@ -26,7 +29,7 @@ export function internalTopic(
   }
 }
 
-/** The offsets of a source, in the worker's store or in a topic of its own. The caller closes them. */
+/** Opens a source's offsets, in the worker's store or in the connector's own topic. The caller must close them. */
 export async function openOffsets(parts: WorkerParts, connector: Properties): Promise<ConnectorOffsets> {
   const { clients, offsets: shared } = parts
   const { logger } = parts.platform
@@ -53,6 +56,6 @@ function ownTopicOf(parts: WorkerParts, connector: Properties): string | undefin
   const isSameCluster =
     clients.settings('producer', connector).client['bootstrap.servers'] === config['bootstrap.servers']
   if (isSameCluster) return named === sharedTopic ? undefined : named
-  // A transaction cannot span clusters, so its offsets go where its records go.
+  // A transaction cannot span clusters, so the offsets must be stored in the same cluster as the records.
   return named ?? (isExactlyOnce(parts) ? sharedTopic : undefined)
 }

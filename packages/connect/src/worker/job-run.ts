@@ -11,18 +11,18 @@ export interface RunOptions {
   readonly parts: WorkerParts
   readonly leader: LeaderRequests
   readonly job: Job
-  /** The state or the trace has changed. */
+  /** Called when the state or the trace changes. */
   readonly onStatus: () => void
-  /** Resolves when the earlier tasks of a connector have stopped on this worker. */
+  /** Resolves when a connector's outdated tasks have stopped on this worker. */
   readonly retire: (name: string) => Promise<void>
 }
 
 const RETRY_BACKOFF = { backoffMs: 250, backoffMaxMs: 60_000 }
 
-/** One life of a connector or a task on this worker, with one config. Its code runs in the background and may hang. */
+/** One run of a connector or task on this worker, with one config. Its code runs in the background and may hang. */
 export abstract class JobRun {
   readonly name: string
-  /** `undefined` while it starts. */
+  /** The reported state, or undefined while starting. */
   state: JobState | undefined
   trace: string | null = null
   protected readonly options: RunOptions
@@ -39,7 +39,7 @@ export abstract class JobRun {
     this.name = parseJob(options.job).connector
   }
 
-  /** False once the config topic asks for a new run. */
+  /** False once the config topic has a change that requires a new run. */
   abstract get isCurrent(): boolean
 
   start(): void {
@@ -49,7 +49,7 @@ export abstract class JobRun {
     this.#ended = guard === undefined ? run() : guard(fail, run)
   }
 
-  /** Something about the connector has changed in the config topic. */
+  /** Called when the connector's config or target state changes in the config topic. */
   update(): void {
     this.changes.notify()
   }
@@ -59,7 +59,7 @@ export abstract class JobRun {
     return this.changes.until(() => this.state !== undefined || this.stopping.signal.aborted)
   }
 
-  /** Resolves when the job has ended, or has been cut off. */
+  /** Stops the job. Resolves when it has ended, or has been cancelled after the graceful timeout. */
   async stop(): Promise<void> {
     const { config, platform } = this.options.parts
     const timeoutMs = config['task.shutdown.graceful.timeout.ms']
@@ -70,7 +70,7 @@ export abstract class JobRun {
     await endsWithin(platform.clock, timeoutMs, this.cutOff())
   }
 
-  /** The share of its life that it has spent in a state. */
+  /** Returns the fraction of this run's time that was spent in a state. */
   shareOf(state: JobState): number {
     this.#countTime()
     const lifeMs = [...this.#stateMs.values()].reduce((sum, ms) => sum + ms)
@@ -110,11 +110,11 @@ export abstract class JobRun {
     this.changes.notify()
   }
 
-  /** Retries until the work succeeds or the job stops. Errors for which `isPassing` is false are thrown. */
+  /** Retries until the work succeeds or the job stops. Errors for which `isRetriable` is false are thrown. */
   protected async retry(
     step: string,
     work: () => Promise<void>,
-    isPassing: (error: unknown) => boolean,
+    isRetriable: (error: unknown) => boolean,
   ): Promise<void> {
     const { clock, logger } = this.options.parts.platform
     const { signal } = this.stopping
@@ -123,7 +123,7 @@ export abstract class JobRun {
         return await work()
       } catch (error) {
         if (signal.aborted) return
-        if (!isPassing(error)) throw error
+        if (!isRetriable(error)) throw error
         const delayMs = backoffAfter(failureCount, RETRY_BACKOFF)
         logger.warn({ ...this.fields, step, delayMs, trace: traceOf(error, this.secrets) }, 'a step failed; retrying')
         await pause(clock, delayMs, signal)

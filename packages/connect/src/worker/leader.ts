@@ -3,19 +3,19 @@ import { HttpError } from '@ottla/http-server'
 import type { Timer } from '@ottla/platform'
 import { endsWithin } from '@ottla/platform'
 import type { Properties } from '../config/config-def.ts'
-import { KeyedLanes } from '../runtime/waiting.ts'
+import { KeyedMutex } from '../runtime/waiting.ts'
 import type { ConfigRecord } from '../storage/config-record.ts'
 import { transactionalIdOf, type WorkerParts } from './worker-parts.ts'
 
-/** What the connectors and tasks of any worker need of the leader. */
+/** The requests that connectors and tasks on any worker send to the leader. */
 export interface LeaderRequests {
   putTasks(name: string, configs: readonly Properties[]): Promise<void>
   fence(name: string): Promise<void>
 }
 
-/** Another worker has to handle the request. */
+/** Thrown when another worker must handle the request. */
 export class NotLeaderError extends HttpError {
-  /** Where to forward it; `undefined` during a rebalance. */
+  /** The URL to forward the request to, or undefined during a rebalance. */
   readonly url: string | undefined
 
   constructor(url: string | undefined) {
@@ -26,13 +26,13 @@ export class NotLeaderError extends HttpError {
 
 const REBALANCE_WAIT_MS = 30_000
 const DUTY_RETRY_MS = 1_000
-/** No connector has an empty name. */
-const OWN_LANE = ''
+/** The mutex key for the leader's own work. No connector has an empty name. */
+const LEADER_KEY = ''
 
-/** The writes to the config topic that only the leader makes. */
+/** Performs the config topic writes that only the leader may make. */
 export class Leader implements LeaderRequests {
   readonly #parts: WorkerParts
-  readonly #lanes = new KeyedLanes()
+  readonly #lanes = new KeyedMutex()
   #duties: Timer | undefined
   #isStopped = false
 
@@ -40,14 +40,14 @@ export class Leader implements LeaderRequests {
     this.#parts = parts
   }
 
-  /** Throws NotLeaderError on a follower. */
+  /** Throws a NotLeaderError unless this worker is the leader. It first waits for a rebalance in progress. */
   async demand(): Promise<void> {
     const { membership, platform } = this.#parts
     if (!membership.isLeader) await endsWithin(platform.clock, REBALANCE_WAIT_MS, membership.stable())
     if (!membership.isLeader) throw new NotLeaderError(membership.leaderUrl)
   }
 
-  /** Runs one change of a connector at a time, on the newest state. */
+  /** Runs one change per connector at a time, after reading the config topic to the end. */
   exclusive<T>(name: string, change: () => Promise<T>): Promise<T> {
     const { membership, fencingWriter, configs } = this.#parts
     return this.#lanes.run(name, async () => {
@@ -66,7 +66,7 @@ export class Leader implements LeaderRequests {
   putTasks(name: string, configs: readonly Properties[]): Promise<void> {
     return this.exclusive(name, async () => {
       connectorNamed(this.#parts, name)
-      // The connector made these before it heard of the stop.
+      // Ignore task configs that the connector generated before it learned that it was stopped.
       if (this.#parts.configs.state.targetState(name) === 'STOPPED') return
       const tasks = configs.map((properties, task) => ({ type: 'task' as const, name, task, properties }))
       await this.write([...tasks, { type: 'commit', name, count: configs.length }])
@@ -77,7 +77,10 @@ export class Leader implements LeaderRequests {
     return this.exclusive(name, () => this.fenceZombies(name))
   }
 
-  /** Fences the producers of a source's earlier tasks, so that its new ones may start (KIP-618). Call it within `exclusive`. */
+  /**
+   * Fences the producers of a source's previous tasks, so that its new tasks can start (KIP-618). Call it within
+   * `exclusive`.
+   */
   async fenceZombies(name: string): Promise<void> {
     const parts = this.#parts
     const { state } = parts.configs
@@ -87,7 +90,7 @@ export class Leader implements LeaderRequests {
     if (!state.unfenced.has(name)) return
     const countBefore = state.fencedCounts.get(name) ?? 0
     const count = state.taskConfigs(name).length
-    // A single task fences its single predecessor by itself.
+    // A single task fences its single predecessor itself, because they have the same transactional ID.
     if (countBefore > 1 || (countBefore === 1 && count !== 1)) {
       const ids = Array.from({ length: countBefore }, (_, task) => transactionalIdOf(parts, name, task))
       const { properties } = parts.secrets.resolve(connector)
@@ -100,17 +103,17 @@ export class Leader implements LeaderRequests {
     await this.write([{ type: 'tasks-fencing', name, count }])
   }
 
-  /** After each rebalance: a leader locks the former one out and keeps the session key fresh. */
-  async doDuties(): Promise<void> {
+  /** Runs after each rebalance. The leader fences the previous leader and rotates the session key. */
+  async runLeaderTasks(): Promise<void> {
     const { membership, fencingWriter, platform } = this.#parts
     if (!membership.isLeader || this.#isStopped) return fencingWriter?.release()
-    const nextMs = await this.exclusive(OWN_LANE, () => this.#rotateKey()).catch((error: unknown) => {
+    const nextMs = await this.exclusive(LEADER_KEY, () => this.#rotateKey()).catch((error: unknown) => {
       if (!this.#isStopped) platform.logger.warn({ error }, 'the leader cannot write the config topic; retrying')
       return DUTY_RETRY_MS
     })
     this.#duties?.cancel()
     if (nextMs < Infinity && !this.#isStopped)
-      this.#duties = platform.clock.setTimer(nextMs, () => void this.doDuties())
+      this.#duties = platform.clock.setTimer(nextMs, () => void this.runLeaderTasks())
   }
 
   stop(): void {
@@ -118,7 +121,7 @@ export class Leader implements LeaderRequests {
     this.#duties?.cancel()
   }
 
-  /** Returns how long the key is good for. */
+  /** Writes a new session key if one is due. Returns the time until the key expires, in milliseconds. */
   async #rotateKey(): Promise<number> {
     const { configs, distributed, membership, platform } = this.#parts
     if (distributed === undefined || !membership.isSessioned) return Infinity
@@ -134,7 +137,7 @@ export class Leader implements LeaderRequests {
   }
 }
 
-/** The settings of a connector. Throws a 404 where it does not exist. */
+/** Returns a connector's config. Throws a 404 error if the connector does not exist. */
 export function connectorNamed({ configs }: WorkerParts, name: string): Properties {
   const properties = configs.state.connectors.get(name)
   if (properties === undefined) throw new HttpError(404, `Connector ${name} not found`)

@@ -1,11 +1,11 @@
 import type { Clock, Logger, LogLevel } from '@ottla/platform'
 import { loggerOf } from '../runtime/redaction.ts'
 
-/** Log4j's levels, the quietest first. */
+/** Log4j's levels, from least to most verbose. */
 const levels = ['OFF', 'FATAL', 'ERROR', 'WARN', 'INFO', 'DEBUG', 'TRACE', 'ALL']
 const ROOT = 'root'
 
-/** The name under which Kafka's operators know the worker's own lines. */
+/** The logger name for the worker's own messages, which Kafka operators already know. */
 export const RUNTIME_LOGGER = 'org.apache.kafka.connect.runtime.Worker'
 
 export interface LoggerLevel {
@@ -17,7 +17,7 @@ export function isLevel(text: string): boolean {
   return levels.includes(text.toUpperCase())
 }
 
-/** Loggers by dotted names, whose levels can be changed while the worker runs (KIP-495). A connector logs under its class. */
+/** Hierarchical loggers whose levels can be changed at run time (KIP-495). A connector logs under its class name. */
 export class Loggers {
   readonly levels = new Map<string, LoggerLevel>()
   readonly #target: Logger
@@ -39,7 +39,7 @@ export class Loggers {
     })
   }
 
-  /** Sets the level of a logger and of all below it. Returns the names of those that changed. */
+  /** Sets the level of a logger and its descendants. Returns the names of the loggers that changed. */
   set(namespace: string, wanted: string): string[] {
     if (!isLevel(wanted)) return []
     const level = wanted.toUpperCase()

@@ -1,4 +1,4 @@
-/** The metrics of a worker, by the type and attribute that they have in Kafka's JMX domain `kafka.connect`. */
+/** A worker metric, named after its type and attribute in Kafka's JMX domain `kafka.connect`. */
 import type { MetricDefinition } from '@ottla/platform'
 import type { WorkerGroup } from '../group/worker-group.ts'
 import type { Sample, TaskCounters, Total } from '../runtime/task-counters.ts'
@@ -82,10 +82,10 @@ export const rebalanceMetrics = table<{ readonly group: WorkerGroup; readonly no
     epoch: ['The generation of the group.', ({ group }) => group.generation],
     rebalancing: ['1 during a rebalance.', ({ group }) => Number(group.isRebalancing)],
     'rebalance-avg-time-ms': [
-      'The average rebalance.',
+      'The average duration of a rebalance.',
       ({ group }) => ratio(group.rebalances.totalMs, group.rebalances.count),
     ],
-    'rebalance-max-time-ms': ['The longest rebalance.', ({ group }) => group.rebalances.maxMs],
+    'rebalance-max-time-ms': ['The duration of the longest rebalance.', ({ group }) => group.rebalances.maxMs],
     'time-since-last-rebalance-ms': [
       'The time since the last rebalance.',
       ({ group, nowMs }) => nowMs - group.rebalances.endedMs,
@@ -95,13 +95,13 @@ export const rebalanceMetrics = table<{ readonly group: WorkerGroup; readonly no
 
 export const coordinatorMetrics = table<readonly Job[]>('connect-coordinator', [], {
   'assigned-connectors': [
-    'The connectors that the group has given this worker.',
+    'The connectors assigned to this worker.',
     (jobs) => jobs.filter((job) => !isTask(job)).length,
   ],
-  'assigned-tasks': ['The tasks that the group has given this worker.', (jobs) => jobs.filter(isTask).length],
+  'assigned-tasks': ['The tasks assigned to this worker.', (jobs) => jobs.filter(isTask).length],
 })
 
-/** Attributes that are text in Kafka. The value is 1, and a label has the text. */
+/** Attributes that are strings in Kafka. The metric's value is 1, and a label holds the string. */
 export const textMetrics = {
   leader: table<void>('connect-worker-rebalance', ['leader_name', 'connect_protocol'], {
     'leader-name': ['The leader and the protocol of the group.', () => 1],
@@ -117,16 +117,16 @@ export const textMetrics = {
 }
 
 export const taskTimeMetrics = table<JobRun>('connector-task', TASK, {
-  'running-ratio': ['The share of its life that the task has run.', (run) => run.shareOf('RUNNING')],
-  'pause-ratio': ['The share of its life that the task was paused.', (run) => run.shareOf('PAUSED')],
+  'running-ratio': ['The fraction of time that the task has been running.', (run) => run.shareOf('RUNNING')],
+  'pause-ratio': ['The fraction of time that the task has been paused.', (run) => run.shareOf('PAUSED')],
 })
 
 export const taskMetrics = [
   ...table<TaskCounters>('connector-task', TASK, {
-    'batch-size-avg': ['The records of the average batch.', average('batchSize')],
-    'batch-size-max': ['The records of the largest batch.', max('batchSize')],
-    'offset-commit-avg-time-ms': ['The average commit.', average('commitMs')],
-    'offset-commit-max-time-ms': ['The longest commit.', max('commitMs')],
+    'batch-size-avg': ['The average number of records in a batch.', average('batchSize')],
+    'batch-size-max': ['The number of records in the largest batch.', max('batchSize')],
+    'offset-commit-avg-time-ms': ['The average duration of an offset commit.', average('commitMs')],
+    'offset-commit-max-time-ms': ['The duration of the longest offset commit.', max('commitMs')],
     'offset-commit-success-percentage': [
       'The share of commits that succeeded.',
       (task) => ratio(commits(task), commitAttempts(task)),
@@ -137,13 +137,16 @@ export const taskMetrics = [
     ],
   }),
   ...table<TaskCounters>('task-error', TASK, {
-    'total-record-failures': ['Attempts at a record that failed.', total('failures')],
-    'total-record-errors': ['Records that failed for good.', total('errors')],
+    'total-record-failures': ['Failed attempts to process a record.', total('failures')],
+    'total-record-errors': ['Records that failed after all retries.', total('errors')],
     'total-records-skipped': ['Records that were skipped after an error.', total('skipped')],
     'total-retries': ['Retries of converters and transforms.', total('retries')],
     'total-errors-logged': ['Errors that were logged.', total('logged')],
     'deadletterqueue-produce-requests': ['Records sent to the dead letter queue.', total('deadLetters')],
-    'deadletterqueue-produce-failures': ['Records that the dead letter queue refused.', total('deadLetterFailures')],
+    'deadletterqueue-produce-failures': [
+      'Records that could not be written to the dead letter queue.',
+      total('deadLetterFailures'),
+    ],
     'last-error-timestamp': ['When the last record failed.', total('lastErrorMs')],
   }),
 ]
@@ -152,30 +155,36 @@ export const kindMetrics = {
   source: table<TaskCounters>('source-task', TASK, {
     'source-record-poll-total': ['Records that the task has returned.', total('read')],
     'source-record-write-total': ['Records that the brokers have acknowledged.', total('written')],
-    'source-record-active-count': ['Records that wait for their acknowledgement.', total('active')],
-    'source-record-active-count-avg': ['The average of unacknowledged records after a poll.', average('activeCount')],
-    'source-record-active-count-max': ['The most unacknowledged records after a poll.', max('activeCount')],
-    'poll-batch-avg-time-ms': ['The average poll that returned records.', average('batchMs')],
+    'source-record-active-count': ['Records that are waiting to be acknowledged.', total('active')],
+    'source-record-active-count-avg': [
+      'The average number of unacknowledged records after a poll.',
+      average('activeCount'),
+    ],
+    'source-record-active-count-max': [
+      'The maximum number of unacknowledged records after a poll.',
+      max('activeCount'),
+    ],
+    'poll-batch-avg-time-ms': ['The average duration of a poll that returned records.', average('batchMs')],
     'poll-batch-max-time-ms': ['The longest poll that returned records.', max('batchMs')],
-    'transaction-size-avg': ['The records of the average transaction.', average('transactionSize')],
-    'transaction-size-max': ['The records of the largest transaction.', max('transactionSize')],
+    'transaction-size-avg': ['The average number of records in a transaction.', average('transactionSize')],
+    'transaction-size-max': ['The number of records in the largest transaction.', max('transactionSize')],
   }),
   sink: table<TaskCounters>('sink-task', TASK, {
     'sink-record-read-total': ['Records read from the topics.', total('read')],
     'sink-record-send-total': ['Records that the task has accepted.', total('written')],
     'sink-record-active-count': ['Records that the task has not flushed yet.', total('active')],
-    'sink-record-active-count-avg': ['The average of unflushed records after a put.', average('activeCount')],
-    'sink-record-active-count-max': ['The most unflushed records after a put.', max('activeCount')],
+    'sink-record-active-count-avg': ['The average number of unflushed records after a put.', average('activeCount')],
+    'sink-record-active-count-max': ['The maximum number of unflushed records after a put.', max('activeCount')],
     'partition-count': ['The partitions of the task.', total('partitions')],
-    'put-batch-avg-time-ms': ['The average put with records.', average('batchMs')],
+    'put-batch-avg-time-ms': ['The average duration of a put with records.', average('batchMs')],
     'put-batch-max-time-ms': ['The longest put with records.', max('batchMs')],
     'offset-commit-seq-no': ['Commits that were attempted.', commitAttempts],
     'offset-commit-completion-total': ['Commits that succeeded.', commits],
-    'offset-commit-skip-total': ['Commits that had nothing new.', total('commitSkips')],
+    'offset-commit-skip-total': ['Commits that were skipped because no offset had changed.', total('commitSkips')],
   }),
 }
 
-/** All of them, for the reference page. */
+/** All metric definitions, for the generated reference page. */
 export const metricDefinitions: readonly MetricDefinition[] = [
   workerMetrics,
   taskCountMetrics,

@@ -15,7 +15,9 @@ import {
 } from './metric-tables.ts'
 import { TaskRun } from './task-run.ts'
 
-/** Builds the series from what runs now, so those of a task end when it moves. */
+/**
+ * Builds the metrics from the jobs that are currently running, so a task's series end when it moves to another worker.
+ */
 export function collectMetrics({ parts, supervisor }: Herder): MetricRegistry {
   const registry = new MetricRegistry()
   const add = <Subject>(metrics: readonly Metric<Subject>[], subject: Subject, labels: MetricLabels = {}) => {

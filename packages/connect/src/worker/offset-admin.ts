@@ -8,9 +8,9 @@ import type { ConnectorOffsets } from '../storage/connector-offsets.ts'
 import { openOffsets } from './internal-topics.ts'
 import { connectorNamed } from './leader.ts'
 import type { Resolved } from './secrets.ts'
-import { askConnector, isExactlyOnce, transactionalIdOf, type WorkerParts } from './worker-parts.ts'
+import { callConnector, isExactlyOnce, transactionalIdOf, type WorkerParts } from './worker-parts.ts'
 
-/** The offsets of one connector, for the time of one request. */
+/** Accesses one connector's offsets for the duration of one request. */
 export class OffsetAdmin {
   readonly #parts: WorkerParts
   readonly #name: string
@@ -33,28 +33,33 @@ export class OffsetAdmin {
     }))
   }
 
-  /** Resets all offsets where none are given. True means that the connector keeps no other offsets, or has changed them too. */
+  /**
+   * Alters offsets, or resets all of them if none are given. Returns true if the connector keeps no other offsets or
+   * has changed those too.
+   */
   async alter(given: readonly PlaceOffset[] | undefined): Promise<boolean> {
     const { plugin } = this
     const offsets = given ?? (await this.read()).map(({ partition }) => ({ partition, offset: null }))
     if (plugin.kind === 'source') {
-      const isComplete = await this.#askConnector((context) =>
+      const isComplete = await this.#callConnector((context) =>
         plugin.alterOffsets?.(context.properties, offsets, context),
       )
       if (offsets.length > 0) await this.#withStore((store) => this.#store(store, offsets))
       return isComplete
     }
     const parsed = offsets.map(sinkOffsetOf)
-    const isComplete = await this.#askConnector((context) => plugin.alterOffsets?.(context.properties, parsed, context))
+    const isComplete = await this.#callConnector((context) =>
+      plugin.alterOffsets?.(context.properties, parsed, context),
+    )
     await this.#withGroup((client, groupId) =>
       given === undefined ? deleteGroup(client, groupId) : alterGroup(client, groupId, parsed),
     )
     return isComplete
   }
 
-  async #askConnector(ask: (context: ConnectorContext) => Promise<boolean> | undefined): Promise<boolean> {
+  async #callConnector(ask: (context: ConnectorContext) => Promise<boolean> | undefined): Promise<boolean> {
     try {
-      return await askConnector(this.#parts, this.#resolved, async (context) => ask(context) ?? false)
+      return await callConnector(this.#parts, this.#resolved, async (context) => ask(context) ?? false)
     } catch (error) {
       throw new HttpError(400, `The connector refuses the offsets: ${redact(messageOf(error), this.#resolved.secrets)}`)
     }
@@ -128,5 +133,5 @@ function sinkOffsetOf({ partition, offset }: PlaceOffset): AlteredOffset {
 function wholeNumber(name: string, value: unknown): number {
   if (typeof value !== 'object' && /^\d+$/.test(String(value)) && Number.isSafeInteger(Number(value)))
     return Number(value)
-  throw new HttpError(400, `${name} has to be a whole number of 0 or more`)
+  throw new HttpError(400, `${name} has to be a non-negative integer`)
 }

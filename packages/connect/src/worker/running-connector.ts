@@ -9,19 +9,21 @@ import { Herder } from './herder.ts'
 import { standaloneHerder } from './standalone.ts'
 import { workerBase } from './worker-parts.ts'
 
+/** The state of a RunningConnector or one of its tasks. */
 export type ConnectorState = 'RUNNING' | 'PAUSED' | 'STOPPED' | 'FAILED'
 
+/** The state of one task of a RunningConnector. */
 export interface TaskStatus {
   readonly id: number
   readonly state: ConnectorState
-  /** Why it failed. */
+  /** The error trace, if the task failed. */
   readonly trace?: string
 }
 
-/** What a connector needs to run without a worker around it. */
+/** The dependencies that a connector needs to run without a worker. */
 export interface ConnectorHost {
   readonly client: Client
-  /** Of the worker, for what connectors leave out. */
+  /** Worker settings, used for whatever a connector's config omits. */
   readonly properties: Properties
   readonly offsets: OffsetStore
   readonly transformations: ReadonlyMap<string, Plugin<Transformation>>
@@ -30,7 +32,7 @@ export interface ConnectorHost {
   readonly warn?: (message: string, error: unknown) => void
 }
 
-/** A standalone herder whose connectors all use one client of the caller. */
+/** Creates a standalone herder whose connectors all share the caller's client. */
 export function herderOnClient(
   { client, properties, offsets }: Pick<ConnectorHost, 'client' | 'properties' | 'offsets'>,
   plugins: readonly AnyPlugin[],
@@ -65,7 +67,7 @@ export class RunningConnector {
     return this.#statusOf(jobOf(this.name)).state
   }
 
-  /** Why the connector itself failed. */
+  /** The error trace, if the connector itself failed. */
   get trace(): string | undefined {
     return this.#statusOf(jobOf(this.name)).trace
   }
@@ -76,26 +78,28 @@ export class RunningConnector {
       .map((properties, id) => ({ id, properties, ...this.#statusOf(jobOf(this.name, id)) }))
   }
 
+  /** Stores the connector's config and starts it, even if it was stopped. */
   async start(): Promise<void> {
     await this.change(this.properties)
     if (this.state === 'STOPPED') await this.resume()
   }
 
-  /** Works with other settings from now on. */
+  /** Replaces the connector's config. */
   async change(properties: Properties): Promise<void> {
     await this.#herder.putConnector(this.name, { 'connector.class': this.plugin.className, ...properties })
   }
 
-  /** Tasks stay, and do nothing. */
+  /** Pauses the connector. Its tasks keep existing but process no records. */
   pause(): void {
     if (this.state === 'RUNNING') void this.#herder.setTargetState(this.name, 'PAUSED')
   }
 
+  /** Resumes a paused or stopped connector. */
   resume(): Promise<void> {
     return this.#herder.setTargetState(this.name, 'STARTED')
   }
 
-  /** Ends the tasks; the connector keeps its settings. */
+  /** Stops the tasks. The connector keeps its config. */
   async stop(): Promise<void> {
     if (this.#configs.connectors.has(this.name)) await this.#herder.setTargetState(this.name, 'STOPPED')
   }
@@ -106,6 +110,7 @@ export class RunningConnector {
     else await this.#herder.restartAll(this.name, { includeTasks: true, onlyFailed: false })
   }
 
+  /** Restarts one task. */
   restartTask(id: number): Promise<void> {
     return this.#herder.restart(this.name, id)
   }

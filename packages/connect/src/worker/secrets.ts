@@ -4,14 +4,17 @@ import { definedEntries } from '../config/properties.ts'
 import { ConfigError } from '../errors.ts'
 import type { Plugins } from '../runtime/plugins.ts'
 
-/** Settings with their `${provider:path:key}` references replaced. They go to the connector, and nowhere else. */
+/** Settings with their `${provider:path:key}` references resolved. They must be passed only to the connector. */
 export interface Resolved {
   readonly properties: Properties
-  /** What providers gave, and the passwords. The longest comes first, so that no rest of one is left after redaction. */
+  /**
+   * The values from config providers, and all passwords. They are sorted longest first, so that redaction leaves no
+   * fragment of a secret.
+   */
   readonly secrets: readonly string[]
 }
 
-/** Hiding a shorter value, such as a task count from the environment, would garble every message. */
+/** Redacting a shorter value, such as a task count from the environment, would garble every message. */
 const SECRET_LENGTH_MIN = 3
 const SECRET_NAME = /(password|secret|jaas\.config|keystore\.key|user\.info)$/i
 const REFERENCE = /\$\{[^{}]*\}/g
@@ -20,7 +23,10 @@ export function isSecretName(name: string): boolean {
   return SECRET_NAME.test(name)
 }
 
-/** Resolves config providers for connectors, and keeps what they give out of all that is stored or shown. */
+/**
+ * Resolves config provider references for connectors, and keeps the resolved values out of everything that is stored or
+ * shown.
+ */
 export class Secrets {
   readonly #providers: ConfigProviders
   readonly #plugins: Plugins
@@ -48,8 +54,9 @@ export class Secrets {
   }
 
   /**
-   * Resolves a connector's settings, and returns what puts the references back into its task configs (CVE-2019-12399). That covers a
-   * secret inside a longer value, and one that the connector has copied to another setting.
+   * Resolves a connector's settings, and also returns a function that restores the references in its task configs
+   * (CVE-2019-12399). That covers a secret inside a longer value, and a secret that the connector copied to another
+   * setting.
    */
   resolveReversibly(raw: Properties): Resolved & { readonly conceal: (task: Properties) => Properties } {
     const resolved = this.resolve(raw)

@@ -1,10 +1,10 @@
 import type { Platform } from '@ottla/platform'
 import { within } from '../runtime/waiting.ts'
 
-/** Brokers that are down must not keep a worker from ending. */
+/** The timeout for each shutdown step, so that unavailable brokers cannot keep a worker from exiting. */
 const STEP_MS = 6_000
 
-/** What a worker has started. It is stopped in reverse order, and a step that fails or hangs does not hold up the rest. */
+/** Stops a worker's components in reverse order of starting. A step that fails or hangs does not block the rest. */
 export class Shutdown {
   readonly #platform: Platform
   readonly #steps: (() => Promise<unknown>)[] = []
@@ -14,7 +14,7 @@ export class Shutdown {
     this.#platform = platform
   }
 
-  /** `isBounded` says that the step has a time limit of its own. */
+  /** Registers a shutdown step. `isBounded` means that the step enforces its own timeout. */
   add(part: string, stop: () => Promise<unknown>, { isBounded = false } = {}): void {
     const limit = { timeoutMs: STEP_MS, what: `stopping the ${part}` }
     this.#steps.unshift(isBounded ? stop : () => within(this.#platform.clock, limit, stop()))

@@ -6,7 +6,7 @@ import { StatusStore } from '../storage/status-store.ts'
 import { Herder } from './herder.ts'
 import type { WorkerBase } from './worker-parts.ts'
 
-/** A worker that keeps its configs and statuses in memory. */
+/** Creates the herder of a standalone worker, which keeps configs and statuses in memory. */
 export function standaloneHerder(base: WorkerBase, offsets: OffsetStore, workerId: string): Herder {
   return new Herder({
     ...base,

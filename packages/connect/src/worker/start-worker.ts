@@ -12,39 +12,50 @@ import { Shutdown } from './shutdown.ts'
 import { standaloneHerder } from './standalone.ts'
 import { type BaseOptions, type WorkerBase, workerBase } from './worker-parts.ts'
 
+/** Options for `startWorker`. */
 export interface WorkerOptions extends BaseOptions {
-  /** If left out: distributed where `group.id` is set and `offset.storage.file.filename` is not. */
+  /**
+   * Defaults to distributed if `group.id` is set and `offset.storage.file.filename` is not, and otherwise to
+   * standalone.
+   */
   readonly mode?: 'standalone' | 'distributed' | undefined
-  /** The real one, without a log, if left out. */
+  /** Defaults to the real platform with logging disabled. */
   readonly platform?: Platform | undefined
-  /** False starts no REST API. Each worker then writes its task configs itself, as it cannot reach the leader. */
+  /**
+   * Set to false to start no REST API. Each worker then writes its task configs itself, because it cannot reach the
+   * leader.
+   */
   readonly rest?: boolean
   /**
-   * Runs before each request of a user to the REST API, after the check of `rest.basic.auth.file`. It rejects the request by throwing an
-   * `HttpError`.
+   * Runs before each user request to the REST API, after the `rest.basic.auth.file` check. It rejects the request by
+   * throwing an `HttpError`.
    */
   readonly authenticate?: Authenticate | undefined
-  /** Serves `GET /metrics` with the text that it makes. */
+  /** Formats the metrics for `GET /metrics`. Without it, that route does not exist. */
   readonly exposeMetrics?: (metrics: MetricRegistry) => Promise<string>
 }
 
+/** A worker that `startWorker` has started. Manage its connectors through `herder`. */
 export interface RunningWorker extends AsyncDisposable {
   readonly herder: Herder
-  /** The advertised address of the REST API, without a slash at its end. */
+  /** The advertised URL of the REST API, without a trailing slash. */
   readonly url: string
-  /** Resolves with the cause if the group refuses the worker for good. The worker then stops by itself. */
+  /** Resolves with the error if the group permanently rejects the worker. The worker then stops itself. */
   readonly failed: Promise<unknown>
-  /** The worker's metrics at this moment. */
+  /** Returns a snapshot of the worker's metrics. */
   metrics(): MetricRegistry
-  /** Commits what the tasks have done, and leaves the group. */
+  /** Commits the tasks' progress and leaves the group. */
   stop(): Promise<void>
 }
 
 /**
- * Starts a worker, and resolves when it takes requests. A standalone worker without an offset file keeps offsets in memory.
+ * Starts a worker, and resolves when it accepts requests. A standalone worker without an offset file keeps offsets in
+ * memory.
  *
- *     await using worker = await startWorker({ plugins: [mySink], properties: { 'bootstrap.servers': broker, ...converters } })
- *     await worker.herder.putConnector('orders', { 'connector.class': 'MySink', topics: 'orders' })
+ * ```ts
+ * await using worker = await startWorker({ plugins: [mySink], properties })
+ * await worker.herder.putConnector('orders', { 'connector.class': 'MySink', topics: 'orders' })
+ * ```
  */
 export async function startWorker(options: WorkerOptions): Promise<RunningWorker> {
   const base = workerBase(options, options.platform ?? defaultPlatform())
@@ -66,6 +77,10 @@ export async function startWorker(options: WorkerOptions): Promise<RunningWorker
   }
 }
 
+/**
+ * Infers a worker's mode: distributed if `group.id` is set and `offset.storage.file.filename` is not, and otherwise
+ * standalone.
+ */
 export function modeOf(properties: WorkerOptions['properties']): 'standalone' | 'distributed' {
   return properties['group.id'] !== undefined && properties['offset.storage.file.filename'] === undefined
     ? 'distributed'
@@ -80,7 +95,7 @@ async function start(
   const { properties, platform } = base
   const isDistributed = (options.mode ?? modeOf(properties)) === 'distributed'
   const distributed = isDistributed ? parseDistributed(properties) : undefined
-  // It listens first: the port is part of the worker's name, and `/health` answers during the start.
+  // Start listening first, because the port is part of the worker ID and `/health` must respond during startup.
   const rest =
     options.rest === false ? undefined : await RestServer.start(base, { isDistributed, exposeMetrics, authenticate })
   if (rest !== undefined) shutdown.add('REST API', () => rest.stop())

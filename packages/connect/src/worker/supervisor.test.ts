@@ -7,7 +7,7 @@ import type { RunningWorker } from './start-worker.ts'
 const NAMES = ['a', 'b', 'c']
 const COUNT = 150
 const expected = [0, 1, 2].flatMap((task) => Array.from({ length: COUNT }, (_, index) => `${task}:${index + 1}`)).sort()
-/** CONNECT_SEEDS=100 searches further. */
+/** Set CONNECT_SEEDS=100 to run more seeds. */
 const seeds = Array.from({ length: Number(process.env.CONNECT_SEEDS ?? 2) }, (_, index) => index + 1)
 
 /** A sink that loses whatever it has not flushed. */

@@ -1,6 +1,6 @@
 import type { Timer } from '@ottla/platform'
 import { endsWithin } from '@ottla/platform'
-import { KeyedLanes } from '../runtime/waiting.ts'
+import { KeyedMutex } from '../runtime/waiting.ts'
 import type { ConfigRecord, RestartOptions } from '../storage/config-record.ts'
 import { isTask, type Job, jobOf, parseJob } from '../storage/job.ts'
 import type { JobState } from '../storage/status-record.ts'
@@ -11,21 +11,21 @@ import { TaskRun } from './task-run.ts'
 import type { WorkerParts } from './worker-parts.ts'
 
 const BLOCK_CHECK_MS = 1_000
-/** How long a request to a standalone worker waits for the starts that it has caused. */
+/** How long a request to a standalone worker waits for the connector and tasks that it started. */
 const START_WAIT_MS = 5_000
 
 /**
- * Makes what runs on this worker equal to what the config topic and the assignment say.
+ * Reconciles the jobs that run on this worker with the config topic and the assignment.
  *
- * Every event leads to the same comparison, in the lane of its job. So a job never runs twice on one worker, however restarts,
- * rebalances and new configs interleave, and a slow job delays only itself.
+ * Every event triggers the same reconciliation, under a per-job mutex. A job therefore never runs twice on one worker,
+ * however restarts, rebalances and config changes interleave, and a slow job delays only itself.
  */
 export class Supervisor {
   readonly runs = new Map<Job, JobRun>()
   readonly startups = { connector: { successes: 0, failures: 0 }, task: { successes: 0, failures: 0 } }
   readonly #parts: WorkerParts
   readonly #leader: LeaderRequests
-  readonly #lanes = new KeyedLanes()
+  readonly #lanes = new KeyedMutex()
   #blockCheck: Timer | undefined
   #isStopped = false
 
@@ -36,11 +36,11 @@ export class Supervisor {
     parts.statuses.onStatus((job) => this.#correctStatus(job))
   }
 
-  /** Follows a new assignment. Resolves when the jobs that this worker has lost are stopped. */
+  /** Applies a new assignment. Resolves when the jobs that this worker lost have stopped. */
   async reassign(): Promise<void> {
     const { configs, membership, statuses } = this.#parts
     for (const job of configs.state.jobs()) if (membership.owns(job) && !this.runs.has(job)) void this.#sync(job)
-    // A worker that died cannot delete the statuses of its jobs.
+    // The leader deletes the statuses of removed jobs, because a worker that died cannot.
     for (const job of membership.isLeader ? statuses.statuses.keys() : []) {
       if (configs.state.configOf(job) === undefined) statuses.put(job, null)
     }
@@ -48,7 +48,7 @@ export class Supervisor {
     await Promise.all(lost.map((job) => this.#sync(job)))
   }
 
-  /** Resolves when the tasks with replaced configs have stopped on this worker: all of them, or those of one connector. */
+  /** Resolves when the tasks with outdated configs have stopped on this worker, either for one connector or for all. */
   async retire(name?: string): Promise<void> {
     for (;;) {
       const stale = [...this.runs].filter(
@@ -64,14 +64,14 @@ export class Supervisor {
     await this.#started([job])
   }
 
-  /** The jobs that a restart request covers (KIP-745). */
+  /** Returns the jobs that a restart request covers (KIP-745). */
   restartPlan(name: string, { includeTasks, onlyFailed }: RestartOptions): Job[] {
     const { configs, statuses } = this.#parts
     const hasFailed = (job: Job) => (this.runs.get(job) ?? statuses.statuses.get(job))?.state === 'FAILED'
     return configs.state.jobsOf(name).filter((job) => (includeTasks || !isTask(job)) && (!onlyFailed || hasFailed(job)))
   }
 
-  /** Resolves when the jobs of a connector on this worker have followed the config. */
+  /** Resolves when a connector's jobs on this worker match its config. */
   async settled(name: string): Promise<void> {
     await this.#sync(jobOf(name))
     await this.#started([jobOf(name)])
@@ -153,7 +153,10 @@ export class Supervisor {
     else if (!hasSuccessor) this.#putStatus(job, 'UNASSIGNED')
   }
 
-  /** The last words of a job's former worker can arrive after the first of its new one. */
+  /**
+   * Republishes a job's status if a stale one overwrote it. The previous owner's last status can arrive after the new
+   * owner's first.
+   */
   #correctStatus(job: Job): void {
     const { statuses, membership, workerId } = this.#parts
     const stored = statuses.statuses.get(job)

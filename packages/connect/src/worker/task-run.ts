@@ -12,7 +12,7 @@ import { openOffsets } from './internal-topics.ts'
 import { JobRun } from './job-run.ts'
 import { contextOf, isExactlyOnce, transactionalIdOf } from './worker-parts.ts'
 
-/** A task on the worker that it is assigned to. */
+/** Runs a task on its assigned worker. */
 export class TaskRun extends JobRun {
   readonly taskId = parseJob(this.options.job).task
   readonly counters = new TaskCounters()
@@ -33,7 +33,7 @@ export class TaskRun extends JobRun {
     super.update()
   }
 
-  /** Names a task that stays in one call for too long, in the log and in the trace of its status. */
+  /** Reports a task that stays in one call for too long, in the log and in its status trace. */
   checkBlocked(): void {
     if (this.stopping.signal.aborted) return
     const { config, platform } = this.options.parts
@@ -57,7 +57,7 @@ export class TaskRun extends JobRun {
     if (!signal.aborted && this.isCurrent) await this.#awaitHandover()
     if (signal.aborted || !this.isCurrent) return
     const spec = this.#spec()
-    if (spec.transactionalId !== undefined) await this.retry('fencing', () => this.#fence(), isPassing)
+    if (spec.transactionalId !== undefined) await this.retry('fencing', () => this.#fence(), isRetriable)
     const offsets = await openOffsets(parts, spec.connector)
     this.#offsets = offsets
     try {
@@ -70,7 +70,7 @@ export class TaskRun extends JobRun {
         logger: logger.child({ task: this.taskId }),
       })
       this.#handle = handle
-      // After an uncaught error, the task may have lost records that it has accepted. It must not commit them.
+      // After an uncaught error the task may have lost records that it accepted, so cancel it without committing.
       signal.addEventListener('abort', () => (this.state === 'FAILED' ? void this.cutOff() : handle.stop()), {
         once: true,
       })
@@ -90,7 +90,10 @@ export class TaskRun extends JobRun {
     return this.counters.get('callSinceMs') > 0 ? taskCalls[this.counters.get('call')] : undefined
   }
 
-  /** New task configs may move a source partition to this task. Its former task has to store its offset first. */
+  /**
+   * Waits for the previous tasks to stop. New task configs may move a source partition to this task, and its previous
+   * owner must store its offset first.
+   */
   async #awaitHandover(): Promise<void> {
     const { parts, retire } = this.options
     const { connectorProperties, jobsOffset } = parts.configs.state.taskSets.get(this.name)!
@@ -160,7 +163,10 @@ export class TaskRun extends JobRun {
   }
 }
 
-/** Fencing fails while the leader changes, in many ways. Only missing rights last, and a remote leader tells those as text. */
-function isPassing(error: unknown): boolean {
+/**
+ * Whether a fencing error is retriable. Fencing fails in many ways during a leader change. Only authentication and
+ * authorization errors are permanent, and a remote leader reports those only in the message.
+ */
+function isRetriable(error: unknown): boolean {
   return !/authoriz|authenticat/i.test(messageOf(error))
 }

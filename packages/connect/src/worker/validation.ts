@@ -11,9 +11,9 @@ import { conditionSettings, settingsOf, versionSetting } from '../settings/conne
 import { optional, required } from '../settings/setting.ts'
 import { isolationSettings } from '../settings/worker-settings.ts'
 import { isSecretName, type Resolved } from './secrets.ts'
-import { askConnector, isExactlyOnce, type WorkerParts } from './worker-parts.ts'
+import { callConnector, isExactlyOnce, type WorkerParts } from './worker-parts.ts'
 
-/** The answer of `PUT /connector-plugins/{name}/config/validate`. */
+/** The response of `PUT /connector-plugins/{name}/config/validate`. */
 export interface ValidationAnswer {
   readonly name: string
   readonly error_count: number
@@ -21,13 +21,13 @@ export interface ValidationAnswer {
   readonly configs: ReturnType<typeof answerConfig>
 }
 
-/** Settings as a request has them. Null is not a valid value. */
+/** Settings as received in a request. They may contain nulls, which validation rejects. */
 export type GivenProperties = Readonly<Record<string, string | null | undefined>>
 
-/** Each alias is looked up in all settings, so their number is bounded. */
+/** Limits the transform and predicate aliases, because each one causes a scan of all settings. */
 const ALIASES_MAX = 200
 
-/** Finds all problems of a connector's settings. Throws a ConfigError where they name no known connector. */
+/** Finds all problems in a connector config. Throws a ConfigError if it does not name a known connector. */
 export function validateConnector(parts: WorkerParts, given: GivenProperties): Promise<ValidationAnswer> {
   return new Validation(parts, given).run()
 }
@@ -83,7 +83,7 @@ class Validation {
       this.#keys.set(prefix + name, group === undefined ? key : { ...key, group })
   }
 
-  /** Adds the settings of the plug-in that `setting` names. */
+  /** Adds and validates the settings of the plug-in that `setting` names. */
   #nested(
     setting: string,
     prefix: string,
@@ -106,7 +106,7 @@ class Validation {
   #chain(title: 'Transforms' | 'Predicates', known: ReadonlyMap<string, Plugin<{ close?(): void }>>): void {
     const list = title.toLowerCase()
     const aliases = [...new Set(listOf(this.#properties[list]))]
-    // The names become part of the answer.
+    // Aliases appear in the response, so they must not come from a config provider.
     if (aliases.length > 0 && this.#given[list] !== this.#properties[list]) {
       this.#add(list, `${list} cannot come from a config provider`)
       return
@@ -154,7 +154,7 @@ class Validation {
   async #ownChecks(): Promise<void> {
     const plugin = this.#plugin
     if (plugin.kind === 'source') this.#exactlyOnce(plugin)
-    const problems = await askConnector<SettingProblems>(
+    const problems = await callConnector<SettingProblems>(
       this.#parts,
       this.#resolved,
       async (context) => plugin.validate?.(this.#properties, context) ?? {},
@@ -183,7 +183,7 @@ class Validation {
       const { name } = value
       const raw = this.#given[name]
       const isProvided = typeof raw === 'string' && raw !== this.#properties[name]
-      // A message quotes the value in escaped or parsed form, which redaction would miss.
+      // Replace the errors of a provided value. They quote it in escaped or parsed form, which redaction would miss.
       const own = isProvided ? value.errors.map(() => `${name} is ${raw}, whose value is not valid`) : value.errors
       const errors = [
         ...own,
@@ -205,5 +205,5 @@ function isValid(def: ConfigDef, properties: Properties): boolean {
 }
 
 function undeclared(name: string): ConfigKey {
-  return optional(isSecretName(name) ? 'PASSWORD' : 'STRING', null, 'A setting that is passed on as it is.')
+  return optional(isSecretName(name) ? 'PASSWORD' : 'STRING', null, 'A setting that is passed on unchanged.')
 }

@@ -18,24 +18,24 @@ import type { StatusStore } from '../storage/status-store.ts'
 import { Loggers, RUNTIME_LOGGER } from './loggers.ts'
 import { type Resolved, Secrets } from './secrets.ts'
 
-/** Runs the code of a connector or task, and hands errors that it throws outside of any call to `onError`. */
+/** Runs connector or task code, and passes its uncaught asynchronous errors to `onError`. */
 export type Guard = <T>(onError: (error: unknown) => void, run: () => T) => T
 
 export interface BaseOptions {
   /** The worker's settings, under Kafka's names. */
   readonly properties: Properties
-  /** Connectors, and transforms and converters beside the built-in ones. */
+  /** The connectors, and any transforms and converters in addition to the built-in ones. */
   readonly plugins: readonly AnyPlugin[]
   /** Connection settings, such as TLS and SASL, for the worker and all its connectors. */
   readonly connection?: Properties | undefined
-  /** The level that loggers begin with. A line must also pass the level of the platform's logger. */
+  /** The initial level of all loggers. A message must also pass the level of the platform's logger. */
   readonly logLevel?: LogLevel | 'off' | undefined
   /** A module that calls `serveTask` with the same plug-ins. `task.isolation=thread` needs it. */
   readonly taskModule?: URL | undefined
   readonly guard?: Guard | undefined
 }
 
-/** What a worker has before it talks to a broker. */
+/** The parts of a worker that exist before it connects to a broker. */
 export interface WorkerBase extends Omit<BaseOptions, 'plugins'> {
   readonly config: WorkerConfig
   readonly platform: Platform
@@ -45,9 +45,9 @@ export interface WorkerBase extends Omit<BaseOptions, 'plugins'> {
   readonly loggers: Loggers
 }
 
-/** A worker with its stores. A standalone worker has the same parts, in memory. */
+/** A worker's parts, including its stores. A standalone worker has in-memory stores. */
 export interface WorkerParts extends WorkerBase {
-  /** Host and port, as statuses name the worker. */
+  /** The worker's host and port, as shown in statuses. */
   readonly workerId: string
   readonly distributed: DistributedConfig | undefined
   readonly membership: Membership
@@ -56,7 +56,7 @@ export interface WorkerParts extends WorkerBase {
   readonly offsets: OffsetStore
   /** Whether followers can reach the leader. Without a REST API they write the config topic themselves. */
   readonly hasPeerRequests: boolean
-  /** Set where exactly-once support is being prepared or is enabled. */
+  /** Set if `exactly.once.source.support` is `preparing` or `enabled`. */
   readonly fencingWriter: FencingWriter | undefined
 }
 
@@ -100,8 +100,8 @@ export function contextOf(
 
 const CONNECTOR_CALL_MS = 60_000
 
-/** Calls a connector on behalf of a request. A call that hangs, or throws outside of its promise, fails only that request. */
-export function askConnector<T>(
+/** Calls a connector on behalf of a request. A call that hangs or throws asynchronously fails only that request. */
+export function callConnector<T>(
   base: WorkerBase,
   resolved: Resolved,
   ask: (context: ConnectorContext) => Promise<T>,

@@ -38,7 +38,7 @@ function startWorker(saved = { text: '' }) {
 
 const waitFor = (check) => vi.waitFor(check, 60_000)
 
-test('lines go through a topic from file to file, and on from there after a restart', async () => {
+test('copies lines from file to file through a topic, and resumes after a restart', async () => {
   const [from, to] = [join(folder, 'from.txt'), join(folder, 'to.txt')]
   const source = { 'connector.class': 'FileStreamSource', file: from, topic: 'lines' }
   const sink = { 'connector.class': 'FileStreamSink', file: to, topics: 'lines' }
@@ -65,7 +65,7 @@ test('lines go through a topic from file to file, and on from there after a rest
   await second.stop()
 })
 
-test('a record that cannot be converted ends its task alone, or goes to the dead letters', async () => {
+test('an unconvertible record fails only its task, or goes to the dead letter queue', async () => {
   const dead = topic('dead', { key: string(), value: string() })
   for (const name of ['numbers', 'dead']) await client.admin.createTopic({ name, partitions: 1 })
   await client.produce('numbers', [{ value: 'no number' }, { value: '\0\0\0\x07' }])

@@ -11,18 +11,24 @@ import type { OffsetStore } from '../storage/offset-store.ts'
 import type { Herder } from './herder.ts'
 import { herderOnClient, RunningConnector } from './running-connector.ts'
 
+/** Options for creating a ConnectWorker. */
 export interface ConnectWorkerOptions {
-  /** Stays open when the worker stops. */
+  /** The client for all connectors. It stays open when the worker stops. */
   readonly client: Client
   readonly connectors: readonly ConnectorPlugin[]
-  /** Beside those of Apache Kafka. */
+  /** Transforms in addition to Apache Kafka's built-in ones. */
   readonly transformations?: readonly Plugin<Transformation>[]
-  /** `key.converter`, `value.converter`, `offset.flush.interval.ms` and what else connectors may leave out. */
+  /**
+   * Worker settings that act as defaults for connectors, such as `key.converter`, `value.converter` and
+   * `offset.flush.interval.ms`.
+   */
   readonly properties: Properties
   readonly offsets: OffsetStore
 }
 
-/** A standalone worker on a client and an offset store of the caller. `startWorker` makes those from settings. */
+/**
+ * A standalone worker that uses the caller's client and offset store. `startWorker` creates both from settings instead.
+ */
 export class ConnectWorker {
   readonly herder: Herder
   readonly plugins: ReadonlyMap<string, ConnectorPlugin>
@@ -45,17 +51,17 @@ export class ConnectWorker {
     return this.#running
   }
 
-  /** By the name of its class, with or without the package and `Connector`. */
+  /** Finds a connector plug-in by class name, with or without its package and the `Connector` suffix. */
   pluginNamed(name: string): ConnectorPlugin | undefined {
     return findPlugin(this.plugins, name)
   }
 
-  /** All settings that a connector takes. */
+  /** Returns all settings of a connector: the common ones and its own. */
   settingsOf(plugin: ConnectorPlugin): ConfigDef {
     return settingsOf(plugin)
   }
 
-  /** Starts a connector, or has one that is there work with other settings. Throws a ConfigError that tells all problems. */
+  /** Creates a connector, or replaces the config of an existing one. Throws one ConfigError that lists all problems. */
   async put(
     name: string,
     given: Properties,
@@ -64,11 +70,12 @@ export class ConnectWorker {
     return { connector: this.#running.get(name)!, isNew }
   }
 
+  /** Deletes a connector if it exists. */
   async delete(name: string): Promise<void> {
     if (this.#running.has(name)) await this.herder.deleteConnector(name)
   }
 
-  /** Ends all tasks; what they have done is committed. */
+  /** Stops all tasks and commits their progress. */
   async stop(): Promise<void> {
     await Promise.all([...this.#running.values()].map((connector) => connector.stop()))
   }
@@ -84,15 +91,16 @@ export class ConnectWorker {
   }
 }
 
+/** Options for `connectRoutes`. */
 export interface ConnectRestOptions {
   readonly worker: ConnectWorker
-  /** Host and port, as statuses name it. */
+  /** The worker's host and port, as shown in statuses. */
   readonly workerId: string
   readonly version: string
   readonly clusterId: string | null
 }
 
-/** Connect's REST API for a fastify server of the caller. */
+/** Returns a function that mounts Connect's REST API on the caller's Fastify server. */
 export function connectRoutes({
   worker: { herder },
   workerId,

@@ -4,7 +4,7 @@ import type { ConnectValue } from '../../values/value.ts'
 
 const numbers = ['int8', 'int16', 'int32', 'int64', 'float32', 'float64']
 
-/** The schema for all values of a list so far; null where none fits them all. */
+/** Widens a list's element schema to cover the next element. Returns null if no schema covers both. */
 export function commonSchema(before: ConnectSchema | null, next: ConnectSchema): ConnectSchema | null {
   if (before === null || before.type === next.type) return next
   const [one, other] = [numbers.indexOf(before.type), numbers.indexOf(next.type)]
@@ -12,8 +12,14 @@ export function commonSchema(before: ConnectSchema | null, next: ConnectSchema):
   return one > other ? before : next
 }
 
-/** A value that was read with a schema of its own, as it has to be for another one around it. */
-export function fitted(value: ConnectValue, own: ConnectSchema | null, around: ConnectSchema | null): ConnectValue {
+/**
+ * Adapts a parsed element to its container's element schema. A number keeps its own type unless that schema is numeric.
+ */
+export function adaptToSchema(
+  value: ConnectValue,
+  own: ConnectSchema | null,
+  around: ConnectSchema | null,
+): ConnectValue {
   if (own === null || value === null) return value
   if (typeof value === 'number' && logicalTypeOf(own) === undefined) {
     if (around !== null && numbers.includes(around.type)) return value
@@ -22,5 +28,5 @@ export function fitted(value: ConnectValue, own: ConnectSchema | null, around: C
   }
   if (!Array.isArray(value)) return value
   const [ownItems = null, itemsAround = null] = [own.valueSchema, around?.valueSchema]
-  return value.map((item) => fitted(item, ownItems, itemsAround))
+  return value.map((item) => adaptToSchema(item, ownItems, itemsAround))
 }

@@ -10,8 +10,8 @@ const integers = [
   ['int64', 64],
 ] as const
 
-/** A number as the smallest type that it fits; `undefined` for a text that is not a number. */
-export function headerNumber(text: string): SchemaAndValue | undefined {
+/** Parses a number as the smallest type that can hold it. Returns undefined if the string is not a number. */
+export function parseHeaderNumber(text: string): SchemaAndValue | undefined {
   const decimal = Decimal.parse(withAsciiDigits(text))
   if (decimal === undefined) return undefined
   const whole = wholeOf(decimal)
@@ -30,7 +30,10 @@ function typed(schema: ConnectSchema, value: number | Decimal): SchemaAndValue {
   return { schema, value }
 }
 
-/** `undefined` for a number with a fraction, and for one that is far too large for an int64: its digits are not written out. */
+/**
+ * Converts a decimal to an integer. Returns undefined if it has a fraction, or an exponent far too large for an int64
+ * (which is not expanded).
+ */
 function wholeOf(decimal: Decimal): bigint | undefined {
   if (decimal.unscaled === 0n) return 0n
   if (decimal.scale < -18 || decimal.scale > String(decimal.unscaled).length) return undefined

@@ -42,14 +42,14 @@ it.each<[string, Partial<ConverterLine>]>([
   ],
   ['{"a":1', { schema: string, value: '{"a":1' }],
   ['['.repeat(100_000), { schema: string, value: '['.repeat(100_000) }],
-])('takes %.40s for what Java takes it for', (text, wanted) => {
+])('parses %.40s as Java does', (text, wanted) => {
   const hex = Buffer.from(text).toString('hex')
   expect(
     checkConverter({ id: '1', class: className, config: {}, as: 'header', op: 'to', hex, ...wanted }),
   ).toBeUndefined()
 })
 
-it('writes what is inside a list or a map with quotes', () => {
+it('quotes strings inside a list or a map', () => {
   const schema = {
     type: 'struct',
     fields: [

@@ -3,15 +3,18 @@ import { isoForms } from '../../values/iso-date.ts'
 import { javaTrim } from '../../values/java-trim.ts'
 import { type ConnectSchema, type SchemaAndValue, schemas } from '../../values/schema.ts'
 import { type ConnectValue, setOwn } from '../../values/value.ts'
-import { commonSchema, fitted } from './common-schema.ts'
-import { headerNumber } from './header-number.ts'
+import { adaptToSchema, commonSchema } from './common-schema.ts'
+import { parseHeaderNumber } from './header-number.ts'
 
-/** One token: a delimiter, or what stands between two of them. A backslash takes its meaning from a delimiter. */
+/** Matches one token: a delimiter, or the characters between two delimiters. A backslash escapes a delimiter. */
 const tokens = /[:,{}[\]"]|(?:\\.|\\$|[^\\:,{}[\]"])+/gs
 
 const DEPTH_MAX = 500
 
-/** Not a list or a map after all. One with nulls among other values is neither: the schema of its items would not allow them. */
+/**
+ * Signals that the input is not a valid list or map. This includes nulls mixed with other values, which the element
+ * schema would not allow.
+ */
 const nothing = Symbol('nothing')
 
 interface Item {
@@ -19,7 +22,7 @@ interface Item {
   readonly value: ConnectValue
 }
 
-/** Guesses what the text of a header means: null, a boolean, a number, a date, a list, a map, and else a text. */
+/** Infers the type of a header string: null, a boolean, a number, a date, a list or a map, and otherwise a string. */
 export class HeaderParser {
   readonly #text: string
   readonly #tokens: readonly string[]
@@ -72,7 +75,7 @@ export class HeaderParser {
       if (this.#take(']')) {
         if (common !== null && items.some(({ value }) => value === null)) return nothing
         const schema = schemas.array(common)
-        return { schema, value: items.map(({ schema: own, value }) => fitted(value, own, common)) }
+        return { schema, value: items.map(({ schema: own, value }) => adaptToSchema(value, own, common)) }
       }
       if (this.#take(',')) return nothing
       const item = this.#item(true)
@@ -106,7 +109,7 @@ export class HeaderParser {
     return nothing
   }
 
-  /** A date or a number. Only the first token counts, unless five of them are a time: its colons are delimiters. */
+  /** Parses a date or a number from one token. A time spans five tokens, because its colons are delimiters. */
   #simple(): Item | undefined {
     this.#skipBlank()
     const token = javaTrim(this.#tokens[this.#index] ?? '')
@@ -119,7 +122,7 @@ export class HeaderParser {
       const date = time ?? dateItem(token)
       if (date !== undefined) return date
     }
-    return headerNumber(token)
+    return parseHeaderNumber(token)
   }
 
   #take(token: string): boolean {
@@ -145,7 +148,8 @@ function mapItem(
 ) {
   const schema = schemas.map(keys, values)
   const read = entries.map(
-    ([key, value]) => [fitted(key.value, key.schema, keys), fitted(value.value, value.schema, values)] as const,
+    ([key, value]) =>
+      [adaptToSchema(key.value, key.schema, keys), adaptToSchema(value.value, value.schema, values)] as const,
   )
   if (keys?.type !== 'string' && entries.length > 0) return { schema, value: new Map(read) }
   const object = {}
@@ -159,7 +163,7 @@ const dateSchemas = {
   timestamp: { schema: schemas.timestamp(), length: 24 },
 } as const
 
-/** Only texts of just the right length are dates. */
+/** Parses an ISO date, time or timestamp. The string must have exactly the length of that format. */
 function dateItem(text: string): Item | undefined {
   const unescaped = text.replaceAll('\\:', ':')
   for (const kind of ['date', 'time', 'timestamp'] as const) {

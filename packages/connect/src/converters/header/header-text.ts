@@ -7,8 +7,8 @@ import { type ConnectValue, getOwn } from '../../values/value.ts'
 import { bytesOf } from '../../values/value-bytes.ts'
 import { described, kindOfValue } from '../../values/value-kind.ts'
 
-/** A value as a text that looks like JSON. Texts inside of it have quotes; a text that is all of it has none. */
-export function headerText(value: ConnectValue, schema: ConnectSchema | null, isInside = false): string {
+/** Formats a header value as a JSON-like string. Nested strings are quoted, and a top-level string is not. */
+export function formatHeader(value: ConnectValue, schema: ConnectSchema | null, isInside = false): string {
   const kind = kindOfValue(value)
   switch (kind) {
     case 'string':
@@ -19,7 +19,7 @@ export function headerText(value: ConnectValue, schema: ConnectSchema | null, is
       return isoText(value as Date)
     case 'array': {
       const itemSchema = schema?.valueSchema ?? null
-      return `[${(value as readonly ConnectValue[]).map((item) => headerText(item, itemSchema, true)).join(',')}]`
+      return `[${(value as readonly ConnectValue[]).map((item) => formatHeader(item, itemSchema, true)).join(',')}]`
     }
     case 'struct':
     case 'map':
@@ -37,7 +37,7 @@ function objectText(value: object, schema: ConnectSchema | null): string {
   if (schema?.type === 'struct' && !(value instanceof Map)) {
     const fields = (schema.fields ?? []).map(
       ({ name, schema: field }) =>
-        `${quoted(name)}:${headerText(getOwn(value as never, name) ?? field.default ?? null, field, true)}`,
+        `${quoted(name)}:${formatHeader(getOwn(value as never, name) ?? field.default ?? null, field, true)}`,
     )
     return `{${fields.join(',')}}`
   }
@@ -45,7 +45,7 @@ function objectText(value: object, schema: ConnectSchema | null): string {
     value instanceof Map ? [...value] : Object.entries(value)
   const texts = entries.map(
     ([key, item]) =>
-      `${headerText(key, schema?.keySchema ?? null, true)}:${headerText(item, schema?.valueSchema ?? null, true)}`,
+      `${formatHeader(key, schema?.keySchema ?? null, true)}:${formatHeader(item, schema?.valueSchema ?? null, true)}`,
   )
   return `{${texts.join(',')}}`
 }

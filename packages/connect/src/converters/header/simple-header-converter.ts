@@ -2,9 +2,9 @@ import type { HeaderConverter } from '../../plugin.ts'
 import { type ConnectSchema, type SchemaAndValue, schemas } from '../../values/schema.ts'
 import type { ConnectValue } from '../../values/value.ts'
 import { HeaderParser } from './header-parser.ts'
-import { headerText } from './header-text.ts'
+import { formatHeader } from './header-text.ts'
 
-/** Headers as texts. What they were is guessed when they are read: `5` is an int8, and `1,2` is 1. */
+/** Writes headers as strings and infers their types when reading: `5` is an int8, and `1,2` is read as 1. */
 export class SimpleHeaderConverter implements HeaderConverter {
   fromConnectHeader(
     _topic: string,
@@ -12,7 +12,7 @@ export class SimpleHeaderConverter implements HeaderConverter {
     schema: ConnectSchema | null,
     value: ConnectValue,
   ): Uint8Array | null {
-    return value === null || value === undefined ? null : Buffer.from(headerText(value, schema))
+    return value === null || value === undefined ? null : Buffer.from(formatHeader(value, schema))
   }
 
   toConnectHeader(_topic: string, _name: string, bytes: Uint8Array | null): SchemaAndValue {

@@ -8,7 +8,7 @@ const envelope = (schema: unknown, payload: unknown) => Buffer.from(JSON.stringi
 const wide = envelope({ type: 'struct', fields: [id, note] }, { id: 1, note: 'größer' })
 const read = (converter: JsonConverter, bytes: Buffer) => converter.toConnectData('orders', bytes)
 
-/** The second record of a schema turns on the shortcut for records that start with the same bytes. */
+/** Reading a schema twice enables the fast path for records that start with the same bytes. */
 function converterAfterWideRecords(): JsonConverter {
   const converter = new JsonConverter({})
   read(converter, wide)

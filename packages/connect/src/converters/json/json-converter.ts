@@ -5,7 +5,7 @@ import { JsonParser } from '../../json/json-parser.ts'
 import { type Exactness, jsonText, parseJson, parsePlain, parseWholeJson, utf8Text } from '../../json/json-reader.ts'
 import type { ConnectSchema, SchemaAndValue } from '../../values/schema.ts'
 import type { ConnectValue } from '../../values/value.ts'
-import { BothWays } from '../both-ways.ts'
+import { DataAndHeaderConverter } from '../data-and-header-converter.ts'
 import { jsonSettings } from './json-settings.ts'
 import { exactnessFor, JsonValueReader } from './json-value-reader.ts'
 import { JsonWriter } from './json-writer.ts'
@@ -17,18 +17,17 @@ interface KnownSchema {
 }
 
 /**
- * JSON, with the schema in each value where `schemas.enable` is set:
- *
- *   value := {"schema": schema, "payload": payload}
+ * Converts values to and from JSON. With `schemas.enable`, each value is wrapped in an envelope: `{"schema": ...,
+ * "payload": ...}`.
  */
-export class JsonConverter extends BothWays {
+export class JsonConverter extends DataAndHeaderConverter {
   readonly #settings: ConfigOf<typeof jsonSettings>
   readonly #writer: JsonWriter
   readonly #reader: JsonValueReader
   readonly #given: KnownSchema | undefined
-  /** What stands before the payload, by schema. */
+  /** Caches the serialized envelope prefix (everything before the payload) for each schema. */
   readonly #envelopes = new WeakMap<ConnectSchema, Buffer>()
-  /** What the text before a payload says. The schema of most records is that of the one before, character for character. */
+  /** Caches parsed schemas by envelope prefix. Most records have exactly the same prefix as the previous record. */
   readonly #known = new Map<string, KnownSchema>()
   #last: { readonly start: Buffer; readonly known: KnownSchema } | undefined
 
@@ -59,9 +58,9 @@ export class JsonConverter extends BothWays {
 
   toConnectData(_topic: string, bytes: Uint8Array | null): SchemaAndValue {
     if (bytes === null) return { schema: null, value: null }
-    if (this.#settings['schemas.enable']) return this.#readAfterLast(bytes) ?? this.#readTyped(jsonText(bytes))
+    if (this.#settings['schemas.enable']) return this.#readWithLastPrefix(bytes) ?? this.#readTyped(jsonText(bytes))
     const text = jsonText(bytes)
-    // What JSON.parse gives is already what values without a schema are.
+    // For schemaless data, the result of JSON.parse is already a valid Connect value.
     const plain = parsePlain(text, 'type') as ConnectValue
     return { schema: null, value: plain ?? this.#reader.readerOf(null)(new JsonParser(text).parse()) }
   }
@@ -77,8 +76,10 @@ export class JsonConverter extends BothWays {
     return envelope
   }
 
-  /** Most records begin with the very bytes of the one before. Then their payload is all that has to be read. */
-  #readAfterLast(bytes: Uint8Array): SchemaAndValue | undefined {
+  /**
+   * Fast path: if the record starts with the same envelope prefix as the previous record, only the payload is parsed.
+   */
+  #readWithLastPrefix(bytes: Uint8Array): SchemaAndValue | undefined {
     const last = this.#last
     if (last === undefined || bytes.length <= last.start.length) return undefined
     if (last.start.compare(bytes, 0, last.start.length) !== 0) return undefined
@@ -90,12 +91,15 @@ export class JsonConverter extends BothWays {
 
   #readTyped(text: string): SchemaAndValue {
     if (this.#given !== undefined) return this.#read(this.#given, parseJson(text, this.#given.exactness))
-    return this.#readAfterKnown(text) ?? this.#readEnvelope(text)
+    return this.#readWithCachedPrefix(text) ?? this.#readEnvelope(text)
   }
 
-  /** Reads the payload alone, where the text before it is known. What follows must then be one value and a brace. */
-  #readAfterKnown(text: string): SchemaAndValue | undefined {
-    const start = startOf(text)
+  /**
+   * Parses only the payload if the envelope prefix is cached. The prefix must be followed by one JSON value and a
+   * closing brace.
+   */
+  #readWithCachedPrefix(text: string): SchemaAndValue | undefined {
+    const start = envelopePrefixOf(text)
     const found = start === undefined ? undefined : this.#known.get(start)
     if (found === undefined || !text.endsWith('}')) return undefined
     this.#last = { start: Buffer.from(start!), known: found }
@@ -125,14 +129,15 @@ export class JsonConverter extends BothWays {
   }
 
   #remember(text: string, found: KnownSchema): void {
-    const start = startOf(text)
+    const start = envelopePrefixOf(text)
     const size = this.#settings['schemas.cache.size']
     if (start === undefined || size <= 0) return
-    // The schema has to end where the payload seems to begin: a default may hold that text too.
+    // A default value inside the schema may also contain `,"payload":`, so check that the prefix holds a complete
+    // schema.
     if (parseWholeJson(start.slice(SCHEMA_MARK.length, -PAYLOAD_MARK.length), 'every digit') === undefined) return
-    // The oldest makes room: each record may bring a schema of its own.
+    // Evict the oldest cached schema, because every record might have a different one.
     if (this.#known.size >= size) this.#known.delete(this.#known.keys().next().value!)
-    // A part of the text would keep all of it in memory.
+    // Copy the prefix, because a substring would keep the whole record in memory.
     this.#known.set(Buffer.from(start).toString(), found)
   }
 
@@ -150,8 +155,8 @@ const untypedStart = Buffer.from('{"schema":null,"payload":')
 const SCHEMA_MARK = '{"schema":'
 const PAYLOAD_MARK = ',"payload":'
 
-/** What seems to stand before the payload. */
-function startOf(text: string): string | undefined {
+/** Returns the envelope prefix, up to the first `,"payload":`. The caller must verify it. */
+function envelopePrefixOf(text: string): string | undefined {
   if (!text.startsWith(SCHEMA_MARK)) return undefined
   const end = text.indexOf(PAYLOAD_MARK)
   return end < 0 ? undefined : text.slice(0, end + PAYLOAD_MARK.length)

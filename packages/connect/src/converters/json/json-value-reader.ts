@@ -11,7 +11,10 @@ import type { JsonWriterOptions } from './json-writer.ts'
 
 export type ReadValue = (node: JsonNode | undefined) => ConnectValue
 
-/** Makes values of JSON as schemas say, leniently as Java does: a text where a number should be is 0. */
+/**
+ * Converts parsed JSON to Connect values according to a schema. It is as lenient as Java: a string in a numeric field
+ * is read as 0.
+ */
 export class JsonValueReader {
   readonly #replacesNull: boolean
   readonly #oneOf: string | undefined
@@ -85,7 +88,7 @@ export class JsonValueReader {
     const readItem = this.readerOf(schema.valueSchema ?? null)
     return (node) => {
       if (Array.isArray(node)) return node.map((item) => readItem(item))
-      // What has no items is taken for an empty array.
+      // A scalar in an array field is read as an empty array.
       return isObject(node) ? Object.values(node).map((item) => readItem(item)) : []
     }
   }
@@ -95,7 +98,7 @@ export class JsonValueReader {
     const readKey = this.readerOf(schema.keySchema ?? null)
     if (schema.keySchema?.type === 'string') {
       return (node) => {
-        if (!isObject(node)) throw new DataError(`a map with texts as keys has to be an object, not ${kindOf(node)}`)
+        if (!isObject(node)) throw new DataError(`a map with string keys has to be an object, not ${kindOf(node)}`)
         const object = {}
         for (const name of Object.keys(node)) setOwn(object, name, readItem(node[name]))
         return object
@@ -103,7 +106,7 @@ export class JsonValueReader {
     }
     return (node) => {
       if (!Array.isArray(node)) {
-        throw new DataError(`a map whose keys are not texts has to be an array of pairs, not ${kindOf(node)}`)
+        throw new DataError(`a map whose keys are not strings has to be an array of pairs, not ${kindOf(node)}`)
       }
       return new Map(
         node.map((entry) => {
@@ -118,7 +121,7 @@ export class JsonValueReader {
     }
   }
 
-  /** The first of several types that fits. */
+  /** Reads a union value as the first member type that matches. */
   #oneOfReader(schema: ConnectSchema): ReadValue {
     const fields = (schema.fields ?? []).map(({ name, schema: field }) => ({ name, field, read: this.readerOf(field) }))
     return (node) => {
@@ -170,7 +173,7 @@ function lowBitsOf(node: JsonNode | undefined): number {
 }
 
 function numberOf(node: JsonNode | undefined): number {
-  // Java reads -0.0 as an exact number first, and those have no minus zero.
+  // Java parses -0.0 as a BigDecimal first, which has no negative zero.
   if (typeof node === 'number') return node + 0
   return node instanceof Numeral ? node.toNumber() : 0
 }
@@ -178,7 +181,7 @@ function numberOf(node: JsonNode | undefined): number {
 function wholeNumberOf(node: JsonNode | undefined, type: string): number | bigint {
   if (typeof node === 'number' && Number.isInteger(node)) return node
   if (node instanceof Numeral && node.isWhole) return int64(node.toInt64())
-  throw new DataError(`${kindOf(node)} is not a valid ${type}: it has to be a whole number`)
+  throw new DataError(`${kindOf(node)} is not a valid ${type}: it has to be an integer`)
 }
 
 function readDecimal(node: JsonNode | undefined, schema: ConnectSchema): Decimal {
@@ -190,7 +193,7 @@ function readDecimal(node: JsonNode | undefined, schema: ConnectSchema): Decimal
 
 function base64Of(text: string): Buffer {
   if (text.length % 4 === 0 && /^[\w+/-]*={0,2}$/.test(text) && !/[-_]/.test(text)) return Buffer.from(text, 'base64')
-  throw new DataError('a text for bytes is not valid base64')
+  throw new DataError('the string in a bytes field is not valid base64')
 }
 
 function readUntyped(node: JsonNode | undefined): ConnectValue {
@@ -203,7 +206,7 @@ function readUntyped(node: JsonNode | undefined): ConnectValue {
   return object
 }
 
-/** How exact the numbers in JSON have to be kept for the values of a schema. */
+/** Returns how much numeric precision the JSON parser must preserve for values of a schema. */
 export function exactnessFor(schema: ConnectSchema | null | undefined, seen = new Set<unknown>()): Exactness {
   if (schema === null || schema === undefined) return 'type'
   if (logicalTypeOf(schema) === 'decimal') return 'every digit'

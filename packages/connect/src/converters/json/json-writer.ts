@@ -17,15 +17,17 @@ type WriteJson = (value: ConnectValue) => string
 export interface JsonWriterOptions {
   readonly writesNumericDecimals: boolean
   readonly replacesNull: boolean
-  /** The name of structs that stand for one of several types: the value of the field that is set stands for all of them. */
+  /**
+   * The schema name of structs that represent a union. Such a struct is written as the value of its one non-null field.
+   */
   readonly oneOf?: string
-  /** Whether entries of maps whose keys are not texts are objects with `key` and `value`, and not pairs. */
+  /** Whether entries of maps with non-string keys are written as `{key, value}` objects instead of pairs. */
   readonly hasNamedEntries?: boolean
 }
 
 type WriteFields = (struct: Readonly<Record<string, ConnectValue>>) => string
 
-/** Writes values as JSON. What a schema asks for is looked up once, and then holds for each value of it. */
+/** Serializes Connect values as JSON. A writer function is compiled once per schema and reused for each value. */
 export class JsonWriter {
   readonly #options: JsonWriterOptions
   readonly #writers = new WeakMap<ConnectSchema, WriteJson>()
@@ -35,6 +37,10 @@ export class JsonWriter {
     this.#options = options
   }
 
+  /**
+   * Returns the cached function that serializes values of a schema. It throws a DataError for a value that does not
+   * match.
+   */
   writerOf(schema: ConnectSchema | null): WriteJson {
     if (schema === null) return writeUntyped
     let writer = this.#writers.get(schema)
@@ -114,7 +120,7 @@ export class JsonWriter {
       if (!isPlainObject(value)) return refuse(value, schema)
       const own = schemaOfStruct(value)
       if (own !== undefined && !isSameSchema(own, schema)) {
-        throw new DataError('the struct has another schema than the one that it is to be written with')
+        throw new DataError("the struct's schema differs from the schema that it is being written with")
       }
       return write(value)
     }
@@ -123,7 +129,7 @@ export class JsonWriter {
   #fieldsWriter(schema: ConnectSchema): WriteFields {
     const fields = (schema.fields ?? []).map(({ name, schema: field }, index) => ({
       name,
-      // A plain object inherits something under these names.
+      // Names such as `constructor` exist on Object.prototype, so they need an own-property lookup.
       isInherited: name in Object.prototype,
       prefix: `${index === 0 ? '' : ','}${quoteJsonUtf8(name)}:`,
       write: this.writerOf(field),
@@ -146,7 +152,7 @@ function numberWriter(schema: ConnectSchema): WriteJson {
   return (value) => String(check(value) ?? refuse(value, schema))
 }
 
-/** JSON has no numbers for these: they are texts. */
+/** JSON cannot represent NaN or Infinity, so they are written as strings. */
 function floatText(textOf: (value: number) => string, value: number): string {
   return Number.isFinite(value) ? textOf(value) : `"${value}"`
 }

@@ -5,10 +5,10 @@ import { recursiveStructs } from '../../values/recursion.ts'
 import { type ConnectSchema, type Field, type SchemaType, structOf } from '../../values/schema.ts'
 import type { ConnectValue } from '../../values/value.ts'
 
-/** The names that types have in the schemas of JsonConverter. */
+/** Type names that differ in JsonConverter's schema format. */
 const namesInJson: Partial<Record<SchemaType, string>> = { float32: 'float', float64: 'double' }
 
-/** The JSON text of a schema. `writeDefault` writes a default as a value of the schema. */
+/** Serializes a schema as JSON. `writeDefault` serializes a schema's default value. */
 export function schemaToJson(schema: ConnectSchema, writeDefault: (schema: ConnectSchema) => string): string {
   if (recursiveStructs(schema).size > 0)
     throw new DataError('the schema contains itself, which JsonConverter cannot write; set schemas.enable=false')
@@ -54,7 +54,7 @@ const typesInJson: ReadonlyMap<unknown, SchemaType> = new Map<unknown, SchemaTyp
   ['struct', 'struct'],
 ])
 
-/** A schema from its JSON. What has another kind than it should, such as a name that is a number, is left out, as Java does it. */
+/** Parses a schema from JSON. As in Java, an attribute of the wrong JSON type, such as a numeric name, is ignored. */
 export function schemaFromJson(
   node: JsonNode | undefined,
   readDefault: (schema: ConnectSchema, node: JsonNode) => ConnectValue,
@@ -67,7 +67,7 @@ export function schemaFromJson(
   const parameters = isObject(node.parameters)
     ? Object.entries(node.parameters).map(([name, value]) => {
         if (typeof value === 'string') return [name, value] as const
-        throw new DataError(`the parameter ${JSON.stringify(name)} of a schema is not a text`)
+        throw new DataError(`the parameter ${JSON.stringify(name)} of a schema is not a string`)
       })
     : []
   const schema: ConnectSchema = {
@@ -99,7 +99,7 @@ function contentOf(
   if (!Array.isArray(node.fields)) throw new DataError('a schema of type struct needs "fields", which is an array')
   const fields = (node.fields as readonly JsonNode[]).map((field): Field => {
     const name = isObject(field) ? field.field : undefined
-    if (typeof name !== 'string') throw new DataError('a field of a struct has no name: it stands in "field"')
+    if (typeof name !== 'string') throw new DataError('a field of a struct has no name: set it in "field"')
     return { name, schema: schemaFromJson(field, readDefault)! }
   })
   return { fields: structOf(fields).fields! }

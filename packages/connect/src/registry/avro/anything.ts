@@ -6,7 +6,9 @@ import { bytesOf } from '../../values/value-bytes.ts'
 import { described, kindOfValue, type ValueKind } from '../../values/value-kind.ts'
 import type { AvroInput } from './avro-input.ts'
 
-/** The fields of the record for values without a schema. Each is null, but for the one of the value's type. */
+/**
+ * The fields of the Avro record `Anything`, which holds a schemaless value. Only the field for the value's type is set.
+ */
 const fields = ['boolean', 'bytes', 'double', 'float', 'int', 'long', 'string', 'array', 'map'] as const
 
 const fieldFor: Partial<Record<ValueKind, (typeof fields)[number]>> = {
@@ -71,7 +73,7 @@ function writeItems<T>(items: readonly T[], output: AvroOutput, write: (item: T)
   output.long(0)
 }
 
-/** Data may hold lists inside of lists, each of which takes a level of the stack. */
+/** Limits nesting, because each level of lists or maps uses a stack frame. */
 const DEPTH_MAX = 1000
 
 export function readAnything(input: AvroInput, depth = 0): ConnectValue {

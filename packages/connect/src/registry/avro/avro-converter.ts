@@ -23,20 +23,20 @@ const settings = {
     type: 'BOOLEAN',
     default: true,
     importance: 'LOW',
-    doc: 'Whether the Avro schema keeps what only Connect knows: names, versions, parameters and documentation.',
+    doc: "Whether to store Connect's metadata in the Avro schema: names, versions, parameters and documentation.",
   },
   'enhanced.avro.schema.support': {
     type: 'BOOLEAN',
     default: false,
     importance: 'MEDIUM',
-    doc: 'Whether texts that were read from an enum are written as one.',
+    doc: 'Whether strings that were read from an Avro enum are written back as an enum.',
   },
   'scrub.invalid.names': scrubSetting,
   'generalized.sum.type.support': unsupported(false),
   'allow.optional.map.keys': unsupported(false),
 } as const satisfies ConfigDef
 
-/** Data in Avro, with their schemas in a Schema Registry. */
+/** Converts data to and from Avro, with the schemas stored in a Schema Registry. */
 export const avroConverter: ConverterPlugin = {
   className: 'io.confluent.connect.avro.AvroConverter',
   config: settings,
@@ -92,7 +92,10 @@ class AvroMapping implements SchemaMapping {
   }
 }
 
-/** As Confluent's: where the whole of the data are bytes, they stand there without their length. */
+/**
+ * Returns top-level bytes without a length prefix, as Confluent's converter writes them. Returns undefined for other
+ * types.
+ */
 function rawBytes(type: AvroType, schema: ConnectSchema | null, value: ConnectValue): Uint8Array | undefined {
   if (type.kind !== 'bytes' || schema === null) return undefined
   return logicalTypeOf(schema) === 'decimal' ? bytesOfDecimal(decimalOf(value), schema) : bytesOf(value)

@@ -7,7 +7,7 @@ import { type ConnectSchema, logicalTypeOf } from '../../values/schema.ts'
 import { type ConnectValue, getOwn } from '../../values/value.ts'
 import { bytesOf } from '../../values/value-bytes.ts'
 
-/** A default as it stands in an Avro schema. Bytes are a text there, with a character for each. */
+/** Serializes a default value for an Avro schema. Bytes become a string with one character per byte. */
 export function avroDefault(value: ConnectValue, schema: ConnectSchema): string {
   if (value === null || value === undefined) return 'null'
   const logical = logicalTypeOf(schema)
@@ -24,7 +24,7 @@ export function avroDefault(value: ConnectValue, schema: ConnectSchema): string 
     case 'array':
       return `[${(value as readonly ConnectValue[]).map(inner).join(',')}]`
     case 'map':
-      if (value instanceof Map) throw new DataError('a map whose keys are not texts cannot be a default in Avro')
+      if (value instanceof Map) throw new DataError('a map whose keys are not strings cannot be a default in Avro')
       return `{${Object.entries(value)
         .map(([name, item]) => `${quoteJsonUtf8(name)}:${inner(item)}`)
         .join(',')}}`

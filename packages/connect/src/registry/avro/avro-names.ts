@@ -1,17 +1,17 @@
-/** The names by which Confluent's converter keeps in Avro what only Connect knows. */
+/** The names under which Confluent's converter stores Connect-specific information in Avro schemas. */
 export const NAMESPACE = 'io.confluent.connect.avro'
-/** A struct without a name. */
+/** The record name for an unnamed struct. */
 export const DEFAULT_NAME = `${NAMESPACE}.ConnectDefault`
-/** An entry of a map whose keys are not texts. */
+/** The record name for an entry of a map with non-string keys. */
 export const MAP_ENTRY = 'MapEntry'
-/** A value without a schema. */
+/** The record name for a schemaless value. */
 export const ANYTHING = `${NAMESPACE}.Anything`
-/** A struct of which one field has a value. */
+/** The name of a struct that represents a union. Only one of its fields is set. */
 export const UNION = `${NAMESPACE}.Union`
 export const ENUM = `${NAMESPACE}.Enum`
 export const RECORD_DOC = `${NAMESPACE}.record.doc`
 export const FIELD_DOC = `${NAMESPACE}.field.doc.`
-/** Says that a default is that of the field, and not of its type. */
+/** A schema parameter which marks a default as belonging to the field rather than to its type. */
 export const FIELD_DEFAULT = `${NAMESPACE}.field.default`
 export const PRECISION = 'connect.decimal.precision'
 export const PRECISION_DEFAULT = '64'

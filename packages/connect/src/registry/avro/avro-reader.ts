@@ -13,7 +13,7 @@ export type ReadAvro = (input: AvroInput) => ConnectValue
 
 const structs = new StructCompiler<ReadAvro>()
 
-/** What reads data of an Avro schema as values of the schema that Connect has for it. */
+/** Compiles a function that decodes Avro data into values of the corresponding Connect schema. */
 export function avroReader(type: AvroType, schema: ConnectSchema | null): ReadAvro {
   if (schema === null) return (input) => readAnything(input)
   if (type.kind === 'union') return unionReader(type, schema)
@@ -52,7 +52,7 @@ export function avroReader(type: AvroType, schema: ConnectSchema | null): ReadAv
   }
 }
 
-/** Avro has no range for `connect.type`, so another producer can write any int. */
+/** Avro does not enforce the range of `connect.type`, so check it here: another producer can write any int. */
 function smallIntReader(type: 'int8' | 'int16'): ReadAvro {
   const check = numberCheck(type)!
   return (input) => {

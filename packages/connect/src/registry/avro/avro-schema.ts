@@ -37,7 +37,7 @@ interface Place {
   readonly version?: number | undefined
 }
 
-/** Connect's schema for data of an Avro schema; null for data that have none in Connect. */
+/** Converts an Avro schema to a Connect schema. Returns null for the `Anything` record, which holds schemaless data. */
 export function connectSchemaOf(
   type: AvroType,
   version: number | undefined,
@@ -58,7 +58,7 @@ export function isMapEntry(type: AvroType): type is RecordType {
   )
 }
 
-/** The branch of a union that is not null, where it has just one. */
+/** Returns the non-null branch of a union of null and one other type. */
 export function onlyBranch(type: AvroType): AvroType | undefined {
   if (type.kind !== 'union' || type.branches.length !== 2) return undefined
   const others = type.branches.filter(({ kind }) => kind !== 'null')
@@ -151,7 +151,7 @@ function recordOf(type: RecordType, context: Context): ConnectSchema {
   return structOf(fields, parameters.length === 0 ? {} : { parameters: Object.fromEntries(parameters) })
 }
 
-/** A struct with a field for each branch, of which one has a value. */
+/** Converts a union to a struct with one optional field per branch. */
 function unionOf(branches: readonly AvroType[], context: Context): ConnectSchema {
   const fields = branches
     .filter(({ kind }) => kind !== 'null')
@@ -160,7 +160,10 @@ function unionOf(branches: readonly AvroType[], context: Context): ConnectSchema
   return structOf(fields, { name: UNION, ...(isOptional && { optional: true }) })
 }
 
-/** The field for a branch has its short name, or its full name if another branch has the same short name. */
+/**
+ * Returns the field name for a union branch: its short name, or its full name if another branch has the same short
+ * name.
+ */
 export function branchName(type: AvroType, branches: readonly AvroType[]): string {
   const name = shortName(type)
   const isShared = branches.some((other) => other !== type && shortName(other) === name)

@@ -21,11 +21,11 @@ import {
 } from './avro-names.ts'
 
 export interface AvroTextOptions {
-  /** Whether the schema keeps what only Connect knows of. */
+  /** Whether to store Connect's metadata (`connect.*` properties) in the Avro schema. */
   readonly hasMetadata: boolean
-  /** Whether texts that were enums become enums again. */
+  /** Whether strings that were read from enums are written back as enums. */
   readonly keepsEnums: boolean
-  /** Gives the names of records and fields. */
+  /** Maps record and field names to their Avro names. */
   readonly rename?: Rename
 }
 
@@ -47,10 +47,12 @@ const anythingFields = ['boolean', 'bytes', 'double', 'float', 'int', 'long', 's
   .map((type) => `{"name":"${type}","type":["null","${type}"],"default":null}`)
   .join(',')
 
-/** The schema of values without one: a record in which the field for their type is set. */
+/** The Avro schema for schemaless values: a record with one optional field per type. */
 const anything = `{"type":"record","name":"Anything","namespace":"${NAMESPACE}","fields":[${anythingFields},{"name":"array","type":["null",{"type":"array","items":"Anything"}],"default":null},{"name":"map","type":["null",{"type":"array","items":{"type":"record","name":"${MAP_ENTRY}","fields":[{"name":"key","type":"Anything"},{"name":"value","type":"Anything"}]}}],"default":null}]}`
 
-/** The Avro schema that Confluent's converter registers for a schema of Connect's, with its properties in the same order. */
+/**
+ * Converts a Connect schema to the Avro schema that Confluent's converter registers, with properties in the same order.
+ */
 export function avroText(schema: ConnectSchema | null, options: AvroTextOptions): string {
   return new AvroWriter(options).type(schema)
 }
@@ -58,9 +60,9 @@ export function avroText(schema: ConnectSchema | null, options: AvroTextOptions)
 class AvroWriter {
   readonly #options: AvroTextOptions
   readonly #rename: Rename
-  /** The text of each named type, by its full name. */
+  /** The JSON of each named type, keyed by full name. */
   readonly #named = new Map<string, string>()
-  /** The fields of the records that are written, or being written. */
+  /** The fields of each record that has been written or is being written, keyed by full name. */
   readonly #records = new Map<string, readonly Field[]>()
 
   constructor(options: AvroTextOptions) {
@@ -145,7 +147,7 @@ class AvroWriter {
     return this.#once(parameters[ENUM]!, this.#object(schema, ...parts))
   }
 
-  /** A named type stands in full where it comes first, and by its name from then on. */
+  /** Returns a named type's definition on first use, and only its name after that. */
   #once(name: string, text: string): string {
     const known = this.#named.get(name)
     if (known === undefined) {

@@ -17,7 +17,10 @@ export type WriteAvro = (value: ConnectValue, output: AvroOutput) => void
 
 const structs = new StructCompiler<WriteAvro>()
 
-/** What writes values of Connect's schema as data of an Avro schema, which may be an older or newer one than its own. */
+/**
+ * Compiles a function that encodes values of a Connect schema with an Avro schema, which may be an older or newer
+ * version.
+ */
 export function avroWriter(type: AvroType, schema: ConnectSchema | null): WriteAvro {
   if (schema === null || isAnything(type)) return writeAnything
   if (type.kind === 'null') return writeNull
@@ -43,7 +46,7 @@ function optionalWriter(branches: readonly AvroType[], schema: ConnectSchema): W
   if (valueAt < 0) throw new DataError(`the Avro schema has no branch for data of the type ${schema.type}`)
   const write = requiredWriter(branches[valueAt]!, schema)
   return (value, output) => {
-    // As in Java, null takes the default of its schema, if there is one.
+    // As in Java, null is replaced with the schema's default, if there is one.
     const given = value ?? schema.default ?? null
     if (given === null && nullAt < 0) throw new DataError(`null is not a valid ${schema.type}`)
     output.long(given === null ? nullAt : valueAt)
@@ -51,7 +54,7 @@ function optionalWriter(branches: readonly AvroType[], schema: ConnectSchema): W
   }
 }
 
-/** Connect has a struct for these, in which the field of one branch is set. */
+/** Writes a union, which Connect represents as a struct in which one branch's field is set. */
 function unionWriter(branches: readonly AvroType[], schema: ConnectSchema): WriteAvro {
   const writers = branches.map((branch) => {
     const name = branch.kind === 'null' ? '' : branchName(branch, branches)
@@ -144,7 +147,7 @@ function writeBytes(type: AvroType, bytes: Buffer, output: AvroOutput): void {
   else throw new DataError(`${bytes.length} bytes do not fit into the type ${type.name}, which has ${type.size}`)
 }
 
-/** A decimal in a `fixed` fills all of its bytes. */
+/** Sign-extends a decimal to the size of an Avro `fixed`. */
 function signExtended(bytes: Buffer, type: AvroType): Buffer {
   if (type.kind !== 'fixed' || bytes.length >= type.size) return bytes
   return Buffer.concat([Buffer.alloc(type.size - bytes.length, bytes[0]! < 0x80 ? 0 : 0xff), bytes])
@@ -173,7 +176,7 @@ function mapWriter(values: AvroType, schema: ConnectSchema): WriteAvro {
   }
 }
 
-/** Avro's own maps have texts as keys. */
+/** Writes a map as an array of entry records, because Avro maps allow only string keys. */
 function entriesWriter(entry: RecordType, schema: ConnectSchema): WriteAvro {
   const [key, item] = entry.fields
   if (!isMapEntry(entry) || key === undefined || item === undefined) {

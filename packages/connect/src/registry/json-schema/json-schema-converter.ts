@@ -29,7 +29,7 @@ const settings = {
   'generalized.sum.type.support': unsupported(false),
 } as const satisfies ConfigDef
 
-/** Data in JSON, with their JSON Schemas in a Schema Registry. */
+/** Converts data to and from JSON, with the JSON Schemas stored in a Schema Registry. */
 export const jsonSchemaConverter: ConverterPlugin = {
   className: 'io.confluent.connect.json.JsonSchemaConverter',
   config: settings,
@@ -71,7 +71,7 @@ class JsonSchemaMapping implements SchemaMapping {
     const schema = connectSchemaOfJson(parse(text.schema), text.version, {
       references: new Map(references.map((reference) => [reference.name, parse(reference.text)])),
       hasOptionalProperties: this.#hasOptionalProperties,
-      // A reader of its own, because a struct that contains itself has no fields yet while its defaults are read.
+      // Use a separate reader, because a recursive struct has no fields yet while its defaults are being read.
       readDefault: (part, node) => new JsonValueReader(options).readerOf(part)(node),
     })
     const read = this.#reader.readerOf(schema)

@@ -1,5 +1,5 @@
-/** The names by which Confluent's converter keeps in JSON Schemas what only Connect knows. */
+/** The names under which Confluent's converter stores Connect-specific information in JSON Schemas. */
 export const NAMESPACE = 'io.confluent.connect.json'
 export const ENUM = `${NAMESPACE}.Enum`
-/** A struct of which one field has a value. */
+/** The name of a struct that represents a `oneOf`. Only one of its fields is set. */
 export const ONE_OF = `${NAMESPACE}.OneOf`

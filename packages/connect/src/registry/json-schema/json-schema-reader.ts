@@ -16,7 +16,7 @@ import { ENUM, ONE_OF } from './json-schema-names.ts'
 type JsonObject = { readonly [name: string]: JsonNode }
 
 export interface JsonSchemaOptions {
-  /** What the schema refers to, by the names that it has for them. */
+  /** The referenced schemas, keyed by reference name. */
   readonly references: ReadonlyMap<string, JsonNode>
   /** Whether properties that are not `required` may be missing. */
   readonly hasOptionalProperties: boolean
@@ -24,15 +24,17 @@ export interface JsonSchemaOptions {
 }
 
 interface Place {
-  /** The document in which a `$ref` without an address looks. */
+  /** The document against which a fragment-only `$ref` is resolved. */
   readonly document: JsonNode
   readonly optional?: boolean
   readonly version?: number | undefined
-  /** The references since the last struct. Only a struct can contain itself in Connect. */
+  /**
+   * The references followed since the enclosing struct, for cycle detection. In Connect only a struct can be recursive.
+   */
   readonly around: readonly JsonNode[]
 }
 
-/** Connect's schema for data of a JSON Schema; null for data that may be anything. */
+/** Converts a JSON Schema to a Connect schema. Returns null if the JSON Schema allows any type. */
 export function connectSchemaOfJson(
   document: JsonNode,
   version: number | undefined,
@@ -43,7 +45,7 @@ export function connectSchemaOfJson(
 
 class JsonSchemaReader {
   readonly #options: JsonSchemaOptions
-  /** By the `properties` of their object. */
+  /** The fields of converted structs, keyed by the `properties` node of the JSON Schema object. */
   readonly #structs = new Map<unknown, Field[]>()
 
   constructor(options: JsonSchemaOptions) {
@@ -131,21 +133,24 @@ class JsonSchemaReader {
       })
   }
 
-  /** A type that may be null, or a struct with a field for each type, of which one has a value. */
+  /**
+   * Converts a union to an optional type if it has one non-null member, and otherwise to a struct with one field per
+   * member.
+   */
   #oneOf(types: readonly JsonNode[], place: Place): ConnectSchema | null {
     const others = types.filter((type) => !isNull(type))
     if (others.length === 1)
       return this.read(others[0]!, { ...place, optional: others.length < types.length || place.optional === true })
     const fields = others.map((type, index) => {
       const schema = this.read(type, { document: place.document, around: place.around, optional: true })
-      if (schema === null) throw new DataError('one of several types in the JSON Schema may be anything')
+      if (schema === null) throw new DataError('a member of a union in the JSON Schema has no type')
       return { name: `${ONE_OF}.field.${index}`, schema }
     })
     const isOptional = others.length < types.length || place.optional === true
     return structOf(fields, { name: ONE_OF, ...(isOptional && { optional: true }) })
   }
 
-  /** The part that has a type; the others only narrow it. */
+  /** Converts an `allOf` using its one member that has a type. The other members only add constraints. */
   #allOf(node: JsonObject, parts: readonly JsonNode[], place: Place): ConnectSchema | null {
     const typed = parts.filter((part) => isObject(part) && ('type' in part || 'enum' in part || '$ref' in part))
     if (typed.length === 1) return this.read(typed[0]!, place)

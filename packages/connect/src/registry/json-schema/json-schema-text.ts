@@ -7,12 +7,15 @@ type WriteDefault = (schema: ConnectSchema) => string
 
 interface Writing {
   readonly writeDefault: WriteDefault
-  /** The names under `definitions` of the structs that contain themselves. */
+  /** The name under `definitions` of each recursive struct. */
   readonly names: ReadonlyMap<readonly Field[], string>
   readonly root: ConnectSchema
 }
 
-/** The JSON Schema for one of Connect's. `writeDefault` writes a default as the data have it. Anything fits a value without a schema. */
+/**
+ * Converts a Connect schema to a JSON Schema, or to `{}` for schemaless data. `writeDefault` serializes a default value
+ * in the same way as the data.
+ */
 export function jsonSchemaText(schema: ConnectSchema | null, writeDefault: WriteDefault): string {
   if (schema === null) return '{}'
   const names = new Map([...recursiveStructs(schema)].map((fields, index) => [fields, `struct${index}`]))

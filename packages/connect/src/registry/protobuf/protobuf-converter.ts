@@ -16,20 +16,20 @@ const settings = {
     type: 'BOOLEAN',
     default: false,
     importance: 'MEDIUM',
-    doc: 'Whether the names of structs that were read have their package.',
+    doc: 'Whether the names of deserialized structs include the Protobuf package.',
   },
   'optional.for.nullables': {
     type: 'BOOLEAN',
     default: false,
     importance: 'MEDIUM',
-    doc: 'Whether fields that may be null have the word "optional", which tells null from 0 and from an empty text.',
+    doc: 'Whether nullable fields are declared "optional", which distinguishes null from 0 and from an empty string.',
   },
   'wrapper.for.nullables': unsupported(false),
   'scrub.invalid.names': scrubSetting,
   'generalized.sum.type.support': unsupported(false),
 } as const satisfies ConfigDef
 
-/** Structs in Protobuf, with their schemas in a Schema Registry. */
+/** Converts structs to and from Protobuf, with the schemas stored in a Schema Registry. */
 export const protobufConverter: ConverterPlugin = {
   className: 'io.confluent.connect.protobuf.ProtobufConverter',
   config: settings,
@@ -61,7 +61,7 @@ class ProtobufMapping implements SchemaMapping {
 
   async writer(text: SchemaText, schema: ConnectSchema | null, registry: RegistryClient) {
     if (schema === null) throw new DataError('only structs can be written in Protobuf, and not values without a schema')
-    // Protobuf-ES is loaded with the first record.
+    // Protobuf-ES is loaded lazily, for the first record.
     const [types, { writeMessage }] = await Promise.all([protobufTypes(), import('./protobuf-value.ts')])
     const file = await types.compileProtobuf(text, registry)
     const message =

@@ -1,9 +1,9 @@
-/** The names by which Confluent's converter keeps in Connect's schemas what only Protobuf knows. */
+/** The names under which Confluent's converter stores Protobuf-specific information in Connect schemas. */
 export const NAMESPACE = 'io.confluent.connect.protobuf'
 export const ENUM = `${NAMESPACE}.Enum`
-/** A struct for the fields of a oneof, of which one has a value. */
+/** The name prefix of a struct that represents a oneof. Only one of its fields is set. */
 export const UNION = `${NAMESPACE}.Union.`
-/** The number of a field. */
+/** The schema parameter that holds a Protobuf field number. */
 export const TAG = `${NAMESPACE}.Tag`
 export const PRECISION = 'connect.decimal.precision'
 export const MAP_ENTRY = 'Entry'

@@ -12,13 +12,13 @@ import { type ConnectSchema, type Field, schemas, structOf } from '../../values/
 import { ENUM, MAP_ENTRY, PRECISION, TAG, UNION } from './protobuf-names.ts'
 
 export interface ProtobufSchemaOptions {
-  /** Whether the names of structs have their package. */
+  /** Whether struct names include the Protobuf package. */
   readonly hasFullNames: boolean
-  /** Whether only fields with the word `optional` may be null. */
+  /** Whether only scalar fields declared `optional` are nullable. */
   readonly keepsNull: boolean
 }
 
-/** Connect's schema for a message. */
+/** Converts a Protobuf message type to a Connect schema. */
 export function connectSchemaOfMessage(
   message: DescMessage,
   version: number | undefined,
@@ -32,7 +32,7 @@ export function unionName({ name, parent }: DescOneof): string {
   return `${name}_${parent.oneofs.findIndex((oneof) => oneof.name === name)}`
 }
 
-/** A message for an entry of a map whose keys Protobuf does not allow in its own maps. */
+/** Whether a message represents a map entry. Such messages allow key types that Protobuf maps do not. */
 export function isMapEntry({ name, fields }: DescMessage): boolean {
   return name.endsWith(MAP_ENTRY) && fields.length === 2 && fields[0]!.name === 'key' && fields[1]!.name === 'value'
 }
@@ -136,7 +136,7 @@ function typeOfScalar(scalar: ScalarType): ConnectSchema['type'] {
   }
 }
 
-/** What `confluent.field_meta` says of a field. */
+/** Returns the parameters in a field's `confluent.field_meta` option. */
 function parametersOf(field: DescField): Readonly<Record<string, string>> {
   const meta = field.parent.file.dependencies.find(({ name }) => name === 'confluent/meta')
   const extension = meta?.extensions.find(({ typeName }) => typeName === 'confluent.field_meta')

@@ -28,10 +28,10 @@ const logicalTypes: Readonly<Record<LogicalType, { readonly type: string; readon
   timestamp: { type: 'google.protobuf.Timestamp', file: 'google/protobuf/timestamp.proto' },
 }
 
-/** A name as Protobuf allows it. */
+/** Matches a valid Protobuf identifier. */
 const validName = /^[A-Za-z_]\w*$/
 
-/** The .proto file that Confluent's converter registers for a struct. */
+/** Generates the .proto file that Confluent's converter registers for a struct schema. */
 export function protobufText(schema: ConnectSchema | null, keepsNull: boolean, rename = keepName): string {
   if (schema?.type !== 'struct') {
     throw new DataError(`only structs can be written in Protobuf, and not ${schema?.type ?? 'values without a schema'}`)
@@ -47,9 +47,9 @@ class ProtobufText {
   readonly #keepsNull: boolean
   readonly #rename: Rename
   readonly #imports = new Set<string>()
-  /** The scopes in which messages are defined, such as `Order.Person`. */
+  /** The qualified names of the messages defined so far, such as `Order.Person`. */
   readonly #messages = new Set<string>()
-  /** The names of the messages that are being written, by their fields. */
+  /** The names of the messages currently being written, keyed by their fields, to detect recursion. */
   readonly #open = new Map<readonly Field[], string>()
   #defaultCount = 1
 
@@ -134,12 +134,12 @@ class ProtobufText {
       const entry = camelCase(name) + MAP_ENTRY
       return { type: entry, definition: this.#message(entry, fields, scope) }
     }
-    // A message and a field beside it cannot have the same name.
+    // A nested message and a field in the same scope cannot have the same name.
     const type = name === fieldName ? `${name}Message` : name
     return { type, definition: this.#once(type, scope, () => this.#message(type, schema.fields ?? [], scope)) }
   }
 
-  /** What is defined here or further out is known by its name. */
+  /** Returns a type's definition, or an empty string if this scope or an enclosing scope already defines it. */
   #once(name: string, scope: string, define: () => string): string {
     for (let around = scope; around !== ''; around = around.slice(0, Math.max(around.lastIndexOf('.'), 0))) {
       if (this.#messages.has(`${around}.${name}`)) return ''

@@ -32,7 +32,7 @@ const order = schemas.struct(
   { name: 'shop.Order' },
 )
 
-it('has one .proto file for all that a struct holds', () => {
+it('generates one .proto file for a struct and its nested types', () => {
   const small = schemas.struct(
     { id: schemas.int8(), by: order.fields![8]!.schema, to: order.fields![9]!.schema },
     { name: 'a.B' },
@@ -61,7 +61,7 @@ message B {
 `)
 })
 
-it('keeps values of every kind', () => {
+it('round-trips values of every type', () => {
   const value = {
     id: -(2n ** 63n),
     small: -5,
@@ -77,13 +77,13 @@ it('keeps values of every kind', () => {
   expect(throughBytes(order, value)).toEqual(value)
 })
 
-it('reads null as 0 where a field has no word for it', () => {
+it('reads null as 0 if a field is not declared optional', () => {
   const schema = schemas.struct({ a: schemas.int32({ optional: true }), b: schemas.string({ optional: true }) })
   expect(throughBytes(schema, { a: null, b: '' })).toEqual({ a: 0, b: '' })
   expect(throughBytes(schema, { a: null, b: '' }, true)).toEqual({ a: null, b: '' })
 })
 
-it('reads and writes oneofs, enums and maps of others', () => {
+it('reads and writes oneofs, enums and maps from other producers', () => {
   const message = messageOf(`syntax = "proto3";
     message Event {
       enum Kind { NEW = 0; OLD = 3; }
@@ -101,7 +101,7 @@ it('reads and writes oneofs, enums and maps of others', () => {
     ['sizes', 'map', 'sizes'],
     ['ids', 'array', undefined],
   ])
-  // What was read is written with the same numbers of fields.
+  // A schema that was read is written back with the same field numbers.
   const copy = messageOf(protobufText(schema, false))
   expect(writeMessage(copy, schema)(value)).toEqual(writeMessage(message, schema)(value))
 })
@@ -110,7 +110,7 @@ it.each([
   ['a value that is no struct', schemas.string(), 'only structs'],
   ['a list of lists', schemas.struct({ a: schemas.array(schemas.array(schemas.string())) }), 'list of lists'],
   ['a name with a dash', schemas.struct({ 'a-b': schemas.string() }), 'not a valid name in Protobuf'],
-])('refuses %s', (_name, schema, message) => {
+])('rejects %s', (_name, schema, message) => {
   expect(() => protobufText(schema, false)).toThrow(message)
 })
 

@@ -27,7 +27,7 @@ import { scrubbedForProtobuf } from '../scrubbed-name.ts'
 import { UNION } from './protobuf-names.ts'
 import { isMapEntry, unionName } from './protobuf-schema.ts'
 
-/** What Protobuf-ES has for a value. */
+/** A value in the representation that Protobuf-ES uses. */
 type Content = unknown
 type Fields = Readonly<Record<string, Content>>
 
@@ -130,11 +130,11 @@ function singleWriter(field: DescField, schema: ConnectSchema, refuse: (value: C
       return (value) => bytesOf(value) ?? refuse(value)
     case 'int64': {
       const check = numberCheck('int64')!
-      // A 32-bit number without a sign is an int64 to Connect.
+      // Connect represents an unsigned 32-bit integer as an int64.
       const has64Bits = field.scalar !== ScalarType.UINT32 && field.scalar !== ScalarType.FIXED32
       return (value) => {
         const number = check(value) ?? refuse(value)
-        // As in Java, an unsigned value from 2^63 on is a negative int64.
+        // As in Java, an unsigned value of 2^63 or more is a negative int64.
         if (isUnsigned64(field.scalar)) return BigInt.asUintN(64, BigInt(number))
         return has64Bits ? BigInt(number) : Number(number)
       }
@@ -146,7 +146,7 @@ function singleWriter(field: DescField, schema: ConnectSchema, refuse: (value: C
   }
 }
 
-/** Protobuf-ES expects wrappers and `Struct` in forms of their own. */
+/** Protobuf-ES has special representations for wrapper types and `google.protobuf.Struct`. */
 function structWriter(field: DescField, message: DescMessage, schema: ConnectSchema): Write {
   const write = structWriters.compile(message, schema, () => messageWriter(message, schema))
   if (isUnwrapped(field)) return (value) => (create(message, write(value) as Fields) as unknown as Fields).value
@@ -243,7 +243,7 @@ function fieldReader(field: DescField, schema: ConnectSchema): Read {
   return (content) => (content as readonly Content[]).map(read)
 }
 
-/** Protobuf-ES has the keys of maps as texts. */
+/** Parses a map key. Protobuf-ES represents all map keys as strings. */
 function keyOf(text: string, { type }: ConnectSchema): ConnectValue {
   return type === 'boolean' ? text === 'true' : int64(BigInt.asIntN(64, BigInt(text)))
 }

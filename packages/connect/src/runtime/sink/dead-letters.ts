@@ -9,10 +9,10 @@ import type { Failure } from '../tolerance.ts'
 
 const REPLICAS = 'errors.deadletterqueue.topic.replication.factor'
 
-/** Writes a record that failed to the dead letter queue. */
+/** Writes a failed record to the dead letter queue. */
 export type WriteDeadLetter = (failure: Failure<ConsumedRecord>) => Promise<void>
 
-/** Creates the queue's topic if needed; `undefined` where the sink has no queue. */
+/** Opens the dead letter queue, creating its topic if needed. Returns undefined if the sink has none. */
 export async function openDeadLetters(scope: TaskScope): Promise<WriteDeadLetter | undefined> {
   const { spec, clients, counters } = scope
   const config = parseConfig(sinkSettings, spec.connector)

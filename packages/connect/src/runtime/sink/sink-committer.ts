@@ -4,7 +4,7 @@ import type { TaskScope } from '../task-scope.ts'
 import { within } from '../waiting.ts'
 import { nameOf, type SinkPartition, type SinkPartitions } from './sink-partitions.ts'
 
-/** Has a sink task flush, and commits what it has flushed. */
+/** Flushes a sink task and commits the flushed offsets. */
 export class SinkCommitter {
   readonly #scope: TaskScope
   readonly #partitions: SinkPartitions
@@ -14,7 +14,10 @@ export class SinkCommitter {
     this.#partitions = partitions
   }
 
-  /** Returns the partitions whose offsets may be committed. After an error, all records since the last flush are put again. */
+  /**
+   * Returns the partitions whose offsets may be committed. If the flush fails, all records since the last flush are
+   * redelivered.
+   */
   async flush(task: SinkTask, partitions: readonly SinkPartition[]): Promise<SinkPartition[]> {
     const { counters, logger } = this.#scope
     const offsets = partitions.map((state) => ({ ...nameOf(state), offset: state.taken }))
@@ -33,7 +36,7 @@ export class SinkCommitter {
     }
   }
 
-  /** It never rejects: the next commit covers the same records. */
+  /** Commits flushed offsets. It never rejects, because the next commit covers the same records. */
   async commit(consumer: Consumer, flushed: readonly SinkPartition[]): Promise<void> {
     const { clock, config, counters, logger } = this.#scope
     const changed = flushed.filter((state) => state.flushed !== state.committed)
@@ -60,7 +63,7 @@ export class SinkCommitter {
       this.#scope.logger.warn({ ...safe }, 'ignored an offset that the task has not been given')
       return undefined
     }
-    // A task that asks for records again has not written them.
+    // If the task has requested a seek backwards, the records from that offset on do not count as flushed.
     state.flushed = Math.min(safe.offset, state.seekTo ?? Infinity)
     return state
   }

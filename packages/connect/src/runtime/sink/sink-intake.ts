@@ -7,7 +7,7 @@ import { openDeadLetters, type WriteDeadLetter } from './dead-letters.ts'
 
 const PUT: Stage = { name: 'TASK_PUT', className: 'org.apache.kafka.connect.sink.SinkTask' }
 
-/** Converts the records of a sink, and takes those that fail: in a converter, in a transform, or in the task (KIP-610). */
+/** Converts a sink's records and handles those that fail in a converter, a transform or the task (KIP-610). */
 export class SinkIntake {
   readonly #scope: TaskScope
   readonly #pipeline: Pipeline
@@ -48,12 +48,17 @@ export class SinkIntake {
     return records.filter((record) => record !== null)
   }
 
-  /** The task need not wait for the promise: the next commit does. */
+  /**
+   * Reports a record that the task could not write. The task need not await the promise, because the next commit does.
+   */
   report(record: SinkRecord, error: Error): Promise<void> {
     return this.#track(this.#report(record, error))
   }
 
-  /** Waits for all reports. False means that a record is neither written nor tolerated, so no offset may be committed. */
+  /**
+   * Waits for all error reports. Returns false if a record was neither written nor tolerated, in which case no offset
+   * may be committed.
+   */
   async settle(): Promise<boolean> {
     while (this.#pending.size > 0) await Promise.all(this.#pending)
     return !this.#hasUnhandledRecord
@@ -65,7 +70,7 @@ export class SinkIntake {
     await this.#lastDeadLetter
   }
 
-  /** For a record that the task has made itself, such as a changed copy. */
+  /** Serializes a record whose original bytes are unknown, such as a copy that the task modified. */
   async #rebuild(record: SinkRecord): Promise<ConsumedRecord> {
     const bytes =
       this.#writeDeadLetter === undefined

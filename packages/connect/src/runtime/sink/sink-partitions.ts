@@ -2,17 +2,17 @@ import type { ConsumedRecord } from '@ottla/client'
 import type { PartitionOffset, TopicPartition } from '../../define/connector.ts'
 import { ConnectError } from '../../errors.ts'
 
-/** How far a sink task has come in one partition. Each offset is that of the next record. */
+/** A sink task's progress in one partition. Each offset is that of the next record. */
 export interface SinkPartition extends TopicPartition {
-  /** Converted, and waiting for a `put` that succeeds. */
+  /** The offset up to which records have been consumed and converted. */
   read: number
-  /** Accepted by `put`. */
+  /** The offset up to which `put` has accepted records. */
   taken: number
-  /** Flushed by the task. Reading resumes here after a flush that fails. */
+  /** The offset up to which the task has flushed. Consumption resumes here after a failed flush. */
   flushed: number
-  /** Stored in the consumer group. */
+  /** The offset committed to the consumer group. */
   committed: number | undefined
-  /** Where reading is to resume, until the consumer has been told. */
+  /** A requested seek that has not been applied to the consumer yet. */
   seekTo: number | undefined
   isPaused: boolean
 }
@@ -45,7 +45,7 @@ export class SinkPartitions {
     this.#topics.get(topic)?.delete(partition)
   }
 
-  /** Notes records as read. It leaves out those whose partition was lost or moved while they were on their way. */
+  /** Marks records as read. Drops records whose partition was lost or has a pending seek. */
   admit(records: readonly ConsumedRecord[]): ConsumedRecord[] {
     return records.filter((record) => {
       const state = this.find(record)

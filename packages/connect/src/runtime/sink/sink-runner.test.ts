@@ -7,7 +7,7 @@ import { type SimulatedConnect, simulateConnect } from '../../testing/simulated-
 
 const input = { topic: 'in', partition: 0 }
 
-/** Runs a sink over the records a, b and c for four seconds. `puts` has the values of each put with records. */
+/** Runs a sink over the records a, b and c for four seconds. `puts` holds the values of each non-empty put. */
 async function run(
   { client, start, world }: SimulatedConnect,
   script: (context: SinkContext, puts: string[]) => Partial<SinkTask>,
@@ -35,7 +35,7 @@ async function run(
   return { herder, puts, committed, state: () => herder.status('s')?.tasks[0]?.state }
 }
 
-test("a retriable put gets the same records after the task's timeout, and commits nothing meanwhile", () =>
+test("redelivers the same records after a retriable error and the task's timeout, and commits nothing meanwhile", () =>
   simulateConnect(async (simulated) => {
     const { puts, committed } = await run(simulated, (context, seen) => ({
       put: () => {
@@ -49,7 +49,7 @@ test("a retriable put gets the same records after the task's timeout, and commit
     await simulated.eventually(async () => expect([puts, await committed()]).toEqual([['abc', 'abc', 'd'], 4]))
   }))
 
-test('records are put again after a flush that fails', () =>
+test('redelivers records after a failed flush', () =>
   simulateConnect(async (simulated) => {
     const { puts, committed } = await run(simulated, (_context, seen) => ({
       flush: () => (seen.length === 1 ? Promise.reject(new Error('lost')) : undefined),
@@ -60,7 +60,7 @@ test('records are put again after a flush that fails', () =>
 test.each([
   [2, 2],
   [9, 0],
-])('a task seeks when it opens; if preCommit says %i, %i is committed', (offset, expected) =>
+])('a task seeks in open; if preCommit returns %i, %i is committed', (offset, expected) =>
   simulateConnect(async (simulated) => {
     const { puts, committed } = await run(simulated, ({ seek }) => ({
       open: () => seek([{ ...input, offset: 1 }]),
@@ -70,7 +70,7 @@ test.each([
   }),
 )
 
-test('no records are put while the task or the user pauses', () =>
+test('delivers no records while the task or the user has paused', () =>
   simulateConnect(async (simulated) => {
     let resume = () => {}
     const { herder, puts } = await run(simulated, (context) => {
@@ -106,7 +106,7 @@ test.each([
   }),
 )
 
-test('a sink that hangs in put is replaced by a restart', () =>
+test('a restart replaces a sink that hangs in put', () =>
   simulateConnect(async (simulated) => {
     const { herder, puts, committed } = await run(simulated, (_context, seen) => ({
       put: () => (seen.length === 1 ? new Promise(() => {}) : undefined),
@@ -116,7 +116,7 @@ test('a sink that hangs in put is replaced by a restart', () =>
     expect([puts, await committed()]).toEqual([['abc', 'abc'], 3])
   }))
 
-test('a sink outlasts a long outage of the broker', () =>
+test('a sink survives a long broker outage', () =>
   simulateConnect(async (simulated) => {
     const { broker, world, client, eventually } = simulated
     const { puts, committed } = await run(simulated, () => ({}))

@@ -15,17 +15,20 @@ import { nameOf, type SinkPartition, SinkPartitions } from './sink-partitions.ts
 
 /** An idle task gets an empty `put` this often. */
 const POLL_MS = 500
-/** The wait before a `put` is retried doubles between these bounds, unless the task sets its own. */
+/** The bounds of the exponential backoff between `put` retries, unless the task sets its own timeout. */
 const RETRY_MIN_MS = 100
 const RETRY_MAX_MS = 10_000
 
-/** Runs a sink task. Rebalances arrive beside the loop of polls; a lane makes sure that the task gets one call at a time. */
+/**
+ * Runs a sink task. Rebalance callbacks run concurrently with the poll loop, so a mutex ensures that the task gets one
+ * call at a time.
+ */
 export class SinkRunner {
   readonly #scope: TaskScope
   readonly #intake: SinkIntake
   readonly #partitions = new SinkPartitions()
   readonly #committer: SinkCommitter
-  readonly #lane = new Lane()
+  readonly #mutex = new Lane()
   #task!: SinkTask
   #consumer!: Consumer
   /** Records that `put` has not accepted yet. */
@@ -49,11 +52,11 @@ export class SinkRunner {
     scope.host.started()
     while (!scope.signal.aborted) {
       const consumed = await this.#poll()
-      await this.#inTurn(() => this.#deliver(consumed))
+      await this.#runExclusive(() => this.#deliver(consumed))
       await nextTurn(scope.clock)
     }
     await scope.attempt('close', () =>
-      this.#lane.runExclusive(() => this.#close(this.#partitions.all, { isLost: scope.isClosed })),
+      this.#mutex.runExclusive(() => this.#close(this.#partitions.all, { isLost: scope.isClosed })),
     )
     await scope.attempt('stop', () => scope.call('stop', () => this.#task.stop?.()))
   }
@@ -100,23 +103,26 @@ export class SinkRunner {
     }
   }
 
-  /** A task that stops keeps its partitions until its last commit is through, or until it is cut off. */
+  /**
+   * Handles a rebalance callback. A stopping task keeps its partitions until its last commit completes or it is
+   * cancelled.
+   */
   async #rebalance(work: () => Promise<void>): Promise<void> {
     const scope = this.#scope
-    await this.#inTurn(work)
+    await this.#runExclusive(work)
     await scope.changes.until(() => !scope.signal.aborted || scope.isClosed)
   }
 
-  /** Once the task stops, only `run` calls it. */
-  async #inTurn(work: () => Promise<void>): Promise<void> {
+  /** Runs work under the mutex. Once the task is stopping, the work is skipped and only `run` calls the task. */
+  async #runExclusive(work: () => Promise<void>): Promise<void> {
     const scope = this.#scope
     if (scope.signal.aborted) return
-    await this.#lane.runExclusive(async () => {
+    await this.#mutex.runExclusive(async () => {
       if (!scope.signal.aborted) await work().catch((error: unknown) => scope.fail(error))
     })
   }
 
-  /** The consumer is polled even while nothing is read, so that it stays in its group. */
+  /** Polls the consumer, even while all partitions are paused, so that it stays in its group. */
   async #poll(): Promise<ConsumedRecord[]> {
     const { clock, logger, signal, isPaused } = this.#scope
     const retryAtMs = isPaused ? undefined : this.#retry?.atMs
@@ -205,7 +211,7 @@ export class SinkRunner {
     }
   }
 
-  /** Another task may already read a lost partition, so nothing is committed for it. */
+  /** Closes partitions. Nothing is committed for a lost partition, because another task may already be reading it. */
   async #close(partitions: readonly TopicPartition[], { isLost }: { readonly isLost: boolean }): Promise<void> {
     const closing = partitions.flatMap((partition) => this.#partitions.find(partition) ?? [])
     if (closing.length === 0) return
@@ -237,7 +243,10 @@ export class SinkRunner {
     if (!isAllPaused) this.#consumer.resume(readable.filter(({ isPaused }) => !isPaused))
   }
 
-  /** The consumer drops a lost partition before the task has closed it. */
+  /**
+   * Returns the open partitions that are still assigned. The consumer drops a lost partition before the task has closed
+   * it.
+   */
   #readable(): SinkPartition[] {
     return this.#consumer.assigned.flatMap((partition) => this.#partitions.find(partition) ?? [])
   }

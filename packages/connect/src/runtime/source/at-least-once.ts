@@ -7,7 +7,10 @@ import { pause, within } from '../waiting.ts'
 import { BatchSender } from './batch-sender.ts'
 import { commitRecords, type Delivery, lastOffsets, type SourceBatch } from './delivery.ts'
 
-/** Stores an offset only when the brokers have its record and all records before it. */
+/**
+ * At-least-once delivery: an offset is stored only after the brokers have acknowledged its record and all earlier
+ * records.
+ */
 export class AtLeastOnce implements Delivery {
   readonly #scope: TaskScope
   readonly #sender: BatchSender
@@ -46,12 +49,12 @@ export class AtLeastOnce implements Delivery {
     await this.#flush()
   }
 
-  /** Beside the polls, because a poll may wait for a long time. */
+  /** Flushes offsets periodically. It runs concurrently with polling, because a poll may block for a long time. */
   async #flushRegularly(): Promise<void> {
     const { clock, config, signal } = this.#scope
     while (!signal.aborted) {
       await pause(clock, Math.max(1, config['offset.flush.interval.ms']), signal)
-      // At a stop this saves what is acknowledged, even if the task's poll never returns.
+      // On stop, this stores the acknowledged offsets even if the task's poll never returns.
       if (!signal.aborted || this.#acknowledged.size > 0) await this.#flush()
     }
   }

@@ -14,18 +14,20 @@ import { topicCreation } from './topic-creation.ts'
 interface Run {
   readonly topic: string
   readonly records: EncodedRecord[]
-  /** Where each of them stands in its batch. */
+  /** The index of each record in its batch. */
   readonly indexes: number[]
 }
 
-/** A source is not polled while this much is unacknowledged. */
+/** A source is not polled while this many bytes are unacknowledged. */
 const IN_FLIGHT_BYTES_MAX = 4 * 1024 * 1024
-/** More than the framing of a record in a batch of its own, or of one header. */
+/** An upper bound for the framing overhead of a record in its own batch, or of one header. */
 const OVERHEAD_BYTES = 128
 const REQUEST_BYTES_DEFAULT = 1_048_576
 const PRODUCE: Stage = { name: 'KAFKA_PRODUCE', className: 'org.apache.kafka.connect.runtime.WorkerSourceTask' }
 
-/** Hands batches to a producer without waiting for each, and reports them in order once the brokers have them. */
+/**
+ * Sends batches to a producer without awaiting each one, and reports them in order once the brokers acknowledge them.
+ */
 export class BatchSender {
   readonly #scope: TaskScope
   readonly #producer: Producer
@@ -34,10 +36,13 @@ export class BatchSender {
   readonly #knownTopics = new Set<string>()
   readonly #requestBytesMax: number
   #inFlightBytes = 0
-  /** Stays rejected after a failure, so that no later batch is reported and no offset passes a lost record. */
+  /**
+   * The chain of batch reports. It stays rejected after a failure, so that no later batch is reported and no offset
+   * advances past a lost record.
+   */
   #reported: Promise<void> = Promise.resolve()
 
-  /** With a tolerance, it skips the records that the producer or the broker refuses. */
+  /** With `tolerance`, records that the producer or the broker rejects can be skipped. */
   constructor(scope: TaskScope, producer: Producer, tolerance?: Tolerance<SourceRecord>) {
     const { connector } = scope.spec
     this.#scope = scope
@@ -83,7 +88,7 @@ export class BatchSender {
       const recordBytes = record ? sizeOf(record) : OVERHEAD_BYTES
       sizeBytes += recordBytes
       if (!record) continue
-      // The producer rejects a whole call for one record that is too large, so such a record goes alone.
+      // One oversized record fails a whole producer call, so send such a record separately.
       const isLarge = recordBytes > this.#requestBytesMax
       let run = isLarge ? undefined : open.get(record.topic)
       if (run === undefined) {
@@ -134,14 +139,18 @@ export class BatchSender {
       if (error instanceof PartialSendError) return error.outcomes
       this.#toleranceFor(topic, error)
       if (records.length === 1) return [{ partition: -1, error }]
-      // The error does not say which record caused it. Sending each alone may repeat some, but skips only the bad ones.
+      // The error does not identify the record. Sending each one separately may duplicate some, but skips only the bad
+      // ones.
       const outcomes: RecordOutcome[] = []
       for (const record of records) outcomes.push(...(await this.#outcomesOf(topic, [record])))
       return outcomes
     }
   }
 
-  /** Throws unless the error may be tolerated. An outage or a closed producer is never the record's fault. */
+  /**
+   * Throws unless the error can be tolerated. An outage or a closed producer is never tolerated, because the record is
+   * not at fault.
+   */
   #toleranceFor(topic: string, error: unknown): Tolerance<SourceRecord> {
     if (this.#tolerance?.isTolerant && recoveryOf(error) === 'abortable') return this.#tolerance
     throw new ConnectError(`a record could not be written to ${topic}: ${messageOf(error)}`, { cause: error })

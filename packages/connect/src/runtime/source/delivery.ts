@@ -4,27 +4,30 @@ import { partitionId } from '../../storage/offset-table.ts'
 import type { EncodedRecord } from '../pipeline.ts'
 import type { TaskScope } from '../task-scope.ts'
 
-/** The result of one poll. The lists have the same length. */
+/** The result of one poll. The three arrays have the same length. */
 export interface SourceBatch {
   readonly polled: readonly SourceRecordInput[]
   readonly records: readonly SourceRecord[]
-  /** Null where a record was dropped or skipped. */
+  /** The serialized records, with null for each record that was dropped or skipped. */
   readonly encoded: readonly (EncodedRecord | null)[]
 }
 
-/** Brings the records of a source to their topics, and stores their offsets: at least once, or exactly once. */
+/** Writes a source's records to their topics and stores their offsets, either at least once or exactly once. */
 export interface Delivery {
   readonly transaction?: TransactionContext | undefined
   begin(task: SourceTask): void
   /** Resolves when there is room for the next batch. It is also called with empty batches. */
   send(batch: SourceBatch): Promise<void>
-  /** The task pauses. */
+  /** Called when the task is paused. */
   idle(): Promise<void>
-  /** The task stops, or has failed. */
+  /** Called when the task stops or has failed. */
   end(): Promise<void>
 }
 
-/** The last offset of each source partition. As in Kafka, a record that is not sent does not move it. */
+/**
+ * Returns the last offset of each source partition in a batch. As in Kafka, a record that is not sent does not advance
+ * the offset.
+ */
 export function lastOffsets({ records, encoded }: SourceBatch): Map<string, PlaceOffset> {
   const offsets = new Map<string, PlaceOffset>()
   let previous: SourcePosition | undefined
@@ -33,7 +36,7 @@ export function lastOffsets({ records, encoded }: SourceBatch): Map<string, Plac
     if (partition === null || partition === previous || encoded[index] === null) continue
     previous = partition
     const id = partitionId(partition)
-    // Copied, because a task may reuse its objects while these records are still unacknowledged.
+    // Copy the objects, because a task may reuse them while these records are still unacknowledged.
     if (!offsets.has(id)) offsets.set(id, { partition: { ...partition }, offset: offset && { ...offset } })
   }
   return offsets
@@ -41,7 +44,7 @@ export function lastOffsets({ records, encoded }: SourceBatch): Map<string, Plac
 
 export interface WrittenBatch {
   readonly records: readonly SourceRecord[]
-  /** By the index of the record; nothing where it is not in its topic. */
+  /** The metadata of each record by index, or undefined if the record was not written. */
   readonly places: readonly (RecordMetadata | undefined)[]
 }
 

@@ -28,14 +28,14 @@ export class ExactlyOnce implements Delivery {
   #afterBatch: Outcome | undefined
   #task!: SourceTask
   #open = emptyTransaction()
-  /** A step has failed, so the open transaction may lack records and must never be committed. */
+  /** Set after a step fails. The open transaction may then be missing records, so it must never be committed. */
   #isBroken = false
 
-  /** Fences the last run of this task. Its offsets are final only after that. */
+  /** Opens the delivery and fences the task's previous incarnation. Stored offsets are final only after that. */
   static async open(scope: TaskScope): Promise<ExactlyOnce> {
     const delivery = new ExactlyOnce(scope)
     await delivery.#producer.begin()
-    // A task that stalled before `begin` has missed its own fencing, and would write beside its successors.
+    // A task that stalled before `begin` has missed being fenced, and would write concurrently with its successors.
     await scope.host.checkCurrent()
     return delivery
   }
@@ -83,12 +83,18 @@ export class ExactlyOnce implements Delivery {
     if (this.#boundary !== 'connector') await this.#step(() => this.#finish('commit'))
   }
 
-  /** What is not committed here is aborted when the producer closes. */
+  /**
+   * Commits the open transaction if the task has not failed. Anything left uncommitted is aborted when the producer
+   * closes.
+   */
   async end(): Promise<void> {
     if (this.#scope.failure === undefined) await this.idle()
   }
 
-  /** Also with the boundary `poll`: an idle task still expects its `commit` calls. */
+  /**
+   * Commits periodically. This also runs with `transaction.boundary=poll`, because an idle task still expects `commit`
+   * calls.
+   */
   async #commitRegularly(): Promise<void> {
     const { clock, signal } = this.#scope
     while (!signal.aborted) {

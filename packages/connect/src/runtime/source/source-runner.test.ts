@@ -62,14 +62,14 @@ async function run(
 
 const withLarge = once(record(1), record(2, { value: 'x'.repeat(2_000_000) }), record(3))
 
-test('no offset is stored past a record that could not be written', () =>
+test('stores no offset past a record that could not be written', () =>
   simulateConnect(async (simulated) => {
     const { task, offset } = await run(simulated, withLarge)
     expect(task()).toMatchObject({ state: 'FAILED', trace: expect.stringContaining('max.request.size') })
     expect(await offset()).toBeUndefined()
   }))
 
-test('a tolerant source skips that record alone', () =>
+test('a tolerant source skips only the record that could not be written', () =>
   simulateConnect(async (simulated) => {
     const { acknowledged, offset, metric } = await run(simulated, withLarge, { 'errors.tolerance': 'all' })
     expect([await simulated.values('out'), acknowledged, await offset()]).toEqual([['1', '3'], [0, null, 1], 3])
@@ -91,7 +91,7 @@ test.each([
   }),
 )
 
-test('a source is held back while the broker is down, and loses nothing even if it is tolerant', () =>
+test('a source gets backpressure while the broker is down, and loses nothing even if it is tolerant', () =>
   simulateConnect(async (simulated) => {
     const { broker, world, eventually } = simulated
     let polled = 0
@@ -107,7 +107,7 @@ test('a source is held back while the broker is down, and loses nothing even if 
     expect(await simulated.read('out')).toHaveLength(16)
   }))
 
-test('topics are created by their groups, and tracked', () =>
+test('creates topics with the settings of their creation groups, and tracks them', () =>
   simulateConnect(async (simulated) => {
     const names = ['big-a', 'big-not', 'other']
     const rules = {
@@ -126,7 +126,7 @@ test('topics are created by their groups, and tracked', () =>
     expect(herder.parts.statuses.topicsOf('s')).toEqual(names)
   }))
 
-test('a task commits and aborts its own transactions, and the offsets of aborted records count', () =>
+test('a task commits and aborts its own transactions, and the offsets of aborted records are stored', () =>
   simulateConnect(async (simulated) => {
     const poll: Poll = (count, { transaction }) => {
       const records = count > 3 ? [] : [record(2 * count - 1), record(2 * count)]
@@ -140,7 +140,7 @@ test('a task commits and aborts its own transactions, and the offsets of aborted
     expect([await simulated.values('out'), acknowledged, await offset()]).toEqual([['1'], [0, null, null, null], 4])
   }))
 
-test('a task that hangs is named and can be restarted, and what it returns later is dropped', () =>
+test('reports a hung task, restarts it on request, and drops what it returns later', () =>
   simulateConnect(async (simulated) => {
     const poll: Poll = (count) =>
       count === 1 ? simulated.world.sleep(15_000).then(() => [record(1)]) : count === 2 ? [record(2)] : []

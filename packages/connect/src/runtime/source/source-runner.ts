@@ -11,7 +11,7 @@ import { AtLeastOnce } from './at-least-once.ts'
 import type { Delivery } from './delivery.ts'
 import { ExactlyOnce } from './exactly-once.ts'
 
-/** Polls that bring nothing follow each other at an interval that doubles between these bounds. */
+/** The bounds of the exponential backoff between empty polls. */
 const IDLE_MIN_MS = 10
 const IDLE_MAX_MS = 250
 

@@ -5,9 +5,12 @@ import { listOf, withPrefix } from '../../config/properties.ts'
 import { JavaPattern } from '../../java-formats.ts'
 import { required } from '../../settings/setting.ts'
 
-const count = required('INT', 'The partitions or replicas of a new topic.', { check: positiveOrDefault })
+const count = required('INT', 'The partition count or replication factor of a new topic.', { check: positiveOrDefault })
 
-/** How a source creates each topic (KIP-158); `undefined` where it leaves that to the broker. Throws a ConfigError. */
+/**
+ * Returns a function that computes the settings of a source's new topics (KIP-158), or undefined if the broker creates
+ * them. Throws a ConfigError for invalid settings.
+ */
 export function topicCreation(connector: Properties): ((name: string) => TopicToCreate) | undefined {
   const { groups: groupNames, ...rules } = withPrefix(connector, 'topic.creation.')
   const names = listOf(groupNames).filter((name) => name !== 'default')

@@ -152,7 +152,7 @@ test.each(mistakes)('%s finds: %s', async (scenario, problem, start, more) => {
   expect((await check(start, scenario, more)).problems).toEqual([expect.stringContaining(problem)])
 })
 
-test('a timer that outlives its task is found, and one that is cleared is not', async () => {
+test('reports a timer that outlives its task, but not one that is cleared', async () => {
   const timers: NodeJS.Timeout[] = []
   const withTimer = (isCleared: boolean) => (store: Store) => {
     const timer = setInterval(() => {}, 60_000)
@@ -165,7 +165,7 @@ test('a timer that outlives its task is found, and one that is cleared is not', 
   expect((await check(withTimer(true), 'crash')).problems).toEqual([])
 })
 
-test('a sink may refuse tombstones on purpose', async () => {
+test('a sink may reject tombstones deliberately', async () => {
   const report = await check((store) => ({
     put: (records) =>
       records.some(({ value }) => value === null) ? fail(new DataError('no deletes')) : store.write(records),

@@ -34,7 +34,7 @@ const scenarios = {
   },
 
   async redelivery(trial: SinkTrial) {
-    const { topic, task } = await underWay(trial)
+    const { topic, task } = await startWithRecords(trial)
     topic.append()
     await task.put()
     task.rewind()
@@ -42,7 +42,7 @@ const scenarios = {
   },
 
   async retry(trial: SinkTrial) {
-    const { topic, task } = await underWay(trial)
+    const { topic, task } = await startWithRecords(trial)
     topic.append()
     await trial.duringOutage(async () => {
       await task.put().catch((error: unknown) => {
@@ -56,21 +56,21 @@ const scenarios = {
   },
 
   async tombstones(trial: SinkTrial) {
-    const { topic, task } = await underWay(trial)
+    const { topic, task } = await startWithRecords(trial)
     topic.appendTombstone()
     await finish(task, topic).catch(allowRefusal)
   },
 
   async 'schema change'(trial: SinkTrial) {
-    const { topic, task } = await underWay(trial)
-    // One put has records of the old schema, then the new, then the old again.
+    const { topic, task } = await startWithRecords(trial)
+    // A single put contains records with the old schema, then the new one, then the old one again.
     topic.append()
     topic.append({ isChanged: true })
     await finish(task, topic).catch(allowRefusal)
   },
 
   async crash(trial: SinkTrial) {
-    const { topic, task } = await underWay(trial)
+    const { topic, task } = await startWithRecords(trial)
     topic.append()
     await task.put()
     await task.cutOff()
@@ -78,14 +78,32 @@ const scenarios = {
   },
 }
 
+/** The name of a scenario that `checkSink` runs. */
 export type SinkScenario = 'settings' | keyof typeof scenarios
 
 /**
- * Runs a sink through what a worker may do to it, and reports what it does wrong. It needs no broker.
+ * Tests a sink connector against the situations that a worker can put it in (rebalances, redelivery, outages,
+ * tombstones, schema changes and crashes), and reports its mistakes. It needs no broker.
  *
- *     const { problems } = await checkSink(mySink, {
- *       prepare: () => ({ properties: { table: newTable() }, written: () => idsInTable() }),
- *     })
+ * @example
+ * ```ts
+ * import type { SinkPlugin } from '@ottla/connect'
+ * import { checkSink } from '@ottla/connect/testing'
+ * import { expect, test } from 'vitest'
+ *
+ * declare const mySink: SinkPlugin
+ * declare function createTable(): Promise<{ name: string; ids(): Promise<number[]> }>
+ *
+ * test('the sink loses no records', async () => {
+ *   const { problems } = await checkSink(mySink, {
+ *     prepare: async () => {
+ *       const table = await createTable()
+ *       return { properties: { table: table.name }, written: () => table.ids() }
+ *     },
+ *   })
+ *   expect(problems).toEqual([])
+ * })
+ * ```
  */
 export function checkSink(plugin: SinkPlugin, options: CheckOptions<SinkSystem, SinkScenario>): Promise<CheckReport> {
   return runScenarios(plugin, scenarios, options)
@@ -97,8 +115,8 @@ async function opened(trial: SinkTrial, topic: SinkTopic): Promise<SinkDriver> {
   return task
 }
 
-/** A task that has written and committed some records. */
-async function underWay(trial: SinkTrial) {
+/** Starts a task and has it write and commit some records. */
+async function startWithRecords(trial: SinkTrial) {
   const topic = new SinkTopic(trial)
   const task = await opened(trial, topic)
   topic.append()
@@ -112,7 +130,9 @@ async function finish(task: SinkDriver, topic: SinkTopic): Promise<void> {
   await task.stop()
 }
 
-/** A sink may refuse such records on purpose. Any other error is an oversight. */
+/**
+ * Skips the scenario if the sink rejected the records deliberately, with a ConnectError. Any other error is a problem.
+ */
 function allowRefusal(error: unknown): never {
   const cause = causeOf(error)
   if (cause instanceof ConnectError) throw new NotApplicable(`the sink refuses them: ${cause.message}`)

@@ -27,7 +27,7 @@ const ALL: readonly SourceScenario[] = [
   'crash',
 ]
 
-/** A source that reads a log of changes, and is correct but for the given flaws. */
+/** Checks a source that reads a change log and is correct except for the given flaws. */
 function check(
   { change, outageError = new RetriableError('down'), hasTwinTasks, timeoutMs }: Flaws,
   only?: SourceScenario,
@@ -103,7 +103,7 @@ const mistakes: readonly [SourceScenario, string, Flaws][] = [
   ['start and stop', 'the value of a record cannot be converted', { change: () => ({ valueSchema: schemas.int32() }) }],
   [
     'start and stop',
-    'sourceOffset has to be an object of texts',
+    'sourceOffset has to be an object of strings',
     { change: () => ({ sourceOffset: { at: new Date(0) } }) },
   ],
   ['restart', 'all items were read again', { change: () => ({ sourcePartition: null, sourceOffset: null }) }],
@@ -126,7 +126,7 @@ test.each(mistakes)('%s finds: %s', async (scenario, problem, flaws) => {
   expect((await check(flaws, scenario)).problems).toEqual([expect.stringContaining(problem)])
 })
 
-test('a poll that ignores the stop is found', async () => {
+test('reports a poll that ignores the stop signal', async () => {
   const plugin = defineSource({
     name: 'test.Stuck',
     version: '1',

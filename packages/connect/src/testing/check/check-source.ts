@@ -5,13 +5,13 @@ import { causeOf, idsText, NotApplicable, Problem, repeatedIn } from './trial.ts
 
 const scenarios = {
   async 'start and stop'(trial: SourceTrial) {
-    const source = await underWay(trial)
+    const source = await startWithRecords(trial)
     await finish(source, 'the task has to find items that are added while it runs')
     refuseRepeats(source, 'without any failure')
   },
 
   async restart(trial: SourceTrial) {
-    const source = await underWay(trial)
+    const source = await startWithRecords(trial)
     await source.stop()
     const before = new Set(source.delivered)
     await source.start()
@@ -24,7 +24,7 @@ const scenarios = {
   },
 
   async rebalance(trial: SourceTrial) {
-    const source = await underWay(trial, 3)
+    const source = await startWithRecords(trial, 3)
     refuseRepeats(source, 'with several tasks, which have to split the work')
     for (const tasksMax of [1, 2]) {
       await source.stop()
@@ -37,9 +37,9 @@ const scenarios = {
   },
 
   async retry(trial: SourceTrial) {
-    const source = await underWay(trial)
+    const source = await startWithRecords(trial)
     await trial.duringOutage(async () => {
-      // A poll that was under way may have missed the outage.
+      // Wait for two polls, because one that was already in flight may have missed the outage.
       const enough = source.pollCount + 2
       await source
         .becomes(() => source.pollCount >= enough, trial.timeoutMs / 4)
@@ -55,7 +55,7 @@ const scenarios = {
 
   async tombstones(trial: SourceTrial) {
     if (trial.system.remove === undefined) throw new NotApplicable('the system has no remove function')
-    const source = await underWay(trial)
+    const source = await startWithRecords(trial)
     await trial.system.remove(1)
     if (!(await source.becomes(() => source.tombstoneCount > 0)))
       throw new Problem('no record with a null value followed the deletion of an item')
@@ -64,7 +64,7 @@ const scenarios = {
 
   async 'schema change'(trial: SourceTrial) {
     if (trial.system.changeSchema === undefined) throw new NotApplicable('the system has no changeSchema function')
-    const source = await underWay(trial)
+    const source = await startWithRecords(trial)
     await trial.system.changeSchema()
     await finish(source)
   },
@@ -86,14 +86,36 @@ const scenarios = {
   },
 }
 
+/** The name of a scenario that `checkSource` runs. */
 export type SourceScenario = 'settings' | keyof typeof scenarios
 
 /**
- * Runs a source through what a worker may do to it, and reports what it does wrong. It needs no broker.
+ * Tests a source connector against the situations that a worker can put it in (restarts, rebalances, outages,
+ * deletions, schema changes and crashes), and reports its mistakes. It needs no broker.
  *
- *     const { problems } = await checkSource(mySource, {
- *       prepare: () => ({ properties: { table: newTable() }, add: (ids) => insert(ids), idOf: ({ key }) => Number(key) }),
- *     })
+ * @example
+ * ```ts
+ * import type { SourcePlugin } from '@ottla/connect'
+ * import { checkSource } from '@ottla/connect/testing'
+ * import { expect, test } from 'vitest'
+ *
+ * declare const mySource: SourcePlugin
+ * declare function createTable(): Promise<{ name: string; insert(ids: readonly number[]): Promise<void> }>
+ *
+ * test('the source loses no rows', async () => {
+ *   const { problems } = await checkSource(mySource, {
+ *     prepare: async () => {
+ *       const table = await createTable()
+ *       return {
+ *         properties: { table: table.name },
+ *         add: (ids) => table.insert(ids),
+ *         idOf: ({ key }) => Number(key),
+ *       }
+ *     },
+ *   })
+ *   expect(problems).toEqual([])
+ * })
+ * ```
  */
 export function checkSource(
   plugin: SourcePlugin,
@@ -102,8 +124,8 @@ export function checkSource(
   return runScenarios(plugin, scenarios, options)
 }
 
-/** Tasks that have delivered the first items. */
-async function underWay(trial: SourceTrial, tasksMax = 1): Promise<SourceDriver> {
+/** Starts the tasks and waits until they have delivered the first items. */
+async function startWithRecords(trial: SourceTrial, tasksMax = 1): Promise<SourceDriver> {
   const source = new SourceDriver(trial)
   await source.add()
   await source.start(tasksMax)
@@ -117,7 +139,7 @@ async function finish(source: SourceDriver, hint?: string): Promise<void> {
   await source.stop()
 }
 
-/** A source that claims exactly-once support is held to it. */
+/** Whether duplicates count as problems. They always do for a source that claims exactly-once support. */
 function isExactlyOnce(trial: SourceTrial): boolean {
   return trial.isExactlyOnce || trial.plugin.supportsExactlyOnce?.(trial.properties) === true
 }

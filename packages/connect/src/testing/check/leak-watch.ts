@@ -13,7 +13,7 @@ const kinds: Readonly<Record<string, string>> = {
   PROCESSWRAP: 'a child process',
 }
 
-/** Notes the timers and sockets that a connector's code opens, and no others of the process. */
+/** Tracks the timers, sockets and other handles that a connector's code opens, ignoring the rest of the process. */
 export class LeakWatch {
   readonly #inside = new AsyncLocalStorage<true>()
   readonly #open = new Map<number, { readonly kind: string; readonly handle: Handle }>()
@@ -29,12 +29,12 @@ export class LeakWatch {
     return this.#inside.run(true, work)
   }
 
-  /** What would keep a process alive. Idle connections of a shared pool do not. */
+  /** The kinds of open handles that would keep the process alive. Idle connections in a shared pool do not count. */
   get leaks(): string[] {
     return [...new Set([...this.#open.values()].filter(({ handle }) => handle.hasRef?.()).map(({ kind }) => kind))]
   }
 
-  /** What has leaked no longer keeps the test run from ending. */
+  /** Stops tracking, and unrefs leaked handles so that they do not keep the test process alive. */
   close(): void {
     for (const { handle } of this.#open.values()) if (handle.hasRef?.()) handle.unref?.()
     this.#hook.disable()

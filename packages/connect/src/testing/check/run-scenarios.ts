@@ -5,17 +5,21 @@ import type { ConnectorPlugin } from '../../runtime/plugins.ts'
 import { LeakWatch } from './leak-watch.ts'
 import { NotApplicable, type OutsideSystem, Problem, Trial } from './trial.ts'
 
+/** Options for `checkSource` and `checkSink`. */
 export interface CheckOptions<System, Scenario extends string> {
-  /** Makes a new, empty system for one scenario. */
+  /** Creates a new, empty external system for one scenario. */
   prepare(): System | Promise<System>
-  /** With `exactly-once`, a repeated record is a problem too. */
+  /**
+   * The delivery guarantee to check. With `exactly-once`, a duplicate record is a problem too. Defaults to
+   * `at-least-once`.
+   */
   readonly delivery?: 'at-least-once' | 'exactly-once'
   readonly skip?: readonly Scenario[]
-  /** How long a call or the arrival of a record may take. The default is 10 seconds. */
+  /** The time limit for a connector call or for a record to arrive. Defaults to 10,000 ms. */
   readonly timeoutMs?: number
 }
 
-/** Each line begins with the name of its scenario. */
+/** The result of `checkSource` or `checkSink`. Each entry begins with the name of its scenario. */
 export interface CheckReport {
   readonly problems: readonly string[]
   /** The scenarios that did not run, with the reason. */
@@ -26,7 +30,10 @@ type Run<Plugin extends ConnectorPlugin, System extends OutsideSystem> = (trial:
 
 const TIMEOUT_MS = 10_000
 
-/** An error of the caller's own functions is thrown, and not blamed on the connector. */
+/**
+ * Runs the scenarios and collects their problems. An error from the caller's own callbacks is thrown instead of being
+ * blamed on the connector.
+ */
 export async function runScenarios<Plugin extends ConnectorPlugin, System extends OutsideSystem>(
   plugin: Plugin,
   scenarios: Readonly<Record<string, Run<Plugin, System>>>,
@@ -68,7 +75,7 @@ async function runOne<Plugin extends ConnectorPlugin, System extends OutsideSyst
         `${watch.leaks.join(' and ')} stayed open after stop, so each restart of the task leaks one more`,
       )
   } finally {
-    // Tasks still run only after a failure, and that failure is the one to report.
+    // Tasks are still running only after a failure, so ignore errors from stopping them and report that failure.
     await Promise.allSettled([...trial.running].map((end) => end()))
     watch.close()
     await system.close?.()

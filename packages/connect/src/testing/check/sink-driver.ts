@@ -6,12 +6,13 @@ import type { SinkRecord } from '../../record.ts'
 import { schemas } from '../../values/schema.ts'
 import { causeOf, idsText, type OutsideSystem, Problem, repeatedIn, type Trial } from './trial.ts'
 
+/** The external system that a sink under test writes to. */
 export interface SinkSystem extends OutsideSystem {
-  /** The ids of the records that the system holds durably, each as often as it holds it. */
+  /** Returns the IDs of the records that the system has stored durably, including duplicates. */
   written(): readonly number[] | Promise<readonly number[]>
   /**
-   * The key and value for an id, where the sink cannot take the default: the id as a text key, and a struct `{ id, name }`.
-   * After the schema change, that struct also has an optional `note`.
+   * Builds the key and value for an ID, if the sink cannot accept the default: the ID as a string key, and a struct `{
+   * id, name }`. After the schema change, the default struct also has an optional `note`.
    */
   record?(
     id: number,
@@ -22,7 +23,7 @@ export interface SinkSystem extends OutsideSystem {
 export type SinkTrial = Trial<SinkPlugin, SinkSystem>
 
 interface Entry {
-  /** `undefined` where the system need not hold the record. */
+  /** The record's ID, or undefined if the system is not required to store the record. */
   id: number | undefined
   readonly record: SinkRecord
 }
@@ -37,7 +38,7 @@ const changedSchema = schemas.struct(
   { name: 'check.Item', version: 2 },
 )
 
-/** A topic with two partitions, and the offsets that the sink's group has committed. */
+/** A fake topic with two partitions, and the offsets that the sink's group has committed. */
 export class SinkTopic {
   readonly name: string
   readonly logs: readonly Entry[][] = PARTITIONS.map(() => [])
@@ -74,7 +75,7 @@ export class SinkTopic {
     this.#add(0, undefined, { ...first.record, valueSchema: null, value: null })
   }
 
-  /** A committed record is never put again, so the system must hold it from that moment on. */
+  /** Checks that the system has stored every committed record, because a committed record is never delivered again. */
   async verify(): Promise<void> {
     const written = await this.#trial.system.written()
     const ids = this.logs.flatMap((log, partition) =>
@@ -113,7 +114,7 @@ export class SinkTopic {
   }
 }
 
-/** Calls one sink task in the order in which a worker does. */
+/** Calls one sink task's methods in the same order as a worker does. */
 export class SinkDriver {
   readonly #trial: SinkTrial
   readonly #topic: SinkTopic
@@ -123,7 +124,7 @@ export class SinkDriver {
   readonly #seeks = new Map<number, number>()
   readonly #paused = new Set<number>()
   #task!: SinkTask
-  /** What `put` has refused with a RetriableError. */
+  /** The batch for which `put` threw a RetriableError. */
   #retried: { readonly records: SinkRecord[]; readonly ends: ReadonlyMap<number, number> } | undefined
 
   static async start(trial: SinkTrial, topic: SinkTopic, { taskId = 0, tasksMax = 1 } = {}): Promise<SinkDriver> {
@@ -146,7 +147,7 @@ export class SinkDriver {
     await this.#trial.call('open', () => this.#task.open?.(this.#named(partitions)))
   }
 
-  /** Puts all that is unread, which may be nothing. */
+  /** Calls `put` with all unread records, which may be none. */
   async put(): Promise<void> {
     const batch = this.#retried ?? this.#nextBatch()
     this.#retried = undefined
@@ -164,7 +165,7 @@ export class SinkDriver {
     await this.#topic.verify()
   }
 
-  /** For an outage, during which a flush may fail and the system cannot tell what it holds. */
+  /** Flushes during an outage, when the flush may fail and the system's contents cannot be checked. */
   async flushOrRewind(): Promise<void> {
     await this.#flush([...this.#positions.keys()]).catch((error: unknown) => {
       if (causeOf(error) === undefined) throw error
@@ -172,7 +173,7 @@ export class SinkDriver {
     })
   }
 
-  /** What a worker does after a flush that failed. */
+  /** Seeks back to the committed offsets, as a worker does after a failed flush. */
   rewind(): void {
     for (const partition of this.#positions.keys()) this.#seeks.set(partition, this.#topic.committed[partition]!)
     this.#retried = undefined
@@ -194,7 +195,7 @@ export class SinkDriver {
     throw new Problem(`records were not committed within ${this.#trial.timeoutMs} ms: ${reason}`)
   }
 
-  /** A partition that is lost gets no flush, because another task may have it already. */
+  /** Closes partitions. A lost partition is not flushed, because another task may already own it. */
   async close(partitions: number[], { isLost = false } = {}): Promise<void> {
     if (partitions.length === 0) return
     if (!isLost) await this.commit(partitions)
@@ -211,7 +212,10 @@ export class SinkDriver {
     await this.#topic.verify()
   }
 
-  /** Ends the task without a flush. Its `stop` is called, because nothing else would free its files and locks. */
+  /**
+   * Simulates a crash by ending the task without a flush. `stop` is still called, because nothing else would release
+   * its files and locks.
+   */
   readonly cutOff = async (): Promise<void> => {
     this.#trial.running.delete(this.cutOff)
     this.#stopping.abort()

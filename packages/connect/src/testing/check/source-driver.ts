@@ -12,14 +12,20 @@ import { partitionId } from '../../storage/offset-table.ts'
 import { isPlainObject } from '../../values/struct.ts'
 import { causeOf, idsText, type OutsideSystem, Problem, type Trial } from './trial.ts'
 
+/** The external system that a source under test reads from. */
 export interface SourceSystem extends OutsideSystem {
-  /** Adds one item for each id. The ids ascend from 1. */
+  /** Adds one item to the system for each ID. IDs ascend from 1. */
   add(ids: readonly number[]): unknown
-  /** The id of the item that a record stands for; `undefined` for any other record. */
+  /** Returns the ID of the item that a record represents, or undefined for any other record. */
   idOf(record: SourceRecord): number | undefined
-  /** Changes the shape of the items that are added from now on. Without it, the scenario `schema change` is skipped. */
+  /**
+   * Changes the schema of items that are added afterwards. Without this method, the `schema change` scenario is
+   * skipped.
+   */
   changeSchema?(): unknown
-  /** Deletes an item, for a source that reports deletions. Without it, the scenario `tombstones` is skipped. */
+  /**
+   * Deletes an item, for a source that reports deletions. Without this method, the `tombstones` scenario is skipped.
+   */
   remove?(id: number): unknown
 }
 
@@ -28,14 +34,14 @@ export type SourceTrial = Trial<SourcePlugin, SourceSystem>
 const ITEMS_PER_STEP = 6
 const POLL_GAP_MS = 5
 
-/** Polls the tasks of a source as a worker does, and stands in for its topics and its offset store. */
+/** Polls a source's tasks as a worker does, and fakes their topics and offset store. */
 export class SourceDriver {
-  /** The ids in the topics, with their repeats. */
+  /** The IDs of the delivered records, including duplicates. */
   readonly delivered: number[] = []
   tombstoneCount = 0
-  /** Polls that have returned, or thrown a RetriableError. */
+  /** The number of polls that have returned or thrown a RetriableError. */
   pollCount = 0
-  /** Records beyond this many are polled but never reach their topic. */
+  /** After this many records, further records are polled but never delivered. */
   acceptsUpTo = Infinity
   readonly #trial: SourceTrial
   readonly #offsets = new Map<string, string>()
@@ -62,14 +68,14 @@ export class SourceDriver {
     for (const [taskId, properties] of configs.entries()) await this.#startTask(properties, taskId)
   }
 
-  /** Whether the condition comes true in time. Throws what a task has done wrong meanwhile. */
+  /** Waits for a condition and returns whether it was met in time. Throws if a task fails in the meantime. */
   async becomes(holds: () => boolean, timeoutMs?: number): Promise<boolean> {
     const isTrue = await this.#trial.becomes(() => this.#failure !== undefined || holds(), timeoutMs)
     if (this.#failure !== undefined) throw this.#failure.error
     return isTrue
   }
 
-  /** Waits for all items. `hint` tells what usually makes them go missing in this scenario. */
+  /** Waits until all items are delivered. `hint` describes the usual cause of missing items in this scenario. */
   async drain(hint = ''): Promise<void> {
     const missing = () =>
       Array.from({ length: this.#lastId }, (_, index) => index + 1).filter((id) => !this.delivered.includes(id))
@@ -143,7 +149,7 @@ export class SourceDriver {
       throw new Problem('a record has a sourceOffset but no sourcePartition, so its offset is not stored')
     for (const [name, position] of Object.entries({ sourcePartition, sourceOffset })) {
       if (position !== null && !survivesJson(position))
-        throw new Problem(`${name} has to be an object of texts, numbers and booleans, because it is stored as JSON`)
+        throw new Problem(`${name} has to be an object of strings, numbers and booleans, because it is stored as JSON`)
     }
     for (const part of ['key', 'value'] as const) {
       try {

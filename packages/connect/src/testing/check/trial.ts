@@ -5,26 +5,29 @@ import { connectorContext, defaultPlatform } from '../../define/context.ts'
 import type { ConnectorPlugin } from '../../runtime/plugins.ts'
 import { messageOf } from '../../runtime/redaction.ts'
 
-/** What a check needs of the system that a connector talks to. Each scenario gets a new, empty one. */
+/** The external system that a connector under test talks to. Each scenario gets a new, empty one. */
 export interface OutsideSystem {
   /** The connector's settings. */
   readonly properties: Properties
-  /** Makes the system fail, and returns what repairs it. Without it, the scenario `retry` is skipped. */
+  /**
+   * Starts an outage of the system, and returns a function that ends it. Without this method, the `retry` scenario is
+   * skipped.
+   */
   outage?(): (() => unknown) | Promise<() => unknown>
   /** Cleans up after the scenario. */
   close?(): unknown
 }
 
-/** A mistake of the connector. */
+/** Thrown when the connector under test misbehaves. */
 export class Problem extends Error {}
 
-/** A scenario does not apply to this connector. */
+/** Thrown to skip a scenario that does not apply to the connector. */
 export class NotApplicable extends Error {}
 
 const LOOK_MS = 10
 const IDS_SHOWN = 8
 
-/** One scenario's run of a connector. It stands in for the worker, and limits the time of each call. */
+/** One scenario's run of a connector. It takes the worker's role and enforces a timeout on each call. */
 export class Trial<Plugin extends ConnectorPlugin = ConnectorPlugin, System extends OutsideSystem = OutsideSystem> {
   readonly plugin: Plugin
   readonly system: System
@@ -32,7 +35,7 @@ export class Trial<Plugin extends ConnectorPlugin = ConnectorPlugin, System exte
   readonly timeoutMs: number
   readonly isExactlyOnce: boolean
   readonly platform = defaultPlatform()
-  /** What ends the tasks that still run. */
+  /** Functions that stop the tasks that are still running. */
   readonly running = new Set<() => Promise<unknown>>()
   readonly #guard: <T>(work: () => T) => T
 
@@ -49,7 +52,7 @@ export class Trial<Plugin extends ConnectorPlugin = ConnectorPlugin, System exte
     this.#guard = options.guard
   }
 
-  /** Calls the connector. An error becomes a problem that has it as its cause. */
+  /** Calls into the connector. An error is wrapped in a Problem as its cause. */
   async call<T>(name: string, work: () => T | Promise<T>, { mayWait = false } = {}): Promise<T> {
     const result = this.#guard(async () => work()).catch((cause: unknown) => {
       throw cause instanceof Problem
@@ -76,7 +79,7 @@ export class Trial<Plugin extends ConnectorPlugin = ConnectorPlugin, System exte
     return { ...connectorContext({ properties, platform: this.platform, signal }), taskId }
   }
 
-  /** Whether the condition comes true in time. */
+  /** Polls a condition and returns whether it was met before the timeout. */
   async becomes(holds: () => boolean | Promise<boolean>, timeoutMs = this.timeoutMs): Promise<boolean> {
     const { clock } = this.platform
     for (const endMs = clock.monotonicMs() + timeoutMs; !(await holds()); await clock.sleep(LOOK_MS)) {
@@ -85,7 +88,10 @@ export class Trial<Plugin extends ConnectorPlugin = ConnectorPlugin, System exte
     return true
   }
 
-  /** Runs the work during an outage. The outage ends when the work does, or earlier if the connector waits for its end. */
+  /**
+   * Runs `work` during an outage. The outage ends when `work` does, or after a quarter of the timeout if the connector
+   * is waiting for it to end.
+   */
   async duringOutage(work: () => Promise<void>): Promise<void> {
     if (this.system.outage === undefined) throw new NotApplicable('the system has no outage function')
     const repair = await this.system.outage()
