@@ -32,7 +32,8 @@ const END_CHECK_MS = 5_000
  *
  * @example
  * ```ts
- * import { type Client, CompactedTopicReader, type ConsumedRecord } from '@ottla/client'
+ * import type { Client, ConsumedRecord } from '@ottla/client'
+ * import { CompactedTopicReader } from '@ottla/client/parts'
  *
  * declare const client: Client
  * declare function apply(record: ConsumedRecord): void

@@ -17,7 +17,7 @@ import { OffsetCommits } from './offset-commits.ts'
 export interface ConsumerRunOptions
   extends Pick<
     BatchRunnerOptions,
-    'retry' | 'clock' | 'random' | 'logger' | 'emitter' | 'events' | 'book' | 'controls' | 'rootLogger'
+    'retry' | 'clock' | 'random' | 'logger' | 'emitter' | 'events' | 'tracker' | 'controls' | 'rootLogger'
   > {
   readonly link: CoreLink
   readonly config: ConsumerConfig
