@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { understand } from './registry/candidate.ts'
+import { parseCandidate } from './registry/candidate.ts'
 import { RegistryState } from './registry/state.ts'
 import { type FetchSchema, RemoteSchemas } from './remote-schemas.ts'
 
@@ -13,11 +13,12 @@ function registryWith(documents: Readonly<Record<string, string>>) {
     return documents[address]
   }
   const remote = new RemoteSchemas(state, fetch)
-  const take = (text: string) => remote.with(() => understand(state, 'a', { schemaType: 'JSON', schema: text }).schema)
+  const take = (text: string) =>
+    remote.with(() => parseCandidate(state, 'a', { schemaType: 'JSON', schema: text }).schema)
   return { take, asked }
 }
 
-it('fetches what a schema refers to, and what that refers to, once', async () => {
+it('fetches direct and indirect remote references once', async () => {
   const { take, asked } = registryWith({
     'http://shop.test/a.json': '{"$ref":"b.json"}',
     'http://shop.test/b.json': '{"type":"string"}',
@@ -28,7 +29,7 @@ it('fetches what a schema refers to, and what that refers to, once', async () =>
   expect(asked).toEqual(['http://shop.test/a.json', 'http://shop.test/b.json'])
 })
 
-it('refuses a schema whose references are not to be had, and goes on with others', async () => {
+it('rejects a schema whose references cannot be fetched, and still accepts others', async () => {
   const { take } = registryWith({ 'http://shop.test/a.json': 'no JSON' })
   await expect(take(schema('http://shop.test/a.json'))).rejects.toThrow('http://shop.test/a.json, which it refers to,')
   await expect(take(schema('http://other.test/b.json'))).rejects.toThrow(
@@ -37,10 +38,10 @@ it('refuses a schema whose references are not to be had, and goes on with others
   await expect(take('{"type":"string"}')).resolves.toBe('{"type":"string"}')
 })
 
-it('does not follow schemas without end', async () => {
+it('limits the number of remote references that it follows', async () => {
   const state = new RegistryState()
   let count = 0
   const remote = new RemoteSchemas(state, async () => `{"$ref":"http://shop.test/${++count}"}`)
-  const run = () => understand(state, 'a', { schemaType: 'JSON', schema: schema('http://shop.test/0') })
+  const run = () => parseCandidate(state, 'a', { schemaType: 'JSON', schema: schema('http://shop.test/0') })
   await expect(remote.with(run)).rejects.toThrow('there is no schema "http://shop.test/20"')
 })

@@ -2,17 +2,17 @@ import { parseJson, UnknownSchemaError } from '@ottla/serdes/schemas'
 import { RegistryError } from './registry/registry-error.ts'
 import type { RegistryState } from './registry/state.ts'
 
-/** Resolves to the text at an address, or to nothing where the operator does not trust the host. */
+/** Fetches the schema at a URL. Resolves to undefined if the operator does not trust the host. */
 export type FetchSchema = (address: string) => Promise<string | undefined>
 
-/** A schema that leads to more than this is refused. */
+/** A schema that needs more fetches than this is rejected. */
 const FETCHES_MAX = 20
-/** All that was fetched stays in memory, and those who register schemas choose the addresses. */
+/** Limits the total size of fetched schemas, because they stay in memory and clients choose the URLs. */
 const CHARACTERS_MAX = 32 * 1024 * 1024
 
 /**
- * Schemas that others refer to by the address of another host. They are fetched once and kept as long as the registry runs, since
- * data of a schema may not come to mean something else.
+ * Fetches JSON Schemas that are referenced by URL. Each is fetched once and kept until the registry stops, so that the
+ * meaning of a registered schema cannot change.
  */
 export class RemoteSchemas {
   readonly #state: RegistryState
@@ -24,12 +24,15 @@ export class RemoteSchemas {
     this.#fetch = fetch
   }
 
-  /** Fetches what a schema needs. What else is wrong with it is for others to tell. */
+  /**
+   * Fetches the remote schemas that `run` needs. Errors are ignored, because the caller reports them when it parses the
+   * schema.
+   */
   async prepare(run: () => unknown): Promise<void> {
     await this.with(run).catch(() => undefined)
   }
 
-  /** Runs what needs schemas, again each time that one more is there. */
+  /** Calls `run`. Each time it fails on an unknown remote schema, fetches that schema and calls it again. */
   async with<T>(run: () => T | Promise<T>): Promise<T> {
     for (let count = 0; ; count++) {
       try {
@@ -37,14 +40,14 @@ export class RemoteSchemas {
       } catch (error) {
         const address = unknownAddress(error)
         if (address === undefined || this.#fetch === undefined || count === FETCHES_MAX) throw error
-        const text = await this.#bring(address, this.#fetch)
+        const text = await this.#fetchChecked(address, this.#fetch)
         if (text === undefined) throw error
         this.#state.remoteSchemas.set(address, text)
       }
     }
   }
 
-  async #bring(address: string, fetch: FetchSchema): Promise<string | undefined> {
+  async #fetchChecked(address: string, fetch: FetchSchema): Promise<string | undefined> {
     try {
       const text = await fetch(address)
       if (text === undefined) return undefined
@@ -52,7 +55,7 @@ export class RemoteSchemas {
       this.#size += text.length
       if (this.#size <= CHARACTERS_MAX) return text
     } catch (cause) {
-      const problem = `Invalid schema: ${address}, which it refers to, cannot be had: ${(cause as Error).message}`
+      const problem = `Invalid schema: ${address}, which it refers to, cannot be fetched: ${(cause as Error).message}`
       throw new RegistryError('invalidSchema', problem, { cause })
     }
     throw new RegistryError('tooLarge', 'The registry has fetched as many schemas as it keeps; use references instead')

@@ -12,11 +12,11 @@ import { TopicStore } from './topic-store.ts'
 
 export interface SchemaRegistryOptions {
   readonly client: Client
-  /** Where the schemas are. */
+  /** The topic that stores the schemas. */
   readonly topic: string
-  /** Where the keys are that data are encrypted with. */
+  /** The topic that stores the encryption keys. */
   readonly keysTopic: string
-  /** Brings schemas that others refer to by the address of another host. Without it, such references are refused. */
+  /** Fetches schemas that are referenced by URL. Without it, such references are rejected. */
   readonly fetchSchema?: FetchSchema
   readonly clock: Clock
   readonly logger: Logger
@@ -28,7 +28,7 @@ export interface MembershipOptions {
   readonly isEligible: boolean
 }
 
-/** The schemas and the keys of a registry, and its place among the nodes that share them. */
+/** One registry node: its schemas, its encryption keys and its membership in the group of nodes. */
 export class SchemaRegistry {
   readonly state = new RegistryState()
   readonly remoteSchemas: RemoteSchemas
@@ -38,7 +38,10 @@ export class SchemaRegistry {
   #keys: Promise<TopicStore<KeyState>> | undefined
   #leadership: Leadership | undefined
 
-  /** Resolves when all that is in the topic has been read. Changes need a `join` too. */
+  /**
+   * Opens the registry, and resolves when the schemas topic has been read to the end. Call `join` before making
+   * changes.
+   */
   static async open(options: SchemaRegistryOptions): Promise<SchemaRegistry> {
     const registry = new SchemaRegistry(options)
     registry.#schemas = await registry.#open(options.topic, registry.state, noop)
@@ -50,19 +53,19 @@ export class SchemaRegistry {
     this.remoteSchemas = new RemoteSchemas(this.state, options.fetchSchema)
   }
 
-  /** Takes part in the group of registries that share the topic, under the address at which the others reach this one. */
+  /** Joins the group of nodes that share the topic, advertising the address at which the others reach this node. */
   join(options: MembershipOptions): void {
     const { client, clock, logger } = this.#options
     this.groupId = options.groupId
     this.#leadership = new Leadership({ ...options, client, clock, logger })
   }
 
-  /** Of the cluster that holds the topic. */
+  /** The ID of the Kafka cluster that has the schemas topic. */
   get clusterId(): string | null {
     return this.#options.client.metadata.clusterId
   }
 
-  /** The node to which changes go; waits for the group to choose one. */
+  /** Returns the leader, to which writes go. Waits if an election is in progress. */
   async leader(withinMs: number): Promise<Leader> {
     if (this.#leadership === undefined) throw new RegistryError('noLeader', 'This registry is not ready to write yet')
     return this.#leadership.leader(withinMs)
@@ -72,7 +75,7 @@ export class SchemaRegistry {
     return this.#schemas.change(decide)
   }
 
-  /** Many installations encrypt nothing, so the topic of the keys is made and read when a client first asks for one. */
+  /** Returns the key store. Its topic is created and read on first use, because many deployments encrypt nothing. */
   async keys(): Promise<TopicStore<KeyState>> {
     this.#keys ??= this.#open(this.#options.keysTopic, new KeyState(), keysNoop)
     const opening = this.#keys
@@ -87,7 +90,7 @@ export class SchemaRegistry {
   }
 
   async close(): Promise<void> {
-    // The client that asked for the keys has heard why they cannot be read.
+    // Ignore a failure to open the keys topic. It was already reported to the client that asked for keys.
     const keys = await this.#keys?.catch(() => undefined)
     await Promise.all([this.#schemas?.finishChanges(), keys?.finishChanges()])
     await this.#leadership?.close()

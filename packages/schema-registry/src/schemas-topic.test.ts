@@ -18,7 +18,7 @@ afterAll(async () => {
   await kafka?.stop()
 })
 
-/** The client of a login that may read and write topics, and nothing else. */
+/** Returns a client whose principal may only read and write topics. */
 function withFewRights(): Client {
   const refuse = async () => [{ error: new KafkaError('TOPIC_AUTHORIZATION_FAILED') }]
   const { cluster, partitions } = client.admin
@@ -34,16 +34,16 @@ function withFewRights(): Client {
 const open = (topic: string, by = client) =>
   SchemasTopic.open({ ...kafka.platform, client: by, topic, apply: () => undefined })
 
-it('needs no right to make or to describe a topic that is there', async () => {
+it('needs no permission to create or describe the configs of an existing topic', async () => {
   await client.admin.createTopic({ name: 'there', partitions: 1, configs: { 'cleanup.policy': 'compact' } })
   const topic = await open('there', withFewRights())
   await topic.close()
   await expect(open('missing', withFewRights())).rejects.toThrow(
-    'There is no topic missing, and it cannot be made; give this login the right Create on it',
+    'There is no topic missing, and it cannot be created; grant this login the Create permission on it',
   )
 })
 
-it('refuses a topic that would lose schemas, or their order', async () => {
+it('rejects a topic that would lose schemas or their order', async () => {
   await client.admin.createTopic({ name: 'deleting', partitions: 1 })
   await client.admin.createTopic({ name: 'wide', partitions: 2, configs: { 'cleanup.policy': 'compact' } })
   await expect(open('deleting')).rejects.toThrow('has cleanup.policy=delete, which deletes schemas')

@@ -9,22 +9,22 @@ export interface SchemasTopicOptions {
   readonly client: Client
   readonly topic: string
   readonly logger: Logger
-  /** Hears of each record, in order, those that this registry has written among them. */
+  /** Called for each record in order, including those that this node wrote. */
   readonly apply: (record: TopicRecord, offset: number) => void
 }
 
 const READ_BACK_WITHIN_MS = 30_000
-const GO_ON = 'The registry still answers what it has read, and takes no changes. Restart it to begin anew'
+const DELETED_TOPIC_ADVICE = 'The registry still serves reads, but accepts no changes. Restart it to start again'
 
-/** The topic that holds the registry, read from its beginning on for as long as the registry runs. */
+/** Reads the registry's topic from the beginning, and follows it for as long as the registry runs. */
 export class SchemasTopic {
-  /** Absent where the brokers are too old to know topic ids. */
+  /** The topic ID, or undefined if the brokers are too old to support topic IDs. */
   readonly id: Uuid | undefined
   readonly #options: SchemasTopicOptions
   readonly #reader: CompactedTopicReader
   readonly #stopWatching: () => void
 
-  /** Makes the topic where there is none, and resolves when all that is in it has been read. */
+  /** Creates the topic if it does not exist, and resolves when it has been read to the end. */
   static async open(options: SchemasTopicOptions): Promise<SchemasTopic> {
     const topic = new SchemasTopic(options, await prepareTopic(options))
     try {
@@ -60,19 +60,26 @@ export class SchemasTopic {
     )
   }
 
-  /** Asks brokers whether the topic is still the one that the registry began with. */
+  /** Throws if the topic has been deleted or recreated since the registry started. */
   async throwIfDeleted(): Promise<void> {
     const { client, topic } = this.#options
     let id: Uuid | undefined
     try {
       ;({ id } = await client.topic(topic, { fresh: true }))
     } catch (cause) {
-      // Whatever else went wrong says nothing about the topic.
+      // Any other error does not show that the topic was deleted.
       if (!(cause instanceof KafkaError) || cause.errorName !== 'UNKNOWN_TOPIC_OR_PARTITION') return
-      throw new RegistryError('storeFailed', `The topic ${topic} was deleted under the registry. ${GO_ON}`, { cause })
+      throw new RegistryError(
+        'storeFailed',
+        `The topic ${topic} was deleted under the registry. ${DELETED_TOPIC_ADVICE}`,
+        { cause },
+      )
     }
     if (id === this.id) return
-    throw new RegistryError('storeFailed', `The topic ${topic} was deleted and made anew under the registry. ${GO_ON}`)
+    throw new RegistryError(
+      'storeFailed',
+      `The topic ${topic} was deleted and recreated under the registry. ${DELETED_TOPIC_ADVICE}`,
+    )
   }
 
   close(): Promise<void> {
@@ -82,7 +89,7 @@ export class SchemasTopic {
 
   #apply({ key, value, offset, timestampMs }: ConsumedRecord): void {
     const { client, apply } = this.#options
-    // The records of a new topic of the same name do not belong to the state that has been read.
+    // Ignore records from a recreated topic of the same name, because they do not belong to the current state.
     if (key === null || this.#isReplaced(client.metadata.snapshot)) return
     apply({ key: textOf(key), value: value === null ? null : textOf(value), timestampMs }, offset)
   }
@@ -96,20 +103,23 @@ export class SchemasTopic {
     const { topic, logger } = this.#options
     if (!this.#isReplaced(metadata) && !isNamed(metadata.errors.get(topic), 'UNKNOWN_TOPIC_OR_PARTITION')) return
     this.#stopWatching()
-    logger.error({ topic }, `The topic ${topic} was deleted under the registry. ${GO_ON}`)
+    logger.error({ topic }, `The topic ${topic} was deleted under the registry. ${DELETED_TOPIC_ADVICE}`)
   }
 }
 
-/** One partition, compacted: with any other clean-up schemas would be lost, and with more partitions their order. */
+/**
+ * Creates or checks the topic. It must be compacted, or schemas would be lost, and have one partition, or their order
+ * would be.
+ */
 async function prepareTopic(options: SchemasTopicOptions): Promise<Uuid | undefined> {
   const { client, topic } = options
   const find = () => client.retrying(() => client.topic(topic, { fresh: true }))
-  // A login that may use the topic need not have the right to make any.
+  // Look the topic up first, because a principal that may use it need not have permission to create topics.
   const known = await client.topic(topic, { fresh: true }).catch((error: unknown) => {
     if (isNamed(error, 'UNKNOWN_TOPIC_OR_PARTITION')) return undefined
     throw refusal(error, `The topic ${topic} cannot be read, for which this login needs Read and Write on it`)
   })
-  // A broker may hear of a new topic later than the controller that made it.
+  // `find` retries, because a broker may learn of a new topic later than the controller.
   if (known === undefined && (await createTopic(options))) return (await find()).id
   const { id, partitions } = known ?? (await find())
   if (partitions.length !== 1) {
@@ -119,22 +129,26 @@ async function prepareTopic(options: SchemasTopicOptions): Promise<Uuid | undefi
   return id
 }
 
-/** Whether the topic is made by this. Otherwise another registry was faster. */
+/** Creates the topic. Returns false if another node created it first. */
 async function createTopic({ client, topic }: SchemasTopicOptions): Promise<boolean> {
   const brokers = (await client.admin.cluster.describe()).brokers.length
   const wanted = { name: topic, partitions: 1, replicationFactor: Math.min(brokers, 3) }
   const [created] = await client.admin.topics.create([{ ...wanted, configs: { 'cleanup.policy': 'compact' } }])
   if (created?.error === undefined) return true
   if (isNamed(created.error, 'TOPIC_ALREADY_EXISTS')) return false
-  const advice = 'give this login the right Create on it, or make it with one partition and cleanup.policy=compact'
-  throw refusal(created.error, `There is no topic ${topic}, and it cannot be made; ${advice}`)
+  const advice =
+    'grant this login the Create permission on it, or create it with one partition and cleanup.policy=compact'
+  throw refusal(created.error, `There is no topic ${topic}, and it cannot be created; ${advice}`)
 }
 
 async function checkPolicy({ client, topic, logger }: SchemasTopicOptions): Promise<void> {
   const wanted = { names: ['cleanup.policy'] }
   const [described] = await client.admin.configs.describe([{ type: 'topic', name: topic }], wanted)
   if (described?.error !== undefined) {
-    logger.warn({ topic, error: described.error }, 'whether the topic is compacted cannot be seen with this login')
+    logger.warn(
+      { topic, error: described.error },
+      'could not check that the topic is compacted, because this login cannot describe its configs',
+    )
     return
   }
   const policy = described?.settings[0]?.value

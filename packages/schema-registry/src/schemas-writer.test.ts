@@ -25,14 +25,14 @@ async function writersOf(topic: string) {
 
 const record = (key: string) => ({ key, value: 'x' })
 
-it('writes nothing more for a leader that was paused while another one took over', async () => {
+it('fences a leader that was paused while another one took over', async () => {
   const [old, next] = await writersOf('paused')
   await old.begin({ isOwn: false })
   expect(await old.append([record('a'), record('b')])).toBe(1)
   await next.begin({ isOwn: false })
   expect(await next.append([record('c')])).toBe(2)
   await expect(old.append([record('late')])).rejects.toBeInstanceOf(ReplacedError)
-  // Nor can it make itself the writer again without having been chosen.
+  // The old leader cannot renew its epoch either.
   await expect(old.begin({ isOwn: true })).rejects.toBeInstanceOf(ReplacedError)
   expect(await next.append([record('d')])).toBe(3)
   const keys: string[] = []
@@ -42,7 +42,7 @@ it('writes nothing more for a leader that was paused while another one took over
   expect(keys).toEqual(['a', 'b', 'c', 'd'])
 })
 
-it('renews its own right to write', async () => {
+it('renews its own epoch', async () => {
   const [writer] = await writersOf('renewed')
   await writer.begin({ isOwn: false })
   await writer.append([record('a')])
@@ -50,7 +50,7 @@ it('renews its own right to write', async () => {
   expect(await writer.append([record('b')])).toBe(1)
 })
 
-it('says of a topic that is gone that it cannot be written', async () => {
+it('reports that a deleted topic cannot be written', async () => {
   const [writer] = await writersOf('gone')
   await writer.begin({ isOwn: false })
   await client.admin.topics.delete(['gone'])

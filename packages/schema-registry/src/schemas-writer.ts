@@ -9,26 +9,27 @@ import { RegistryError } from './registry/registry-error.ts'
 export interface SchemasWriterOptions {
   readonly client: Client
   readonly topic: string
-  /** Absent where the brokers are too old to know topic ids. */
+  /** The topic ID, or undefined if the brokers are too old to support topic IDs. */
   readonly topicId: Uuid | undefined
   readonly clock: Clock
 }
 
-/** Another registry writes to the topic now, and nothing of this change is in it. */
+/** Thrown when this writer has been fenced by another node. None of the change was written. */
 export class ReplacedError extends Error {}
 
 const WRITE_WITHIN_MS = 10_000
 const UNKNOWN_TOPIC_ATTEMPTS_MAX = 5
-/** Only tells brokers when to give up an open transaction, and there is never one. */
+/** InitProducerId requires a transaction timeout, but it has no effect because no transaction is ever opened. */
 const TRANSACTION_MS = 60_000
-/** From this version on a topic goes by its id. */
+/** The first Produce version that identifies topics by ID. */
 const BY_ID_FROM = 13
 const replaced: ReadonlySet<string> = new Set(['PRODUCER_FENCED', 'INVALID_PRODUCER_EPOCH'])
 
 /**
- * Writes to the topic as its only writer. All registries write under the producer id of one transactional id, each leader with a
- * newer epoch. The first batch of a new epoch makes the partition refuse all older ones, so a leader that was paused while another
- * took over can write nothing more. No transaction is ever opened: its markers would cost every write two rounds.
+ * Writes to the topic as its only writer. All nodes share the producer ID of one transactional ID, and each new leader
+ * bumps the producer epoch. After the first batch of a new epoch, the partition rejects older epochs, which fences a
+ * leader that was paused while another took over. No transaction is ever opened, because its markers would cost every
+ * write two round trips.
  */
 export class SchemasWriter {
   readonly #options: SchemasWriterOptions
@@ -42,8 +43,8 @@ export class SchemasWriter {
   }
 
   /**
-   * Begins a new epoch. A leader that renews its own says so by `isOwn`, and is refused where another one has come since; without,
-   * this writer takes over from whichever there is.
+   * Starts a new producer epoch. With `isOwn`, the leader renews its own epoch and is rejected if another node has
+   * taken over. Without it, this writer fences any previous one.
    */
   async begin({ isOwn }: { readonly isOwn: boolean }): Promise<void> {
     const { cluster } = this.#options.client
@@ -61,12 +62,12 @@ export class SchemasWriter {
       }
     }
     this.#identity = await cluster.retrying(attempt, { timeoutMs: WRITE_WITHIN_MS }).catch((error: unknown) => {
-      throw this.#refusal(error, { isFirst: true })
+      throw this.#toWriteError(error, { isFirst: true })
     })
     this.#sequence = 0
   }
 
-  /** Resolves to the offset of the last record when all replicas in sync have them. */
+  /** Appends records, and resolves to the last record's offset once all in-sync replicas have them. */
   async append(records: readonly TopicRecord[]): Promise<number> {
     const { client, topic, clock } = this.#options
     const batch = new RecordBatchBuilder({ ...this.#identity, baseSequence: this.#sequence })
@@ -85,12 +86,13 @@ export class SchemasWriter {
         throw error
       }
     }
-    // Brokers may hear of a topic late. After some attempts it is not there any more.
+    // A broker may learn of a new topic late, so retry unknown-topic errors a few times before treating the topic as
+    // deleted.
     const isRetriable = (error: unknown) =>
       isRetriableError(error) && (attemptCount < UNKNOWN_TOPIC_ATTEMPTS_MAX || !isUnknownTopic(error))
     const persistence = { timeoutMs: WRITE_WITHIN_MS, isRetriable }
     const offset = await client.cluster.retrying(attempt, persistence).catch((error: unknown) => {
-      throw this.#refusal(error, { isFirst: attemptCount === 1 })
+      throw this.#toWriteError(error, { isFirst: attemptCount === 1 })
     })
     this.#sequence += records.length
     return offset + records.length - 1
@@ -100,7 +102,7 @@ export class SchemasWriter {
     const { client, topic, topicId } = this.#options
     const connection = await client.leaderOf(topic, 0, 'produce')
     const partitionData = [{ index: 0, records }]
-    // By its id the topic cannot be mistaken for one that was made anew under its name.
+    // The topic ID keeps this write from going to a recreated topic of the same name.
     const request = {
       acks: -1,
       timeoutMs: WRITE_WITHIN_MS,
@@ -114,8 +116,10 @@ export class SchemasWriter {
     return result.baseOffset
   }
 
-  /** `isFirst`: nothing that was sent before may be in the topic. */
-  #refusal(cause: unknown, { isFirst }: { readonly isFirst: boolean }): Error {
+  /**
+   * Converts a write failure to the error to throw. `isFirst` means that no earlier attempt can have reached the topic.
+   */
+  #toWriteError(cause: unknown, { isFirst }: { readonly isFirst: boolean }): Error {
     const { topic } = this.#options
     const message = cause instanceof Error ? cause.message : String(cause)
     if (cause instanceof KafkaError && replaced.has(cause.errorName) && isFirst)

@@ -12,7 +12,7 @@ const start = () =>
   SchemaRegistryServer.start({ ...kafka.platform, client, listeners: [{ host: '127.0.0.1', port: 0 }] })
 
 beforeAll(async () => {
-  // A group that is new would wait for more members.
+  // Otherwise a new group would wait for more members.
   kafka = await startDiskBroker({ settings: { 'group.initial.rebalance.delay.ms': '0' } })
   client = await connect({ bootstrapServers: kafka.bootstrap })
   registry = await start()
@@ -38,10 +38,10 @@ const order = (...fields: unknown[]) => ({ schema: JSON.stringify({ type: 'recor
 const id = { name: 'id', type: 'long' }
 const note = { name: 'note', type: 'string' }
 
-it('registers, refuses what old readers or data could not bear, deletes, and knows it all after a restart', async () => {
+it('registers schemas, rejects incompatible ones, deletes, and keeps its state across a restart', async () => {
   const first = await ask('POST', '/subjects/orders-value/versions', order(id))
   expect(first).toMatchObject({ status: 200, answer: { id: 1, version: 1, schemaType: 'AVRO' } })
-  // The same content has the same id everywhere.
+  // The same schema has the same ID under every subject.
   const { ts: _written, ...content } = first.answer as { ts: number }
   expect(await ask('POST', '/subjects/copies-value/versions', order(id))).toMatchObject({ answer: content })
   const refused = await ask('POST', '/subjects/orders-value/versions', order(id, note))
@@ -73,7 +73,7 @@ it('registers, refuses what old readers or data could not bear, deletes, and kno
   expect(await ask('POST', '/subjects/new-value/versions', { schema: '"int"' })).toMatchObject({ answer: { id: 3 } })
 })
 
-it('gives each schema one id and each version one schema, however many clients register at once', async () => {
+it('assigns one ID per schema and one schema per version under concurrent registrations', async () => {
   await ask('PUT', '/config/busy', { compatibility: 'NONE' })
   const types = Array.from({ length: 20 }, (_, size) => ({ type: 'fixed', name: 'F', size: size % 10 }))
   const answers = await Promise.all(
@@ -83,7 +83,7 @@ it('gives each schema one id and each version one schema, however many clients r
   expect((await ask('GET', '/subjects/busy/versions')).answer).toEqual([1, 2, 3, 4, 5, 6, 7, 8, 9, 10])
 })
 
-it('has each subject in its context, by path or by name, and finds it by its alias', async () => {
+it("resolves a subject's context by path or by name, and finds a subject by its alias", async () => {
   const put = (path: string, schema: string) => ask('POST', `${path}/versions`, { schema })
   expect((await put('/contexts/.filled/subjects/a', '"int"')).answer).toMatchObject({ id: 1, version: 1 })
   expect((await put('/subjects/:.filled:b', '"long"')).answer).toMatchObject({ id: 2 })
@@ -106,7 +106,7 @@ it('has each subject in its context, by path or by name, and finds it by its ali
   expect((await ask('GET', '/contexts')).answer).toEqual(['.', '.filled'])
 })
 
-it('answers in the type that a client asks for, and names the request as the client does', async () => {
+it('responds with the requested media type, and echoes the request ID', async () => {
   const url = `http://127.0.0.1:${registry.listeners[0]!.port}/schemas/types`
   const answer = (headers: Record<string, string>) => fetch(url, { headers })
   const found = await answer({ accept: 'text/html, application/json', 'x-request-id': 'mine' })
@@ -116,7 +116,7 @@ it('answers in the type that a client asks for, and names the request as the cli
   expect((await answer({ accept: 'text/html' })).status).toBe(406)
 })
 
-it('tells of deleted versions, and of the last id', async () => {
+it('reports deleted versions and the highest ID', async () => {
   for (const size of [1, 2]) {
     const type = { type: 'fixed', name: `Size${size}`, size }
     await ask('PUT', '/config/signed', { compatibility: 'NONE' })
@@ -129,7 +129,7 @@ it('tells of deleted versions, and of the last id', async () => {
   expect((await ask('GET', `/schemas/ids/${last}?fetchMaxId=true`)).answer).toMatchObject({ maxId: last })
 })
 
-it('tells what clients ask before they begin', async () => {
+it('serves the metadata that clients request at startup', async () => {
   expect((await ask('GET', '/v1/metadata/id')).answer).toMatchObject({
     scope: { clusters: { 'kafka-cluster': client.metadata.clusterId, 'schema-registry-cluster': 'schema-registry' } },
   })
@@ -137,7 +137,7 @@ it('tells what clients ask before they begin', async () => {
   expect(await ask('GET', '/associations/resources/-/orders?resourceType=topic')).toEqual({ status: 200, answer: [] })
 })
 
-it('gives tools for older registries the answers that they know', async () => {
+it('uses the older response format with profile 7', async () => {
   const newest = registry
   registry = await SchemaRegistryServer.start({
     ...kafka.platform,
@@ -176,16 +176,16 @@ it.each([
   ['POST', '/subjects/a%00/versions', { schema: '"int"' }, 422, 42208],
   ['POST', '/subjects/a/versions', [], 400, 400],
   ['GET', '/nothing', undefined, 404, 404],
-])('refuses %s %s %j with %i and %i', async (method, path, body, status, code) => {
+])('rejects %s %s %j with %i and %i', async (method, path, body, status, code) => {
   expect(await ask(method, path, body)).toMatchObject({ status, answer: { error_code: code } })
 })
 
-it('takes subjects as long as topics and types have names', async () => {
+it('accepts subjects as long as a topic name plus a type name', async () => {
   const subject = `${'t'.repeat(249)}-${'shop.orders.'.repeat(20)}Order`
   expect(await ask('POST', `/subjects/${subject}/versions`, { schema: '"int"' })).toMatchObject({ status: 200 })
 })
 
-it('takes a body that has no type, and gives a schema that comes again the version that it has', async () => {
+it('accepts a body without a content type, and returns the existing version for a repeated schema', async () => {
   const url = `http://127.0.0.1:${registry.listeners[0]!.port}/subjects/untyped/versions`
   const register = () => fetch(url, { method: 'POST', body: new TextEncoder().encode('{"schema":"\\"int\\""}') })
   const [first, second] = [await (await register()).json(), await (await register()).json()]
@@ -193,7 +193,7 @@ it('takes a body that has no type, and gives a schema that comes again the versi
   expect(second).toEqual(first)
 })
 
-it('gives Protobuf schemas as text and as the descriptors that clients ask for, and takes both', async () => {
+it('serves and accepts Protobuf schemas as text and as serialized descriptors', async () => {
   const text = 'syntax = "proto3";\n\nmessage Order {\n  int64 id = 1;\n}\n'
   const put = (schema: string) =>
     ask('POST', '/subjects/proto/versions?normalize=true', { schemaType: 'PROTOBUF', schema })
@@ -206,7 +206,7 @@ it('gives Protobuf schemas as text and as the descriptors that clients ask for, 
   expect((await ask('GET', '/schemas/types')).answer).toEqual(['JSON', 'PROTOBUF', 'AVRO'])
 })
 
-it('tells the tags of a schema, and shows it with all that it refers to', async () => {
+it("returns a schema's tags, and the schema with its references resolved", async () => {
   const user = { schema: '{"type":"record","name":"shop.User","fields":[]}' }
   await ask('POST', '/contexts/.shop/subjects/user/versions', user)
   const schema = order({ name: 'by', type: 'shop.User' }).schema
@@ -228,7 +228,7 @@ it('tells the tags of a schema, and shows it with all that it refers to', async 
   })
 })
 
-it('tells of a change at once to who has asked before', async () => {
+it('shows a change immediately to a client that read before it', async () => {
   const latest = async () =>
     ((await ask('GET', '/subjects/read/versions/latest')).answer as { version: number }).version
   for (const version of [1, 2]) {

@@ -8,37 +8,48 @@ import { Access, BrokerAclsError } from './access/access.ts'
 import { type Authenticate, accessByKafka, BrokerRights } from './access/broker-rights.ts'
 import { type KeyServices, SharedKeys } from './keys/shared-keys.ts'
 import { Forwarding } from './rest/forwarding.ts'
-import { ReadyAnswers } from './rest/ready-answers.ts'
+import { ResponseCache } from './rest/response-cache.ts'
 import { addRoutes } from './rest/routes.ts'
 import { SchemaRegistry } from './schema-registry.ts'
 
 export interface SchemaRegistryServerOptions {
   readonly client: Client
   readonly listeners: readonly Endpoint[]
-  /** Where the schemas are; `_schemas` where it is left out. */
+  /** The topic that stores the schemas. Defaults to `_schemas`. */
   readonly topic?: string
   /**
-   * Resolves to the JSON Schema at an address that another one refers to, or to nothing where the host is not to be trusted. Without
-   * it, all that a schema refers to has to be in its references.
+   * Fetches a JSON Schema that is referenced by URL, or resolves to undefined if the host is not trusted. Without it, a
+   * schema must list everything that it refers to in its references.
    */
   readonly fetchSchema?: (address: string) => Promise<string | undefined>
-  /** Registries of one topic have one group, in which they choose the one that writes; `schema-registry` where it is left out. */
+  /** The group in which the nodes that share a topic elect their leader. Defaults to `schema-registry`. */
   readonly groupId?: string
-  /** Where the other registries reach this one; the first listener where it is left out, under the name of this machine if need be. */
+  /**
+   * The address at which other nodes reach this one. Defaults to the first listener, with this machine's name in place
+   * of a wildcard host.
+   */
   readonly advertised?: Endpoint
-  /** Whether this registry may be the one that writes; by default it may. */
+  /** Whether this node can be elected leader. Defaults to true. */
   readonly isEligible?: boolean
-  /** Whether clients get the answers of Confluent's 8 line, or those of 7 for tools that know no others. */
+  /** The response format: that of Confluent Schema Registry 8 (the default), or of version 7 for older tools. */
   readonly profile?: '7' | '8'
-  /** Where the keys are that data are encrypted with; `_dek_registry_keys` where it is left out. It is made with the first key. */
+  /**
+   * The topic that stores encryption keys. Defaults to `_dek_registry_keys`. It is created on the first key request.
+   */
   readonly keysTopic?: string
-  /** Services that have the shared keys, by their `kmsType`. `local-kms` is there without being named. */
+  /** Key management services for shared KEKs, keyed by `kmsType`. `local-kms` is always available. */
   readonly keyServices?: KeyServices
-  /** Users and their rights, as the README tells; without it everyone may do everything. */
+  /** The content of a users file, which the README describes. Without any form of login, everyone may do everything. */
   readonly usersFile?: string
-  /** Has users log in with tokens of an identity provider. What they may do stands in `usersFile`; without that they may do everything. */
+  /**
+   * Lets users log in with tokens from an identity provider. Their permissions come from `usersFile` and `brokerAcls`.
+   * Without either, they may do everything.
+   */
   readonly tokens?: Omit<TokenRules, 'clock'>
-  /** Gives users the rights on subjects that the ACLs of the brokers give them on topics. Needs `usersFile` or `tokens`. */
+  /**
+   * Gives users the same permissions on subjects that the brokers' ACLs give them on topics. Requires `usersFile` or
+   * `tokens`.
+   */
   readonly brokerAcls?: boolean
   /**
    * Checks logins in place of `usersFile` and `tokens`. The Kafka permissions that it returns apply to subjects as with `brokerAcls`.
@@ -47,9 +58,9 @@ export interface SchemaRegistryServerOptions {
   readonly authenticate?: Authenticate
   /** Origins of the web pages that may call, such as `https://ui.example`, or `*`. Requests from other pages get status 403. */
   readonly allowedOrigins?: readonly string[]
-  /** With a certificate the registry speaks HTTPS alone. */
+  /** The server's certificate and key. If set, the registry serves only HTTPS. */
   readonly tls?: TlsIdentity
-  /** Certificates, in PEM, of the authorities that vouch for the other registries; the well-known ones where it is left out. */
+  /** The CA certificates, in PEM format, to trust for other registry nodes. Defaults to the well-known CAs. */
   readonly authorities?: string
   readonly clock: Clock
   readonly logger: Logger
@@ -62,7 +73,7 @@ interface Parts {
   readonly access: Access | undefined
 }
 
-/** A registry that clients reach over HTTP. It listens once everything in its topic has been read. */
+/** The Schema Registry HTTP server. It starts listening once it has read its topic to the end. */
 export class SchemaRegistryServer {
   readonly #parts: Parts
 
@@ -78,11 +89,12 @@ export class SchemaRegistryServer {
     try {
       const sharedKeys = new SharedKeys(keyServices, new NodeRandom())
       const forwarding = new Forwarding({ registry, clock, authorities: options.authorities })
-      const ready = new ReadyAnswers()
+      const ready = new ResponseCache()
       const guard = createGuard(options)
       const routes = (server: Parameters<typeof addRoutes>[0]) =>
         addRoutes(server, { registry, forwarding, profile: options.profile ?? '8', sharedKeys, ready, access, guard })
-      // What a user may see takes a look at his login first.
+      // Serve cached responses directly only without access control, because otherwise the user must be authenticated
+      // first.
       const atOnce = access === undefined && {
         answerAtOnce: (request: IncomingMessage) => ready.find(request, registry.state.revision),
       }
@@ -104,7 +116,7 @@ export class SchemaRegistryServer {
     this.#parts = parts
   }
 
-  /** Another text of `usersFile`; throws, and changes nothing, where it is not valid. */
+  /** Replaces the content of the users file. If it is invalid, this throws and changes nothing. */
   replaceUsers(usersFile: string): void {
     this.#parts.access?.replace(usersFile)
   }
@@ -132,7 +144,7 @@ function createGuard({ allowedOrigins = [], listeners, advertised }: SchemaRegis
   })
 }
 
-/** `undefined` where clients do not log in. */
+/** Creates the access control, or returns undefined if clients do not log in. */
 async function accessOf(options: SchemaRegistryServerOptions): Promise<Access | undefined> {
   const { usersFile, tokens, brokerAcls = false, client, clock } = options
   if (usersFile === undefined && tokens === undefined) {
@@ -140,7 +152,7 @@ async function accessOf(options: SchemaRegistryServerOptions): Promise<Access | 
     return undefined
   }
   const listAcls = () => client.admin.acls.list()
-  // At the start, so that the operator learns of a missing right and not the first client.
+  // List the ACLs at startup, so that the operator finds a missing permission before the first client does.
   if (brokerAcls) {
     await listAcls().catch((cause: Error) => {
       throw new BrokerAclsError(cause)
@@ -150,7 +162,7 @@ async function accessOf(options: SchemaRegistryServerOptions): Promise<Access | 
   return new Access({ usersFile, tokens: tokens && new TokenVerifier({ ...tokens, clock }), brokers })
 }
 
-/** A listener on all addresses does not say which of them others should take. */
+/** Replaces a wildcard host with this machine's name, so that other nodes can connect to it. */
 function reachable({ host, port }: Endpoint): Endpoint {
   return { host: ['', '0.0.0.0', '::'].includes(host) ? machineName() : host, port }
 }

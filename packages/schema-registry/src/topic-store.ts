@@ -5,9 +5,9 @@ import type { Change, TopicRecord } from './registry/records.ts'
 import { SchemasTopic } from './schemas-topic.ts'
 import { ReplacedError, SchemasWriter } from './schemas-writer.ts'
 
-/** What the records of a topic add up to. */
+/** State that is built from the records of a topic. */
 export interface TopicState {
-  /** Names what is wrong with a record that is not understood; such a one changes nothing. */
+  /** Applies a record. An invalid record changes nothing, and the reason is returned. */
   apply(record: TopicRecord): string | undefined
 }
 
@@ -17,19 +17,21 @@ export interface TopicStoreOptions<State> {
   readonly state: State
   /** A record that changes nothing on any node. */
   readonly noop: TopicRecord
-  /** Which node writes; absent before this one has joined the others. */
+  /** Returns the leader election, or undefined before this node has joined the group. */
   readonly leadership: () => Leadership | undefined
   readonly clock: Clock
   readonly logger: Logger
 }
 
-/** The change has to be made by the node that leads. */
+/** Thrown when a change must be made by the leader. */
 export class NotLeaderError extends Error {}
 
-/** Brokers forget a transactional id that nothing is asked of for seven days, and with it who may write. */
+/**
+ * Brokers expire a transactional ID after seven idle days, which would end the fencing, so the epoch is renewed daily.
+ */
 const RENEW_AFTER_MS = 24 * 60 * 60 * 1000
 
-/** The state that a topic holds, and the one way to change it. Every node has the state; one of them changes it. */
+/** State that is stored in a topic. Every node reads it, and only the leader changes it. */
 export class TopicStore<State extends TopicState> {
   readonly state: State
   readonly #options: TopicStoreOptions<State>
@@ -37,14 +39,15 @@ export class TopicStore<State extends TopicState> {
   #writer!: SchemasWriter
   readonly #changes = new Lane()
   /**
-   * `none`: another node may have written since. `uncertain`: a write of this one has failed, and may be in the topic all the same.
+   * The status of this node's producer epoch. `none`: another node may have written since. `uncertain`: a write by this
+   * node failed but may still be in the topic. `current`: this node is the only writer and has read all records.
    */
   #epoch: 'none' | 'uncertain' | 'current' = 'none'
-  /** The term of the leadership that the epoch was begun in. */
+  /** The leadership term in which the epoch was started. */
   #term = 0
   #renewal: Timer | undefined
 
-  /** Resolves when all that is in the topic has been read. */
+  /** Opens the store, and resolves when the topic has been read to the end. */
   static async open<State extends TopicState>(options: TopicStoreOptions<State>): Promise<TopicStore<State>> {
     const store = new TopicStore(options)
     const { client, topic, state, clock, logger } = options
@@ -54,7 +57,8 @@ export class TopicStore<State extends TopicState> {
       logger,
       apply: (record, offset) => {
         const problem = state.apply(record)
-        if (problem !== undefined) logger.warn({ topic, offset, problem }, 'a record of the registry is left out')
+        if (problem !== undefined)
+          logger.warn({ topic, offset, problem }, "skipped an invalid record in the registry's topic")
       },
     })
     store.#writer = new SchemasWriter({ client, topic, topicId: store.#topic.id, clock })
@@ -67,9 +71,9 @@ export class TopicStore<State extends TopicState> {
   }
 
   /**
-   * Decides on the state as it is, and resolves when the records have come back from the topic. What needs none, such as a schema
-   * that is registered already, waits for nothing, and any node answers it. Rejects with a `NotLeaderError` where another one has
-   * to decide.
+   * Computes a change from the current state, writes its records, and resolves when they have been read back. A change
+   * that needs no records, such as registering an existing schema, returns immediately on any node. Rejects with a
+   * `NotLeaderError` if another node must handle it.
    */
   async change<Answer>(decide: (state: State) => Change<Answer>): Promise<Answer> {
     if (this.#options.leadership()?.isSelf !== true) return this.#decideAsFollower(decide)
@@ -80,7 +84,7 @@ export class TopicStore<State extends TopicState> {
     return this.#changes.runExclusive(() => this.#write(decide))
   }
 
-  /** Resolves when the changes under way are done; the topic is still read. */
+  /** Resolves when the changes in flight are complete. The topic is still being read. */
   async finishChanges(): Promise<void> {
     this.#renewal?.cancel()
     await this.#changes.idle()
@@ -91,12 +95,15 @@ export class TopicStore<State extends TopicState> {
     await this.#topic.close()
   }
 
-  /** Another node may have written since the epoch that this one had. */
+  /** Whether this node's epoch is from the current leadership term. Otherwise another node may have written since. */
   get #hasEpoch(): boolean {
     return this.#epoch === 'current' && this.#term === this.#options.leadership()?.term
   }
 
-  /** A follower may be behind by some records, so that its refusal means nothing. */
+  /**
+   * Handles a change that needs no records. A follower may lag behind, so its errors are not trusted and the leader
+   * must decide.
+   */
   #decideAsFollower<Answer>(decide: (state: State) => Change<Answer>): Answer {
     let change: Change<Answer>
     try {
@@ -113,7 +120,7 @@ export class TopicStore<State extends TopicState> {
     if (leadership?.isSelf !== true) throw new NotLeaderError('another registry leads by now')
     try {
       if (!this.#hasEpoch) await this.#beginEpoch(leadership.term)
-      // The changes before this one may have changed what is to be done.
+      // Decide again under the mutex, because earlier changes may have altered the state.
       const { records, answer } = decide(this.state)
       if (records.length > 0) await this.#append(records)
       return answer
@@ -126,8 +133,8 @@ export class TopicStore<State extends TopicState> {
   }
 
   /**
-   * From the first record of the new epoch on, nothing of an older leader can come into the topic, nor a write of this one that seemed
-   * to have failed. A node that has read up to that record knows every id that was given.
+   * Starts a new epoch and writes a no-op record. After that record, no write by an older leader can reach the topic,
+   * nor a write by this node that appeared to fail. Once it is read back, this node knows every ID that was assigned.
    */
   async #beginEpoch(term: number): Promise<void> {
     await this.#writer.begin({ isOwn: this.#epoch !== 'none' && this.#term === term })
@@ -146,7 +153,7 @@ export class TopicStore<State extends TopicState> {
     this.#changes.runExclusive(write).catch((error: unknown) => {
       if (error instanceof NotLeaderError) return
       const { topic, logger } = this.#options
-      logger.warn({ topic, error }, 'the right to write to the topic could not be renewed; the next write tries again')
+      logger.warn({ topic, error }, 'could not renew the producer epoch for the topic; the next write will retry')
     })
   }
 

@@ -25,7 +25,7 @@ const acls = [
 const file = (content: unknown) => JSON.stringify(content)
 const header = (login: string) => `Basic ${Buffer.from(login).toString('base64')}`
 
-it('knows users by their passwords, and what they may do', async () => {
+it('authenticates users by password and returns their permissions', async () => {
   const access = new Access({ usersFile: file({ users: [ann, bob], acls }) })
   for (let attempt = 0; attempt < 2; attempt += 1) {
     const rights = (await access.rightsOf(header('ann:secret:1')))!
@@ -39,7 +39,7 @@ it('knows users by their passwords, and what they may do', async () => {
   }
 })
 
-it('knows users by their tokens', async () => {
+it('authenticates users by token', async () => {
   const token = 'aZ0-._~+/=='
   const tokens = [{ username: 'bob', sha256: createHash('sha256').update(token).digest('base64') }]
   const access = new Access({ usersFile: file({ users: [ann], tokens, acls }) })
@@ -52,7 +52,7 @@ it('knows users by their tokens', async () => {
   expect(await access.rightsOf(`Bearer ${token}`)).toBeUndefined()
 })
 
-it('lets in who has a token of the identity provider, with the rights that the file gives', async () => {
+it("accepts an identity provider's token, with the permissions from the users file", async () => {
   const { publicKey, privateKey } = generateKeyPairSync('ed25519')
   const clock = { now: () => 0, monotonicMs: () => 0 } as Clock
   const keySet = async () => JSON.stringify({ keys: [publicKey.export({ format: 'jwk' })] })
@@ -71,7 +71,7 @@ it('lets in who has a token of the identity provider, with the rights that the f
   expect(await withoutFile.rightsOf(header('ann:secret:1'))).toBeUndefined()
 })
 
-it('goes by a new file at once, and stays with the old one where the new one is not valid', async () => {
+it('applies a new users file immediately, and keeps the old one if the new one is invalid', async () => {
   const access = new Access({ usersFile: file({ users: [ann, bob], acls }) })
   expect(await access.rightsOf(header('ann:secret:1'))).toBeDefined()
   expect(() => access.replace(file({ users: [{ ...bob, algorithm: 'md5' }] }))).toThrow(UsersFileError)
@@ -83,7 +83,7 @@ it('goes by a new file at once, and stays with the old one where the new one is 
 it.each([
   ['{', 'it is not valid JSON'],
   [file({}), 'users has to be a list'],
-  [file({ users: [{ ...ann, salt: 1 }] }), 'users[0]: salt and password have to be text'],
+  [file({ users: [{ ...ann, salt: 1 }] }), 'users[0]: salt and password have to be strings'],
   [
     file({ users: [], tokens: [{ username: 'ann', sha256: 'secret' }] }),
     'tokens[0]: sha256 has to be the SHA-256 hash',
@@ -94,6 +94,6 @@ it.each([
   ],
   [file({ users: [], acls: [{ ...acls[0], operation: 'All' }] }), 'acls[0]: operation has to be Read or Write'],
   [file({ users: [], acls: [{ ...acls[0], resource: '(' }] }), 'acls[0]: resource is not a valid pattern'],
-])('refuses the file %s', (text, problem) => {
+])('rejects the file %s', (text, problem) => {
   expect(() => new Access({ usersFile: text })).toThrow(problem)
 })

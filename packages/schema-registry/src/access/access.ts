@@ -4,16 +4,19 @@ import { LoginCache, parseAuthorization } from '@ottla/http-server/api'
 import type { TokenVerifier } from '@ottla/security'
 import { type Operation, parseUsersFile, type StoredPassword, type UsersFile } from './users-file.ts'
 
-/** What a user may do with one resource, such as `Subject:orders-value`. */
+/** Checks whether a user may perform an operation on a resource, such as `Subject:orders-value`. */
 export type Rights = (operation: Operation, resource: string) => boolean
 
 const PBKDF2_ROUNDS = 5_000
 const SCRYPT_BYTES = 64
 const digestBytes = { sha1: 20, sha256: 32, sha512: 64 } as const
-/** Stands in for users that are not there, so that the time of an answer does not tell them apart. */
+/** A dummy password that is checked for unknown users, so that response time does not reveal whether a user exists. */
 const nobody: StoredPassword = { algorithm: 'scrypt', salt: 'nobody', hash: Buffer.alloc(SCRYPT_BYTES) }
 
-/** Without a file no user has a password, and users with a token of the identity provider may do everything. */
+/**
+ * Without a users file there are no passwords. Users with an identity provider's token may do everything, unless broker
+ * ACLs are used.
+ */
 const noFile: Pick<UsersFile, 'users' | 'tokens'> & { readonly rights?: undefined } = {
   users: new Map(),
   tokens: new Map(),
@@ -25,20 +28,20 @@ export interface RightsSource {
 
 export interface AccessOptions {
   readonly usersFile?: string | undefined
-  /** Knows the tokens of an identity provider. */
+  /** Verifies tokens from an identity provider. */
   readonly tokens?: TokenVerifier | undefined
-  /** Adds to the rights of the file. */
+  /** Grants permissions from the brokers' ACLs, in addition to those in the users file. */
   readonly brokers?: RightsSource | undefined
 }
 
-/** The brokers were asked for their rules, and have refused or not answered. */
+/** Thrown when the brokers reject or do not respond to a request for their ACLs. */
 export class BrokerAclsError extends Error {
   constructor(cause: Error) {
     super(`the brokers do not list their ACLs: ${cause.message}`, { cause })
   }
 }
 
-/** Knows users by their passwords or tokens, and what they may do. */
+/** Authenticates users by password or token, and determines their permissions. */
 export class Access {
   readonly #tokens: TokenVerifier | undefined
   readonly #brokers: RightsSource | undefined
@@ -51,15 +54,19 @@ export class Access {
     this.#brokers = brokers
   }
 
-  /** From here on the new file counts, for users that have logged in before too. Throws, and changes nothing, where it is not valid. */
+  /**
+   * Replaces the users file, also for users who have already logged in. If the new file is invalid, it throws and
+   * changes nothing.
+   */
   replace(usersFile: string): void {
     this.#file = parseUsersFile(usersFile)
     this.#logins = new LoginCache()
   }
 
   /**
-   * Of whom the header of a request names with the right password or token; undefined for all others. Rejects as `TokenVerifier` does
-   * where an identity provider would have to know the token, and with a `BrokerAclsError`.
+   * Returns the permissions of the user in an `Authorization` header, or undefined if the credentials are wrong.
+   * Rejects with `TokenVerifier`'s errors for an identity provider's token, and with a `BrokerAclsError` if the ACLs
+   * cannot be listed.
    */
   async rightsOf(authorization: string | undefined, clientHost = ''): Promise<Rights | undefined> {
     const file = this.#file
@@ -79,7 +86,7 @@ export class Access {
   async #usernameOf(authorization: string, file: UsersFile | typeof noFile): Promise<string | undefined> {
     const credentials = parseAuthorization(authorization)
     if (credentials === undefined) return undefined
-    // Tokens are long and random, so that one round is enough to hide them.
+    // Tokens are long and random, so a single hash round is enough to protect them.
     if (credentials.scheme === 'bearer') {
       const known = file.tokens.get(createHash('sha256').update(credentials.token).digest('base64'))
       return known ?? this.#tokens?.userOf(credentials.token)

@@ -41,7 +41,7 @@ it.each([
   ['Write', 'Config:', false],
   ['Write', 'Subject::.west:', false],
   ['Read', 'Kek:orders', false],
-] as const)('decides %s on %s by the rules of its topic or of the cluster: %s', async (operation, resource, may) => {
+] as const)('decides %s on %s by the ACLs of its topic or the cluster: %s', async (operation, resource, may) => {
   const { rights } = brokersWith([
     rule('write', 'orders'),
     rule('read', 'shop.', { patternType: 'prefixed' }),
@@ -53,7 +53,7 @@ it.each([
   expect((await rights.of('bob', '127.0.0.1'))(operation, resource)).toBe(false)
 })
 
-it('asks once for many requests, follows changes, and lets no user in while the brokers are away', async () => {
+it('lists ACLs once for many requests, picks up changes, and admits nobody while the brokers are down', async () => {
   const { brokers, rights } = brokersWith([rule('write', 'orders')])
   const mayWrite = async () => (await rights.of('ann', '127.0.0.1'))('Write', 'Subject:orders-value')
   expect(await Promise.all([mayWrite(), mayWrite(), mayWrite()])).toEqual([true, true, true])
@@ -80,7 +80,7 @@ async function brokerWith(settings: Record<string, string>) {
   return { client, start }
 }
 
-it('gives users the rights that the brokers give them on topics', async () => {
+it('grants users the permissions that they have on the corresponding topics', async () => {
   const { client, start } = await brokerWith({
     'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
     'super.users': 'User:ANONYMOUS',
@@ -112,12 +112,12 @@ it('gives users the rights that the brokers give them on topics', async () => {
     [200, ['orders-value']],
     [200, []],
   ])
-  // A schema that is shown with its references resolved would give the other one away.
+  // Referencing needs read permission, because a schema shown with resolved references would reveal the referenced one.
   const referring = { schema: '["null","Order"]', references: [{ name: 'Order', subject: 'orders-value', version: 1 }] }
   expect(await ask('bob', '/clicks-value/versions', referring)).toMatchObject([422, { error_code: 42201 }])
   expect(await ask('ann', '/orders-key/versions', referring)).toMatchObject([200, { id: 2 }])
 })
 
-it('does not start where the brokers have no authorizer', async () => {
+it('does not start if the brokers have no authorizer', async () => {
   await expect((await brokerWith({})).start()).rejects.toThrow(/^the brokers do not list their ACLs: /)
 })

@@ -1,6 +1,6 @@
 /**
- * Rights from the ACLs of the brokers, which know topics and no subjects. `orders-key` and `orders-value` count as the topic
- * `orders`, and any other subject as a topic of its own name.
+ * Options for deriving permissions from the brokers' ACLs, which cover topics but not subjects. `orders-key` and
+ * `orders-value` map to the topic `orders`, and any other subject maps to a topic of the same name.
  */
 import type { Clock } from '@ottla/platform'
 import {
@@ -19,20 +19,23 @@ export interface BrokerRightsOptions {
   readonly clock: Clock
 }
 
-/** How long a rule that was removed may still count. */
+/** How long ACLs are cached, and so how long a removed ACL may still apply. */
 const KEPT_MS = 5_000
 
 export class BrokerRights implements RightsSource {
   readonly #options: BrokerRightsOptions
   #policy: Promise<AclPolicy> | undefined
-  /** Never while the brokers are being asked, so that all requests share one question. */
+  /** When the cached ACLs expire. It is infinite during a load, so that all requests share that load. */
   #expiresMs = 0
 
   constructor(options: BrokerRightsOptions) {
     this.#options = options
   }
 
-  /** Rejects where the brokers do not list their rules: older ones could let a user in who has lost the right. */
+  /**
+   * Returns a user's permissions. Rejects if the ACLs cannot be listed, because stale ACLs could admit a user who has
+   * lost access.
+   */
   async of(username: string, clientHost: string): Promise<Rights> {
     if (this.#policy === undefined || this.#options.clock.monotonicMs() >= this.#expiresMs) this.#policy = this.#load()
     const policy = await this.#policy
@@ -61,7 +64,10 @@ function toRights(permissions: Permissions): Rights {
 /** Resolves to the Kafka permissions of the user in an `Authorization` header, or to `undefined` if the login is not valid. */
 export type Authenticate = (authorization: string | undefined, clientHost: string) => Promise<Permissions | undefined>
 
-/** Access for users that Kafka knows. There is no users file to grant keys, so a KEK counts as a setting of the cluster. */
+/**
+ * Creates access control for users that Kafka authenticates. No users file grants access to keys, so a KEK needs the
+ * same permission as the cluster's config.
+ */
 export function accessByKafka(authenticate: Authenticate): Pick<Access, 'rightsOf'> {
   return {
     async rightsOf(authorization, clientHost = '') {
@@ -79,12 +85,15 @@ interface NeededRight {
   readonly name: string
 }
 
-/** `undefined` for what ACLs say nothing about, such as encryption keys. */
+/**
+ * Returns the Kafka permission that an operation needs, or undefined for resources that ACLs do not cover, such as
+ * encryption keys.
+ */
 function neededFor(operation: Operation, resource: string): NeededRight | undefined {
   const [, kind, subject = ''] = /^(Subject|Config):(.*)$/s.exec(resource) ?? []
   if (kind === undefined) return undefined
   const isRead = operation === 'Read'
-  // A name that ends with a colon is a whole context.
+  // A name that ends with a colon denotes a whole context.
   if (subject === '' || subject.endsWith(':')) {
     return { operation: isRead ? 'DESCRIBE_CONFIGS' : 'ALTER_CONFIGS', type: 'CLUSTER', name: CLUSTER_NAME }
   }

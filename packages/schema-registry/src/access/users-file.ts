@@ -1,18 +1,21 @@
 /**
- * Who may use the registry, and what for, in the JSON that Karapace reads as well:
+ * The registry's users and permissions, in a JSON format that Karapace also reads:
  *
- *     {
- *       "users": [{ "username": "ann", "algorithm": "scrypt", "salt": "...", "password": "..." }],
- *       "tokens": [{ "username": "build", "sha256": "..." }],
- *       "acls": [{ "username": "ann", "operation": "Write", "resource": "Subject:orders-.*" }]
- *     }
+ * ```json
+ * {
+ *   "users": [{ "username": "ann", "algorithm": "scrypt", "salt": "...", "password": "..." }],
+ *   "tokens": [{ "username": "build", "sha256": "..." }],
+ *   "acls": [{ "username": "ann", "operation": "Write", "resource": "Subject:orders-.*" }]
+ * }
+ * ```
  *
- * `password` is a hash in base64, and so is that of a token, which Karapace passes over. A resource is a pattern for the beginning of `Subject:NAME`, `Config:NAME` or, for the config of
- * all, `Config:`. Who may write may read.
+ * `password` and `sha256` are base64-encoded hashes. Karapace ignores `tokens`. `resource` is a regular expression that
+ * is matched against the start of `Subject:NAME`, `Config:NAME`, or `Config:` for the global config. Write permission
+ * implies read permission.
  */
 export interface UsersFile {
   readonly users: ReadonlyMap<string, StoredPassword>
-  /** Names of users by the hash of their token, in base64. */
+  /** User names, keyed by the base64-encoded hash of their token. */
   readonly tokens: ReadonlyMap<string, string>
   readonly rights: readonly Right[]
 }
@@ -31,7 +34,7 @@ export interface Right {
 
 export type Operation = 'Read' | 'Write'
 
-/** A file that would let in other people than its author means. */
+/** Thrown for an invalid users file. */
 export class UsersFileError extends Error {}
 
 const SHA256_BYTES = 32
@@ -51,7 +54,7 @@ function parseTokens(list: readonly unknown[]): ReadonlyMap<string, string> {
   for (const [index, given] of list.entries()) {
     const place = `tokens[${index}]`
     const { username, sha256 } = objectOf(given, place)
-    if (!isText(username)) throw new UsersFileError(`${place}: username has to be text`)
+    if (!isText(username)) throw new UsersFileError(`${place}: username has to be a string`)
     const hash = Buffer.from(isText(sha256) ? sha256 : '', 'base64')
     if (hash.length !== SHA256_BYTES) {
       throw new UsersFileError(`${place}: sha256 has to be the SHA-256 hash of the token, in base64`)
@@ -69,8 +72,8 @@ function parseUser(given: unknown, index: number): [string, StoredPassword] {
   const algorithm = algorithms.find((one) => one === name)
   if (algorithm === undefined) throw new UsersFileError(`${place}: algorithm has to be one of ${algorithms.join(', ')}`)
   if (!isText(username) || username.includes(':'))
-    throw new UsersFileError(`${place}: username has to be text without a colon`)
-  if (!isText(salt) || !isText(password)) throw new UsersFileError(`${place}: salt and password have to be text`)
+    throw new UsersFileError(`${place}: username has to be a string without a colon`)
+  if (!isText(salt) || !isText(password)) throw new UsersFileError(`${place}: salt and password have to be strings`)
   return [username, { algorithm, salt, hash: Buffer.from(password, 'base64') }]
 }
 
@@ -80,7 +83,7 @@ function parseRight(given: unknown, index: number): Right {
   if (operation !== 'Read' && operation !== 'Write')
     throw new UsersFileError(`${place}: operation has to be Read or Write`)
   if (!isText(username) || !isText(resource))
-    throw new UsersFileError(`${place}: username and resource have to be text`)
+    throw new UsersFileError(`${place}: username and resource have to be strings`)
   try {
     return { username, operation, resource: new RegExp(`^(?:${resource})`, 'u') }
   } catch (cause) {

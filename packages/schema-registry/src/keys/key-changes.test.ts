@@ -25,7 +25,7 @@ const dek = (fields: object = {}) => ({
   rewrap: false,
 })
 
-it('writes keys and values byte for byte as Confluent does, because compaction goes by them', () => {
+it('writes the same key and value bytes as Confluent, because compaction depends on them', () => {
   const state = new KeyState()
   const created = createKek(state, kek)
   expect(created.records).toEqual([
@@ -45,7 +45,7 @@ it('writes keys and values byte for byte as Confluent does, because compaction g
   ])
 })
 
-it('lets a key go only after all that it encrypts, and brings both back', () => {
+it('deletes a KEK only after its DEKs, and undeletes both', () => {
   const state = new KeyState()
   apply(state, createKek(state, kek))
   apply(state, createDek(state, 'main', dek()))
@@ -66,7 +66,7 @@ it('lets a key go only after all that it encrypts, and brings both back', () => 
   expect([state.keks(), state.deksOf('main')]).toEqual([[], []])
 })
 
-it('gives a name and a version once, and takes a deleted key back where the same comes again', () => {
+it('rejects duplicate names and versions, and restores a deleted key that is created again unchanged', () => {
   const state = new KeyState()
   apply(state, createKek(state, kek))
   apply(state, createDek(state, 'main', dek()))
@@ -78,7 +78,7 @@ it('gives a name and a version once, and takes a deleted key back where the same
   expect(state.dek(place, 1)).toMatchObject({ encryptedKeyMaterial: 'AAAA', isDeleted: false })
 })
 
-it('changes what a request says of a key, and writes nothing where that is so already', () => {
+it('updates only the requested fields of a KEK, and writes nothing if they are unchanged', () => {
   const state = new KeyState()
   apply(state, createKek(state, { ...kek, doc: 'for orders' }))
   expect(updateKek(state, 'main', { doc: 'for orders' }).records).toEqual([])
@@ -98,8 +98,8 @@ it.each([
   [{ name: 'a'.repeat(65) }, 'at most 64'],
   [{ kmsType: undefined }, '"kmsType"'],
   [{ kmsKeyId: '' }, '"kmsKeyId"'],
-  [{ kmsProps: { a: 1 } }, '"a" in kmsProps has to be text'],
-])('refuses a key with %j', (fields, problem) => {
+  [{ kmsProps: { a: 1 } }, '"a" in kmsProps has to be a string'],
+])('rejects a KEK with %j', (fields, problem) => {
   expect(() => createKek(new KeyState(), { ...kek, ...fields })).toThrow(problem)
 })
 
@@ -109,13 +109,13 @@ it.each([
   [{ version: 0 }, '0 is not a valid "version"'],
   [{ encryptedKeyMaterial: 'a b' }, 'base64'],
   [{ encryptedKeyMaterial: undefined }, "key 'main' is not shared"],
-])('refuses a key for data with %j', (fields, problem) => {
+])('rejects a DEK with %j', (fields, problem) => {
   const state = new KeyState()
   apply(state, createKek(state, kek))
   expect(() => createDek(state, 'main', dek(fields))).toThrow(problem)
 })
 
-it('names records that it does not understand, and takes those that change nothing', () => {
+it('reports records that it cannot parse, and accepts no-op records', () => {
   const state = new KeyState()
   expect(state.apply(keysNoop)).toBeUndefined()
   for (const key of ['x', '{}', '{"tenant":"default","name":"a","type":"KEY"}']) {

@@ -7,10 +7,10 @@ import type { KeyState } from './key-state.ts'
 
 type Request = Readonly<Record<string, unknown>>
 
-/** As AWS, Azure and Google call their services; clients may write the beginning alone. */
+/** The prefixes of cloud KMS types. A client may send just the prefix, which is expanded to `aws-kms` and so on. */
 const cloudTypes = ['aws', 'azure', 'gcp']
 
-/** A key that was deleted comes back where the request says the same of it. */
+/** Creates a key encryption key (KEK). A soft-deleted KEK is restored if the request has the same attributes. */
 export function createKek(state: KeyState, request: Request): Change<KeyEncryptionKey> {
   const { kmsType: type, kmsKeyId, kmsProps, doc, shared, deleted } = request
   const name = checkKekName(request.name)
@@ -32,7 +32,7 @@ export function createKek(state: KeyState, request: Request): Change<KeyEncrypti
   return { records: [kekRecord(kek)], answer: kek }
 }
 
-/** What the request leaves out stays. */
+/** Updates a KEK. Fields that the request omits are unchanged. */
 export function updateKek(state: KeyState, name: string, request: Request): Change<KeyEncryptionKey> {
   const old = findKek(state, name, { deleted: false })
   const { doc: _doc, ...rest } = old
@@ -66,11 +66,14 @@ export function undeleteKek(state: KeyState, name: string): Change<undefined> {
   return { records: kek.isDeleted ? [kekRecord({ ...kek, isDeleted: false })] : [], answer: undefined }
 }
 
-/** A shared key was not brought by the client, so that the registry has to make one: outside of the change, since that takes a while. */
+/**
+ * Signals that the registry must generate the material for a DEK under a shared KEK. Calling the KMS is slow, so it
+ * happens outside the store's change.
+ */
 export class MaterialNeededError extends Error {
   readonly kek: KeyEncryptionKey
   readonly wanted: KeyPlace
-  /** The version whose key is to be encrypted anew. */
+  /** The existing DEK version to re-encrypt, if any. */
   readonly old: DataEncryptionKey | undefined
 
   constructor(kek: KeyEncryptionKey, wanted: KeyPlace, old: DataEncryptionKey | undefined) {
@@ -83,9 +86,9 @@ export class MaterialNeededError extends Error {
 
 export interface DekRequest {
   readonly body: Request
-  /** Encrypts the key that is there anew, such as after the key encryption key was rotated. */
+  /** Whether to re-encrypt an existing DEK, for example after its KEK was rotated. */
   readonly rewrap: boolean
-  /** What the registry made after a `MaterialNeededError`. */
+  /** The encrypted key material that the registry generated after a `MaterialNeededError`. */
   readonly material?: string
 }
 
@@ -108,14 +111,14 @@ export function createDek(
   const encryptedKeyMaterial = given ?? material
   if (encryptedKeyMaterial === undefined) {
     if (kek.shared) throw new MaterialNeededError(kek, place, old)
-    const text = `"encryptedKeyMaterial" is missing: key '${kekName}' is not shared, so that the client has to make the key`
+    const text = `"encryptedKeyMaterial" is missing: key '${kekName}' is not shared, so the client has to generate the key`
     throw invalid(text)
   }
   const dek = { ...place, version, encryptedKeyMaterial, isDeleted }
   return { records: [dekRecord(dek)], answer: dek }
 }
 
-/** Of one version, or of all. */
+/** Deletes one version of a data encryption key (DEK), or all versions. */
 export function deleteDeks(
   state: KeyState,
   place: KeyPlace,
@@ -145,7 +148,7 @@ export function findKek(state: KeyState, name: string, { deleted }: { readonly d
   return kek
 }
 
-/** At least one, or an error. */
+/** Returns the matching DEK versions. Throws if there are none. */
 export function findDeks(
   state: KeyState,
   place: KeyPlace,
@@ -187,13 +190,13 @@ function parseProps(given: unknown): Readonly<Record<string, string>> {
   if (typeof given !== 'object' || Array.isArray(given)) throw invalid('"kmsProps" has to be an object')
   const entries = Object.entries(given)
   const wrong = entries.find(([, value]) => typeof value !== 'string')
-  if (wrong !== undefined) throw invalid(`"${wrong[0]}" in kmsProps has to be text`)
+  if (wrong !== undefined) throw invalid(`"${wrong[0]}" in kmsProps has to be a string`)
   return Object.fromEntries(entries.sort(([one], [other]) => (one < other ? -1 : 1)))
 }
 
 function parseDoc(given: unknown): { readonly doc?: string } {
   if (given === undefined || given === null) return {}
-  if (typeof given !== 'string') throw invalid('"doc" has to be text')
+  if (typeof given !== 'string') throw invalid('"doc" has to be a string')
   return { doc: given }
 }
 

@@ -2,15 +2,17 @@ import { type Algorithm, algorithms, type DataEncryptionKey, type KeyEncryptionK
 import type { TopicRecord } from '../registry/records.ts'
 import type { KeyPlace } from './key.ts'
 
-/** Confluent's registry has room for several. */
+/** Confluent's format supports several tenants. This registry has only the default one. */
 const TENANT = 'default'
 
 /**
- * Records of the `_dek_registry_keys` topic, as Confluent's registry writes them. As in the topic of the schemas, the text of a key may
- * never change.
+ * Builds a KEK record for the `_dek_registry_keys` topic in Confluent's format. The topic is compacted, so the bytes of
+ * these record keys must never change:
  *
- *     {"tenant":"default","name":"NAME","type":"KEK"}
- *     {"tenant":"default","kekName":"NAME","subject":"SUBJECT","algorithm":"AES256_GCM","version":1,"type":"DEK"}
+ * ```json
+ * {"tenant":"default","name":"NAME","type":"KEK"}
+ * {"tenant":"default","kekName":"NAME","subject":"SUBJECT","algorithm":"AES256_GCM","version":1,"type":"DEK"}
+ * ```
  */
 export function kekRecord(kek: KeyEncryptionKey): TopicRecord {
   const { name, kmsType, kmsKeyId, kmsProps, doc, shared, isDeleted } = kek
@@ -41,10 +43,13 @@ export function dekTombstone(dek: DataEncryptionKey): TopicRecord {
   return { key: dekKey(dek), value: null }
 }
 
-/** No key has an empty name, so that this deletes none. Confluent's registry reads it as it does every other tombstone. */
+/**
+ * A no-op record: a tombstone for the empty name, which no KEK has. Confluent's registry reads it like any other
+ * tombstone.
+ */
 export const keysNoop: TopicRecord = { key: kekKey(''), value: null }
 
-/** What a record says; an unreadable one is `undefined`. */
+/** A parsed record of the keys topic. A null `kek` or `dek` is a tombstone. */
 export type KeyEntry =
   | { readonly type: 'KEK'; readonly name: string; readonly kek: KeyEncryptionKey | null }
   | { readonly type: 'DEK'; readonly place: KeyPlace; readonly version: number; readonly dek: DataEncryptionKey | null }

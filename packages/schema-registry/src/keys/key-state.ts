@@ -3,10 +3,10 @@ import type { TopicRecord } from '../registry/records.ts'
 import type { KeyPlace } from './key.ts'
 import { readKeyRecord } from './key-records.ts'
 
-/** What the records of the topic of the keys add up to. */
+/** The KEKs and DEKs, built from the records of the keys topic. */
 export class KeyState {
   readonly #keks = new Map<string, KeyEncryptionKey>()
-  /** By the name of the key that encrypts them, then by subject and algorithm, then by version. */
+  /** DEKs, keyed by KEK name, then by subject and algorithm, then by version. */
   readonly #deks = new Map<string, Map<string, Map<number, DataEncryptionKey>>>()
 
   apply(record: TopicRecord): string | undefined {
@@ -20,7 +20,7 @@ export class KeyState {
     return undefined
   }
 
-  /** In the order of their names. */
+  /** Returns all KEKs, sorted by name. */
   keks(): readonly KeyEncryptionKey[] {
     return [...this.#keks.values()].sort(({ name: one }, { name: other }) => (one < other ? -1 : 1))
   }
@@ -33,7 +33,7 @@ export class KeyState {
     return [...(this.#deks.get(kekName)?.values() ?? [])].flatMap((versions) => [...versions.values()])
   }
 
-  /** All versions, the deleted ones among them, from the first one on. */
+  /** Returns all versions of a DEK in ascending order, including soft-deleted ones. */
   versionsOf(place: KeyPlace): readonly DataEncryptionKey[] {
     const versions = this.#deks.get(place.kekName)?.get(idOf(place))
     return [...(versions?.values() ?? [])].sort((one, other) => one.version - other.version)

@@ -1,7 +1,7 @@
 import { type Algorithm, algorithms } from '@ottla/serdes/schemas'
 import { RegistryError } from '../registry/registry-error.ts'
 
-/** Which versions of a data encryption key are meant. */
+/** Identifies a data encryption key, without its version. */
 export interface KeyPlace {
   readonly kekName: string
   readonly subject: string

@@ -6,10 +6,10 @@ import type { TopicStore } from '../topic-store.ts'
 import { createDek, type DekRequest, MaterialNeededError } from './key-changes.ts'
 import type { KeyState } from './key-state.ts'
 
-/** By the `kmsType` of a key. `local-kms` is there without being named. */
+/** Key management services, keyed by `kmsType`. `local-kms` is always available. */
 export type KeyServices = Readonly<Record<string, KeyService>>
 
-/** Makes and opens the keys of those clients that have no access to the key management service themselves. */
+/** Generates and decrypts DEKs for clients that have no access to the key management service. */
 export class SharedKeys {
   readonly #services: KeyServices
   readonly #random: Random
@@ -27,20 +27,20 @@ export class SharedKeys {
       const { kek, wanted, old } = error
       const plain = old === undefined ? newKeyMaterial(wanted.algorithm, this.#random) : await this.#open(kek, old)
       const material = (await this.#use(kek, (service) => service.encrypt(kek, plain))).toString('base64')
-      // Another client may have made the key meanwhile, which the change then says.
+      // If another client created the DEK in the meantime, this change reports the conflict.
       return store.change((state) => createDek(state, kekName, { ...request, material }))
     }
   }
 
-  /** The key itself, in base64, where the registry may use the one that encrypts it. */
+  /** Returns the decrypted DEK in base64 if its KEK is shared with the registry, and otherwise undefined. */
   async materialOf(kek: KeyEncryptionKey, dek: DataEncryptionKey): Promise<string | undefined> {
     return kek.shared ? (await this.#open(kek, dek)).toString('base64') : undefined
   }
 
-  /** Rejects where the registry cannot use the key. */
+  /** Rejects if the registry cannot use the KEK. */
   async test(kek: KeyEncryptionKey): Promise<void> {
     if (!kek.shared) {
-      throw new RegistryError('invalidKey', `Invalid key: "shared" is not set, so that the registry may not use it`)
+      throw new RegistryError('invalidKey', 'Invalid key: "shared" is not set, so the registry may not use it')
     }
     await this.#use(kek, (service) => service.encrypt(kek, newKeyMaterial('AES256_GCM', this.#random)))
   }
@@ -53,7 +53,7 @@ export class SharedKeys {
     const { name, kmsType } = kek
     const service = this.#services[kmsType]
     if (service === undefined) {
-      const text = `Key '${name}' is in ${kmsType}, which this registry cannot ask; make it unshared, so that clients ask`
+      const text = `Key '${name}' is in ${kmsType}, which this registry cannot access; make it unshared, so that clients access it directly`
       throw new RegistryError('keyNotGenerated', text)
     }
     try {

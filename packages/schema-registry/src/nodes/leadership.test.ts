@@ -10,7 +10,7 @@ let kafka: DiskBroker
 let client: Client
 
 beforeAll(async () => {
-  // A group that is new would wait for more members.
+  // Otherwise a new group would wait for more members.
   kafka = await startDiskBroker({ settings: { 'group.initial.rebalance.delay.ms': '0' } })
   client = await connect({ bootstrapServers: kafka.bootstrap })
 })
@@ -41,7 +41,7 @@ async function ask(registry: SchemaRegistryServer, method: string, path: string,
 
 const fixed = (size: number) => ({ schema: JSON.stringify({ type: 'fixed', name: 'F', size }) })
 
-it('takes changes at any node, and goes on with another leader where the last one left off', async () => {
+it('accepts writes on any node, and a new leader continues where the previous one stopped', async () => {
   const [first, second] = [await start('two-nodes'), await start('two-nodes')]
   const nodes = [first, second]
   const put = (node: SchemaRegistryServer, size: number) =>
@@ -51,7 +51,7 @@ it('takes changes at any node, and goes on with another leader where the last on
   expect(await ask(first, 'PUT', '/config/s1', { compatibility: 'SOME' })).toMatchObject({ status: 422 })
   expect(await ask(second, 'PUT', '/config/s1', { compatibility: 'SOME' })).toMatchObject({ status: 422 })
 
-  // Whichever leads, one of these two hands over.
+  // Whichever node is the leader, one of these two stops causes a leader change.
   await first.stop()
   expect((await put(second, 7)).answer).toMatchObject({ id: 7, version: 1 })
   const third = await start('two-nodes')
@@ -61,7 +61,7 @@ it('takes changes at any node, and goes on with another leader where the last on
   await third.stop()
 })
 
-it('passes changes on over TLS, with the login of the client', async () => {
+it("forwards writes over TLS with the client's credentials", async () => {
   const authority = new TestAuthority()
   const { certificate: certificateChain, key } = authority.issue({ name: 'registry', hosts: ['127.0.0.1'] })
   const password = scryptSync('secret', 'salt', 64).toString('base64')
@@ -83,7 +83,7 @@ it('passes changes on over TLS, with the login of the client', async () => {
     return [status, JSON.parse(body.toString()).id]
   }
   for (const [index, node] of nodes.entries()) {
-    // One of the two has to ask the other.
+    // One of the two nodes is a follower and must forward the request.
     expect(await register(node, `a${index}`, 'ann:secret')).toEqual([200, 1])
     expect(await register(node, 'b', 'ann:secret')).toEqual([403, undefined])
     expect(await register(node, 'a', 'ann:guess')).toEqual([401, undefined])
@@ -92,7 +92,7 @@ it('passes changes on over TLS, with the login of the client', async () => {
   await Promise.all(nodes.map((node) => node.stop()))
 })
 
-it('says that its topic was deleted, and still answers what it has read', async () => {
+it('reports that its topic was deleted, and still serves reads', async () => {
   const registry = await start('deleted')
   expect((await ask(registry, 'POST', '/subjects/a/versions', fixed(1))).answer.id).toBe(1)
   await client.admin.topics.delete(['deleted'])

@@ -21,9 +21,9 @@ import {
 export interface LeadershipOptions {
   readonly client: Client
   readonly groupId: string
-  /** Where the other nodes reach this one. */
+  /** The address at which other nodes reach this one. */
   readonly address: Pick<NodeIdentity, 'scheme' | 'host' | 'port'>
-  /** Whether this node may be chosen to write. */
+  /** Whether this node can be elected leader. */
   readonly isEligible: boolean
   readonly clock: Clock
   readonly logger: Logger
@@ -32,30 +32,30 @@ export interface LeadershipOptions {
 export interface Leader {
   readonly url: string
   readonly isSelf: boolean
-  /** Called once when this node hears that the leader is another one. */
+  /** Callbacks that are called once when this node learns that this leader has been replaced. */
   readonly onReplaced: Set<() => void>
 }
 
 const SESSION_MS = 10_000
-/** How long it takes at most until a node hears that there is another leader. */
+/** The heartbeat interval, which bounds how long a node takes to learn of a new leader. */
 const HEARTBEAT_MS = 1_000
 const REBALANCE_MS = 30_000
 const JOIN_AGAIN_AFTER_MS = 10_000
 
 /**
- * Which registry writes, as their group has decided. It only tells where to send a change: a node that wrongly takes itself for
- * the leader is refused by the topic (see `SchemasWriter`).
+ * Elects the registry leader through a Kafka group. The result only determines where writes are sent: a node that
+ * wrongly believes it is the leader is fenced by the topic (see `SchemasWriter`).
  */
 export class Leadership implements GroupProtocol {
   readonly type = 'sr'
-  /** Grows whenever this node stops to lead, as far as it knows. */
+  /** Incremented whenever this node learns that it is no longer the leader. */
   term = 0
   readonly #options: LeadershipOptions
   readonly #url: string
   readonly #link: ReturnType<typeof coordinatorLink>
   readonly #member: GroupMembership
   #leader: Leader | undefined
-  /** Why there is none, where more is known than that the group has not decided. */
+  /** The reason why there is no leader, if one is known. */
   #problem: string | undefined
   #waiting: (() => void)[] = []
   #joining: Timer | undefined
@@ -79,12 +79,12 @@ export class Leadership implements GroupProtocol {
     this.#member.start()
   }
 
-  /** As far as this node has heard. */
+  /** Whether this node is the leader, as far as it knows. */
   get isSelf(): boolean {
     return this.#leader?.isSelf === true
   }
 
-  /** Waits while the group decides, for at most so long. */
+  /** Returns the leader, waiting up to `withinMs` for an election to finish. */
   async leader(withinMs: number): Promise<Leader> {
     const { clock } = this.#options
     const deadline = clock.monotonicMs() + withinMs
@@ -105,7 +105,7 @@ export class Leadership implements GroupProtocol {
     return this.#leader
   }
 
-  /** To be called by a leader that the topic refuses: another one has taken over. */
+  /** Gives up leadership. Call it when this node's writes are fenced because another node has taken over. */
   resign(): void {
     this.#change(undefined)
     this.#member.rejoin('another registry writes')
@@ -130,8 +130,8 @@ export class Leadership implements GroupProtocol {
     })
     const urls = new Set(known.map(({ identity }) => urlOf(identity)))
     if (urls.size < known.length) {
-      // A node that was killed and is back counts twice for some seconds.
-      this.#options.logger.info({ urls: [...urls] }, 'several registries tell the same address')
+      // A node that was killed and restarted appears twice for a few seconds.
+      this.#options.logger.info({ urls: [...urls] }, 'several registry nodes advertise the same address')
     }
     const assignment = encodeAssignment(chooseLeader(known))
     return new Map(members.map(({ memberId }) => [memberId, assignment]))
@@ -142,7 +142,7 @@ export class Leadership implements GroupProtocol {
     this.#problem = leader === undefined ? 'none of the registries may be the leader' : undefined
     const url = leader === undefined ? undefined : urlOf(leader)
     if (url !== this.#leader?.url) {
-      this.#options.logger.info({ leader: url, generationId }, 'the registries have chosen the one that writes')
+      this.#options.logger.info({ leader: url, generationId }, 'the registry nodes have elected a leader')
     }
     if (url === undefined) this.#change(undefined)
     else if (url !== this.#leader?.url) this.#change({ url, isSelf: url === this.#url, onReplaced: new Set() })
@@ -156,14 +156,16 @@ export class Leadership implements GroupProtocol {
     if (this.isSelf && leader?.isSelf !== true) this.term += 1
     const before = this.#leader
     this.#leader = leader
-    for (const tell of [...(before?.onReplaced ?? [])]) tell()
+    for (const notify of [...(before?.onReplaced ?? [])]) notify()
     if (leader === undefined) return
     const waiting = this.#waiting
     this.#waiting = []
     for (const wake of waiting) wake()
   }
 
-  /** The group refuses this node, such as for want of a right that may be given later. */
+  /**
+   * Handles a failure to join the group and schedules a retry. The cause may be a missing ACL that is granted later.
+   */
   #failed(error: unknown): void {
     const { groupId, clock, logger } = this.#options
     this.#change(undefined)

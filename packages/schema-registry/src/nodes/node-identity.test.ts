@@ -20,7 +20,7 @@ const members = (...identities: NodeIdentity[]) =>
   identities.map((identity) => ({ memberId: `member of ${identity.host}`, identity }))
 const text = (bytes: Uint8Array) => new TextDecoder().decode(bytes)
 
-it("speaks the JSON of Confluent's nodes", () => {
+it("uses the same JSON as Confluent's nodes", () => {
   const identity = encodeIdentity(node('a'))
   expect(text(identity)).toBe(
     '{"version":1,"host":"a","port":8081,"master_eligibility":true,"scheme":"http","leader":false}',
@@ -33,7 +33,7 @@ it("speaks the JSON of Confluent's nodes", () => {
   expect(decodeIdentity(new TextEncoder().encode('?'))).toBeUndefined()
 })
 
-it('leaves the right to write where it is, and else gives it to the first by address', () => {
+it('keeps the current leader, and otherwise elects the first node by address', () => {
   const chosen = (...identities: NodeIdentity[]) => chooseLeader(members(...identities))?.identity.host
   expect(chosen(node('b'), node('a'))).toBe('a')
   expect(chosen(node('b', { isLeader: true }), node('a'))).toBe('b')

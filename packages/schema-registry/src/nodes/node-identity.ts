@@ -1,18 +1,18 @@
 /**
- * What registries tell each other in their group, in the JSON of Confluent's, so that nodes of both may stand side by side. Each
- * says where it is; the member that leads the group names the registry that writes.
+ * A node's group metadata, in Confluent's JSON format so that nodes of both registries can share a group. Each node
+ * advertises its address, and the group leader chooses the registry leader.
  */
 export interface NodeIdentity {
   readonly scheme: 'http' | 'https'
   readonly host: string
   readonly port: number
-  /** Whether it may be chosen to write. */
+  /** Whether the node can be elected leader. */
   readonly isEligible: boolean
-  /** Whether it has been the one up to now. */
+  /** Whether the node is the current leader. */
   readonly isLeader: boolean
 }
 
-/** The group's decision; without a leader no member may write. */
+/** The result of an election. If there is no leader, no node may write. */
 export interface NodeAssignment {
   readonly leader: NodeIdentity | undefined
 }
@@ -24,7 +24,7 @@ export interface NodeMember {
 
 const VERSION = 1
 const NO_ERROR = 0
-/** Confluent's number for it: members that tell the same address. */
+/** Confluent's error code for members that advertise the same address. */
 const DUPLICATE_URLS = 1
 
 export function urlOf({ scheme, host, port }: Pick<NodeIdentity, 'scheme' | 'host' | 'port'>): string {
@@ -50,7 +50,9 @@ export function decodeAssignment(bytes: Uint8Array): NodeAssignment {
   return { leader: identityOf(fields?.master_identity) }
 }
 
-/** The one that writes already goes on, so that a node more changes nothing; else the first by address. */
+/**
+ * Keeps the current leader, so that adding a node changes nothing. Otherwise picks the first eligible node by address.
+ */
 export function chooseLeader(members: readonly NodeMember[]): NodeMember | undefined {
   const eligible = members.filter(({ identity }) => identity.isEligible)
   const writing = eligible.filter(({ identity }) => identity.isLeader)

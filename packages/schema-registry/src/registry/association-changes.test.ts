@@ -33,7 +33,7 @@ function stateWith(...subjects: string[]): RegistryState {
 const put = (state: RegistryState, request: ReturnType<typeof topic>, mayUpdate = false) =>
   apply(state, associate(state, request, { mayUpdate, isRegistered: true }))
 
-it('writes records whose keys never change their text', () => {
+it('writes records with stable key bytes', () => {
   const state = stateWith('a')
   const { records } = associate(state, topic('orders', { subject: 'a' }), { mayUpdate: false, isRegistered: true })
   expect(records).toEqual([
@@ -46,7 +46,7 @@ it('writes records whose keys never change their text', () => {
   ])
 })
 
-it('finds associations by subject, by topic and by id, and knows since when there are any', () => {
+it('finds associations by subject, topic and ID, with their timestamps', () => {
   const state = stateWith('a', 'b')
   put(state, topic('orders', { subject: 'a' }, { subject: 'b', associationType: 'key' }))
   expect(state.associations.ofResourceName('orders')).toHaveLength(2)
@@ -54,7 +54,7 @@ it('finds associations by subject, by topic and by id, and knows since when ther
   expect(state.associations.ofSubject('a')).toMatchObject([{ associationType: 'value', createTs: 7, updateTs: 7 }])
 })
 
-it('gives a subject that belongs to a topic to no other one', () => {
+it('does not share a strongly associated subject with another topic', () => {
   const state = stateWith('a', 'b')
   put(state, topic('orders', { subject: 'a' }))
   put(state, topic('copies', { subject: 'a' }))
@@ -64,7 +64,7 @@ it('gives a subject that belongs to a topic to no other one', () => {
   expect(refusal(() => put(state, topic('more', { subject: 'b' })))).toBe('subjectStronglyAssociated')
 })
 
-it('changes an association only where it is asked to, never its subject, and a frozen one only by thawing it', () => {
+it('updates an association only on request, never its subject, and a frozen one only by unfreezing it', () => {
   const state = stateWith('a', 'b')
   put(state, topic('orders', { subject: 'a' }))
   expect(put(state, topic('orders', { subject: 'a' }))).toHaveLength(1)
@@ -79,7 +79,7 @@ it('changes an association only where it is asked to, never its subject, and a f
   expect(state.associations.ofSubject('a')).toMatchObject([{ lifecycle: 'WEAK', frozen: false }])
 })
 
-it('keeps a subject that a topic counts on, and deletes it with the association where that is wanted', () => {
+it('protects an associated subject from deletion, and deletes it with the association on cascade', () => {
   const state = stateWith('a')
   put(state, topic('orders', { subject: 'a', lifecycle: 'STRONG' }))
   expect(refusal(() => deleteSubject(state, 'a', { permanent: false }))).toBe('subjectAssociated')
@@ -94,11 +94,11 @@ it.each([
   [{ associationType: 'header' }, '"associationType" has to be key or value'],
   [{ lifecycle: 'LONG' }, '"lifecycle" has to be STRONG or WEAK'],
   [{ lifecycle: 'WEAK', frozen: true }, '"frozen" is for the lifecycle STRONG alone'],
-])('refuses an association with %j', (fields, problem) => {
+])('rejects an association with %j', (fields, problem) => {
   expect(() => topic('orders', { subject: 'a', ...fields })).toThrow(problem)
 })
 
-it('wants a schema in the subject, or one that comes with the association', () => {
+it('requires the subject to have a schema, or the request to include one', () => {
   const state = new RegistryState()
   expect(refusal(() => put(state, topic('orders', { subject: 'a' })))).toBe('noActiveVersion')
   const [named] = put(stateWith(':.cluster:orders-value'), topic('orders', {}))

@@ -12,21 +12,21 @@ import { eraseSubject } from './schemas.ts'
 import type { RegistryState } from './state.ts'
 import { checkSubject, inContext } from './subject.ts'
 
-/** A topic, with what is to be said of its keys or values. */
+/** A request to associate a topic's keys or values with subjects. */
 export interface AssociationRequest {
   readonly resourceName: string
   readonly resourceNamespace: string
   readonly resourceId: string
   readonly resourceType: string
-  readonly associations: readonly AssociationWish[]
+  readonly associations: readonly RequestedAssociation[]
 }
 
-export interface AssociationWish {
+export interface RequestedAssociation {
   readonly subject: string | undefined
   readonly associationType: AssociationType
   readonly lifecycle: Lifecycle | undefined
   readonly frozen: boolean | undefined
-  /** To be registered for the subject first. */
+  /** A schema to register under the subject first. */
   readonly schema: SchemaRequest | undefined
 }
 
@@ -36,9 +36,9 @@ type AssociationType = (typeof associationTypes)[number]
 type Fields = Readonly<Record<string, unknown>>
 
 export interface ParseOptions {
-  /** Where subjects are that name no context. */
+  /** The context for subjects that do not name one. */
   readonly context: string
-  /** An id is only needed for what is written. */
+  /** Whether the request only validates. A dry run needs no resource ID. */
   readonly dryRun: boolean
 }
 
@@ -46,7 +46,7 @@ export function parseAssociations(given: Fields, { context, dryRun }: ParseOptio
   const { associations, resourceType = 'topic' } = given
   if (resourceType !== 'topic') throw invalid('"resourceType" has to be topic')
   if (!Array.isArray(associations) || associations.length === 0) throw invalid('"associations" has to be a list')
-  const parsed = associations.map((one) => parseWish(one ?? {}, context))
+  const parsed = associations.map((one) => parseRequestedAssociation(one ?? {}, context))
   const types = parsed.map(({ associationType }) => associationType)
   const twice = types.find((type, index) => types.indexOf(type) !== index)
   if (twice !== undefined) throw invalid(`there are two associations for the ${twice} of the topic`)
@@ -59,7 +59,7 @@ export function parseAssociations(given: Fields, { context, dryRun }: ParseOptio
   }
 }
 
-function parseWish(given: Fields, context: string): AssociationWish {
+function parseRequestedAssociation(given: Fields, context: string): RequestedAssociation {
   const { subject, associationType = 'value', lifecycle, frozen, schema, normalize } = given
   const type = associationTypes.find((one) => one === associationType)
   if (type === undefined) throw invalid('"associationType" has to be key or value')
@@ -67,7 +67,7 @@ function parseWish(given: Fields, context: string): AssociationWish {
     throw invalid('"lifecycle" has to be STRONG or WEAK')
   }
   if (lifecycle === 'WEAK' && frozen === true) throw invalid('"frozen" is for the lifecycle STRONG alone')
-  if ((subject ?? '') !== '' && typeof subject !== 'string') throw invalid('"subject" has to be text')
+  if ((subject ?? '') !== '' && typeof subject !== 'string') throw invalid('"subject" has to be a string')
   return {
     subject: typeof subject === 'string' && subject !== '' ? checkSubject(inContext(subject, context)) : undefined,
     associationType: type,
@@ -78,16 +78,16 @@ function parseWish(given: Fields, context: string): AssociationWish {
   }
 }
 
-/** The subject that a wish is about; one that names none means the subject that the topic has by default. */
-export function subjectOf(request: AssociationRequest, { subject, associationType }: AssociationWish): string {
+/** Returns the subject of a requested association, or the topic's default subject if it names none. */
+export function subjectOf(request: AssociationRequest, { subject, associationType }: RequestedAssociation): string {
   const { resourceName, resourceNamespace } = request
   return subject ?? `:.${resourceNamespace}:${resourceName}-${associationType}`
 }
 
 export interface AssociateOptions {
-  /** Whether there may be associations already, which are changed then. */
+  /** Whether existing associations may be updated. */
   readonly mayUpdate: boolean
-  /** Whether the schemas of the request are registered already. */
+  /** Whether the request's schemas have already been registered. */
   readonly isRegistered: boolean
 }
 
@@ -96,37 +96,37 @@ export function associate(
   request: AssociationRequest,
   options: AssociateOptions,
 ): Change<readonly Association[]> {
-  const wanted = request.associations.map((wish) => associationOf(state, request, { wish, ...options }))
+  const wanted = request.associations.map((requested) => associationOf(state, request, { requested, ...options }))
   const records = wanted.filter(({ isNew }) => isNew).map(({ association }) => associationRecord(association))
   return { records, answer: wanted.map(({ association }) => association) }
 }
 
 interface Wanted {
   readonly association: Association
-  /** Whether there is something to write. */
+  /** Whether the association is new or changed, and so must be written. */
   readonly isNew: boolean
 }
 
 function associationOf(
   state: RegistryState,
   request: AssociationRequest,
-  { wish, mayUpdate, isRegistered }: AssociateOptions & { readonly wish: AssociationWish },
+  { requested, mayUpdate, isRegistered }: AssociateOptions & { readonly requested: RequestedAssociation },
 ): Wanted {
-  const { associationType } = wish
+  const { associationType } = requested
   const { resourceName, resourceNamespace, resourceId, resourceType } = request
   const isSame = (one: Association) =>
     one.associationType === associationType &&
     one.resourceName === resourceName &&
     one.resourceNamespace === resourceNamespace
   const old = state.associations.ofResourceName(resourceName).find(isSame)
-  const subject = wish.subject ?? old?.subject ?? subjectOf(request, wish)
-  const isWithoutSchema = wish.schema === undefined || isRegistered
+  const subject = requested.subject ?? old?.subject ?? subjectOf(request, requested)
+  const isWithoutSchema = requested.schema === undefined || isRegistered
   if (isWithoutSchema && !state.versionsOf(subject).some(({ isDeleted }) => !isDeleted)) {
     const text = `Subject ${subject} has no schema, and the association brings none`
     throw new RegistryError('noActiveVersion', text)
   }
-  const frozen = wish.frozen ?? old?.frozen ?? false
-  const lifecycle = wish.lifecycle ?? old?.lifecycle ?? (frozen ? 'STRONG' : 'WEAK')
+  const frozen = requested.frozen ?? old?.frozen ?? false
+  const lifecycle = requested.lifecycle ?? old?.lifecycle ?? (frozen ? 'STRONG' : 'WEAK')
   const place = { subject, resourceName, resourceNamespace, resourceType, associationType }
   const association = {
     subject,
@@ -143,7 +143,7 @@ function associationOf(
   if (old !== undefined && old.subject === subject && old.lifecycle === lifecycle && old.frozen === frozen) {
     return { association: old, isNew: false }
   }
-  if (old !== undefined) checkUpdate(old, association, { mayUpdate, mayChangeFrozen: wish.frozen === false })
+  if (old !== undefined) checkUpdate(old, association, { mayUpdate, mayChangeFrozen: requested.frozen === false })
   if (lifecycle === 'WEAK' && frozen) throw invalid('"frozen" is for the lifecycle STRONG alone')
   checkOthers(state, association, isSame)
   return { association, isNew: true }
@@ -160,7 +160,7 @@ function checkUpdate(
   if (old.frozen && !mayChangeFrozen) throw new RegistryError('associationFrozen', `${what}, and frozen`)
 }
 
-/** A subject with a strong association has no other one. */
+/** Checks that a subject with a strong association has no other association. */
 function checkOthers(state: RegistryState, next: Association, isSame: (one: Association) => boolean): void {
   const [other, ...others] = state.associations.ofSubject(next.subject).filter((one) => !isSame(one))
   if (other === undefined) return
@@ -173,13 +173,13 @@ function checkOthers(state: RegistryState, next: Association, isSame: (one: Asso
 
 export interface Dissociation {
   readonly resourceType: string
-  /** All where there are none. */
+  /** The association types to delete. Empty means all. */
   readonly associationTypes: readonly string[]
-  /** Deletes the subjects of strong associations for good. */
+  /** Whether to also permanently delete the subjects of strong associations. */
   readonly cascade: boolean
 }
 
-/** Answers with what goes. */
+/** Deletes a resource's associations. The response lists the deleted ones. */
 export function dissociate(
   state: RegistryState,
   resourceId: string,
@@ -205,7 +205,7 @@ export function dissociate(
 function textOf(given: Fields, name: string): string {
   const text = given[name]
   if (typeof text === 'string' && text !== '' && !/\p{Cc}/u.test(text)) return text
-  throw invalid(`"${name}" has to be text`)
+  throw invalid(`"${name}" has to be a string`)
 }
 
 function invalid(text: string): RegistryError {

@@ -2,39 +2,39 @@ import { createHash } from 'node:crypto'
 import { guidFromHex } from '@ottla/serdes/schemas'
 import type { TopicRecord } from './records.ts'
 
-/** That the keys or values of a topic have the schemas of a subject, whatever the subject is called. */
+/** Links a topic's keys or values to a subject, regardless of the subject's name. */
 export interface Association {
   readonly subject: string
   readonly guid: string
   readonly resourceName: string
-  /** The cluster that has the topic. */
+  /** The ID of the cluster that has the topic. */
   readonly resourceNamespace: string
   readonly resourceId: string
   readonly resourceType: string
   readonly associationType: string
   readonly lifecycle: Lifecycle
-  /** Only one who says so may change it. */
+  /** Whether the association is protected from changes. Only a request that sets `frozen` to false can update it. */
   readonly frozen: boolean
-  /** Of its first record and of its last one. */
+  /** The timestamp of the association's first record. `updateTs` is that of its latest record. */
   readonly createTs?: number
   readonly updateTs?: number
 }
 
-/** The subject of a strong association goes with the topic, and belongs to it alone. */
+/** A strongly associated subject belongs to one topic only, and is deleted with it. */
 export type Lifecycle = 'STRONG' | 'WEAK'
 
-/** Confluent's registry has room for several. */
+/** Confluent's format supports several tenants. This registry has only the default one. */
 const TENANT = 'default'
 
 type Place = Pick<Association, 'subject' | 'resourceName' | 'resourceNamespace' | 'resourceType' | 'associationType'>
 
-/** As with every record of the topic, the text of the key may never change. */
+/** Builds the record key. Its bytes must never change, because the topic is compacted. */
 function keyOf({ subject, resourceName, resourceNamespace, resourceType, associationType }: Place): string {
   const resource = { resourceName, resourceNamespace, resourceType, associationType }
   return JSON.stringify({ keytype: 'ASSOC', tenant: TENANT, ...resource, subject, magic: 0 })
 }
 
-/** The same for the same association, so that a client may repeat its request. */
+/** Derives a deterministic GUID for an association, so that clients can safely repeat a request. */
 export function guidOfAssociation(place: Place): string {
   return guidFromHex(createHash('md5').update(keyOf(place)).digest('hex'))
 }
@@ -50,13 +50,13 @@ export function associationTombstone(association: Association): TopicRecord {
 
 const resourceFields = ['resourceName', 'resourceNamespace', 'resourceType', 'associationType'] as const
 
-/** All associations, found by either side. */
+/** All associations, indexed by subject and by resource name. */
 export class Associations {
   readonly #byKey = new Map<string, Association>()
   readonly #bySubject = new Map<string, Set<string>>()
   readonly #byName = new Map<string, Set<string>>()
 
-  /** Takes what a record says, or names what is wrong with it. */
+  /** Applies a record. Returns the reason if the record is invalid. */
   apply(
     key: Readonly<Record<string, unknown>>,
     value: Readonly<Record<string, unknown>> | null,

@@ -16,7 +16,7 @@ import { mergeExtras, parseExtras } from './schema-extras.ts'
 import type { RegistryState } from './state.ts'
 import { inContextOf } from './subject.ts'
 
-/** What a client asks about: a schema that may or may not be in the registry. */
+/** A schema as a client sends it, not yet validated. It may or may not be registered. */
 export interface SchemaRequest {
   readonly schema?: unknown
   readonly schemaType?: unknown
@@ -27,12 +27,12 @@ export interface SchemaRequest {
   readonly ruleSet?: unknown
   readonly schemaTagsToAdd?: unknown
   readonly schemaTagsToRemove?: unknown
-  /** Whether tags of the version before stay on what the new one still has. */
+  /** Whether to carry the previous version's tags over to the elements that the new schema still has. */
   readonly propagateSchemaTags?: unknown
   readonly normalize?: boolean
 }
 
-/** A schema that has been understood. */
+/** A parsed and validated schema that is to be registered, looked up or checked. */
 export interface Candidate extends SchemaExtras {
   readonly parsed: Schema
   readonly schemaType: SchemaTypeName
@@ -43,11 +43,11 @@ export interface Candidate extends SchemaExtras {
 
 type SchemaText = Pick<SchemaVersion, 'subject' | 'schemaType' | 'schema' | 'references'>
 
-/** All that a schema refers to, directly or not, has to be parsed with it. */
+/** Limits the total size of a schema's direct and indirect references, all of which must be parsed with it. */
 const REFERENCED_TEXT_MAX = 4 * 1024 * 1024
 const REFERENCED_SCHEMAS_MAX = 1000
 
-export function understand(state: RegistryState, subject: string, request: SchemaRequest): Candidate {
+export function parseCandidate(state: RegistryState, subject: string, request: SchemaRequest): Candidate {
   const { schema } = request
   const schemaType = request.schemaType ?? 'AVRO'
   if (!isSchemaType(schemaType)) {
@@ -55,7 +55,7 @@ export function understand(state: RegistryState, subject: string, request: Schem
     throw new RegistryError('invalidSchema', text)
   }
   if (typeof schema !== 'string' || schema === '') {
-    throw new RegistryError('invalidSchema', 'Invalid schema: "schema" has to be the schema as text')
+    throw new RegistryError('invalidSchema', 'Invalid schema: "schema" has to be the schema as a string')
   }
   const extras = parseExtras({ ...request })
   const given = referencesOf(state, subject, request.references ?? [])
@@ -70,10 +70,10 @@ export function understand(state: RegistryState, subject: string, request: Schem
 }
 
 /**
- * What a new version has of which its client says nothing: the schema, metadata and rules of the version before it, and those that
- * the config of the subject wants everywhere.
+ * Fills in what a request omits from the previous version (schema, metadata and rules), and applies the default and
+ * override metadata and rules of the subject's config.
  */
-export function completed(state: RegistryState, subject: string, request: SchemaRequest): SchemaRequest {
+export function withInheritedFields(state: RegistryState, subject: string, request: SchemaRequest): SchemaRequest {
   const previous = state.versionsOf(subject).findLast(({ isDeleted }) => !isDeleted)
   const { defaults, overrides } = configOf(state, subject)
   const given = parseExtras({ ...request })
@@ -87,20 +87,20 @@ function extrasOf({ metadata, ruleSet }: SchemaExtras = {}): SchemaExtras {
   return { ...(metadata !== undefined && { metadata }), ...(ruleSet !== undefined && { ruleSet }) }
 }
 
-/** A schema of the registry, or one that may come into it, with all that it refers to. */
+/** Parses a stored or submitted schema together with all of its references. */
 export function parse(state: RegistryState, { subject, schemaType, schema, references }: SchemaText): Schema {
   if (!isSchemaType(schemaType)) throw new RegistryError('invalidSchema', `Schema type ${schemaType} is not known here`)
   const referenced = referencedSchemas(state, { subject, schemaType, references })
-  return refusing(() => schemaTypes[schemaType](schema, referenced))
+  return withInvalidSchemaErrors(() => schemaTypes[schemaType](schema, referenced))
 }
 
-/** What only matters for a schema that is not there yet. */
+/** Runs the validations that apply only to schemas that are not registered yet. */
 export function checkNew({ parsed }: Candidate, { isStrict }: { readonly isStrict: boolean }): void {
-  refusing(() => parsed.check?.())
-  if (isStrict) refusing(() => parsed.checkStrictly?.())
+  withInvalidSchemaErrors(() => parsed.check?.())
+  if (isStrict) withInvalidSchemaErrors(() => parsed.checkStrictly?.())
 }
 
-function refusing<T>(run: () => T): T {
+function withInvalidSchemaErrors<T>(run: () => T): T {
   try {
     return run()
   } catch (error) {
@@ -109,7 +109,9 @@ function refusing<T>(run: () => T): T {
   }
 }
 
-/** The version with its schema in a format that a client asks for by name. One that its type does not have changes nothing. */
+/**
+ * Returns the version with its schema in the named format. A format that the schema type does not support is ignored.
+ */
 export function inFormat(state: RegistryState, version: SchemaVersion, format: unknown): SchemaVersion {
   if (typeof format !== 'string' || format === '') return version
   const schema = parse(state, version).formatted?.(format)
@@ -129,14 +131,14 @@ function referencesOf(state: RegistryState, subject: string, given: unknown): re
   })
 }
 
-/** In one order and each once, so that schemas that refer to the same are the same. */
+/** Sorts and deduplicates references, so that schemas with the same references compare equal. */
 function sortedReferences(references: readonly SchemaReference[]): readonly SchemaReference[] {
   const keyOf = ({ name, subject, version }: SchemaReference) => JSON.stringify([name, subject, version])
   const byKey = new Map(references.map((reference) => [keyOf(reference), reference]))
   return [...byKey].sort(([one], [other]) => (one < other ? -1 : 1)).map(([, reference]) => reference)
 }
 
-/** What the references stand for, each schema behind those that it refers to itself. */
+/** Resolves references transitively. Each schema comes after the schemas that it references. */
 function referencedSchemas(
   state: RegistryState,
   { subject: parent, schemaType, references }: Omit<SchemaText, 'schema'>,

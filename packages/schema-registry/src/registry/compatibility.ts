@@ -8,8 +8,8 @@ import { reservedFieldFindings } from './reserved-fields.ts'
 import type { RegistryState } from './state.ts'
 
 /**
- * Why the candidate may not follow the versions that there are; nothing where it may. The form is that of Confluent's registry,
- * because tools read the error types out of it.
+ * Returns the reasons why a candidate is incompatible with the existing versions, or an empty list. The messages use
+ * Confluent's format, because tools parse the error types from them.
  */
 export function incompatibilities(
   state: RegistryState,
@@ -49,7 +49,10 @@ function compareWith(state: RegistryState, version: SchemaVersion, asked: Asked)
   return [`{description:'${text}; use a new subject for it'}`]
 }
 
-/** Another registry may have taken what this one does not understand. */
+/**
+ * Parses a stored version. It can fail, because another registry implementation may have accepted a schema that this
+ * one cannot parse.
+ */
 function parseStored(state: RegistryState, version: SchemaVersion): Schema {
   try {
     return parse(state, version)

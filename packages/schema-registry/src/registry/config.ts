@@ -12,23 +12,23 @@ export const levels = [
 ]
 export type CompatibilityLevel = (typeof levels)[number]
 
-/** The config of a subject as far as registering goes by it. */
+/** The parts of a subject's config that affect registration. */
 export interface SubjectConfig {
   readonly level: CompatibilityLevel
   readonly policy: CompatibilityPolicy
   readonly normalize: boolean
-  /** Whether the names that the metadata reserve are kept free. */
+  /** Whether to reject fields whose names are reserved in the metadata. */
   readonly validateFields: boolean
-  /** Whether new schemas are held to more than their type asks. */
+  /** Whether new schemas get stricter validation than their type requires. */
   readonly validateNewSchemas: boolean
-  /** Names a property of the metadata: only versions that have the same value there are compared. */
+  /** The name of a metadata property. Only versions with the same value for it are checked for compatibility. */
   readonly compatibilityGroup: string | undefined
-  /** What a schema has that does not say otherwise, and what it has whatever it says. */
+  /** The metadata and rules that apply unless a schema sets its own. `overrides` apply regardless. */
   readonly defaults: SchemaExtras
   readonly overrides: SchemaExtras
 }
 
-/** Names of fields as clients change them, each with what it may hold. The level has another name where it is stored. */
+/** A parser for each config field that clients can set. `compatibility` is stored as `compatibilityLevel`. */
 const fields: Readonly<Record<string, (given: unknown, name: string) => unknown>> = {
   alias: (given) => checkSubject(textOf(given, 'alias')),
   aliasForDeks: (given) => checkSubject(textOf(given, 'aliasForDeks')),
@@ -45,10 +45,12 @@ const fields: Readonly<Record<string, (given: unknown, name: string) => unknown>
   overrideRuleSet: (ruleSet) => parseExtras({ ruleSet }).ruleSet,
 }
 
-/** Field by field what the subject says, or its context, or the config for all; and then the registry's own defaults. */
+/**
+ * Resolves each config field from the subject, then its context, then the global config, then the built-in defaults.
+ */
 export function effectiveConfig(state: RegistryState, subject: string | null): StoredSettings {
   const given = settingsOwners(subject).map((owner) => state.settings('CONFIG', owner) ?? {})
-  // An alias stands for one subject alone.
+  // An alias applies to one subject only and is not inherited.
   const { alias, aliasForDeks, ...inherited } = Object.assign({}, ...given.slice(1).toReversed()) as StoredSettings
   return { compatibilityLevel: 'BACKWARD', ...inherited, ...given[0] }
 }
@@ -68,7 +70,10 @@ export function configOf(state: RegistryState, subject: string): SubjectConfig {
   }
 }
 
-/** What the client leaves out stays, and what it sets to `null` goes. Answers with what it has said. */
+/**
+ * Updates a config. Omitted fields are unchanged, and null fields are removed. The response echoes the fields that were
+ * set.
+ */
 export function changeConfig(
   state: RegistryState,
   subject: string | null,
@@ -105,7 +110,7 @@ function parsePolicy(given: unknown): CompatibilityPolicy {
 
 function textOf(given: unknown, name: string): string {
   if (typeof given === 'string') return given
-  throw new RegistryError('invalidLevel', `"${name}" has to be text`)
+  throw new RegistryError('invalidLevel', `"${name}" has to be a string`)
 }
 
 function flagOf(given: unknown, name: string): boolean {

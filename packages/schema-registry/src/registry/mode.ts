@@ -6,13 +6,16 @@ import { ALL_CONTEXTS, contextOf, DEFAULT_CONTEXT, inContext, settingsOwners } f
 const modes = ['READWRITE', 'READONLY', 'READONLY_OVERRIDE', 'IMPORT'] as const
 export type Mode = (typeof modes)[number]
 
-/** Of the subject, of its context, of all: the first that has any. Topics may hold modes that this registry does not know. */
+/**
+ * Returns the mode of the subject, or else of its context, or else the global mode. The topic may contain modes that
+ * this registry does not know.
+ */
 export function modeOf(state: RegistryState, subject: string | null): string {
   const given = settingsOwners(subject).map((owner) => state.settings('MODE', owner)?.mode)
   return String(given.find((mode) => typeof mode === 'string') ?? 'READWRITE')
 }
 
-/** Deletes and settings are for subjects that are imported too. */
+/** Throws unless the subject's mode allows deletes and config changes: READWRITE or IMPORT. */
 export function checkWritable(state: RegistryState, subject: string | null): void {
   const mode = modeOf(state, subject)
   if (mode === 'READWRITE' || mode === 'IMPORT') return
@@ -22,7 +25,7 @@ export function checkWritable(state: RegistryState, subject: string | null): voi
   )
 }
 
-/** In mode IMPORT the client brings the ids, and in any other the registry gives them. */
+/** Checks that a registration has an ID in IMPORT mode, and none in other modes, in which the registry assigns it. */
 export function checkRegistering(state: RegistryState, subject: string, hasId: boolean): void {
   checkWritable(state, subject)
   if ((modeOf(state, subject) === 'IMPORT') === hasId) return
@@ -34,11 +37,13 @@ export function checkRegistering(state: RegistryState, subject: string, hasId: b
 
 export interface ModeRequest {
   readonly mode: unknown
-  /** IMPORT where there are schemas already. */
+  /** Whether to allow IMPORT mode although schemas already exist. */
   readonly force: boolean
 }
 
-/** Ids that are brought could belong to schemas that are there, so that IMPORT wants an empty place. */
+/**
+ * Sets a mode. IMPORT requires an empty subject or context, because imported IDs could collide with existing schemas.
+ */
 export function changeMode(
   state: RegistryState,
   subject: string | null,
@@ -61,7 +66,7 @@ export function changeMode(
   return { records: [...[...deleted].map(subjectClearing), record], answer: { mode } }
 }
 
-/** The versions that a mode of this subject, or of this context, is about. */
+/** Returns the versions to which the mode of this subject or context applies. */
 function versionsIn(state: RegistryState, subject: string | null): readonly SchemaVersion[] {
   const isPlace = (name: string) =>
     subject === ALL_CONTEXTS || name === subject || inContext('', contextOf(name)) === (subject ?? '')

@@ -2,14 +2,14 @@ import type { SchemaExtras, SchemaReference } from '@ottla/serdes/schemas'
 import { guidToBase64 } from '@ottla/serdes/schemas'
 
 /**
- * Records of the `_schemas` topic, as Confluent's registry writes them. The topic is compacted by key, so the text of a key may
- * never change: another order of its fields would leave the old record beside the new one.
+ * A record of the `_schemas` topic, in Confluent's format. The topic is compacted, so the bytes of a key must never
+ * change: with another field order, the old record would survive next to the new one.
  */
 export interface TopicRecord {
   readonly key: string
-  /** `null` deletes what is there under the key. */
+  /** The JSON value, or null for a tombstone. */
   readonly value: string | null
-  /** Known of records that were read. */
+  /** Set only for records that were read from the topic. */
   readonly timestampMs?: number
 }
 
@@ -22,14 +22,14 @@ export interface SchemaVersion extends SchemaExtras {
   readonly references: readonly SchemaReference[]
   readonly schema: string
   readonly isDeleted: boolean
-  /** Of its record; clients see it as `ts`. */
+  /** The timestamp of the version's record, which clients see as `ts`. */
   readonly timestampMs?: number
 }
 
-/** Fields of a config or mode that another registry wrote are kept. */
+/** A stored config or mode. Unknown fields written by another registry are preserved. */
 export type StoredSettings = Readonly<Record<string, unknown>>
 
-/** Records to write, and what the client is told once they are read back. */
+/** The records to write, and the response to send once they have been read back. */
 export interface Change<Answer> {
   readonly records: readonly TopicRecord[]
   readonly answer: Answer
@@ -56,17 +56,17 @@ export function schemaTombstone({ subject, version }: SchemaVersion): TopicRecor
   return { key: schemaKey(subject, version), value: null }
 }
 
-/** Takes all versions of the subject away, deleted ones too. */
+/** Builds the record that removes all versions of a subject, including soft-deleted ones. */
 export function subjectClearing(subject: string): TopicRecord {
   return { key: subjectKey('CLEAR_SUBJECT', subject), value: JSON.stringify({ subject }) }
 }
 
-/** Marks all versions up to this one as deleted. */
+/** Builds the record that soft-deletes all versions up to and including this one. */
 export function subjectDeletion(subject: string, version: number): TopicRecord {
   return { key: subjectKey('DELETE_SUBJECT', subject), value: JSON.stringify({ subject, version }) }
 }
 
-/** The subject `null` stands for all that have none of their own. */
+/** Builds a config or mode record. A null subject means the global setting. */
 export function settingsRecord(
   keytype: 'CONFIG' | 'MODE',
   subject: string | null,
@@ -76,10 +76,13 @@ export function settingsRecord(
   return { key: subjectKey(keytype, subject), value: settings === null ? null : JSON.stringify(value) }
 }
 
-/** Says nothing. A node that has read it back has read all that was there before. */
+/** A no-op record. A node that has read it back has read all earlier records. */
 export const noop: TopicRecord = { key: '{"keytype":"NOOP","magic":0}', value: null }
 
-/** A context is there from its first schema on until it is deleted, empty or not. */
+/**
+ * Builds a context record or its tombstone. A context exists from its first schema until it is deleted, even if it is
+ * empty.
+ */
 export function contextRecord(context: string, isThere: boolean): TopicRecord {
   const value = { tenant: TENANT, context }
   return {
@@ -88,7 +91,7 @@ export function contextRecord(context: string, isThere: boolean): TopicRecord {
   }
 }
 
-/** Confluent's registry has room for several. */
+/** Confluent's format supports several tenants. This registry has only the default one. */
 const TENANT = 'default'
 
 function schemaKey(subject: string, version: number): string {

@@ -1,4 +1,4 @@
-/** The numbers are Confluent's; clients and tools act on them. The first three digits are the HTTP status. */
+/** Confluent's error codes, on which clients and tools depend. The first three digits are the HTTP status. */
 export const errorCodes = {
   subjectNotFound: 40401,
   versionNotFound: 40402,
@@ -42,7 +42,7 @@ export const errorCodes = {
 
 export type RegistryErrorName = keyof typeof errorCodes
 
-/** A request that the registry refuses; the message is for the client. */
+/** An error for a request that the registry rejects. Its message is sent to the client. */
 export class RegistryError extends Error {
   readonly errorName: RegistryErrorName
 

@@ -1,16 +1,19 @@
 import type { SchemaExtras } from '@ottla/serdes/schemas'
 import type { Candidate } from './candidate.ts'
 
-/** A property of the metadata: names, with commas between them, that no field of the schema may have. */
+/** The metadata property that lists, separated by commas, names that no field of the schema may have. */
 const RESERVED = 'confluent:reserved'
 
-/** Confluent's names for the two findings: tools read them. */
+/** Confluent's error types for the two findings, which tools parse. */
 const kinds = {
   JSON: { removed: 'RESERVED_PROPERTY_REMOVED', conflict: 'RESERVED_PROPERTY_CONFLICTS_WITH_PROPERTY' },
   others: { removed: 'RESERVED_FIELD_REMOVED', conflict: 'FIELD_CONFLICTS_WITH_RESERVED_FIELD' },
 }
 
-/** Where the candidate has a field of a reserved name, or gives a name free that the version before it reserved. */
+/**
+ * Reports fields of the candidate that have reserved names, and names that the previous version reserved but the
+ * candidate does not.
+ */
 export function reservedFieldFindings(candidate: Candidate, previous: SchemaExtras | undefined): readonly string[] {
   const { removed, conflict } = candidate.schemaType === 'JSON' ? kinds.JSON : kinds.others
   const reserved = reservedBy(candidate)

@@ -22,7 +22,7 @@ export function parseRuleSet(given: unknown): RuleSet {
   return { ...Object.fromEntries(lists), ...(enableAt !== undefined && { enableAt }) }
 }
 
-/** A rule of the same name goes before the old one. */
+/** Merges rule sets. A new rule replaces an old rule of the same name. */
 export function mergeRuleSets(old: RuleSet | undefined, next: RuleSet | undefined): RuleSet | undefined {
   if (old === undefined || next === undefined) return next ?? old
   const lists = ruleLists.map((list) => {
@@ -32,7 +32,7 @@ export function mergeRuleSets(old: RuleSet | undefined, next: RuleSet | undefine
   return parseRuleSet({ ...old, ...next, ...Object.fromEntries(lists) })
 }
 
-/** In Confluent's order of fields, which is that of the records and of the GUID. */
+/** Parses a rule. Its fields are put in Confluent's order, on which the stored records and the GUID depend. */
 function parseRule(given: unknown, list: (typeof ruleLists)[number]): Rule {
   const fields = objectOf(given, `a rule in ${list}`)
   const { name, tags, params, disabled } = fields
@@ -43,7 +43,7 @@ function parseRule(given: unknown, list: (typeof ruleLists)[number]): Rule {
   const textIn = (field: string) => {
     const value = fields[field] ?? undefined
     if (value === undefined || typeof value === 'string') return value === undefined ? {} : { [field]: value }
-    throw invalid(`"${field}" of rule ${name} has to be text`)
+    throw invalid(`"${field}" of rule ${name} has to be a string`)
   }
   const kind = oneOf(fields.kind, kinds, `kind of rule ${name}`)
   const mode = oneOf(fields.mode, modes, `mode of rule ${name}`)
@@ -68,7 +68,7 @@ function parseRule(given: unknown, list: (typeof ruleLists)[number]): Rule {
 function parseParams(given: unknown, rule: string): Readonly<Record<string, string>> {
   const entries = Object.entries(objectOf(given, `"params" of rule ${rule}`))
   const wrong = entries.find(([, value]) => typeof value !== 'string')
-  if (wrong !== undefined) throw invalid(`parameter ${wrong[0]} of rule ${rule} has to be text`)
+  if (wrong !== undefined) throw invalid(`parameter ${wrong[0]} of rule ${rule} has to be a string`)
   return Object.fromEntries(entries.sort(([one], [other]) => (one < other ? -1 : 1))) as Record<string, string>
 }
 

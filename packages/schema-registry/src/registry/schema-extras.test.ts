@@ -3,7 +3,7 @@ import { guidOf, guidToBase64 } from '@ottla/serdes/schemas'
 import { expect, it } from 'vitest'
 import { parseExtras } from './schema-extras.ts'
 
-it('is the MD5 of the text, and of the references behind it', () => {
+it('the GUID is the MD5 of the schema followed by its references', () => {
   const md5 = (bytes: string) => createHash('md5').update(bytes, 'latin1').digest('hex')
   expect(guidOf('"string"', []).replaceAll('-', '')).toBe(md5('"string"'))
   const reference = { name: 'a.User', subject: 'user', version: 258 }
@@ -13,7 +13,7 @@ it('is the MD5 of the text, and of the references behind it', () => {
   expect(Buffer.from(guidToBase64(guid), 'base64')).toHaveLength(16)
 })
 
-it('takes in metadata and rules, in the order that every registry gives them', () => {
+it('the GUID includes metadata and rules in canonical order', () => {
   const extras = parseExtras({
     metadata: { properties: { b: '2', a: '1' }, tags: { '**.id': ['PII'] } },
     ruleSet: { domainRules: [{ disabled: true, name: 'r' }] },

@@ -2,7 +2,7 @@ import type { Metadata, SchemaExtras } from '@ottla/serdes/schemas'
 import { RegistryError } from './registry-error.ts'
 import { mergeRuleSets, parseRuleSet } from './rule-set.ts'
 
-/** What clients and topics may say, as text without an order that means anything: sorted, and each name once. */
+/** Parses metadata and rules from a request or record into canonical form, with names sorted and deduplicated. */
 export function parseExtras({ metadata, ruleSet }: Readonly<Record<string, unknown>>): SchemaExtras {
   return {
     ...((metadata ?? null) !== null && { metadata: parseMetadata(metadata) }),
@@ -10,7 +10,7 @@ export function parseExtras({ metadata, ruleSet }: Readonly<Record<string, unkno
   }
 }
 
-/** `next` goes before `old`, name by name. */
+/** Merges metadata and rules by name. `next` takes precedence over `old`. */
 export function mergeExtras(old: SchemaExtras, next: SchemaExtras): SchemaExtras {
   const metadata = mergeMetadata(old.metadata, next.metadata)
   const ruleSet = mergeRuleSets(old.ruleSet, next.ruleSet)
@@ -49,13 +49,13 @@ function sorted<Value>(
 }
 
 function sortedNames(given: unknown, name: string): readonly string[] {
-  if (!Array.isArray(given)) throw invalid(`"${name}" has to be a list of texts`)
+  if (!Array.isArray(given)) throw invalid(`"${name}" has to be a list of strings`)
   return [...new Set(given.map((one) => textOf(one, name)))].sort()
 }
 
 function textOf(given: unknown, name: string): string {
   if (typeof given === 'string') return given
-  throw invalid(`"${name}" has to be text`)
+  throw invalid(`"${name}" has to be a string`)
 }
 
 function objectOf(given: unknown, name: string): Readonly<Record<string, unknown>> {

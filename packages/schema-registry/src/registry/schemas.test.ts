@@ -6,7 +6,7 @@ import type { Change } from './records.ts'
 import { checkCompatibility, deleteSubject, deleteVersion, findByMetadata, lookUp, register } from './schemas.ts'
 import { RegistryState } from './state.ts'
 
-/** Applies what a change writes, as the topic would bring it back. */
+/** Applies a change's records to the state, as if they were read back from the topic. */
 function apply<Answer>(state: RegistryState, { records, answer }: Change<Answer>): Answer {
   for (const record of records) expect(state.apply(record)).toBeUndefined()
   return answer
@@ -29,7 +29,7 @@ it.each([
   ['BACKWARD', order(id, note), order(id)],
   ['FORWARD', order(), order(id, note)],
   ['FULL', order(id, note), order(id, { ...note, default: '' })],
-])('holds a subject to %s', (level, refused, taken) => {
+])('enforces the compatibility level %s', (level, refused, taken) => {
   const state = new RegistryState()
   apply(state, changeConfig(state, 'a', { compatibility: level }))
   apply(state, register(state, 'a', { schema: order(id) }))
@@ -37,7 +37,7 @@ it.each([
   expect(refusal(() => register(state, 'a', { schema: taken }))).toBe('none')
 })
 
-it('compares with all versions where the level says so, and else with the newest', () => {
+it('compares with all versions for a transitive level, and otherwise with the latest', () => {
   const state = new RegistryState()
   apply(state, register(state, 'a', { schema: order(note) }))
   apply(state, register(state, 'a', { schema: order() }))
@@ -49,7 +49,7 @@ it('compares with all versions where the level says so, and else with the newest
   )
 })
 
-it('deletes in two steps, and never gives a version number again before the last is gone', () => {
+it('deletes in two steps, and reuses no version number until the last version is permanently deleted', () => {
   const state = new RegistryState()
   const put = (schema: string) => apply(state, register(state, 'a', { schema })).version
   put(order(id))
@@ -57,7 +57,7 @@ it('deletes in two steps, and never gives a version number again before the last
   expect(refusal(() => deleteVersion(state, 'a', { version: '2', permanent: true }))).toBe('versionNotSoftDeleted')
   expect(apply(state, deleteVersion(state, 'a', { version: 'latest', permanent: false }))).toBe(2)
   expect(refusal(() => deleteVersion(state, 'a', { version: '2', permanent: false }))).toBe('versionSoftDeleted')
-  // Deleted content that comes again has its id, and a version of its own.
+  // A deleted schema that is registered again keeps its ID and gets a new version.
   expect(apply(state, register(state, 'a', { schema: order() }))).toMatchObject({ id: 2, version: 3 })
   expect(state.versionsOf('a').map(({ version }) => version)).toEqual([1, 3])
   expect(apply(state, deleteSubject(state, 'a', { permanent: false }))).toEqual([1, 3])
@@ -66,7 +66,7 @@ it('deletes in two steps, and never gives a version number again before the last
   expect(put(order(id))).toBe(1)
 })
 
-it('parses a schema with those that it refers to, and does not let these go', () => {
+it('parses a schema with its references, and protects them from deletion', () => {
   const state = new RegistryState()
   const user = { schema: '{"type":"record","name":"shop.User","fields":[]}' }
   apply(state, register(state, 'user', user))
@@ -81,7 +81,7 @@ it('parses a schema with those that it refers to, and does not let these go', ()
   expect(refusal(() => deleteSubject(state, 'user', { permanent: false }))).toBe('none')
 })
 
-it('knows what a reference means in the context of its schema', () => {
+it('resolves a reference in the context of the referring schema', () => {
   const state = new RegistryState()
   const user = { schema: '{"type":"record","name":"shop.User","fields":[]}' }
   for (const subject of ['user', ':.west:user']) apply(state, register(state, subject, user))
@@ -93,7 +93,7 @@ it('knows what a reference means in the context of its schema', () => {
   expect(refusal(() => deleteSubject(state, ':.west:user', { permanent: false }))).toBe('none')
 })
 
-it('changes nothing in a subject that may only be read', () => {
+it('rejects changes to a read-only subject', () => {
   const state = new RegistryState()
   apply(state, changeMode(state, 'a', { mode: 'READONLY', force: false }))
   expect(refusal(() => register(state, 'a', { schema: '"int"' }))).toBe('notPermitted')
@@ -101,7 +101,7 @@ it('changes nothing in a subject that may only be read', () => {
   expect(refusal(() => register(state, 'b', { schema: '"int"' }))).toBe('none')
 })
 
-it('takes JSON Schemas, with references of their own type, and holds them to the policy of the subject', () => {
+it("accepts JSON Schemas with references of the same type, and applies the subject's policy", () => {
   const state = new RegistryState()
   const schemaType = 'JSON'
   const id = '{"type":"integer"}'
@@ -122,7 +122,7 @@ it('takes JSON Schemas, with references of their own type, and holds them to the
   expect(checkCompatibility(state, 'a', { request: more })).toEqual([])
 })
 
-it('gives schemas that differ in their order one id where it is asked to normalize them', () => {
+it('gives one ID to schemas that differ only in order when normalizing', () => {
   const state = new RegistryState()
   const put = (subject: string, schemaType: string, schema: string) =>
     apply(state, register(state, subject, { schemaType, schema, normalize: true }))
@@ -132,7 +132,7 @@ it('gives schemas that differ in their order one id where it is asked to normali
   expect(put('b', 'AVRO', '{"type":"string","a":2,"b":1}')).toMatchObject({ id: avro.id, schema: avro.schema })
 })
 
-it('keeps metadata and rules with a version, and gives the next one what its client leaves out', () => {
+it('stores metadata and rules with a version, and the next version inherits what its request omits', () => {
   const state = new RegistryState()
   const put = (request: SchemaRequest) => apply(state, register(state, 'a', request))
   apply(state, changeConfig(state, null, { defaultMetadata: { properties: { team: 'all', tier: '3' } } }))
@@ -147,7 +147,7 @@ it('keeps metadata and rules with a version, and gives the next one what its cli
     metadata: { properties: { team: 'shop', tier: '3' }, sensitive: ['ssn'] },
     ruleSet: { domainRules: [{ ...rule, disabled: false }] },
   })
-  // Without a word about them, and even without a schema, it is the same version.
+  // A request without metadata and rules, or even without a schema, matches the same version.
   expect(put({ schema: order(id) })).toEqual(first)
   expect(put({})).toEqual(first)
   expect(lookUp(state, 'a', { schema: order(id), deleted: false })).toEqual(first)
@@ -164,7 +164,7 @@ it.each([
   ],
   [{ migrationRules: [{ name: 'a' }, { name: 'a' }] }, 'two rules with the name a'],
   [{ migrationRules: [{ name: 'a', kind: 'FILTER' }] }, '"FILTER" is not a valid kind of rule a'],
-])('refuses the rules %j', (ruleSet, problem) => {
+])('rejects the rules %j', (ruleSet, problem) => {
   expect(() => register(new RegistryState(), 'a', { schema: '"int"', ruleSet })).toThrow(problem)
 })
 
@@ -192,7 +192,7 @@ it.each([
     'FIELD_CONFLICTS_WITH_RESERVED_FIELD',
     'RESERVED_FIELD_REMOVED',
   ],
-])('keeps the names free that metadata reserve, where the config says so: %s', (schemaType, schema, taken, removed) => {
+])('enforces reserved field names if the config enables it: %s', (schemaType, schema, taken, removed) => {
   const state = new RegistryState()
   const reserving = (names: string) => ({
     schemaType,
@@ -210,7 +210,7 @@ it.each([
   ])
 })
 
-it('takes ids from clients in mode IMPORT alone, which wants an empty place', () => {
+it('accepts client IDs only in IMPORT mode, which requires an empty subject', () => {
   const state = new RegistryState()
   const setMode = (mode: string, force = false) => changeMode(state, 'a', { mode, force })
   const brought = { schema: order(id), id: 70, version: 4 }
@@ -233,7 +233,7 @@ it('takes ids from clients in mode IMPORT alone, which wants an empty place', ()
   })
 })
 
-it('has settings of a context go before those of all contexts', () => {
+it("prefers a context's settings to the global ones", () => {
   const state = new RegistryState()
   const level = (subject: string | null) => effectiveConfig(state, subject).compatibilityLevel
   const set = (subject: string | null, compatibility: string) =>
@@ -248,7 +248,7 @@ it('has settings of a context go before those of all contexts', () => {
   expect(level(':.west:a')).toBe('FORWARD')
 })
 
-it('holds new schemas to the types of their defaults where the config says so', () => {
+it('validates the types of defaults in new schemas if the config enables it', () => {
   const state = new RegistryState()
   const request = { schema: order({ ...note, default: 1 }) }
   apply(state, changeConfig(state, 'a', { validateNewSchemas: true }))

@@ -1,5 +1,5 @@
 import { guidOf } from '@ottla/serdes/schemas'
-import { type Candidate, checkNew, completed, type SchemaRequest, understand } from './candidate.ts'
+import { type Candidate, checkNew, parseCandidate, type SchemaRequest, withInheritedFields } from './candidate.ts'
 import { incompatibilities } from './compatibility.ts'
 import { configOf } from './config.ts'
 import { checkRegistering, checkWritable } from './mode.ts'
@@ -18,7 +18,7 @@ import type { RegistryState } from './state.ts'
 import { checkSubject, contextOf, DEFAULT_CONTEXT } from './subject.ts'
 import { hasTagChanges, retagged, VERSION_PROPERTY, withVersion } from './tags.ts'
 
-/** Gives the schema an id and a version, or finds those that it has. */
+/** Registers a schema under a subject. If the subject already has it, returns the existing version. */
 export function register(state: RegistryState, subject: string, request: SchemaRequest): Change<SchemaVersion> {
   checkSubject(subject)
   if (hasTagChanges(request)) {
@@ -28,7 +28,7 @@ export function register(state: RegistryState, subject: string, request: SchemaR
   const importedId = typeof given === 'number' && given > 0 ? given : undefined
   checkRegistering(state, subject, importedId !== undefined)
   if (importedId !== undefined) return importVersion(state, subject, { request, id: importedId })
-  const candidate = understand(state, subject, completed(state, subject, request))
+  const candidate = parseCandidate(state, subject, withInheritedFields(state, subject, request))
   const all = state.versionsOf(subject)
   const versions = all.filter(({ isDeleted }) => !isDeleted)
   const same = versions.findLast(({ guid }) => guid === candidate.guid)
@@ -40,7 +40,7 @@ export function register(state: RegistryState, subject: string, request: SchemaR
   }
   const taggedAt = candidate.metadata?.properties?.[VERSION_PROPERTY]
   if (taggedAt !== undefined && (request.metadata ?? null) === null && taggedAt !== String(next)) {
-    // It comes from the version before, whose number is not that of this one.
+    // The version property was inherited from the previous version, so update it to this version's number.
     return register(state, subject, { ...request, metadata: withVersion(candidate.metadata, String(next)) })
   }
   checkNew(candidate, { isStrict: configOf(state, subject).validateNewSchemas })
@@ -51,19 +51,19 @@ export function register(state: RegistryState, subject: string, request: SchemaR
   }
   const id = state.idFor(contextOf(subject), candidate.guid)
   const added = versionOf(candidate, { subject, version: next, id })
-  // The new version stands for the deleted ones of the same content, unless some schema refers to them.
+  // The new version replaces soft-deleted versions of the same schema, unless they are referenced.
   const replaced = all.filter((one) => one.id === id && state.referencesTo(subject, one.version).length === 0)
   const records = [...newContext(state, subject), schemaRecord(added), ...replaced.map(schemaTombstone)]
   return { records, answer: added }
 }
 
-/** Takes a version as another registry has it, with its id, so that data written with it can be read here. */
+/** Imports a version from another registry with its original ID, so that data written with that ID can be read. */
 function importVersion(
   state: RegistryState,
   subject: string,
   { request, id }: { readonly request: SchemaRequest; readonly id: number },
 ): Change<SchemaVersion> {
-  const candidate = understand(state, subject, request)
+  const candidate = parseCandidate(state, subject, request)
   const [holder] = state.byId(contextOf(subject), id)
   if (holder !== undefined && holder.guid !== candidate.guid) {
     const text = `Id ${id} belongs to another schema, that of version ${holder.version} of subject ${holder.subject}`
@@ -95,35 +95,38 @@ function newContext(state: RegistryState, subject: string) {
   return state.contexts().includes(context) ? [] : [contextRecord(context, true)]
 }
 
-/** A context goes only with nothing in it, deleted versions included. */
+/** Deletes a context. It must be empty, even of soft-deleted versions. */
 export function deleteContext(state: RegistryState, context: string): Change<undefined> {
   const [subject] = state.subjects({ deleted: true }).filter((one) => contextOf(one) === context)
   if (subject !== undefined) {
-    const text = `Context ${context} has subjects, such as ${subject}; delete them for good first`
+    const text = `Context ${context} has subjects, such as ${subject}; delete them permanently first`
     throw new RegistryError('contextNotEmpty', text)
   }
   const isThere = state.contexts().includes(context) && context !== DEFAULT_CONTEXT
   return { records: isThere ? [contextRecord(context, false)] : [], answer: undefined }
 }
 
-/** The version of the subject that has this schema. */
+/** Finds the version of a subject that has the given schema. */
 export function lookUp(
   state: RegistryState,
   subject: string,
   request: SchemaRequest & { readonly deleted: boolean },
 ): SchemaVersion {
   const versions = existingVersions(state, subject, request)
-  const { guid, schema, references, metadata, ruleSet } = understand(state, subject, request)
+  const { guid, schema, references, metadata, ruleSet } = parseCandidate(state, subject, request)
   const textGuid = guidOf(schema, references)
   const isBare = metadata === undefined && ruleSet === undefined
-  // Clients that look a schema up do not know what else the registry has been told of it.
+  // A lookup without metadata and rules also matches versions that have them, because clients may not know about them.
   const isSame = (version: SchemaVersion) => isBare && guidOf(version.schema, version.references) === textGuid
   const found = versions.findLast((version) => version.guid === guid) ?? versions.findLast(isSame)
   if (found === undefined) throw new RegistryError('schemaNotFound', `Subject ${subject} does not have this schema`)
   return found
 }
 
-/** Why the schema may not follow the version, or any of them where none is named. */
+/**
+ * Returns the reasons why a schema is incompatible with the given version, or with the subject's versions if none is
+ * given.
+ */
 export function checkCompatibility(
   state: RegistryState,
   subject: string,
@@ -141,7 +144,7 @@ export function checkCompatibility(
   }
   let candidate: Candidate
   try {
-    candidate = understand(state, subject, completed(state, subject, request))
+    candidate = parseCandidate(state, subject, withInheritedFields(state, subject, request))
   } catch (error) {
     // Only a verbose response has messages that can explain an invalid schema.
     if (isVerbose && error instanceof RegistryError && error.errorName === 'invalidSchema') return [error.message]
@@ -150,7 +153,7 @@ export function checkCompatibility(
   return incompatibilities(state, candidate, { subject, versions })
 }
 
-/** The newest version that says all of this of itself. */
+/** Finds the latest version whose metadata has all the given properties. */
 export function findByMetadata(
   state: RegistryState,
   subject: string,
@@ -194,7 +197,7 @@ export function findVersion(
   return found
 }
 
-/** Deletes the subject for good, whatever it has. */
+/** Returns the records that permanently delete a subject with all its versions and settings. */
 export function eraseSubject(state: RegistryState, subject: string): readonly TopicRecord[] {
   checkWritable(state, subject)
   const others = state.referencesTo(subject).filter((one) => one.subject !== subject)
@@ -202,7 +205,7 @@ export function eraseSubject(state: RegistryState, subject: string): readonly To
   return [...state.versionsOf(subject).toReversed().map(schemaTombstone), ...settingsTombstones(state, subject)]
 }
 
-/** Topics count on the schemas of their subjects. */
+/** Throws if the subject is associated with a topic, which depends on its schemas. */
 function checkNotAssociated(state: RegistryState, subject: string): void {
   const [association] = state.associations.ofSubject(subject)
   if (association === undefined) return
@@ -211,7 +214,7 @@ function checkNotAssociated(state: RegistryState, subject: string): void {
   throw new RegistryError('subjectAssociated', text)
 }
 
-/** Answers with the versions that are deleted by this. For good they go only after they were deleted once. */
+/** Deletes a subject. The response lists the deleted versions. A permanent delete requires a soft delete first. */
 export function deleteSubject(
   state: RegistryState,
   subject: string,

@@ -11,7 +11,10 @@ export function effectiveSettings(state: RegistryState, kind: SettingsKind, subj
   return kind === 'CONFIG' ? effectiveConfig(state, subject) : { mode: modeOf(state, subject) }
 }
 
-/** Answers with what was there. `recursive` takes the settings of all subjects of the context with it. */
+/**
+ * Deletes a config or mode. The response is the previous value. `recursive` also deletes the settings of all subjects
+ * in the context.
+ */
 export function deleteSettings(
   state: RegistryState,
   kind: SettingsKind,

@@ -12,7 +12,7 @@ function stateOf(...records: [key: string, value: string | null][]): RegistrySta
 const key = (version: number, subject = 'a') =>
   `{"keytype":"SCHEMA","subject":"${subject}","version":${version},"magic":1}`
 
-it('writes keys and values byte for byte as Confluent does, because compaction goes by them', () => {
+it('writes the same key and value bytes as Confluent, because compaction depends on them', () => {
   const { records } = register(new RegistryState(), 'a', { schema: ' "int" ' })
   expect(records).toEqual([
     {
@@ -32,7 +32,7 @@ it('writes keys and values byte for byte as Confluent does, because compaction g
   expect(noop.key).toBe('{"keytype":"NOOP","magic":0}')
 })
 
-it('reads what older registries wrote, without a type, an MD5 or a magic of 1', () => {
+it('reads records of older registries, which lack the type and MD5 and have magic 0', () => {
   const state = stateOf([
     '{"keytype":"SCHEMA","subject":"a","version":1,"magic":0}',
     '{"subject":"a","version":1,"id":7,"schema":"\\"int\\"","deleted":false}',
@@ -41,21 +41,21 @@ it('reads what older registries wrote, without a type, an MD5 or a magic of 1', 
   expect(register(state, 'b', { schema: '"long"' }).answer).toMatchObject({ id: 8, version: 1 })
 })
 
-it('keeps an id for the schema that had it first', () => {
+it('keeps an ID for the first schema that had it', () => {
   const state = stateOf([key(1), '{"id":1,"schema":"\\"int\\""}'])
   const problem = state.apply({ key: key(1, 'b'), value: '{"id":1,"schema":"\\"long\\""}' })
   expect(problem).toBe('id 1 belongs to another schema already')
   expect(state.subjects({ deleted: true })).toEqual(['a'])
 })
 
-it('names records that it does not understand, and goes on', () => {
+it('reports records that it cannot parse, and continues', () => {
   const state = new RegistryState()
   expect(state.apply({ key: 'x', value: '{}' })).toBe('it is not JSON of a registry')
   expect(state.apply({ key: key(1), value: '{"id":"1"}' })).toBe('its id or schema is missing')
   expect(state.apply({ key: '{"keytype":"OTHER"}', value: '{}' })).toMatch('OTHER')
 })
 
-it('counts ids by context', () => {
+it('assigns IDs per context', () => {
   const state = stateOf([key(1), '{"id":4,"schema":"\\"int\\""}'])
   expect(register(state, ':.west:a', { schema: '"int"' }).answer.id).toBe(1)
   expect(register(state, 'b', { schema: '"long"' }).answer.id).toBe(5)

@@ -4,26 +4,29 @@ import { Associations } from './association.ts'
 import type { SchemaVersion, StoredSettings, TopicRecord } from './records.ts'
 import { contextOf, inContextOf } from './subject.ts'
 
-/** Schemas of one context by id, and the id of each content. */
+/** The schema IDs of one context, indexed by ID and by content GUID. */
 interface Context {
   readonly byId: Map<number, Set<SchemaVersion>>
   readonly idByGuid: Map<string, number>
-  /** Ids that were deleted are not given again. */
+  /** The highest ID assigned so far. IDs of deleted schemas are not reused. */
   lastId: number
 }
 
 /**
- * What the records of the `_schemas` topic add up to. It changes by `apply` alone, so every registry that reads the topic has the
+ * The registry's state, built from the records of the `_schemas` topic. Only `apply` changes it, so all nodes have the
  * same state at the same offset.
  */
 export class RegistryState {
-  /** Schemas of other hosts by their addresses, as `RemoteSchemas` has fetched them. Alone of all this, no record has them. */
+  /**
+   * Schemas that `RemoteSchemas` fetched from other hosts, keyed by URL. This is the only state that does not come from
+   * records.
+   */
   readonly remoteSchemas = new Map<string, string>()
   readonly associations = new Associations()
-  /** Grows with each record. */
+  /** Incremented for each applied record. */
   revision = 0
   readonly #subjects = new Map<string, Map<number, SchemaVersion>>()
-  /** Versions that refer to a subject, by its name. */
+  /** The versions that reference each subject, keyed by the referenced subject. */
   readonly #referrers = new Map<string, Set<SchemaVersion>>()
   readonly #contexts = new Map<string, Context>()
   readonly #settings = {
@@ -31,7 +34,7 @@ export class RegistryState {
     MODE: new Map<string | null, StoredSettings>(),
   }
 
-  /** Names what is wrong with a record that is not understood; such a one changes nothing. */
+  /** Applies a record. An invalid record changes nothing, and the reason is returned. */
   apply({ key, value, timestampMs }: TopicRecord): string | undefined {
     this.revision += 1
     const keyFields = objectOf(key)
@@ -49,7 +52,7 @@ export class RegistryState {
         return undefined
       case 'CONFIG':
       case 'MODE':
-        if (subject !== null && typeof subject !== 'string') return 'its subject is not text'
+        if (subject !== null && typeof subject !== 'string') return 'its subject is not a string'
         if (valueFields === null) this.#settings[keytype].delete(subject)
         else this.#settings[keytype].set(subject, withoutSubject(valueFields))
         return undefined
@@ -67,7 +70,7 @@ export class RegistryState {
     }
   }
 
-  /** In order, those that were deleted but not for good among them. */
+  /** Returns a subject's versions in ascending order, including soft-deleted ones. */
   versionsOf(subject: string): readonly SchemaVersion[] {
     return [...(this.#subjects.get(subject)?.values() ?? [])].sort((one, other) => one.version - other.version)
   }
@@ -88,7 +91,7 @@ export class RegistryState {
     return ['.', ...[...this.#contexts.keys()].filter((name) => name !== '.').sort()]
   }
 
-  /** All versions that have the id; none where there is no such schema. */
+  /** Returns all versions that have this schema ID, or an empty list. */
   byId(context: string, id: number): readonly SchemaVersion[] {
     return [...(this.#contexts.get(context)?.byId.get(id) ?? [])]
   }
@@ -102,18 +105,20 @@ export class RegistryState {
     return found
   }
 
-  /** 0 where the context has had no schema. */
+  /** Returns the highest ID assigned in a context, or 0 if it has had no schema. */
   lastId(context: string): number {
     return this.#contexts.get(context)?.lastId ?? 0
   }
 
-  /** The id of the content in this context, or the next free one. */
+  /** Returns the existing ID of a schema in this context, or else the next free ID. */
   idFor(context: string, guid: string): number {
     const { idByGuid, lastId } = this.#contexts.get(context) ?? { idByGuid: new Map<string, number>(), lastId: 0 }
     return idByGuid.get(guid) ?? lastId + 1
   }
 
-  /** Undeleted schemas that refer to a version, or to any version of the subject. */
+  /**
+   * Returns the non-deleted versions that reference the given version, or any version of the subject if none is given.
+   */
   referencesTo(subject: string, version?: number): readonly SchemaVersion[] {
     const isMeant = (one: SchemaVersion) =>
       one.references.some(
@@ -124,7 +129,7 @@ export class RegistryState {
     return [...(this.#referrers.get(subject) ?? [])].filter((one) => !one.isDeleted && isMeant(one))
   }
 
-  /** Subjects and contexts that have settings of their own; `null` is the default context. */
+  /** Returns the subjects and contexts that have their own settings. Null is the default context. */
   settingsOwners(kind: 'CONFIG' | 'MODE'): readonly (string | null)[] {
     return [...this.#settings[kind].keys()]
   }
@@ -145,13 +150,14 @@ export class RegistryState {
     if (!isNumber(id) || typeof schema !== 'string' || typeof schemaType !== 'string')
       return 'its id or schema is missing'
     const references = (Array.isArray(value.references) ? value.references : []) as readonly SchemaReference[]
-    // As they were written: what this registry would not take may be in use all the same.
+    // Keep metadata and rules as stored, without validation: rules that this registry would reject may already be in
+    // use.
     const { metadata, ruleSet } = value as SchemaExtras
     const extras = { ...(metadata && { metadata }), ...(ruleSet && { ruleSet }) }
     const guid = typeof value.md5 === 'string' ? guidFromBase64(value.md5) : guidOf(schema, references, extras)
     const context = this.#context(contextOf(subject))
     const [same] = context.byId.get(id) ?? []
-    // Two registries that both took themselves for the leader. Data are written with what came first.
+    // This happens if two nodes both acted as leader. The first schema wins, because data has been written with it.
     if (same !== undefined && same.guid !== guid && same !== old) return `id ${id} belongs to another schema already`
     if (old !== undefined) this.#remove(old)
     const isDeleted = deleted === true

@@ -1,26 +1,29 @@
 import { RegistryError } from './registry-error.ts'
 
-/** Where subjects are that name no context. */
+/** The context of subjects that do not name one. */
 export const DEFAULT_CONTEXT = '.'
-/** Not a subject: its settings hold for all contexts that have none of their own. */
+/** A pseudo-subject whose settings apply to all contexts that have none of their own. */
 export const ALL_CONTEXTS = ':.__GLOBAL:'
 
-/** `:.west:orders-value` is `orders-value` in the context `.west`, which has ids of its own. */
+/**
+ * Returns a subject's context. `:.west:orders-value` is `orders-value` in the context `.west`, which has its own schema
+ * IDs.
+ */
 export function contextOf(subject: string): string {
   return /^:(\.[^:]*):/.exec(subject)?.[1] ?? DEFAULT_CONTEXT
 }
 
-/** A reference without a context means the one of the schema that has it. */
+/** Qualifies a referenced subject. Without an explicit context, it is in the context of the referring subject. */
 export function inContextOf(subject: string, parent: string): string {
   return inContext(subject, contextOf(parent))
 }
 
-/** The name with which everyone can ask for the subject; one that has a context keeps it. */
+/** Returns the subject's fully qualified name. A subject that already names a context is unchanged. */
 export function inContext(subject: string, context: string): string {
   return subject.startsWith(':') || context === DEFAULT_CONTEXT ? subject : `:${context}:${subject}`
 }
 
-/** Paths may leave out the point that names of contexts begin with, and may have them as subjects do. */
+/** Parses a context name from a URL path, where the leading dot is optional and surrounding colons are allowed. */
 export function checkContext(given: string): string {
   const [, name = ''] = /^:?(.*?):?$/s.exec(given) ?? []
   const context = name.startsWith('.') ? name : `.${name}`
@@ -30,7 +33,10 @@ export function checkContext(given: string): string {
   return context
 }
 
-/** Whose settings a subject has, those that go before others first. `null` stands for the default context. */
+/**
+ * Returns the subject and contexts whose settings apply to a subject, in order of precedence. Null is the default
+ * context.
+ */
 export function settingsOwners(subject: string | null): readonly (string | null)[] {
   const context = subject === null ? DEFAULT_CONTEXT : contextOf(subject)
   return [...new Set([subject, context === DEFAULT_CONTEXT ? null : `:${context}:`, ALL_CONTEXTS])]

@@ -5,7 +5,7 @@ import { findVersion, register } from './schemas.ts'
 import type { RegistryState } from './state.ts'
 import { retagged } from './tags.ts'
 
-/** Makes a new version of one that there is, with other tags, metadata or rules. */
+/** Registers a new version based on an existing one, with changed tags, metadata or rules. */
 export function tagVersion(
   state: RegistryState,
   subject: string,

@@ -18,7 +18,7 @@ const tags = (entityPath: string, ...names: string[]) => [
 ]
 const rule = (name: string) => ({ name, type: 'CEL' })
 
-it('gives a version other tags and rules as a new one, which says its number', () => {
+it('creates a new version with changed tags and rules, and records its number in the metadata', () => {
   const state = new RegistryState()
   apply(state, register(state, 'a', { schema: schema(b) }))
   const change = (body: Readonly<Record<string, unknown>>) =>
@@ -35,17 +35,17 @@ it('gives a version other tags and rules as a new one, which says its number', (
   expect(() => change({ tagsToAdd: [{}] })).toThrow('needs a "schemaEntity"')
 })
 
-it('registers a schema with tags that its client wants added, once', () => {
+it('registers a schema with added tags only once', () => {
   const state = new RegistryState()
   const request = { schema: schema(b), schemaTagsToAdd: tags('A.b', 'PII') }
   const first = apply(state, register(state, 'a', request))
   expect(tagsIn(state, first)).toEqual(tags('A.b', 'PII'))
   expect(register(state, 'a', request)).toMatchObject({ records: [], answer: { version: 1 } })
-  // The tagged text is found as well, by producers that have it from the registry.
+  // A producer that fetched the tagged schema from the registry finds the same version.
   expect(register(state, 'a', { schema: first.schema })).toMatchObject({ records: [], answer: { version: 1 } })
 })
 
-it('keeps tags on what the next schema still has, where its client wants that, and numbers it anew', () => {
+it('propagates tags to the next version on request, and updates the version property', () => {
   const state = new RegistryState()
   apply(state, register(state, 'a', { schema: schema(b), schemaTagsToAdd: tags('A.b', 'PII') }))
   const next = apply(state, register(state, 'a', { schema: schema(b, c), propagateSchemaTags: true }))

@@ -1,20 +1,20 @@
 import type { Metadata, Retag, SchemaEntity } from '@ottla/serdes/schemas'
-import { completed, parse, type SchemaRequest, understand } from './candidate.ts'
+import { parse, parseCandidate, type SchemaRequest, withInheritedFields } from './candidate.ts'
 import type { SchemaVersion } from './records.ts'
 import { RegistryError } from './registry-error.ts'
 import { parseExtras } from './schema-extras.ts'
 import type { RegistryState } from './state.ts'
 
-/** Tags, and what has them, as clients see them. */
+/** The tags of one record or field of a schema, in the REST API's format. */
 export interface SchemaTags {
   readonly schemaEntity: SchemaEntity
   readonly tags: readonly string[]
 }
 
-/** A property of the metadata: the version that something else than its client gave its tags. */
+/** The metadata property that holds the version number of a schema whose tags the registry changed. */
 export const VERSION_PROPERTY = 'confluent:version'
 
-/** All tags inside of a schema. */
+/** Returns all inline tags of a schema. */
 export function tagsIn(state: RegistryState, version: SchemaVersion): readonly SchemaTags[] {
   const found: SchemaTags[] = []
   parse(state, version).retagged((schemaEntity, tags) => {
@@ -24,14 +24,21 @@ export function tagsIn(state: RegistryState, version: SchemaVersion): readonly S
   return found
 }
 
-/** Whether the registry is to change the tags of a schema before it takes it. */
+/** Whether a request asks the registry to change the schema's tags before registering it. */
 export function hasTagChanges({ schemaTagsToAdd, schemaTagsToRemove, propagateSchemaTags }: SchemaRequest): boolean {
   return propagateSchemaTags === true || [schemaTagsToAdd, schemaTagsToRemove].some((one) => listOf(one).length > 0)
 }
 
-/** The request for the schema as its tags are to be. Where this is the newest version already, it is asked for that one. */
+/**
+ * Applies a request's tag changes and returns the resulting request. If that equals the latest version, the result
+ * matches that version.
+ */
 export function retagged(state: RegistryState, subject: string, request: SchemaRequest): SchemaRequest {
-  const { schemaTagsToAdd, schemaTagsToRemove, propagateSchemaTags, ...rest } = completed(state, subject, request)
+  const { schemaTagsToAdd, schemaTagsToRemove, propagateSchemaTags, ...rest } = withInheritedFields(
+    state,
+    subject,
+    request,
+  )
   const live = state.versionsOf(subject).filter(({ isDeleted }) => !isDeleted)
   const newest = live.at(-1)
   const kept = propagateSchemaTags === true && newest !== undefined ? tagsIn(state, newest) : []
@@ -44,14 +51,14 @@ export function retagged(state: RegistryState, subject: string, request: SchemaR
     const gone = removed.get(key)
     return [...new Set([...tags, ...(added.get(key) ?? [])])].filter((tag) => gone?.has(tag) !== true)
   }
-  const schema = understand(state, subject, rest).parsed.retagged(change)
+  const schema = parseCandidate(state, subject, rest).parsed.retagged(change)
   const [unknown] = wanted
   if (unknown !== undefined) {
     throw new RegistryError('invalidSchema', `Invalid tags: the schema has no ${unknown}`)
   }
   const numbered = (version: string | undefined) => ({ ...rest, schema, metadata: withVersion(rest.metadata, version) })
   const same = numbered(newest?.metadata?.properties?.[VERSION_PROPERTY])
-  if (newest !== undefined && understand(state, subject, same).guid === newest.guid) return same
+  if (newest !== undefined && parseCandidate(state, subject, same).guid === newest.guid) return same
   return numbered(String((state.versionsOf(subject).at(-1)?.version ?? 0) + 1))
 }
 
@@ -75,9 +82,9 @@ function parseTags(given: unknown, name: string): readonly SchemaTags[] {
       throw new RegistryError('invalidSchema', `Invalid tags: ${text}`)
     }
     if (!Array.isArray(tags) || tags.some((tag) => typeof tag !== 'string')) {
-      throw new RegistryError('invalidSchema', `Invalid tags: "tags" of ${entityPath} has to be a list of texts`)
+      throw new RegistryError('invalidSchema', `Invalid tags: "tags" of ${entityPath} has to be a list of strings`)
     }
-    // As Protobuf names what is no part of another package.
+    // Drop the leading dot of a fully qualified Protobuf name.
     return { schemaEntity: { entityPath: entityPath.replace(/^\./, ''), entityType }, tags }
   })
 }

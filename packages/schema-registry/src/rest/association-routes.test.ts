@@ -8,7 +8,7 @@ let client: Client
 let registry: SchemaRegistryServer
 
 beforeAll(async () => {
-  // A group that is new would wait for more members.
+  // Otherwise a new group would wait for more members.
   kafka = await startDiskBroker({ settings: { 'group.initial.rebalance.delay.ms': '0' } })
   client = await connect({ bootstrapServers: kafka.bootstrap })
   const listeners = [{ host: '127.0.0.1', port: 0 }]
@@ -62,7 +62,7 @@ it('associates a topic with a subject, which serializers then find', async () =>
   expect(await ask('DELETE', '/subjects/numbers')).toMatchObject([409, { error_code: 40904 }])
 })
 
-it('tells the result of each request in a batch', async () => {
+it('returns the result of each request in a batch', async () => {
   const wish = (opType: string, fields: object) => ({ opType, associationType: 'value', ...fields })
   const requests = [
     { ...orders, associations: [wish('CREATE', { subject: 'numbers', lifecycle: 'STRONG' })] },
@@ -86,7 +86,7 @@ it('tells the result of each request in a batch', async () => {
   ])
 })
 
-it('deletes an association alone, or its subject with it', async () => {
+it('deletes only an association, or its subject too', async () => {
   expect(await ask('DELETE', '/associations/resources/cluster:orders?dryRun=true')).toEqual([204, undefined])
   expect(await ask('DELETE', '/associations/resources/cluster:orders?cascadeLifecycle=true')).toEqual([204, undefined])
   expect(await ask('DELETE', '/associations/resources/cluster:orders')).toMatchObject([404, { error_code: 40410 }])

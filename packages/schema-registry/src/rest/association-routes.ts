@@ -6,42 +6,42 @@ import { RegistryError } from '../registry/registry-error.ts'
 import { register } from '../registry/schemas.ts'
 import { checkContext, DEFAULT_CONTEXT } from '../registry/subject.ts'
 import type { SchemaRegistry } from '../schema-registry.ts'
-import type { Answers } from './answers.ts'
 import { type Call, isSet, listOf, page, type Route, type Routes } from './call.ts'
 import { checkMayWrite, checkReferences, mayRead } from './guarded.ts'
+import type { Responses } from './responses.ts'
 
 type Fields = Readonly<Record<string, unknown>>
 
 const BATCH_MAX = 1_000
 
-/** Which subjects the schemas of a topic are in. */
-export function associationRoutes(registry: SchemaRegistry, answers: Answers): Routes {
+/** The routes for associations between topics and subjects. */
+export function associationRoutes(registry: SchemaRegistry, answers: Responses): Routes {
   const { state } = registry
   const list = (call: Call, found: readonly Association[]) => page(call.query, filtered(call, found, call.query))
 
   const create = async (call: Call, body: Fields, mayUpdate: boolean) => {
     const dryRun = isSet(call.query, 'dryRun')
     const request = parseAssociations(body, { context: contextOf(call), dryRun })
-    for (const wish of request.associations) {
-      checkMayWrite(call, subjectOf(request, wish))
-      checkReferences(call, subjectOf(request, wish), wish.schema?.references)
+    for (const requested of request.associations) {
+      checkMayWrite(call, subjectOf(request, requested))
+      checkReferences(call, subjectOf(request, requested), requested.schema?.references)
     }
-    // Nothing is registered for associations that would be refused then.
+    // Validate first, so that no schema is registered for an association that would then be rejected.
     await registry.change(() => {
       associate(state, request, { mayUpdate, isRegistered: false })
-      for (const wish of request.associations) {
-        if (wish.schema !== undefined) register(state, subjectOf(request, wish), wish.schema)
+      for (const requested of request.associations) {
+        if (requested.schema !== undefined) register(state, subjectOf(request, requested), requested.schema)
       }
       return { records: [], answer: undefined }
     })
-    const { associations: wishes, ...resource } = request
+    const { associations: requestedAssociations, ...resource } = request
     if (dryRun) return { ...resource, resourceId: resource.resourceId || undefined }
     const schemas = new Map<string, SchemaVersion>()
-    for (const wish of wishes) {
-      const { schema } = wish
+    for (const requested of requestedAssociations) {
+      const { schema } = requested
       if (schema === undefined) continue
-      const registered = await registry.change(() => register(state, subjectOf(request, wish), schema))
-      schemas.set(wish.associationType, state.version(registered.subject, registered.version) ?? registered)
+      const registered = await registry.change(() => register(state, subjectOf(request, requested), schema))
+      schemas.set(requested.associationType, state.version(registered.subject, registered.version) ?? registered)
     }
     const associations = await registry.change(() => associate(state, request, { mayUpdate, isRegistered: true }))
     return { ...resource, associations: associations.map((one) => infoOf(one, schemas.get(one.associationType))) }
@@ -61,7 +61,7 @@ export function associationRoutes(registry: SchemaRegistry, answers: Answers): R
       for (const { subject } of change.answer) checkMayWrite(call, subject)
       return { records: isSet(call.query, 'dryRun') ? [] : change.records, answer: undefined }
     })
-  /** One request of a batch: all its operations are of one kind. */
+  /** Handles one request of a batch. All of its operations must have the same `opType`. */
   const mutate = async (call: Call, request: Fields) => {
     const operations = (Array.isArray(request.associations) ? request.associations : []) as readonly Fields[]
     const kinds = new Set(operations.map(({ opType }) => opType))
@@ -78,7 +78,7 @@ export function associationRoutes(registry: SchemaRegistry, answers: Answers): R
     'GET /associations/subjects/:subject': (call) =>
       list(call, state.associations.ofSubject(call.params.subject ?? '')),
     'GET /associations/resources/:id': (call) => list(call, state.associations.ofResourceId(call.params.id ?? '')),
-    // The router wants parameters of one place to have one name.
+    // The router requires parameters at the same position to have the same name, so `:id` is the namespace here.
     'GET /associations/resources/:id/:name': (call) => {
       const { id: namespace, name = '' } = call.params
       return list(call, inNamespace(state.associations.ofResourceName(name), namespace))
@@ -87,7 +87,7 @@ export function associationRoutes(registry: SchemaRegistry, answers: Answers): R
     'PUT /associations': put,
     'PUT /associations/resources/:id': put,
     'DELETE /associations/resources/:id': (call) => remove(call, call.params.id ?? '', call.query),
-    // Two colons stand for one that begins no parameter.
+    // A double colon is a literal colon.
     'POST /associations::batchGet': (call) =>
       batch(call, async (request) => {
         const { resourceName, resourceNamespace, resourceId } = request
@@ -110,7 +110,7 @@ export function associationRoutes(registry: SchemaRegistry, answers: Answers): R
   }
 }
 
-/** Each request has a result of its own, so that one that is refused does not keep the others. */
+/** Runs a batch. Each request gets its own result, so that a rejected request does not fail the others. */
 async function batch({ body }: Call, run: (request: Fields) => Promise<unknown>): Promise<HttpResponse> {
   const { requests } = body
   if (!Array.isArray(requests) || requests.length > BATCH_MAX) {

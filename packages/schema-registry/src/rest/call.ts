@@ -2,19 +2,19 @@ import { HttpError } from '@ottla/http-server'
 import type { Method } from '@ottla/http-server/api'
 import type { Rights } from '../access/access.ts'
 
-/** What a route gets of a request. */
+/** The parts of a request that a route handler receives. */
 export interface Call {
   readonly params: Readonly<Record<string, string>>
   readonly query: Readonly<Record<string, unknown>>
   readonly body: Readonly<Record<string, unknown>>
-  /** What the user may do; everything where it is left out. */
+  /** The user's permissions. If absent, everything is allowed. */
   readonly rights?: Rights
 }
 
-/** Text is sent as it is: it is a schema. Everything else becomes JSON. */
+/** A route handler. A string result is a schema and is sent unchanged. Any other result is serialized as JSON. */
 export type Route = (call: Call) => unknown
 
-/** By method and path, as `GET /subjects/:subject`. */
+/** Route handlers, keyed by method and path, such as `GET /subjects/:subject`. */
 export type Routes = Readonly<Record<string, Route>>
 
 /** Splits a key of `Routes`. In it, `::` is a literal colon. */
@@ -27,12 +27,12 @@ export function isSet(query: Call['query'], name: string): boolean {
   return query[name] === 'true'
 }
 
-/** A parameter that may come several times. */
+/** Returns the values of a query parameter that may be repeated. */
 export function listOf(given: unknown): readonly string[] {
   return (Array.isArray(given) ? given : [given ?? []].flat()).map(String)
 }
 
-/** The part of a list that `offset` and `limit` ask for. */
+/** Returns the slice of a list selected by the `offset` and `limit` query parameters. */
 export function page<T>({ offset, limit }: Call['query'], list: readonly T[], limitDefault = -1): readonly T[] {
   const from = numberOf(offset, 0)
   const count = numberOf(limit, limitDefault)

@@ -2,12 +2,12 @@ import type { RegistryState } from '../registry/state.ts'
 import { checkContext, DEFAULT_CONTEXT, inContext, inContextOf } from '../registry/subject.ts'
 import type { Call, Route, Routes } from './call.ts'
 
-/** Paths that are about the contexts themselves, or about no context at all. */
+/** Paths that are about contexts themselves, or independent of any context. */
 const global = /^(\/|\/openapi\.json|\/contexts.*|\/schemas\/types|\/v1\/.*)$/
 
 /**
- * Every path also below `/contexts/{context}`, where subjects without a context of their own are in that one; and every subject by
- * its alias.
+ * Adds a copy of each route under `/contexts/{context}`, where unqualified subjects belong to that context. Also
+ * resolves subject aliases.
  */
 export function inContexts(state: RegistryState, routes: Routes): Routes {
   const entries = Object.entries(routes).flatMap(([name, route]): [string, Route][] => {
@@ -28,7 +28,7 @@ function inPathContext(url: string, call: Call): Call {
   if (context === DEFAULT_CONTEXT) return { ...call, params }
   const qualified = (name: unknown) => inContext(typeof name === 'string' ? name : '', context)
   if (url.includes(':subject')) return { ...call, params: { ...params, subject: qualified(params.subject) } }
-  // The settings of a context are those of a subject without a name.
+  // A context's settings are stored under its subject with an empty name.
   if (/^\/(config|mode)$/.test(url)) return { ...call, params: { ...params, subject: qualified('') } }
   if (url.startsWith('/associations')) return { ...call, params, query: { ...call.query, context } }
   const { subject, subjectPrefix } = call.query

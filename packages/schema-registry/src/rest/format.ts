@@ -5,16 +5,16 @@ import { inContextOf } from '../registry/subject.ts'
 import { type SchemaTags, tagsIn } from '../registry/tags.ts'
 import { type Call, isSet } from './call.ts'
 
-/** The version in the format that the client asks for, and its references with their contexts where it wants them. */
-export function asAsked(state: RegistryState, version: SchemaVersion, query: Call['query']): SchemaVersion {
+/** Applies the `format` and `referenceFormat` query parameters to a version. */
+export function formatAsRequested(state: RegistryState, version: SchemaVersion, query: Call['query']): SchemaVersion {
   const found = inFormat(state, version, query.format)
   if (query.referenceFormat !== 'qualified') return found
   const references = found.references.map((one) => ({ ...one, subject: inContextOf(one.subject, found.subject) }))
   return { ...found, references }
 }
 
-/** The tags inside of the schema, for clients that ask for them. */
-export function tagsAsked(
+/** Returns the schema's inline tags if the request has `findTags=true`. */
+export function requestedTags(
   state: RegistryState,
   version: SchemaVersion,
   query: Call['query'],

@@ -7,12 +7,15 @@ import { RegistryError } from '../registry/registry-error.ts'
 import type { SchemaRegistry } from '../schema-registry.ts'
 import { NotLeaderError } from '../topic-store.ts'
 
-/** Confluent's name; a node does not pass on what has it. */
+/** Confluent's header for forwarded requests. A request that has it is not forwarded again. */
 const FORWARDED = 'x-forward'
-/** Long enough for the others to notice that a leader was killed, and to choose another one. */
+/** Long enough for the group to notice that a leader was killed and to elect another. */
 const FORWARD_WITHIN_MS = 30_000
 const RETRY_AFTER_MS = 100
-/** Headers of this hop. That includes the origin: this node has checked it against the host name that the browser used. */
+/**
+ * Hop-by-hop headers, which are not forwarded. They include `origin`, which this node has already checked against the
+ * host name that the browser used.
+ */
 const ownHeaders = new Set([
   'connection',
   'keep-alive',
@@ -26,11 +29,11 @@ const ownHeaders = new Set([
 export interface ForwardingOptions {
   readonly registry: SchemaRegistry
   readonly clock: Clock
-  /** Certificates of the authorities that vouch for the other registries. */
+  /** The CA certificates to trust for other registry nodes. */
   readonly authorities: string | undefined
 }
 
-/** Has changes made by the registry that leads, so that clients may ask any. */
+/** Forwards writes to the leader, so that clients can send them to any node. */
 export class Forwarding {
   readonly #registry: SchemaRegistry
   readonly #clock: Clock
@@ -45,7 +48,7 @@ export class Forwarding {
     })
   }
 
-  /** Runs a route here, or where the leader is, and goes on to the next leader while the registries choose one. */
+  /** Runs a route locally, or forwards the request if it needs the leader. Retries across leader elections. */
   async answer(run: () => unknown, request: FastifyRequest): Promise<unknown> {
     const deadline = this.#clock.monotonicMs() + FORWARD_WITHIN_MS
     for (;;) {
@@ -55,7 +58,7 @@ export class Forwarding {
         if (!(error instanceof NotLeaderError)) throw error
       }
       if (request.headers[FORWARDED] !== undefined) {
-        throw new RegistryError('noLeader', 'This registry is not the leader that another one takes it for')
+        throw new RegistryError('noLeader', 'This registry node received a forwarded request, but is not the leader')
       }
       const leftMs = deadline - this.#clock.monotonicMs()
       const leader = await this.#registry.leader(leftMs)
@@ -71,11 +74,11 @@ export class Forwarding {
     this.#forwarder.close()
   }
 
-  /** Nothing where another attempt may do, because the leader is another one by then. */
+  /** Forwards a request once. Returns undefined if it should be retried, because the leader may have changed. */
   async #ask({ url, onReplaced }: Leader, request: FastifyRequest, leftMs: number) {
     const { method, headers, body } = request
     const sent = Object.entries(headers).filter(([name]) => !ownHeaders.has(name))
-    // A leader that stands still answers nothing, and nothing ends the connection to it.
+    // Abort when the leader is replaced, because a frozen leader neither responds nor closes the connection.
     const giveUp = new AbortController()
     const onReplace = () => giveUp.abort()
     onReplaced.add(onReplace)
@@ -91,12 +94,16 @@ export class Forwarding {
       return isRefused && leftMs > RETRY_AFTER_MS ? undefined : response
     } catch (cause) {
       if (!(cause instanceof ForwardingError)) throw cause
-      // What is deleted twice gives another answer than what is deleted once.
+      // Do not repeat a DELETE that may have been applied, because the second attempt would get a different response.
       const isRepeatable = !cause.isUncertain || method !== 'DELETE'
       if (isRepeatable && leftMs > RETRY_AFTER_MS) return undefined
-      throw new RegistryError('forwardingFailed', `The registry that leads could not be asked: ${cause.message}`, {
-        cause,
-      })
+      throw new RegistryError(
+        'forwardingFailed',
+        `The request could not be forwarded to the leader: ${cause.message}`,
+        {
+          cause,
+        },
+      )
     } finally {
       onReplaced.delete(onReplace)
     }

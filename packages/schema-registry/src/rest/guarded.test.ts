@@ -26,16 +26,16 @@ it.each([
   ['POST /dek-registry/v1/keks/:name/deks/:subject', 'done', 403, 403],
   ['PUT /config/:subject', 'done', 403, 403],
   ['GET /mode/:subject', 'done', 403, 403],
-])('%s: %s for who may write, %s for who may read, %s for others', (name, own, seen, other) => {
+])('%s: %s with write permission, %s with read permission, %s without either', (name, own, seen, other) => {
   expect(['own', 'seen', 'other'].map((subject) => outcome(name, { subject }))).toEqual([own, seen, other])
 })
 
-it('keeps the config of all, and contexts, from those who have no right to them', () => {
+it('protects the global config and contexts from users without permission', () => {
   expect([outcome('PUT /config'), outcome('GET /mode'), outcome('GET /subjects')]).toEqual([403, 403, 'done'])
   expect(outcome('DELETE /contexts/:context', { context: '.west' })).toBe(403)
 })
 
-it('keeps the keys that encrypt others from those who have no right to them', () => {
+it('protects KEKs from users without permission', () => {
   const keks = '/dek-registry/v1/keks'
   const allowed: Rights = (operation, resource) => operation === 'Read' && resource === 'Kek:main'
   const of = (name: string, call: Partial<Call>) => {

@@ -3,10 +3,10 @@ import { RegistryError } from '../registry/registry-error.ts'
 import { inContextOf } from '../registry/subject.ts'
 import type { Call, Route, Routes } from './call.ts'
 
-/** Posts that only ask. */
+/** POST routes that only read. */
 const questions = /^POST (\/subjects\/:subject|\/compatibility\/.*|\/)$/
 
-/** Lets users do what they have the right to. A subject that one may not read looks like a missing one. */
+/** Adds authorization checks to routes. A subject that the user may not read appears not to exist. */
 export function guarded(routes: Routes): Routes {
   return Object.fromEntries(
     Object.entries(routes).map(([name, route]): [string, Route] => [
@@ -20,7 +20,7 @@ export function guarded(routes: Routes): Routes {
 }
 
 function check(name: string, { params, body, rights }: Call): void {
-  // Which subjects an association is about stands in its body.
+  // Association routes check permissions themselves, because their subjects are in the request body.
   if (rights === undefined || name.includes(' /associations')) return
   const { subject = '', context } = params
   const isWrite = !name.startsWith('GET ') && !questions.test(name)
@@ -40,7 +40,7 @@ function check(name: string, { params, body, rights }: Call): void {
   checkReferences({ rights }, subject, body.references)
 }
 
-/** A schema shows what it refers to, so its writer must have the right to read that. */
+/** Checks that the user may read every referenced subject, because a schema can reveal what it references. */
 export function checkReferences({ rights }: Pick<Call, 'rights'>, subject: string, references: unknown): void {
   if (rights === undefined || !Array.isArray(references)) return
   for (const reference of references as ({ readonly subject?: unknown } | null)[]) {
@@ -58,7 +58,7 @@ export function checkMayWrite({ rights }: Call, subject: string): void {
   if (rights !== undefined && !rights('Write', `Subject:${subject}`)) throw forbidden(`subject ${subject}`)
 }
 
-/** Of a key that encrypts others. */
+/** Whether the user may read a key encryption key. */
 export function mayReadKek({ rights }: Call, name: string): boolean {
   return rights === undefined || rights('Read', `Kek:${name}`)
 }

@@ -11,7 +11,7 @@ const start = () =>
   SchemaRegistryServer.start({ ...kafka.platform, client, listeners: [{ host: '127.0.0.1', port: 0 }] })
 
 beforeAll(async () => {
-  // A group that is new would wait for more members.
+  // Otherwise a new group would wait for more members.
   kafka = await startDiskBroker({ settings: { 'group.initial.rebalance.delay.ms': '0' } })
   client = await connect({ bootstrapServers: kafka.bootstrap })
   nodes = [await start(), await start()]
@@ -37,7 +37,7 @@ const keks = '/dek-registry/v1/keks'
 const local = { kmsType: 'local-kms', kmsKeyId: 'any', kmsProps: { secret: 'of ours' } }
 const given = { subject: 'orders-value', encryptedKeyMaterial: 'AAAA' }
 
-it('keeps the keys of clients at every node, and after a restart', async () => {
+it("stores clients' keys on every node and across a restart", async () => {
   const kek = { name: 'main', ...local, shared: false, ts: expect.any(Number) }
   expect(await ask('POST', keks, { name: 'main', ...local })).toEqual([200, kek])
   const dek = { ...given, kekName: 'main', algorithm: 'AES256_GCM', version: 1, ts: expect.any(Number) }
@@ -62,12 +62,12 @@ it('keeps the keys of clients at every node, and after a restart', async () => {
   expect(await ask('GET', `${keks}/main/deks/orders-value/versions`)).toEqual([200, [1, 2]])
 })
 
-it('makes the keys of those who may not ask the key management service, and encrypts them anew', async () => {
+it('generates DEKs under a shared KEK, and re-encrypts them on request', async () => {
   const shared = { name: 'shared', ...local, shared: true }
   expect(await ask('POST', `${keks}?testSharing=true`, shared)).toMatchObject([200, { shared: true }])
   const [, made] = await ask('POST', `${keks}/shared/deks`, { subject: 'a', algorithm: 'AES128_GCM' }, nodes[1])
   const { keyMaterial, encryptedKeyMaterial } = made as Readonly<Record<string, string>>
-  // Tink's form of a key of 16 bytes.
+  // This is Tink's encoding of a 16-byte key.
   expect([...Buffer.from(keyMaterial!, 'base64')].slice(0, 2)).toEqual([0x1a, 16])
   const path = `${keks}/shared/deks/a?algorithm=AES128_GCM`
   expect(await ask('GET', path)).toEqual([200, made])
@@ -76,7 +76,7 @@ it('makes the keys of those who may not ask the key management service, and encr
   expect((anew as typeof made & { encryptedKeyMaterial: string }).encryptedKeyMaterial).not.toBe(encryptedKeyMaterial)
 })
 
-it('has the keys of a subject under its alias, and those of a context apart', async () => {
+it("finds a subject's keys under its alias, and keeps the keys of contexts separate", async () => {
   await ask('PUT', '/config/orders-copy', { aliasForDeks: 'orders-value' })
   expect(await ask('GET', `${keks}/main/deks/orders-copy`)).toMatchObject([200, { subject: 'orders-value' }])
   expect(await ask('GET', '/subjects/orders-copy/versions')).toMatchObject([404, { error_code: 40401 }])
@@ -96,6 +96,6 @@ it.each([
   ['DELETE', '/main', undefined, 422, 42272],
   ['DELETE', '/main/deks/orders-value?permanent=true', undefined, 404, 40471],
   ['POST', '?testSharing=true', { name: 'far', kmsType: 'aws-kms', kmsKeyId: 'a', shared: true }, 500, 50070],
-])('refuses %s %s %j with %i and %i', async (method, path, body, status, code) => {
+])('rejects %s %s %j with %i and %i', async (method, path, body, status, code) => {
   expect(await ask(method, `${keks}${path}`, body)).toMatchObject([status, { error_code: code }])
 })

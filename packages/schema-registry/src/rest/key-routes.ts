@@ -24,7 +24,7 @@ const DEKS = `${KEKS}/:name/deks`
 const DEK = `${DEKS}/:subject`
 const VERSION = `${DEK}/versions/:version`
 
-/** The keys that clients encrypt data with. */
+/** The routes of the DEK registry, which stores the keys with which clients encrypt data. */
 export function keyRoutes(registry: SchemaRegistry, shared: SharedKeys): Routes {
   const withKeys =
     (run: (call: Call, store: TopicStore<KeyState>) => unknown): Route =>
@@ -46,7 +46,7 @@ export function keyRoutes(registry: SchemaRegistry, shared: SharedKeys): Routes 
     const options = { permanent: isSet(call.query, 'permanent'), ...(version !== undefined && { version }) }
     return store.change((state) => deleteDeks(state, placeOf(call), options))
   })
-  const bringDeksBack = withKeys((call, store) =>
+  const restoreDeks = withKeys((call, store) =>
     store.change((state) => undeleteDeks(state, placeOf(call), versionOf(call))),
   )
   return {
@@ -101,11 +101,11 @@ export function keyRoutes(registry: SchemaRegistry, shared: SharedKeys): Routes 
       const { kekName, ...place } = placeOf(call)
       const request = { body: { ...call.body, ...place }, rewrap: isSet(call.query, 'rewrap') }
       const created = await shared.create(store, kekName, request)
-      // Only what has come back from the topic has its timestamp.
+      // Use the stored DEK, because only a record read back from the topic has a timestamp.
       return dekAnswer(store, store.state.dek(created, created.version) ?? created)
     }),
     [`DELETE ${DEK}`]: removeDeks,
-    [`POST ${DEK}/undelete`]: bringDeksBack,
+    [`POST ${DEK}/undelete`]: restoreDeks,
     [`GET ${DEK}/versions`]: withKeys((call, { state }) => {
       const deleted = isSet(call.query, 'deleted')
       findKek(state, nameOf(call), { deleted })
@@ -117,11 +117,14 @@ export function keyRoutes(registry: SchemaRegistry, shared: SharedKeys): Routes 
     }),
     [`GET ${VERSION}`]: getDek,
     [`DELETE ${VERSION}`]: removeDeks,
-    [`POST ${VERSION}/undelete`]: bringDeksBack,
+    [`POST ${VERSION}/undelete`]: restoreDeks,
   }
 }
 
-/** Older clients name the subject of a new key in the body alone. What holds for the path then holds for it too. */
+/**
+ * Adds routes for older clients, which send a new DEK's subject only in the body. The same context, alias and
+ * permission handling applies as for a subject in the path.
+ */
 export function withSubjectInBody(routes: Routes): Routes {
   const added = Object.entries(routes).flatMap(([name, route]): [string, Route][] => {
     if (!name.startsWith('POST ') || !name.endsWith(DEK)) return []

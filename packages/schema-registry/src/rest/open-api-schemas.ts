@@ -1,4 +1,4 @@
-/** A part of a JSON Schema, as OpenAPI has it. */
+/** A JSON Schema fragment in an OpenAPI document. */
 export type JsonSchemaPart = Readonly<Record<string, unknown>>
 
 const text = { type: 'string' }
@@ -68,7 +68,7 @@ const dekFields = {
   encryptedKeyMaterial: text,
 }
 
-/** What requests and answers consist of. */
+/** The schemas of request and response bodies. */
 export const schemas = {
   Text: text,
   Number: number,

@@ -6,10 +6,10 @@ import { routeTexts } from './route-texts.ts'
 const routes = Object.fromEntries(Object.keys(routeTexts).map((name) => [name, () => undefined]))
 const { paths } = openApi(routes, '1') as { paths: Record<string, Record<string, { operationId: string }>> }
 
-it('describes a route by what its path and its text say', () => {
+it('describes a route from its path and its description', () => {
   expect(paths['/subjects/{subject}/versions/{version}']!.get).toMatchObject({
     operationId: 'getSubjectsSubjectVersionsVersion',
-    summary: 'A version',
+    summary: 'Get a version',
     parameters: expect.arrayContaining([
       { name: 'version', in: 'path', required: true, schema: { type: 'string' } },
       { name: 'deleted', in: 'query', schema: { type: 'boolean' } },
@@ -24,7 +24,7 @@ it('describes a route by what its path and its text say', () => {
   expect(paths['/contexts/{context}']!.delete).toMatchObject({ responses: { 204: {} } })
 })
 
-it('names each operation once, and refers to nothing that is not there', () => {
+it('gives each operation a unique ID, and has no dangling references', () => {
   const ids = Object.values(paths).flatMap((methods) => Object.values(methods).map(({ operationId }) => operationId))
   expect(new Set(ids).size).toBe(ids.length)
   const text = JSON.stringify([paths, schemas])

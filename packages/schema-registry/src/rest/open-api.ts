@@ -3,7 +3,7 @@ import { parseRouteName, type Routes } from './call.ts'
 import { type JsonSchemaPart, partOf, schemas } from './open-api-schemas.ts'
 import { routeTexts } from './route-texts.ts'
 
-/** Parameters behind the `?` that are neither text nor a flag. */
+/** Query parameters that are integers. `texts` lists the strings, and all others are booleans. */
 const numbers = new Set(['offset', 'limit'])
 const texts = new Set([
   ...['subjectPrefix', 'format', 'referenceFormat', 'subject', 'key', 'value', 'context', 'algorithm'],
@@ -11,9 +11,9 @@ const texts = new Set([
 ])
 const TYPE = 'application/vnd.schemaregistry.v1+json'
 
-/** The OpenAPI description of the routes, from which clients and tools can be made. */
+/** Builds the OpenAPI description of the routes. */
 export function openApi(routes: Routes, version: string): OpenApiDocument {
-  const description = 'Each path also stands below /contexts/{context}, for the subjects of that context.'
+  const description = 'Each path is also available under /contexts/{context}, for the subjects of that context.'
   const apis = [{ mediaType: TYPE, routes: Object.keys(routes).map(describeRoute) }]
   return describeApis({ info: { title: 'Schema Registry', version, description }, apis, schemas })
 }
@@ -38,7 +38,7 @@ function typeOf(parameter: string): JsonSchemaPart {
   return { type: texts.has(parameter) ? 'string' : 'boolean' }
 }
 
-/** `getSubjectsVersions` for `GET /subjects/:subject/versions`: a name for functions that are made of it. */
+/** Derives an operation ID for generated clients from the method and the words of the path. */
 function idOf(method: string, url: string): string {
   const words = url.split(/[^\w]+/).filter((word) => word !== '')
   const place = words.map((word) => word[0]!.toUpperCase() + word.slice(1)).join('')

@@ -2,10 +2,10 @@ import type { SchemaName } from './open-api-schemas.ts'
 
 export interface RouteText {
   readonly text: string
-  /** Names of parameters behind the `?`, with spaces between them. */
+  /** The names of the query parameters, separated by spaces. */
   readonly query?: string
   readonly body?: SchemaName
-  /** Nothing where the answer has no content. */
+  /** The response schema. It is absent if the response has no body. */
   readonly answer?: SchemaName
 }
 
@@ -16,118 +16,137 @@ const keks = '/dek-registry/v1/keks'
 const deks = `${keks}/:name/deks`
 const dek = `${deks}/:subject`
 
-/** What each route is for. A route without a text fails the tests. */
+/** The OpenAPI description of each route. A test fails if a route has none. */
 export const routeTexts: Readonly<Record<string, RouteText>> = {
-  'GET /': { text: 'Whether the registry answers', answer: 'Object' },
-  'POST /': { text: 'The same, for clients that post', body: 'Object', answer: 'Object' },
-  'GET /openapi.json': { text: 'This description', answer: 'Object' },
+  'GET /': { text: 'Check that the registry is up', answer: 'Object' },
+  'POST /': { text: 'Check that the registry is up, for clients that use POST', body: 'Object', answer: 'Object' },
+  'GET /openapi.json': { text: 'Get this OpenAPI description', answer: 'Object' },
 
-  'GET /subjects': { text: 'Names of subjects', query: `subjectPrefix deleted deletedOnly ${paged}`, answer: 'Texts' },
+  'GET /subjects': { text: 'List subjects', query: `subjectPrefix deleted deletedOnly ${paged}`, answer: 'Texts' },
   'POST /subjects/:subject': {
-    text: 'The version that has a schema',
+    text: 'Look up a schema under a subject',
     query: 'normalize format deleted',
     body: 'SchemaRequest',
     answer: 'Schema',
   },
-  'DELETE /subjects/:subject': { text: 'Delete a subject, first softly', query: 'permanent', answer: 'Numbers' },
+  'DELETE /subjects/:subject': {
+    text: 'Delete a subject (soft delete first, then permanent)',
+    query: 'permanent',
+    answer: 'Numbers',
+  },
   'GET /subjects/:subject/metadata': {
-    text: 'The newest version with these properties in its metadata',
+    text: 'Get the latest version with the given metadata properties',
     query: 'key value format deleted',
     answer: 'Schema',
   },
   'GET /subjects/:subject/versions': {
-    text: 'Numbers of versions',
+    text: 'List the versions of a subject',
     query: `deleted deletedOnly deletedAsNegative ${paged}`,
     answer: 'Numbers',
   },
   'POST /subjects/:subject/versions': {
-    text: 'Register a schema, or find it',
+    text: 'Register a schema, or return its existing version',
     query: 'normalize format',
     body: 'SchemaRequest',
     answer: 'Schema',
   },
-  'GET /subjects/:subject/versions/:version': { text: 'A version', query: `${found} deleted`, answer: 'Schema' },
+  'GET /subjects/:subject/versions/:version': { text: 'Get a version', query: `${found} deleted`, answer: 'Schema' },
   'GET /subjects/:subject/versions/:version/schema': {
-    text: 'The text of its schema alone',
+    text: 'Get only the schema string of a version',
     query: 'format deleted',
     answer: 'Text',
   },
   'GET /subjects/:subject/versions/:version/referencedby': {
-    text: 'Ids of schemas that refer to a version',
+    text: 'List the IDs of schemas that reference a version',
     query: `deleted ${paged}`,
     answer: 'Numbers',
   },
   'DELETE /subjects/:subject/versions/:version': {
-    text: 'Delete a version, first softly',
+    text: 'Delete a version (soft delete first, then permanent)',
     query: 'permanent',
     answer: 'Number',
   },
   'POST /subjects/:subject/versions/:version/tags': {
-    text: 'Make a new version of one, with other tags, metadata or rules',
+    text: 'Create a new version with changed tags, metadata or rules',
     body: 'TagRequest',
     answer: 'Schema',
   },
   'POST /compatibility/subjects/:subject/versions': {
-    text: 'Whether a schema may follow all versions that the config compares with',
+    text: 'Check compatibility with the versions that the config selects',
     query: 'normalize verbose',
     body: 'SchemaRequest',
     answer: 'Compatibility',
   },
   'POST /compatibility/subjects/:subject/versions/:version': {
-    text: 'Whether a schema may follow a version',
+    text: 'Check compatibility with one version',
     query: 'normalize verbose',
     body: 'SchemaRequest',
     answer: 'Compatibility',
   },
 
   'GET /schemas': {
-    text: 'Versions of all subjects',
+    text: 'List the schemas of all subjects',
     query: `subjectPrefix deleted latestOnly ${paged}`,
     answer: 'Schemas',
   },
-  'GET /schemas/types': { text: 'Types of schemas that the registry takes', answer: 'Texts' },
-  'GET /schemas/ids/:id': { text: 'The schema with an id', query: `subject ${found} fetchMaxId`, answer: 'Schema' },
-  'GET /schemas/ids/:id/schema': { text: 'Its text alone', query: 'subject format', answer: 'Text' },
+  'GET /schemas/types': { text: 'List the supported schema types', answer: 'Texts' },
+  'GET /schemas/ids/:id': { text: 'Get a schema by ID', query: `subject ${found} fetchMaxId`, answer: 'Schema' },
+  'GET /schemas/ids/:id/schema': { text: 'Get only the schema string by ID', query: 'subject format', answer: 'Text' },
   'GET /schemas/ids/:id/subjects': {
-    text: 'Subjects that have it',
+    text: 'List the subjects that use a schema ID',
     query: `subject deleted ${paged}`,
     answer: 'Texts',
   },
   'GET /schemas/ids/:id/versions': {
-    text: 'Versions that have it',
+    text: 'List the subject versions that use a schema ID',
     query: `subject deleted ${paged}`,
     answer: 'Places',
   },
-  'GET /schemas/guids/:guid': { text: 'The schema with a GUID', query: 'format', answer: 'Schema' },
-  'GET /schemas/guids/:guid/ids': { text: 'Its ids, by context', answer: 'Places' },
-  'GET /contexts': { text: 'Names of contexts', query: paged, answer: 'Texts' },
+  'GET /schemas/guids/:guid': { text: 'Get a schema by GUID', query: 'format', answer: 'Schema' },
+  'GET /schemas/guids/:guid/ids': { text: 'List the IDs of a GUID in each context', answer: 'Places' },
+  'GET /contexts': { text: 'List contexts', query: paged, answer: 'Texts' },
   'DELETE /contexts/:context': { text: 'Delete an empty context' },
 
-  'GET /config': { text: 'The config of all subjects', answer: 'Config' },
-  'PUT /config': { text: 'Change it', body: 'ConfigRequest', answer: 'ConfigRequest' },
-  'DELETE /config': { text: "Go back to the registry's own", query: 'recursive', answer: 'Config' },
-  'GET /config/:subject': { text: 'The config of a subject', query: 'defaultToGlobal', answer: 'Config' },
-  'PUT /config/:subject': { text: 'Change it', body: 'ConfigRequest', answer: 'ConfigRequest' },
-  'DELETE /config/:subject': { text: 'Go back to that of all', query: 'recursive', answer: 'Config' },
-  'GET /mode': { text: 'Whether schemas may be changed', answer: 'Mode' },
-  'PUT /mode': { text: 'Change that', query: 'force', body: 'Mode', answer: 'Mode' },
-  'DELETE /mode': { text: 'Go back to READWRITE', query: 'recursive', answer: 'Mode' },
-  'GET /mode/:subject': { text: 'Whether a subject may be changed', query: 'defaultToGlobal', answer: 'Mode' },
-  'PUT /mode/:subject': { text: 'Change that', query: 'force', body: 'Mode', answer: 'Mode' },
-  'DELETE /mode/:subject': { text: 'Go back to the mode of all', query: 'recursive', answer: 'Mode' },
+  'GET /config': { text: 'Get the global config', answer: 'Config' },
+  'PUT /config': { text: 'Update the global config', body: 'ConfigRequest', answer: 'ConfigRequest' },
+  'DELETE /config': { text: 'Reset the global config to the defaults', query: 'recursive', answer: 'Config' },
+  'GET /config/:subject': { text: 'Get the config of a subject', query: 'defaultToGlobal', answer: 'Config' },
+  'PUT /config/:subject': { text: 'Update the config of a subject', body: 'ConfigRequest', answer: 'ConfigRequest' },
+  'DELETE /config/:subject': {
+    text: 'Delete the config of a subject, so that the global config applies',
+    query: 'recursive',
+    answer: 'Config',
+  },
+  'GET /mode': { text: 'Get the global mode', answer: 'Mode' },
+  'PUT /mode': { text: 'Set the global mode', query: 'force', body: 'Mode', answer: 'Mode' },
+  'DELETE /mode': { text: 'Reset the global mode to READWRITE', query: 'recursive', answer: 'Mode' },
+  'GET /mode/:subject': { text: 'Get the mode of a subject', query: 'defaultToGlobal', answer: 'Mode' },
+  'PUT /mode/:subject': { text: 'Set the mode of a subject', query: 'force', body: 'Mode', answer: 'Mode' },
+  'DELETE /mode/:subject': {
+    text: 'Delete the mode of a subject, so that the global mode applies',
+    query: 'recursive',
+    answer: 'Mode',
+  },
 
-  'GET /v1/metadata/id': { text: 'The cluster and the group of the registry', answer: 'Object' },
-  'GET /v1/metadata/version': { text: "The release of Confluent's registry whose answers these are", answer: 'Object' },
-  'GET /v1/metadata/deployment': { text: 'Attributes of the installation', answer: 'Object' },
+  'GET /v1/metadata/id': { text: 'Get the Kafka cluster ID and the group of the registry', answer: 'Object' },
+  'GET /v1/metadata/version': {
+    text: 'Get the Confluent release whose responses this registry follows',
+    answer: 'Object',
+  },
+  'GET /v1/metadata/deployment': { text: 'Get the attributes of the deployment', answer: 'Object' },
 
-  'GET /associations/subjects/:subject': { text: 'Topics of a subject', query: associations, answer: 'Associations' },
+  'GET /associations/subjects/:subject': {
+    text: 'List the associations of a subject',
+    query: associations,
+    answer: 'Associations',
+  },
   'GET /associations/resources/:id': {
-    text: 'Subjects of a topic, by its id',
+    text: 'List the associations of a topic by its ID',
     query: associations,
     answer: 'Associations',
   },
   'GET /associations/resources/:id/:name': {
-    text: 'Subjects of a topic, by the cluster and its name; - stands for every cluster',
+    text: 'List the associations of a topic by cluster and name; - means any cluster',
     query: associations,
     answer: 'Associations',
   },
@@ -138,13 +157,13 @@ export const routeTexts: Readonly<Record<string, RouteText>> = {
     answer: 'AssociationAnswer',
   },
   'PUT /associations': {
-    text: 'The same, or change what is there',
+    text: 'Create or update the associations of a topic',
     query: 'context dryRun',
     body: 'AssociationRequest',
     answer: 'AssociationAnswer',
   },
   'PUT /associations/resources/:id': {
-    text: 'The same, with the id of the topic here',
+    text: 'Create or update the associations of a topic by its ID',
     query: 'context dryRun',
     body: 'AssociationRequest',
     answer: 'AssociationAnswer',
@@ -154,37 +173,56 @@ export const routeTexts: Readonly<Record<string, RouteText>> = {
     query: 'resourceType associationType cascadeLifecycle dryRun',
   },
   'POST /associations::batchGet': {
-    text: 'Subjects of many topics',
+    text: 'Get the associations of several topics',
     query: 'includeSchemas',
     body: 'Object',
     answer: 'Object',
   },
   'POST /associations::batchMutate': {
-    text: 'Change associations of many topics',
+    text: 'Change the associations of several topics',
     query: 'context dryRun',
     body: 'Object',
     answer: 'Object',
   },
 
   [`GET ${keks}`]: {
-    text: 'Names of keys that encrypt others',
+    text: 'List key encryption keys (KEKs)',
     query: `subjectPrefix deleted ${paged}`,
     answer: 'Texts',
   },
-  [`POST ${keks}`]: { text: 'Make such a key known', query: 'testSharing', body: 'Kek', answer: 'Kek' },
-  [`GET ${keks}/:name`]: { text: 'What is known of it', query: 'deleted', answer: 'Kek' },
-  [`PUT ${keks}/:name`]: { text: 'Change that', body: 'KekUpdate', answer: 'Kek' },
-  [`DELETE ${keks}/:name`]: { text: 'Delete it, first softly', query: 'permanent' },
-  [`POST ${keks}/:name/undelete`]: { text: 'Bring it back' },
-  [`POST ${keks}/:name/test`]: { text: 'Whether the registry can use it', answer: 'Kek' },
-  [`GET ${deks}`]: { text: 'Subjects whose keys it encrypts', query: `deleted ${paged}`, answer: 'Texts' },
-  [`POST ${deks}`]: { text: 'Keep or make the key of a subject', query: 'rewrap', body: 'DekRequest', answer: 'Dek' },
-  [`GET ${dek}`]: { text: 'The key of a subject', query: 'algorithm deleted', answer: 'Dek' },
-  [`POST ${dek}`]: { text: 'Keep or make it', query: 'algorithm rewrap', body: 'DekRequest', answer: 'Dek' },
-  [`DELETE ${dek}`]: { text: 'Delete it, first softly', query: 'algorithm permanent' },
-  [`POST ${dek}/undelete`]: { text: 'Bring it back', query: 'algorithm' },
-  [`GET ${dek}/versions`]: { text: 'Numbers of its versions', query: `algorithm deleted ${paged}`, answer: 'Numbers' },
-  [`GET ${dek}/versions/:version`]: { text: 'One of them', query: 'algorithm deleted', answer: 'Dek' },
-  [`DELETE ${dek}/versions/:version`]: { text: 'Delete it, first softly', query: 'algorithm permanent' },
-  [`POST ${dek}/versions/:version/undelete`]: { text: 'Bring it back', query: 'algorithm' },
+  [`POST ${keks}`]: { text: 'Create a KEK', query: 'testSharing', body: 'Kek', answer: 'Kek' },
+  [`GET ${keks}/:name`]: { text: 'Get a KEK', query: 'deleted', answer: 'Kek' },
+  [`PUT ${keks}/:name`]: { text: 'Update a KEK', body: 'KekUpdate', answer: 'Kek' },
+  [`DELETE ${keks}/:name`]: { text: 'Delete a KEK (soft delete first, then permanent)', query: 'permanent' },
+  [`POST ${keks}/:name/undelete`]: { text: 'Undelete a KEK' },
+  [`POST ${keks}/:name/test`]: { text: 'Test whether the registry can use a KEK', answer: 'Kek' },
+  [`GET ${deks}`]: {
+    text: 'List the subjects that have data encryption keys (DEKs) under a KEK',
+    query: `deleted ${paged}`,
+    answer: 'Texts',
+  },
+  [`POST ${deks}`]: {
+    text: 'Create a DEK for the subject in the body',
+    query: 'rewrap',
+    body: 'DekRequest',
+    answer: 'Dek',
+  },
+  [`GET ${dek}`]: { text: 'Get the DEK of a subject', query: 'algorithm deleted', answer: 'Dek' },
+  [`POST ${dek}`]: { text: 'Create a DEK for a subject', query: 'algorithm rewrap', body: 'DekRequest', answer: 'Dek' },
+  [`DELETE ${dek}`]: {
+    text: 'Delete all versions of a DEK (soft delete first, then permanent)',
+    query: 'algorithm permanent',
+  },
+  [`POST ${dek}/undelete`]: { text: 'Undelete all versions of a DEK', query: 'algorithm' },
+  [`GET ${dek}/versions`]: {
+    text: 'List the versions of a DEK',
+    query: `algorithm deleted ${paged}`,
+    answer: 'Numbers',
+  },
+  [`GET ${dek}/versions/:version`]: { text: 'Get a version of a DEK', query: 'algorithm deleted', answer: 'Dek' },
+  [`DELETE ${dek}/versions/:version`]: {
+    text: 'Delete a version of a DEK (soft delete first, then permanent)',
+    query: 'algorithm permanent',
+  },
+  [`POST ${dek}/versions/:version/undelete`]: { text: 'Undelete a version of a DEK', query: 'algorithm' },
 }

@@ -5,7 +5,6 @@ import { type Access, BrokerAclsError, type Rights } from '../access/access.ts'
 import type { SharedKeys } from '../keys/shared-keys.ts'
 import { RegistryError } from '../registry/registry-error.ts'
 import type { SchemaRegistry } from '../schema-registry.ts'
-import { Answers, type Profile } from './answers.ts'
 import { associationRoutes } from './association-routes.ts'
 import { type Call, parseRouteName, type Route, type Routes } from './call.ts'
 import { inContexts } from './context-path.ts'
@@ -13,7 +12,8 @@ import type { Forwarding } from './forwarding.ts'
 import { guarded } from './guarded.ts'
 import { keyRoutes, withSubjectInBody } from './key-routes.ts'
 import { openApi } from './open-api.ts'
-import type { ReadyAnswers } from './ready-answers.ts'
+import type { ResponseCache } from './response-cache.ts'
+import { type Profile, Responses } from './responses.ts'
 import { schemaRoutes } from './schema-routes.ts'
 import { serverRoutes, versions } from './server-routes.ts'
 import { settingsRoutes } from './settings-routes.ts'
@@ -27,19 +27,20 @@ export interface RoutesOptions {
   readonly forwarding: Forwarding
   readonly profile: Profile
   readonly sharedKeys: SharedKeys
-  readonly ready: ReadyAnswers
+  readonly ready: ResponseCache
   readonly guard: WebGuard
-  /** Everyone may do everything where it is left out. */
+  /** Authenticates requests. If undefined, everyone may do everything. */
   readonly access: Pick<Access, 'rightsOf'> | undefined
 }
 
-/** The REST API of Confluent's Schema Registry, as far as this one goes. */
+/** Mounts the supported part of Confluent's Schema Registry REST API. */
 export function addRoutes(server: FastifyInstance, options: RoutesOptions): void {
   const { registry, profile } = options
   options.guard.protect(server)
-  // Clients send bodies under Confluent's media types or under none, and DELETE requests that announce JSON and have no body.
+  // Clients send bodies with Confluent's media types or with none, and DELETE requests with a JSON content type but no
+  // body.
   setBodyFormat(server, { json: [...answerTypes, 'application/octet-stream'] })
-  const answers = new Answers(profile)
+  const answers = new Responses(profile)
   const all: Routes = {
     'GET /openapi.json': () => openApi(withSubjectInBody(all), versions[profile]),
     ...subjectRoutes(registry, answers),
@@ -81,7 +82,7 @@ async function serve(
   if (found === undefined) return new HttpResponse(204)
   if (found instanceof HttpResponse) return found
   const text = typeof found === 'string' ? found : JSON.stringify(found)
-  // Others may not see what this user sees.
+  // Cache only without access control, because responses then depend on the user.
   if (rights === undefined) ready.keep(request.raw, { body: text, type, revision })
   return new HttpResponse(200, text)
 }
@@ -92,10 +93,10 @@ async function logIn({ headers, ip }: FastifyRequest, access: Pick<Access, 'righ
     if (cause instanceof BrokerAclsError) throw new HttpError(503, `Rights are unknown: ${cause.message}`, { cause })
     if (cause instanceof InvalidTokenError)
       throw unauthorized(`The token is not valid here: ${cause.message}`, 'Bearer error="invalid_token"', cause)
-    throw new HttpError(503, `The keys of the identity provider cannot be had: ${cause.message}`, { cause })
+    throw new HttpError(503, `The keys of the identity provider cannot be fetched: ${cause.message}`, { cause })
   })
   if (rights !== undefined) return rights
-  const message = 'The registry wants a user name and the right password, or a token that it knows'
+  const message = 'The registry requires a valid user name and password, or a valid token'
   throw unauthorized(message, 'Basic realm="Schema Registry"')
 }
 
@@ -103,7 +104,7 @@ function explain(error: unknown, profile: Profile): HttpError | undefined {
   if (!(error instanceof RegistryError)) return undefined
   const { code, message } = error
   const status = Math.floor(code / 100)
-  // Older tools know this refusal by its status alone.
+  // In Confluent 7, the error code for an incompatible schema is just the HTTP status.
   const errorCode = profile === '7' && error.errorName === 'incompatible' ? status : code
   return new HttpError(status, message, { errorCode, cause: error })
 }

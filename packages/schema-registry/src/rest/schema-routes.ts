@@ -5,15 +5,15 @@ import { RegistryError } from '../registry/registry-error.ts'
 import { deleteContext } from '../registry/schemas.ts'
 import { checkContext, contextOf, inContextOf } from '../registry/subject.ts'
 import type { SchemaRegistry } from '../schema-registry.ts'
-import type { Answers } from './answers.ts'
 import { type Call, isSet, page, type Routes } from './call.ts'
-import { asAsked, tagsAsked } from './format.ts'
+import { formatAsRequested, requestedTags } from './format.ts'
 import { mayRead } from './guarded.ts'
+import type { Responses } from './responses.ts'
 
-/** As many as Confluent's registry gives where the client names no limit. */
+/** The default page size, as in Confluent's registry. */
 const SCHEMAS_MAX = 1000
 
-export function schemaRoutes(registry: SchemaRegistry, answers: Answers): Routes {
+export function schemaRoutes(registry: SchemaRegistry, answers: Responses): Routes {
   const { state } = registry
   const versionsOf = (call: Call): readonly [SchemaVersion, ...SchemaVersion[]] => {
     const { id = '' } = call.params
@@ -63,8 +63,8 @@ export function schemaRoutes(registry: SchemaRegistry, answers: Answers): Routes
       const [first, ...others] = versionsOf(call)
       const named = [first, ...others].find(({ subject }) => subject === call.query.subject)
       return {
-        ...answers.schema(asAsked(state, first, call.query)),
-        ...tagsAsked(state, first, call.query),
+        ...answers.schema(formatAsRequested(state, first, call.query)),
+        ...requestedTags(state, first, call.query),
         ...(isSet(call.query, 'fetchMaxId') && { maxId: state.lastId(contextOf(first.subject)) }),
         ...(named !== undefined && { subject: named.subject, version: named.version }),
       }

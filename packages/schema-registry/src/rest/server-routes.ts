@@ -1,11 +1,11 @@
 import type { SchemaRegistry } from '../schema-registry.ts'
-import type { Profile } from './answers.ts'
 import type { Routes } from './call.ts'
+import type { Profile } from './responses.ts'
 
-/** The release of Confluent's registry whose answers these are: tools decide by it what they may ask for. */
+/** The Confluent release that each profile reports. Tools use it to decide which requests they can send. */
 export const versions: Readonly<Record<Profile, string>> = { '7': '7.9.0', '8': '8.3.0' }
 
-/** What is told of the registry itself. */
+/** The routes that describe the registry itself. */
 export function serverRoutes(registry: SchemaRegistry, profile: Profile): Routes {
   return {
     'GET /v1/metadata/id': () => {

@@ -15,7 +15,7 @@ export function settingsRoutes(registry: SchemaRegistry): Routes {
       const own = state.settings(kind, subject)
       if (subject === null || isSet(call.query, 'defaultToGlobal')) return effectiveSettings(state, kind, subject)
       if (own !== undefined) return own
-      const text = `Subject '${subject}' has no ${kind.toLowerCase()} of its own; defaultToGlobal=true gives the one that counts`
+      const text = `Subject '${subject}' has no ${kind.toLowerCase()} of its own; defaultToGlobal=true returns the one that applies`
       throw new RegistryError(kind === 'CONFIG' ? 'subjectLevelNotFound' : 'subjectModeNotFound', text)
     }
   const remove =

@@ -1,4 +1,4 @@
-import { inFormat, type SchemaRequest, understand } from '../registry/candidate.ts'
+import { inFormat, parseCandidate, type SchemaRequest } from '../registry/candidate.ts'
 import {
   checkCompatibility,
   deleteSubject,
@@ -11,18 +11,18 @@ import {
 } from '../registry/schemas.ts'
 import { tagVersion } from '../registry/tag-version.ts'
 import type { SchemaRegistry } from '../schema-registry.ts'
-import type { Answers } from './answers.ts'
 import { type Call, isSet, listOf, page, type Routes } from './call.ts'
-import { asAsked, tagsAsked } from './format.ts'
+import { formatAsRequested, requestedTags } from './format.ts'
 import { mayRead } from './guarded.ts'
+import type { Responses } from './responses.ts'
 
-export function subjectRoutes(registry: SchemaRegistry, answers: Answers): Routes {
+export function subjectRoutes(registry: SchemaRegistry, answers: Responses): Routes {
   const { state } = registry
   const versionOf = ({ params: { subject = '', version = '' }, query }: Call) =>
     findVersion(state, subject, { version, deleted: isSet(query, 'deleted') })
   const compatibility = async ({ params: { subject = '', version }, query, body }: Call) => {
     const request = requestOf(query, body)
-    await registry.remoteSchemas.prepare(() => understand(state, subject, request))
+    await registry.remoteSchemas.prepare(() => parseCandidate(state, subject, request))
     const isVerbose = isSet(query, 'verbose')
     const messages = checkCompatibility(state, subject, {
       request,
@@ -71,7 +71,7 @@ export function subjectRoutes(registry: SchemaRegistry, answers: Answers): Route
     'POST /subjects/:subject/versions': async ({ params: { subject = '' }, query, body }) => {
       const request = requestOf(query, body)
       const registered = await registry.change(() => register(state, subject, request))
-      // Only what has come back from the topic has its timestamp.
+      // Use the stored version, because only a record read back from the topic has a timestamp.
       const stored = state.version(subject, registered.version) ?? registered
       return answers.registration(inFormat(state, stored, query.format))
     },
@@ -81,7 +81,10 @@ export function subjectRoutes(registry: SchemaRegistry, answers: Answers): Route
     },
     'GET /subjects/:subject/versions/:version': (call) => {
       const found = versionOf(call)
-      return { ...answers.version(asAsked(state, found, call.query)), ...tagsAsked(state, found, call.query) }
+      return {
+        ...answers.version(formatAsRequested(state, found, call.query)),
+        ...requestedTags(state, found, call.query),
+      }
     },
     'GET /subjects/:subject/versions/:version/schema': (call) =>
       inFormat(state, versionOf(call), call.query.format).schema,

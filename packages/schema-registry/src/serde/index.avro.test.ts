@@ -30,7 +30,7 @@ const contextOf = (topic: string) => ({ topic, part: 'value' }) as const
 const write = async <T>(serde: Serde<T>, topic: string, value: T) =>
   (await serde.serialize(value, contextOf(topic), [])) as Uint8Array
 
-it('goes through a topic, and reads old records as the new schema says', async () => {
+it('round-trips through a topic, and reads old records with the new schema', async () => {
   const producer = client.producer()
   const older = topic('orders', { value: avro<{ id: number }>({ registry, schema: record(id) }) })
   const newer = topic('orders', { value: avro<{ id: number; note: string }>({ registry, schema: record(id, note) }) })
@@ -49,7 +49,7 @@ it('goes through a topic, and reads old records as the new schema says', async (
   ])
 })
 
-it('registers the schema, puts its id before the data, and knows it from then on without a promise', async () => {
+it('registers the schema, prefixes the data with its ID, and is synchronous afterwards', async () => {
   const serde = avro<{ id: number }>({ registry, schema: record(id) })
   const bytes = await write(serde, 'first', { id: -2 })
   const schema = await registry.latest('first-value')
@@ -59,14 +59,14 @@ it('registers the schema, puts its id before the data, and knows it from then on
   expect(serde.deserialize(bytes, contextOf('first'), [])).toEqual({ id: -2 })
 })
 
-it('reads what was written with another version as its own schema says, or else as it was written', async () => {
+it("reads data of another version with its own schema, or else with the writer's schema", async () => {
   const old = await write(avro({ registry, schema: record(id) }), 'evolving', { id: 1 })
   const newer = avro({ registry, schema: record(id, note) })
   await write(newer, 'evolving', { id: 2, note: 'x' })
   expect(await newer.deserialize(old, contextOf('evolving'), [])).toEqual({ id: 1, note: 'none' })
   const any = avro({ registry })
   expect(await any.deserialize(old, contextOf('evolving'), [])).toEqual({ id: 1 })
-  // The newest schema writes for those who have none, and for those who ask for it.
+  // The latest schema is used by serdes that have no schema, and by those with `useLatest`.
   expect(await any.deserialize(await write(any, 'evolving', { id: 3 }), contextOf('evolving'), [])).toEqual({
     id: 3,
     note: 'none',
@@ -92,7 +92,7 @@ it('keeps longs exact: as bigints, or with an error', async () => {
   await expect(write(exact, 'longs', { id: 1 } as never)).rejects.toThrow('id is 1, which is not a valid long')
 })
 
-it('leaves out the length if the whole schema is bytes, also for a decimal and for a reader of strings', async () => {
+it('omits the length if the whole schema is bytes, also for a decimal and for a string reader', async () => {
   const schema = { type: 'bytes', logicalType: 'decimal', precision: 9, scale: 2 }
   const decimals = avro({ registry, schema, logicalTypes: true })
   const bytes = await write(decimals, 'raw', '249.30')
@@ -111,7 +111,7 @@ it('finds the types that a schema refers to in other subjects', async () => {
   expect(await avro({ registry }).deserialize(bytes, contextOf('references'), [])).toEqual(orders)
 })
 
-it('registers nothing where it may not, and says what the registry refused', async () => {
+it('registers nothing without autoRegister, and reports why the registry rejected a schema', async () => {
   const strict = avro({ registry, schema: record(id), autoRegister: false })
   await expect(write(strict, 'strict', { id: 1 })).rejects.toMatchObject({ code: 40401 })
   await expect(write(avro({ registry }), 'strict', { id: 1 })).rejects.toMatchObject({ code: 40401 })
@@ -120,7 +120,7 @@ it('registers nothing where it may not, and says what the registry refused', asy
   await expect(write(broken, 'refused', { note: '' })).rejects.toThrow('READER_FIELD_MISSING_DEFAULT_VALUE')
 })
 
-it('refuses data without an id, of an unknown schema, and damaged ones that would fill the memory', async () => {
+it('rejects data without an ID, with an unknown schema, or with a corrupt length that would exhaust memory', async () => {
   const serde = avro({ registry, schema: { type: 'array', items: 'int' } })
   const read = async (hex: string) => serde.deserialize(Buffer.from(hex, 'hex'), contextOf('damaged'), [])
   await expect(read('7b7d')).rejects.toThrow('do not begin with the id of a schema')

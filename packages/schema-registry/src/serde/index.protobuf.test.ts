@@ -27,13 +27,13 @@ afterAll(async () => {
   await kafka?.stop()
 })
 
-/** What protoc-gen-es writes for a file: its descriptor without the names that it can tell by itself. */
+/** Builds the descriptor that protoc-gen-es would generate for a file. */
 function generated(name: string, text: string, imports: readonly (readonly [DescFile, string])[] = []): DescFile {
   const references = imports
     .filter(([file]) => file !== file_google_protobuf_timestamp)
     .map(([{ proto }, text]) => ({ name: proto.name, subject: '', version: 1, text }))
   const descriptor = Buffer.from(ProtobufSchema.parse(text, references).formatted('serialized')!, 'base64')
-  // "default", the name that the registry gives, is the first field of the descriptor.
+  // Replace the descriptor's first field, the file name, which the registry sets to "default".
   const named = Buffer.concat([Buffer.from([0x0a, name.length]), Buffer.from(name), descriptor.subarray(9)])
   return fileDesc(
     named.toString('base64'),
@@ -66,7 +66,7 @@ const contextOf = (topic: string) => ({ topic, part: 'value' }) as const
 const write = async <T>(serde: Serde<T>, topic: string, value: T) =>
   (await serde.serialize(value, contextOf(topic), [])) as Uint8Array
 
-it('takes generated types through a topic, and registers their file with all that it imports', async () => {
+it('round-trips generated types through a topic, and registers their file with its imports', async () => {
   const value = protobuf({ registry, schema: OrderSchema })
   const sent = create(OrderSchema, { id: 2n ** 62n + 1n, total: { cents: 5n } as never, at: timestampFromMs(7) })
   const producer = client.producer()
@@ -83,13 +83,13 @@ it('takes generated types through a topic, and registers their file with all tha
   const { schema, references } = await registry.latest('orders-value')
   expect(references).toEqual([{ name: 'shop/money.proto', subject: 'shop/money.proto', version: 1 }])
   expect(schema).toContain('.shop.Money total = 2')
-  // Who has no types reads what the registry knows.
+  // A serde without generated types reads with the registry's schema.
   const any = protobuf({ registry })
   const read = await any.deserialize(await write(value, 'orders', sent), contextOf('orders'), [])
   expect(read).toMatchObject({ $typeName: 'shop.Order', id: 2n ** 62n + 1n, total: { cents: 5n } })
 })
 
-it('says which message of the file the data are, by its place', async () => {
+it('writes the message indexes that identify the type within its file', async () => {
   const serde = protobuf({ registry, schema: [CustomerSchema, OrderSchema, LineSchema] })
   const bytes = [
     await write(serde, 'places', create(CustomerSchema, { name: 'ann' })),
@@ -107,7 +107,7 @@ it('says which message of the file the data are, by its place', async () => {
   expect(await write(serde, 'places', { name: 'ann' } as never).catch(String)).toContain('does not say which message')
 })
 
-it('writes plain objects with the text of a schema, and refuses what the message does not have', async () => {
+it('writes plain objects with a schema string, and rejects unknown fields', async () => {
   const schema = 'syntax = "proto3"; message Point { int32 x_axis = 1; repeated Point more = 2; } message Other {}'
   const serde = protobuf<object>({ registry, schema })
   const bytes = await write(serde, 'points', { xAxis: 1, more: [{ xAxis: 2 }] })
@@ -124,13 +124,13 @@ it('writes plain objects with the text of a schema, and refuses what the message
   await expect(write(none, 'points', {})).rejects.toThrow('has no message None; it has Point, Other')
 })
 
-it('writes with the newest schema of the subject for who has none', async () => {
+it("writes with the subject's latest schema if the serde has none", async () => {
   await registry.register('newest-value', { schemaType: 'PROTOBUF', schema: 'message A { optional int32 b = 1; }' })
   const bytes = await write(protobuf<object>({ registry }), 'newest', { b: 3 })
   expect(Buffer.from(bytes.subarray(5)).toString('hex')).toBe('000803')
 })
 
-it('names the schema in a header, with the place of the message', async () => {
+it('puts the schema GUID and the message indexes in a header', async () => {
   const serde = protobuf({ registry, schema: OrderSchema, schemaIdIn: 'header' })
   const headers = [{ key: '__value_schema_id', value: Buffer.from('of another record') }]
   const bytes = (await serde.serialize(create(OrderSchema, { id: 3n }), contextOf('headers'), headers)) as Uint8Array
@@ -142,7 +142,7 @@ it('names the schema in a header, with the place of the message', async () => {
   expect(await serde.deserialize(bytes, contextOf('headers'), headers)).toMatchObject({ id: 3n })
 })
 
-it('refuses damaged data and places that no message has', async () => {
+it('rejects corrupt data and unknown message indexes', async () => {
   const serde = protobuf({ registry, schema: OrderSchema })
   const prefix = Buffer.from((await write(serde, 'damaged', create(OrderSchema))).subarray(0, 5)).toString('hex')
   const read = async (hex: string) => serde.deserialize(Buffer.from(hex, 'hex'), contextOf('damaged'), [])

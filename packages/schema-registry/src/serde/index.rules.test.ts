@@ -95,7 +95,7 @@ it('shows rules the underlying values if the application uses logical types', as
   await expect(write(serde, 'logical', { ...payment, at: new Date(5) })).rejects.toThrow('rule recent')
 })
 
-it.each(types)('checks and changes values of %s by CEL, whole and field by field', async (type) => {
+it.each(types)('validates and transforms %s values with CEL, per message and per field', async (type) => {
   const topic = `cel-${type}`
   const domainRules = [
     rule({ name: 'positive', kind: 'CONDITION', type: 'CEL', expr: 'message.id + 1 > 1', doc: 'ids are positive' }),
@@ -120,7 +120,7 @@ it.each(
     [type, { 'encrypt.dek.algorithm': 'AES256_SIV' }],
     [type, { 'encrypt.dek.algorithm': 'AES128_GCM', 'encrypt.dek.expiry.days': '1' }],
   ]),
-)('encrypts the tagged fields of %s with %j, for those alone who have the key', async (type, more) => {
+)('encrypts the tagged fields of %s with %j, readable only with the key', async (type, more) => {
   const topic = `encrypt-${type}-${Object.values(more).join('-')}`
   const params = { ...kek, ...more }
   const domainRules = [rule({ mode: 'WRITEREAD', type: 'ENCRYPT', tags: ['PII'], params, onFailure: 'ERROR,NONE' })]
@@ -135,7 +135,7 @@ it.each(
   expect(isSame).toBe(Object.values(more).includes('AES256_SIV'))
 })
 
-it('encrypts all of a value, and says what is missing for it', async () => {
+it('encrypts a whole value, and reports what is missing to decrypt it', async () => {
   const encodingRules = [rule({ mode: 'WRITEREAD', type: 'ENCRYPT_PAYLOAD', params: kek })]
   await register('payload', 'JSON', { ruleSet: { encodingRules } })
   const serde = jsonSchema({ registry, rules: { secret: 'hush' } })
@@ -167,7 +167,7 @@ it.each(types)('migrates %s between versions, up and down, by JSONata', async (t
   expect(await read(first!, topic, next)).toMatchObject({ id: 8, notes: [] })
 })
 
-it('writes what fails into the dead letter topic, without what is secret, and lets it pass when it comes again', async () => {
+it('writes failed values to the dead letter topic without secrets, and lets them pass when they are replayed', async () => {
   const domainRules = [
     rule({
       name: 'small',
@@ -209,7 +209,7 @@ it('writes what fails into the dead letter topic, without what is secret, and le
   }
 })
 
-it('ends rules that would run for ever, and names those that are of no use', async () => {
+it('times out rules that never finish, and reports invalid ones', async () => {
   const numbers = `[${Array.from({ length: 200 }, (_, index) => index).join()}]`
   const endless = `${`${numbers}.all(a, `.repeat(8)}true${')'.repeat(8)}`
   const cases = [
@@ -227,7 +227,7 @@ it('ends rules that would run for ever, and names those that are of no use', asy
   }
 })
 
-it('leaves out rules that are disabled, or for others', async () => {
+it('skips rules that are disabled or not enabled for clients', async () => {
   const failing = rule({ kind: 'CONDITION', type: 'CEL', expr: 'false' })
   await register('off', 'JSON', { ruleSet: { domainRules: [{ ...failing, disabled: true }] } })
   await register('gateway', 'JSON', { ruleSet: { domainRules: [failing], enableAt: 'GATEWAY' } })

@@ -1,17 +1,17 @@
 import type { SchemaVersion } from '../registry/records.ts'
 
-/** The answers of Confluent's 8 line, or those of 7, which older tools look for. */
+/** The response format: that of Confluent Schema Registry 8, or of version 7, which older tools expect. */
 export type Profile = '7' | '8'
 
-/** Schemas as clients see them. Empty fields are left out of every answer. */
-export class Answers {
+/** Formats schemas for REST responses. Empty fields are omitted. */
+export class Responses {
   readonly #isOld: boolean
 
   constructor(profile: Profile) {
     this.#isOld = profile === '7'
   }
 
-  /** A schema without the subjects that have it. */
+  /** Formats a schema without its subject, version and ID. */
   schema({ guid, schemaType, references, metadata, ruleSet, schema, timestampMs }: SchemaVersion) {
     return {
       ...(!this.#isOld && { guid }),

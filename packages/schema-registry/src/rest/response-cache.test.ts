@@ -1,13 +1,13 @@
 import type { IncomingMessage } from 'node:http'
 import { expect, it } from 'vitest'
-import { ReadyAnswers } from './ready-answers.ts'
+import { ResponseCache } from './response-cache.ts'
 
 const request = (url: string, headers: IncomingMessage['headers'] = {}, method = 'GET') =>
   ({ method, url, headers }) as IncomingMessage
 const answer = { body: '"ü"', type: 'application/json', revision: 1 }
 
-it('keeps an answer until the state changes', () => {
-  const ready = new ReadyAnswers()
+it('caches a response until the state changes', () => {
+  const ready = new ResponseCache()
   const read = request('/schemas/ids/1')
   expect(ready.find(read, 1)).toBeUndefined()
   ready.keep(read, answer)
@@ -18,8 +18,8 @@ it('keeps an answer until the state changes', () => {
   expect(ready.find(read, 2)).toBeUndefined()
 })
 
-it('gives an answer to the same question alone', () => {
-  const ready = new ReadyAnswers()
+it('returns a cached response only for an identical request', () => {
+  const ready = new ResponseCache()
   ready.keep(request('/schemas/ids/1'), answer)
   for (const other of [
     request('/schemas/ids/1?format=resolved'),
@@ -29,7 +29,7 @@ it('gives an answer to the same question alone', () => {
   ]) {
     expect(ready.find(other, 1)).toBeUndefined()
   }
-  // Keys do not stand in the state of the schemas.
+  // Key responses are not cached, because keys are not part of the schema state.
   const key = request('/dek-registry/v1/keks/a')
   ready.keep(key, answer)
   expect(ready.find(key, 1)).toBeUndefined()

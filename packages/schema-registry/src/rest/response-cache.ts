@@ -1,18 +1,18 @@
 import type { IncomingMessage } from 'node:http'
 import type { ReadyAnswer } from '@ottla/http-server'
 
-/** What producers and consumers ask for again and again; it follows from the state alone. */
+/** The paths that producers and consumers request repeatedly. Their responses depend only on the state. */
 const cached = /^\/(contexts\/[^/]+\/)?(schemas\/(ids|guids)\/|subjects([/?]|$))/
 const CHARACTERS_MAX = 32 * 1024 * 1024
 const KEY_LENGTH_MAX = 1024
 
-/** Answers to reads, kept until the state changes. */
-export class ReadyAnswers {
+/** Caches responses to read requests until the state changes. */
+export class ResponseCache {
   readonly #answers = new Map<string, ReadyAnswer>()
   #revision = -1
   #size = 0
 
-  /** `revision` changes with the state. */
+  /** Returns the cached response, if it was computed at this revision of the state. */
   find(request: IncomingMessage, revision: number): ReadyAnswer | undefined {
     if (revision !== this.#revision || !isPlain(request)) return undefined
     return this.#answers.get(keyOf(request))
@@ -33,7 +33,7 @@ export class ReadyAnswers {
   }
 }
 
-/** Whether the answer depends on nothing but the address and the type that the client takes. */
+/** Whether the response depends only on the URL and the Accept header. */
 function isPlain({ method, headers }: IncomingMessage): boolean {
   return method === 'GET' && headers['x-request-id'] === undefined && headers.origin === undefined
 }
