@@ -8,13 +8,16 @@ import type { FlowConfig, TopicConfig } from './settings.ts'
 export type Side = 'source' | 'target'
 export type Role = 'admin' | 'consumer' | 'producer'
 
-/** Later settings win: `source.cluster.*`, then `consumer.*`, then `source.consumer.*`. */
+/** Merges a client's settings. In increasing precedence: `source.cluster.*`, `consumer.*`, `source.consumer.*`. */
 export function clientSettings(properties: Properties, side: Side, role: Role): SettingsByOwner {
   const prefixes = [`${side}.cluster.`, `${role}.`, `${side}.${role}.`]
   return settingsByOwner(prefixes.flatMap((prefix) => definedEntries(withPrefix(properties, prefix))))
 }
 
-/** One direction of replication, as one connector or task sees it: its names, and its clients of both clusters. */
+/**
+ * One direction of replication as seen by a connector or task: its cluster aliases, naming policy and clients for both
+ * clusters.
+ */
 export class Flow<Config extends FlowConfig = FlowConfig> {
   readonly config: Config
   readonly context: ConnectorContext
@@ -49,7 +52,7 @@ export class Flow<Config extends FlowConfig = FlowConfig> {
     return clientSettings(this.context.properties, side, role)
   }
 
-  /** Made on first use, and closed with the flow. */
+  /** Returns a client, which is created on first use and closed with the flow. */
   client(side: Side, role: Role = 'admin'): Client {
     const key = `${side}-${role}`
     const known = this.#clients.get(key)
@@ -66,8 +69,11 @@ export class Flow<Config extends FlowConfig = FlowConfig> {
     return client
   }
 
-  /** Creates one of MirrorMaker's own topics unless it exists. `setting` holds its number of replicas. */
-  async ensureOwnTopic(side: Side, name: string, setting: keyof Config & string): Promise<void> {
+  /**
+   * Creates one of MirrorMaker's internal topics if it does not exist. `setting` names the setting for its replication
+   * factor.
+   */
+  async ensureInternalTopic(side: Side, name: string, setting: keyof Config & string): Promise<void> {
     const replicationFactor = Number(this.config[setting])
     const topic = { name, partitions: 1, replicationFactor, configs: { 'cleanup.policy': 'compact' } }
     await ensureTopic(this.client(side), topic).catch((cause: unknown) => {
@@ -76,7 +82,10 @@ export class Flow<Config extends FlowConfig = FlowConfig> {
     })
   }
 
-  /** Closing the clients ends the requests to a cluster that is down, so a stop does not wait for them. */
+  /**
+   * Closes the clients when the task stops. That aborts requests to an unavailable cluster, so stopping does not wait
+   * for them.
+   */
   closeOnStop(): Disposable {
     const close = () => void this.close()
     this.signal.addEventListener('abort', close, { once: true })

@@ -7,13 +7,16 @@ import { heartbeatConfig, intervalMsOf } from './settings.ts'
 
 const bytesSchema = schemas.bytes()
 
-/** Writes the time to the target's `heartbeats`. The copies of that topic show which flows work, and how late they are. */
+/**
+ * Writes timestamps to the target's `heartbeats` topic. Replicated copies of that topic show which flows work and how
+ * far they lag.
+ */
 export const mirrorHeartbeatConnector = mirrorConnector(heartbeatConfig, {
   name: 'Heartbeat',
   sides: (config) => (intervalMsOf(config, 'emit.heartbeats') === undefined ? [] : ['target']),
   partitionFields: { sourceClusterAlias: 'string', targetClusterAlias: 'string' },
   async plan(flow) {
-    await flow.ensureOwnTopic('target', HEARTBEATS_TOPIC, 'heartbeats.topic.replication.factor')
+    await flow.ensureInternalTopic('target', HEARTBEATS_TOPIC, 'heartbeats.topic.replication.factor')
     return [{}]
   },
   start: ({ config, clock, signal, aliases: { source, target } }) => ({

@@ -1,8 +1,8 @@
-/** MirrorMaker's metrics, by the type and attribute that they have in Kafka's JMX domain `kafka.connect.mirror`. */
+/** MirrorMaker's metrics, named after their types and attributes in Kafka's JMX domain `kafka.connect.mirror`. */
 import type { TaskContext } from '@ottla/connect'
 import type { MetricDefinition, MetricLabels } from '@ottla/platform'
 
-/** The last, least, greatest and mean of a series of times. */
+/** Tracks the latest, minimum, maximum and mean of a series of durations. */
 export class Timing {
   last = 0
   min = Infinity
@@ -74,7 +74,7 @@ export const partitionMetrics = table<PartitionMeasures>('Source', PARTITION_LAB
   ),
   ...timingRows<PartitionMeasures>(
     'replication-latency-ms',
-    "time from a record's timestamp until the target had it",
+    "time from a record's timestamp until the target acknowledged it",
     ({ latency }) => latency,
   ),
 ])
@@ -82,16 +82,16 @@ export const partitionMetrics = table<PartitionMeasures>('Source', PARTITION_LAB
 export const groupMetrics = table<GroupMeasures>(
   'Checkpoint',
   [...PARTITION_LABELS, 'group'],
-  timingRows('checkpoint-latency-ms', 'time until the target had a checkpoint', ({ latency }) => latency),
+  timingRows('checkpoint-latency-ms', 'time until the target acknowledged a checkpoint', ({ latency }) => latency),
 )
 
-/** Publishes the series of a task, and returns what withdraws them. */
+/** Registers a task's metric series, and returns a function that unregisters them. */
 export function publish<Subject extends Labelled>(
   { platform, connectorName, taskId, properties }: TaskContext,
   metrics: Table<Subject>,
   subjects: () => Iterable<Subject>,
 ): () => void {
-  // A dedicated MirrorMaker has connectors of the same name in each flow.
+  // Include the cluster aliases, because a dedicated MirrorMaker uses the same connector names in every flow.
   const source = JSON.stringify([
     properties['source.cluster.alias'],
     properties['target.cluster.alias'],

@@ -14,30 +14,32 @@ import { BUILT_IN_VERSION, pause } from '@ottla/connect/parts'
 import { clientSettings, Flow, type Side } from './flow.ts'
 import { type FlowConfig, JAVA_PACKAGE } from './settings.ts'
 
-/** Work that a connector repeats in the background. It is off where the interval is `undefined`. */
-export interface Chore {
+/** A job that a connector runs periodically in the background. It is disabled if the interval is undefined. */
+export interface PeriodicJob {
   readonly name: string
   readonly intervalMs: number | undefined
-  /** Its first run waits for one interval. */
+  /** Whether to wait for one interval before the first run. */
   readonly isDelayed?: boolean
   run(): unknown
 }
 
 export interface MirrorDefinition<Config extends FlowConfig> {
   readonly name: 'Source' | 'Checkpoint' | 'Heartbeat'
-  /** The clusters that it connects to with these settings. It has no tasks where there are none. */
+  /** Returns the clusters that the connector uses with these settings. If there are none, it has no tasks. */
   sides(config: Config): readonly Side[]
   /** The fields of a source partition in the offset store, with their JavaScript types. */
   readonly partitionFields: Readonly<Record<string, 'string' | 'number'>>
-  /** Prepares the target, and returns the own settings of each task. `retrySoon` asks for another call. */
+  /**
+   * Prepares the target cluster and returns each task's specific settings. Calling `retrySoon` schedules another call.
+   */
   plan(flow: Flow<Config>, tasksMax: number, retrySoon: () => void): Promise<readonly Properties[]>
-  chores?(flow: Flow<Config>, replan: () => void): readonly Chore[]
+  periodicJobs?(flow: Flow<Config>, replan: () => void): readonly PeriodicJob[]
   start(flow: Flow<Config>, context: SourceContext): SourceTask | Promise<SourceTask>
 }
 
 const RETRY_MS = 30_000
 
-/** What MirrorMaker's three connectors have in common. */
+/** Builds a MirrorMaker connector from a definition. All three connectors share this code. */
 export function mirrorConnector<Def extends ConfigDef>(
   def: Def,
   definition: MirrorDefinition<ConfigOf<Def> & FlowConfig>,
@@ -75,7 +77,7 @@ export function mirrorConnector<Def extends ConfigDef>(
       const flow = new Flow(parse(properties), { ...context, properties, signal: stopping.signal })
       const retry = { name: 'retry', intervalMs: RETRY_MS, run: () => incompletePlans.delete(context) && changed() }
       if (definition.sides(flow.config).length > 0) {
-        for (const chore of [retry, ...(definition.chores?.(flow, () => changed()) ?? [])]) void repeat(flow, chore)
+        for (const job of [retry, ...(definition.periodicJobs?.(flow, () => changed()) ?? [])]) void repeat(flow, job)
       }
       return () => {
         stopping.abort()
@@ -98,14 +100,14 @@ export function mirrorConnector<Def extends ConfigDef>(
   }
 }
 
-/** Runs a chore until the flow stops. A run that fails is logged, and the next one follows at its time. */
-export async function repeat({ clock, logger, signal }: Flow, chore: Chore): Promise<void> {
-  const { name, intervalMs } = chore
+/** Runs a periodic job until the flow stops. A failed run is logged, and the next run happens on schedule. */
+export async function repeat({ clock, logger, signal }: Flow, job: PeriodicJob): Promise<void> {
+  const { name, intervalMs } = job
   if (intervalMs === undefined) return
-  if (chore.isDelayed) await pause(clock, intervalMs, signal)
+  if (job.isDelayed) await pause(clock, intervalMs, signal)
   while (!signal.aborted) {
     try {
-      await chore.run()
+      await job.run()
     } catch (error) {
       if (!signal.aborted) logger.warn({ step: name, intervalMs, error }, 'a step of MirrorMaker failed; retrying')
     }
@@ -113,19 +115,19 @@ export async function repeat({ clock, logger, signal }: Flow, chore: Chore): Pro
   }
 }
 
-/** Deals the items out to `count` tasks at most, as lists with commas. */
-export function dealOut(items: readonly string[], count: number): string[] {
+/** Distributes items round-robin over at most `count` tasks, as comma-separated lists. */
+export function distribute(items: readonly string[], count: number): string[] {
   const lists = Array.from({ length: Math.min(count, items.length) }, (): string[] => [])
   for (const [index, item] of items.entries()) lists[index % lists.length]!.push(item)
   return lists.map((list) => list.join(','))
 }
 
-/** Any offset may be removed, so that users can clean up what is not valid. */
+/** Validates an altered offset. Removing an offset is always allowed, so that users can clean up invalid ones. */
 function checkOffset({ partition, offset }: PlaceOffset, fields: Readonly<Record<string, string>>): void {
   if (offset === null) return
   for (const [name, type] of Object.entries(fields)) {
     if (typeof partition?.[name] !== type) throw new ConnectError(`a partition needs a ${type} named ${name}`)
   }
   if (!Number.isSafeInteger(offset.offset) || Number(offset.offset) < 0)
-    throw new ConnectError('an offset needs a whole number of 0 or more named offset')
+    throw new ConnectError('an offset needs a non-negative integer named offset')
 }

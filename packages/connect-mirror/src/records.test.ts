@@ -37,7 +37,7 @@ test.each([
     '000161000162',
     '00000000018bcfe5687b',
   ],
-])("%s has Kafka's bytes, and one that is cut short is refused", (_name, encode, decode, item, key, value) => {
+])("%s matches Kafka's bytes, and a truncated record is rejected", (_name, encode, decode, item, key, value) => {
   const encoded = encode(item as never)
   expect([encoded.key, encoded.value].map((bytes) => Buffer.from(bytes!).toString('hex'))).toEqual([key, value])
   expect(decode({ key: hex(key), value: hex(value) })).toEqual(item)
@@ -45,6 +45,6 @@ test.each([
   expect(() => decode({ key: hex(key), value: null })).toThrow('needs a key and a value')
 })
 
-test('a newer version is refused', () => {
+test('rejects a newer version', () => {
   expect(() => decodeHeartbeat({ key: hex('000161000162'), value: hex('00010000018bcfe5687b') })).toThrow('version 1')
 })

@@ -1,15 +1,18 @@
-/** The records of MirrorMaker's own topics, in Kafka's binary formats. Decoders throw for bytes that do not fit. */
+/** The records of MirrorMaker's internal topics, in Kafka's binary formats. Decoders throw on malformed bytes. */
 import type { TopicPartition } from '@ottla/connect'
 import { DataError } from '@ottla/connect'
 import { Reader, Writer } from '@ottla/protocol'
 
-/** The record at `upstreamOffset` of a source partition was copied to `downstreamOffset`. */
+/** States that the record at `upstreamOffset` of a source partition was copied to `downstreamOffset`. */
 export interface OffsetSync extends TopicPartition {
   readonly upstreamOffset: number
   readonly downstreamOffset: number
 }
 
-/** A group at `upstreamOffset` in the source cluster can continue at `downstreamOffset`. `topic` is the name in the target. */
+/**
+ * States that a group at `upstreamOffset` in the source cluster can continue at `downstreamOffset`. `topic` is the name
+ * in the target.
+ */
 export interface Checkpoint extends OffsetSync {
   readonly groupId: string
   readonly metadata: string

@@ -16,7 +16,7 @@ function answersOf(policy: ReplicationPolicy) {
   }
 }
 
-// The expected answers are those of the policies of Kafka 4.3.1.
+// The expected results come from the replication policies of Kafka 4.3.1.
 const byDefault = {
   own: ['mm2-offset-syncs.b.internal', 'a.checkpoints.internal'],
   copies: ['a.t', 'a.heartbeats'],

@@ -1,16 +1,16 @@
 export interface PolicyOptions {
   /** The alias of the cluster that topics are copied from. */
   readonly sourceAlias: string
-  /** Keeps the names of topics, as Kafka's `IdentityReplicationPolicy` does. */
+  /** Whether topics keep their names, as with Kafka's `IdentityReplicationPolicy`. */
   readonly isIdentity?: boolean
   readonly separator?: string
-  /** The separator in the names of MirrorMaker's own topics. It defaults to `separator`. */
+  /** The separator in the names of MirrorMaker's internal topics. It defaults to `separator`. */
   readonly internalSeparator?: string
 }
 
 export const HEARTBEATS_TOPIC = 'heartbeats'
 
-/** The names that topics get in the target cluster, and what a name says about the origin of its topic. */
+/** Names remote topics in the target cluster, and derives a topic's origin from its name. */
 export class ReplicationPolicy {
   readonly #sourceAlias: string
   readonly #isIdentity: boolean
@@ -28,7 +28,10 @@ export class ReplicationPolicy {
     return this.#keepsName(topic) ? topic : `${this.#sourceAlias}${this.#separator}${topic}`
   }
 
-  /** Whether the topic is a copy from this cluster, directly or through others. Copying it back there would never end. */
+  /**
+   * Whether the topic was replicated from this cluster, directly or indirectly. Replicating it back would create a
+   * cycle.
+   */
   cameFrom(topic: string, alias: string): boolean {
     return this.#keepsName(topic) ? alias === this.#sourceAlias : this.#parts(topic).slice(0, -1).includes(alias)
   }
@@ -37,7 +40,7 @@ export class ReplicationPolicy {
     return this.#parts(topic).at(-1) === HEARTBEATS_TOPIC
   }
 
-  /** Kafka's and MirrorMaker's own topics, which are never copied. */
+  /** Whether the topic is internal to Kafka or MirrorMaker. Such topics are never replicated. */
   isInternal(topic: string): boolean {
     if (topic.startsWith('__') || topic.startsWith('.')) return true
     return (
@@ -50,7 +53,7 @@ export class ReplicationPolicy {
     return this.#internal(this.#sourceAlias, 'checkpoints')
   }
 
-  /** It is named after the cluster that does not hold it. */
+  /** Returns the name of the offset syncs topic, which includes the alias of the cluster that does not store it. */
   offsetSyncsTopic(otherAlias: string): string {
     return this.#internal('mm2-offset-syncs', otherAlias)
   }
@@ -59,7 +62,9 @@ export class ReplicationPolicy {
     return [...parts, 'internal'].join(this.#internalSeparator)
   }
 
-  /** Heartbeats are always renamed, because their names show the path between clusters. */
+  /**
+   * Whether a topic keeps its name. Heartbeat topics are always renamed, because their names show the replication path.
+   */
   #keepsName(topic: string): boolean {
     return this.#isIdentity && !topic.endsWith(HEARTBEATS_TOPIC)
   }

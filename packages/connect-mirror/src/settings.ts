@@ -12,7 +12,10 @@ import {
 
 export const JAVA_PACKAGE = 'org.apache.kafka.connect.mirror'
 
-/** Java classes cannot be loaded, so only those that Kafka ships are accepted. The first is the default. */
+/**
+ * Defines a class setting. Java classes cannot be loaded, so only the listed built-in ones are accepted. The first is
+ * the default.
+ */
 function builtInClass(doc: string, ...classNames: readonly [string, ...string[]]) {
   const shortNames = classNames.map((name) => name.slice(name.lastIndexOf('.') + 1))
   return optional('CLASS', classNames[0], doc, {
@@ -34,12 +37,15 @@ function patterns<const Default extends readonly string[] | null>(value: Default
   return optional('LIST', value, doc, { check, importance: 'HIGH' })
 }
 
-const formerName = (name: string) => patterns(null, `The former name of \`${name}\`. It replaces that setting.`)
+const formerName = (name: string) =>
+  patterns(null, `The former name of \`${name}\`. If set, it overrides that setting.`)
 const flag = (value: boolean, doc: string) => optional('BOOLEAN', value, doc)
 const interval = (seconds: number, what: string) =>
   optional('LONG', seconds, `How often ${what}. A negative value turns it off.`)
 const replicas = (value: number, topics: string) =>
-  optional('SHORT', value, `The replicas of ${topics}; -1 for the broker's default.`, { check: positiveOrDefault })
+  optional('SHORT', value, `The replication factor of ${topics}; -1 for the broker's default.`, {
+    check: positiveOrDefault,
+  })
 
 export const flowSettings = {
   enabled: flag(true, 'Whether topics and groups are replicated. Heartbeats do not depend on it.'),
@@ -53,11 +59,11 @@ export const flowSettings = {
   }),
   'admin.timeout.ms': optional('LONG', 60_000, 'How long a request to a cluster is retried.', { check: atLeast(1) }),
   'replication.policy.class': builtInClass(
-    'Whether copies get the source alias as a prefix, or keep their names.',
+    'Whether remote topics get the source alias as a prefix, or keep their names.',
     `${JAVA_PACKAGE}.DefaultReplicationPolicy`,
     `${JAVA_PACKAGE}.IdentityReplicationPolicy`,
   ),
-  'replication.policy.separator': optional('STRING', '.', 'What stands between the alias and the topic name.', {
+  'replication.policy.separator': optional('STRING', '.', 'The separator between the alias and the topic name.', {
     check: notEmpty,
   }),
   'replication.policy.internal.topic.separator.enabled': flag(
@@ -70,10 +76,10 @@ export const flowSettings = {
   ),
 }
 
-/** What the source and checkpoint connectors must agree on. */
+/** Settings that must be the same for the source and checkpoint connectors. */
 export const topicSettings = {
   topics: patterns(['.*'], 'The topics to replicate, as names or regular expressions.'),
-  'topics.exclude': patterns(['mm2.*\\.internal', '.*\\.replica', '__.*'], 'The topics to leave out.'),
+  'topics.exclude': patterns(['mm2.*\\.internal', '.*\\.replica', '__.*'], 'The topics to exclude.'),
   'topics.blacklist': formerName('topics.exclude'),
   'topic.filter.class': builtInClass('Only the default is supported.', `${JAVA_PACKAGE}.DefaultTopicFilter`),
   'offset-syncs.topic.location': optional(
@@ -97,7 +103,7 @@ export const sourceSettings = {
       'unclean.leader.election.enable',
       'min.insync.replicas',
     ],
-    'The topic configs to leave out.',
+    'The topic configs to exclude.',
   ),
   'config.properties.blacklist': formerName('config.properties.exclude'),
   'config.property.filter.class': builtInClass(
@@ -107,31 +113,34 @@ export const sourceSettings = {
   'use.defaults.from': optional(
     'STRING',
     'target',
-    'The cluster whose default applies where a source topic does not set a config.',
+    'The cluster whose default applies if a source topic does not set a config.',
     oneOf('source', 'target'),
   ),
   'refresh.topics.enabled': flag(true, 'Whether new topics and partitions are found while the connector runs.'),
-  'refresh.topics.interval.seconds': interval(600, 'new topics and partitions are looked for'),
+  'refresh.topics.interval.seconds': interval(600, 'to check for new topics and partitions'),
   'sync.topic.configs.enabled': flag(true, 'Whether changes of topic configs are copied.'),
   'sync.topic.configs.interval.seconds': interval(600, 'topic configs are copied'),
   'sync.topic.acls.enabled': flag(true, 'Whether the ACLs of topics are copied.'),
   'sync.topic.acls.interval.seconds': interval(600, 'ACLs are copied'),
-  'replication.factor': { ...replicas(2, 'new copies'), type: 'INT' as const },
+  'replication.factor': { ...replicas(2, 'new remote topics'), type: 'INT' as const },
   'offset-syncs.topic.replication.factor': replicas(3, 'the offset syncs topic'),
   'offset.lag.max': optional('LONG', 100, 'How many records may be copied between two offset syncs.', {
     check: atLeast(0),
   }),
   'emit.offset-syncs.enabled': flag(true, 'Whether offset syncs are written. Checkpoints need them.'),
-  'heartbeats.replication.enabled': flag(true, 'Whether heartbeats are replicated even if `topics` leaves them out.'),
+  'heartbeats.replication.enabled': flag(
+    true,
+    'Whether heartbeats are replicated even if `topics` does not match them.',
+  ),
 }
 
 export const checkpointSettings = {
   groups: patterns(['.*'], 'The consumer groups to follow, as names or regular expressions.'),
-  'groups.exclude': patterns(['console-consumer-.*', 'connect-.*', '__.*'], 'The groups to leave out.'),
+  'groups.exclude': patterns(['console-consumer-.*', 'connect-.*', '__.*'], 'The groups to exclude.'),
   'groups.blacklist': formerName('groups.exclude'),
   'group.filter.class': builtInClass('Only the default is supported.', `${JAVA_PACKAGE}.DefaultGroupFilter`),
   'refresh.groups.enabled': flag(true, 'Whether new groups are found while the connector runs.'),
-  'refresh.groups.interval.seconds': interval(600, 'new groups are looked for'),
+  'refresh.groups.interval.seconds': interval(600, 'to check for new groups'),
   'emit.checkpoints.enabled': flag(true, 'Whether checkpoints are written.'),
   'emit.checkpoints.interval.seconds': interval(60, 'checkpoints are written'),
   'sync.group.offsets.enabled': flag(
@@ -160,7 +169,9 @@ export type CheckpointConfig = ConfigOf<typeof checkpointConfig>
 /** An interval of 0 must not become a busy loop. */
 const INTERVAL_MIN_MS = 100
 
-/** The interval of the work that `NAME.enabled` and `NAME.interval.seconds` describe; `undefined` where it is off. */
+/**
+ * Returns the interval configured by `NAME.enabled` and `NAME.interval.seconds`, or undefined if the job is disabled.
+ */
 export function intervalMsOf<Name extends string>(
   config: Readonly<Record<`${NoInfer<Name>}.enabled` | `${NoInfer<Name>}.interval.seconds`, boolean | number>>,
   name: Name,

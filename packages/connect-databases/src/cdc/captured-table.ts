@@ -24,7 +24,7 @@ export function captureFilter(
   return (table) => hasSchema(table.schema) && hasTable(qualifiedName(table))
 }
 
-/** The topic and the schemas of a table, and how its tuples become keys and rows. */
+/** Holds a captured table's topic and schemas, and converts its tuples to keys and rows. */
 export class CapturedTable {
   readonly relation: Relation
   readonly topic: string
@@ -35,7 +35,10 @@ export class CapturedTable {
   readonly #placeholder: string
   #envelope: { readonly row: ConnectSchema; readonly schema: ConnectSchema } | undefined
 
-  /** The log tells names and types. Only the catalog knows what allows null, and it may be ahead of the log. */
+  /**
+   * Builds the table from a Relation message, which has column names and types. Nullability comes from the catalog,
+   * which may be newer than the WAL position being read.
+   */
   static async of(relation: Relation, { settings, properties, catalog }: CaptureOptions): Promise<CapturedTable> {
     const current = await catalog.columns(relation.oid)
     const keyNames = keyColumns(relation, current, settings)
@@ -75,7 +78,7 @@ export class CapturedTable {
     return this.#key?.schema ?? null
   }
 
-  /** It fits all rows that have been read so far. */
+  /** The envelope schema. It is valid for every row read so far. */
   get valueSchema(): ConnectSchema {
     const row = this.#row.schema
     if (this.#envelope?.row !== row)
@@ -83,7 +86,7 @@ export class CapturedTable {
     return this.#envelope.schema
   }
 
-  /** Null for a table without a key, and for a tuple that lacks a part of it. */
+  /** Returns the record key, or null if the table has no key or the tuple lacks a key column. */
   key(tuple: Tuple): RowValue | null {
     return this.#key === undefined || !this.#hasKey(tuple) ? null : this.#key.read(tuple)
   }
@@ -92,12 +95,12 @@ export class CapturedTable {
     return this.#hasKey(before) && this.#keyFields.some(({ index }) => before[index] !== after[index])
   }
 
-  /** The log has null for the old values outside the replica identity. This marks them as unknown. */
+  /** Marks old values outside the replica identity as unknown. The WAL reports them as null. */
   knownPart(before: Tuple): Tuple {
     return before.map((cell, index) => (this.relation.columns[index]!.isIdentity ? cell : undefined))
   }
 
-  /** As in Debezium, an unknown value is null, or zero if the column does not allow null. */
+  /** Converts the old row. An unknown value becomes null, or zero if the column is NOT NULL. */
   rowBefore(tuple: Tuple): RowValue {
     return this.#row.read(tuple, ({ schema }) => (schema.optional ? null : zeroOf(schema)))
   }
@@ -106,7 +109,7 @@ export class CapturedTable {
     return this.#row.read(tuple, this.#unavailable)
   }
 
-  /** A row for an error message. */
+  /** Identifies a row in an error message. */
   describe(tuple: Tuple): string {
     const key = this.#keyFields.map(({ name, index }) => `${name} = ${shown(tuple[index])}`).join(', ')
     return `${key === '' ? 'a row' : `the row with ${key}`} of ${qualifiedName(this.relation)}`
@@ -136,7 +139,7 @@ function keyColumns(relation: Relation, current: readonly CatalogColumn[], setti
     .sort((one, other) => (placeOf(one) ?? 0) - (placeOf(other) ?? 0))
 }
 
-/** Applies `column.mask.with.N.chars` and `column.truncate.to.N.chars`. A mask wins. */
+/** Applies `column.mask.with.N.chars` and `column.truncate.to.N.chars`. Masking takes precedence. */
 function masked({ schema, read }: FieldReader, column: string, properties: Properties): FieldReader['read'] {
   for (const name of Object.keys(properties).sort()) {
     const [, action, length] = COLUMN_RULE.exec(name) ?? []

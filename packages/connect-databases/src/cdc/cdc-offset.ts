@@ -1,11 +1,17 @@
 import { ConnectError, type SourcePosition } from '@ottla/connect'
 
-/** A stored offset. It has Debezium's names, and Debezium's own offsets can be read. */
+/** A stored source offset. It uses Debezium's field names, so offsets that Debezium stored can be read. */
 export interface CdcOffset {
   readonly isInSnapshot: boolean
-  /** All transactions that committed before this position are done. 0 leaves the position to the slot. */
+  /**
+   * All transactions that committed before this LSN have been delivered. 0 means: start at the replication slot's
+   * position.
+   */
   readonly commitLsn: bigint
-  /** Of the transaction that commits at `commitLsn`, the changes before `lsn` are done, and `count` records at `lsn`. */
+  /**
+   * Progress within the transaction that commits at `commitLsn`: all changes before `lsn`, and `count` records at
+   * `lsn`, have been delivered.
+   */
   readonly partial: { readonly lsn: bigint; readonly count: number } | undefined
 }
 
@@ -14,7 +20,7 @@ export function parseCdcOffset(stored: SourcePosition): CdcOffset {
     const value = stored[name] ?? 0
     if ((typeof value === 'bigint' || Number.isSafeInteger(value)) && (value as number) >= 0)
       return BigInt(value as number)
-    throw new ConnectError(`${name} of an offset has to be a whole number of 0 or more`)
+    throw new ConnectError(`${name} of an offset has to be a non-negative integer`)
   })
   return {
     isInSnapshot:

@@ -3,7 +3,7 @@ import { z } from 'zod'
 import type { ConnectionOptions } from '../sql/database.ts'
 import { choice, compiled, list, patterns } from '../sql/settings.ts'
 
-/** The release of Debezium whose events these follow. */
+/** The Debezium release on which the event format is modelled. */
 export const DEBEZIUM_VERSION = '2.7.4.Final'
 
 const topicPart = z
@@ -11,10 +11,14 @@ const topicPart = z
   .regex(/^[\w.-]+$/, 'a topic needs letters, digits, dots, hyphens or underscores, and nothing else')
 
 export const cdcSettings = {
-  'topic.prefix': topicPart.describe("The first part of each table's topic, and the name of the connector's offset."),
-  'topic.delimiter': topicPart.default('.').describe('What stands between prefix, schema and table in a topic.'),
-  'database.hostname': z.string().min(1).describe('The host of PostgreSQL.'),
-  'database.port': z.int32().min(1).max(65_535).default(5432).describe('Its port.'),
+  'topic.prefix': topicPart.describe(
+    "The prefix of each table's topic name. It also identifies the connector's stored offset.",
+  ),
+  'topic.delimiter': topicPart
+    .default('.')
+    .describe('The separator between the prefix, schema and table in a topic name.'),
+  'database.hostname': z.string().min(1).describe('The host name of the PostgreSQL server.'),
+  'database.port': z.int32().min(1).max(65_535).default(5432).describe('The port of the PostgreSQL server.'),
   'database.user': z.string().min(1).describe('A user with the REPLICATION attribute.'),
   'database.password': z.string().optional().meta({ description: "The user's password.", isSecret: true }),
   'database.dbname': z.string().min(1).describe('The database whose changes are read.'),
@@ -24,8 +28,11 @@ export const cdcSettings = {
   'database.sslrootcert': z.string().optional().describe('A PEM file with the certificates to trust.'),
   'database.sslcert': z.string().optional().describe("A PEM file with the client's certificate."),
   'database.sslkey': z.string().optional().describe("A PEM file with the client's key."),
-  'database.sslpassword': z.string().optional().meta({ description: 'The password of that key.', isSecret: true }),
-  'plugin.name': choice(['pgoutput'], 'pgoutput').describe("The decoding plug-in. Only PostgreSQL's own is supported."),
+  'database.sslpassword': z
+    .string()
+    .optional()
+    .meta({ description: "The password of the client's key.", isSecret: true }),
+  'plugin.name': choice(['pgoutput'], 'pgoutput').describe('The logical decoding plug-in. Only pgoutput is supported.'),
   'slot.name': z
     .string()
     .regex(/^[a-z0-9_]{1,63}$/, 'a slot needs up to 63 lower-case letters, digits or underscores')
@@ -39,72 +46,82 @@ export const cdcSettings = {
     .int32()
     .min(0)
     .default(6)
-    .describe('How many times slot.retry.delay.ms to wait at the start for a slot that is in use.'),
-  'slot.retry.delay.ms': z.int32().min(0).default(10_000).describe('The unit of that wait.'),
+    .describe('How many periods of slot.retry.delay.ms to wait at startup for a slot that is in use.'),
+  'slot.retry.delay.ms': z
+    .int32()
+    .min(0)
+    .default(10_000)
+    .describe('The length of each period that slot.max.retries counts.'),
   'publication.name': z
     .string()
     .min(1)
     .default('dbz_publication')
-    .describe('The publication that says which tables PostgreSQL sends.'),
+    .describe('The publication that selects the tables whose changes PostgreSQL sends.'),
   'publication.autocreate.mode': choice(['all_tables', 'filtered', 'no_tables', 'disabled'], 'all_tables').describe(
-    'What a missing publication is created for. With filtered, each start also updates its tables.',
+    'Which tables to include when creating a missing publication. With filtered, the table list is also updated at each start.',
   ),
   'publish.via.partition.root': z
     .boolean()
     .default(false)
-    .describe("Whether a new publication reports the changes of partitions as their table's."),
+    .describe('Whether a new publication reports changes to partitions under the name of the partitioned table.'),
   'snapshot.mode': choice(['initial', 'always', 'initial_only', 'no_data', 'never', 'when_needed'], 'initial').describe(
-    'When to read the rows that the tables already have.',
+    'When to take a snapshot of the existing rows.',
   ),
   'snapshot.include.collection.list': patterns().describe(
-    'Regular expressions for the tables of the snapshot. Empty means all that are captured.',
+    'Regular expressions for the tables to include in the snapshot. Empty means all captured tables.',
   ),
-  'snapshot.fetch.size': z.int32().min(0).default(2000).describe('How many rows of a snapshot are fetched together.'),
+  'snapshot.fetch.size': z.int32().min(0).default(2000).describe('The number of snapshot rows to fetch at a time.'),
   'schema.include.list': patterns().describe('Regular expressions for the schemas to capture.'),
-  'schema.exclude.list': patterns().describe('Regular expressions for the schemas to leave out.'),
+  'schema.exclude.list': patterns().describe('Regular expressions for the schemas to exclude.'),
   'table.include.list': patterns().describe('Regular expressions for the tables to capture, as schema.table.'),
-  'table.exclude.list': patterns().describe('Regular expressions for the tables to leave out.'),
-  'column.include.list': patterns().describe('Regular expressions for the columns of values, as schema.table.column.'),
-  'column.exclude.list': patterns().describe('Regular expressions for the columns to leave out of values.'),
+  'table.exclude.list': patterns().describe('Regular expressions for the tables to exclude.'),
+  'column.include.list': patterns().describe(
+    'Regular expressions for the columns to include in record values, as schema.table.column.',
+  ),
+  'column.exclude.list': patterns().describe('Regular expressions for the columns to exclude from record values.'),
   'message.key.columns': z
     .string()
     .default('')
-    .describe('Keys other than the primary key, as schema.table:column,column;schema.table:column.'),
+    .describe(
+      'Columns to use as the record key instead of the primary key, as schema.table:column,column;schema.table:column.',
+    ),
   'tombstones.on.delete': z.boolean().default(true).describe('Whether a tombstone follows each delete event.'),
   'skipped.operations': list(['t'])
     .refine(
       (all) => all.every((one) => ['c', 'u', 'd', 't', 'none'].includes(one)),
       'it can list c, u, d and t, or be none',
     )
-    .describe('The operations to leave out: c, u, d, and t for truncate.'),
+    .describe('The operations to skip: c (create), u (update), d (delete) and t (truncate).'),
   'decimal.handling.mode': choice(['precise', 'double', 'string'], 'precise').describe(
-    'The form of numeric and money columns.',
+    'How numeric and money columns are represented.',
   ),
   'money.fraction.digits': z.int32().min(0).max(18).default(2).describe('The scale of money columns.'),
   'time.precision.mode': choice(['adaptive', 'adaptive_time_microseconds', 'connect'], 'adaptive').describe(
-    "The form of dates and times: Debezium's numbers, or Connect's types with milliseconds.",
+    "How dates and times are represented: as Debezium's numeric types, or as Connect's logical types with millisecond precision.",
   ),
   'interval.handling.mode': choice(['numeric', 'string'], 'numeric').describe(
-    'The form of intervals: microseconds, or ISO 8601.',
+    'How intervals are represented: as microseconds or as ISO 8601 strings.',
   ),
   'binary.handling.mode': choice(['bytes', 'base64', 'base64-url-safe', 'hex'], 'bytes').describe(
-    'The form of bytea columns.',
+    'How bytea columns are represented.',
   ),
-  'hstore.handling.mode': choice(['json', 'map'], 'json').describe('The form of hstore columns.'),
+  'hstore.handling.mode': choice(['json', 'map'], 'json').describe('How hstore columns are represented.'),
   'include.unknown.datatypes': z
     .boolean()
     .default(false)
-    .describe('Whether the text of a type without a mapping comes as bytes, and not as a string.'),
+    .describe('Whether values of unsupported types are emitted as bytes instead of strings.'),
   'unavailable.value.placeholder': z
     .string()
     .default('__debezium_unavailable_value')
-    .describe('What stands for a large value that an update did not change.'),
+    .describe('The placeholder for a large (TOAST) value that an update did not change.'),
   'schema.name.adjustment.mode': choice(['none', 'avro'], 'none').describe(
     'With avro, characters that Avro does not allow in the name of a schema become underscores.',
   ),
-  'field.name.adjustment.mode': choice(['none', 'avro'], 'none').describe('The same for the names of fields.'),
+  'field.name.adjustment.mode': choice(['none', 'avro'], 'none').describe(
+    'With avro, characters that Avro does not allow in a field name become underscores.',
+  ),
   'event.processing.failure.handling.mode': choice(['fail', 'warn', 'skip'], 'fail').describe(
-    'What happens to a change with a value that its schema cannot hold.',
+    'How to handle a change with a value that its schema cannot represent.',
   ),
   'heartbeat.interval.ms': z
     .int32()
@@ -113,29 +130,32 @@ export const cdcSettings = {
     .describe('How often to write a heartbeat record. 0 means never.'),
   'topic.heartbeat.prefix': topicPart
     .default('__debezium-heartbeat')
-    .describe('What precedes topic.prefix in the topic of heartbeats.'),
+    .describe('The prefix that is added before topic.prefix to name the heartbeat topic.'),
   'heartbeat.action.query': z.string().default('').describe('SQL to run with each heartbeat.'),
-  'max.batch.size': z.int32().min(1).default(2048).describe('How many changes are handed on together.'),
+  'max.batch.size': z.int32().min(1).default(2048).describe('The maximum number of changes in one batch.'),
   'status.update.interval.ms': z
     .int32()
     .min(1)
     .default(10_000)
-    .describe('How often to tell PostgreSQL which changes are safe in Kafka.'),
+    .describe('How often to report to PostgreSQL which changes have been written to Kafka.'),
   'errors.max.retries': z
     .int32()
     .min(-1)
     .default(-1)
-    .describe('How often in a row to reconnect before the task fails. -1 means without end.'),
+    .describe('The maximum number of consecutive reconnection attempts before the task fails. -1 means no limit.'),
   'retriable.restart.connector.wait.ms': z
     .int32()
     .min(0)
     .default(10_000)
-    .describe('The wait before each of those attempts.'),
+    .describe('The delay before each reconnection attempt.'),
 }
 
 export type CdcSettings = SettingsOf<typeof cdcSettings>
 
-/** Debezium's settings that change which data leave the database, or in what form. Ignoring one would do harm. */
+/**
+ * Unsupported Debezium settings that affect which data leaves the database, or its format. They are rejected because
+ * ignoring them would be harmful.
+ */
 const UNSUPPORTED =
   /^(column\.mask\.hash\..*|converters|post\.processors|signal\.data\.collection|snapshot\.select\.statement\.overrides|replica\.identity\.autoset\.values|database\.initial\.statements|provide\.transaction\.metadata|skip\.messages\.without\.change|(schema|table|column)\.(white|black)list)$/
 
@@ -177,7 +197,7 @@ export function splitList(text: string, separator = ','): string[] {
     .filter(Boolean)
 }
 
-/** Like Debezium, it passes all settings under `database.` and `driver.` to the driver. */
+/** Builds the connection options. As in Debezium, all `database.*` and `driver.*` settings are passed to the driver. */
 export function connectionOptions(settings: CdcSettings, properties: Properties): ConnectionOptions {
   const passedOn = Object.entries(properties).flatMap(([name, value]) => {
     const [, parameter] = /^(?:database|driver)\.(.*)/.exec(name) ?? []

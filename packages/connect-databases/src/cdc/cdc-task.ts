@@ -21,7 +21,7 @@ import { ReplicationStream } from './replication-stream.ts'
 import { SafePosition } from './safe-position.ts'
 import { SnapshotReader } from './snapshot-reader.ts'
 
-/** The connections of a task, until one of them breaks. */
+/** A task's database connections and readers. They are all replaced when one connection fails. */
 interface Session {
   readonly client: PostgresClient
   readonly capture: CaptureOptions
@@ -29,7 +29,10 @@ interface Session {
   changes?: ChangeReader
 }
 
-/** Takes the snapshot if one is due, then follows the log. After a failure it resumes behind the last record it handed on. */
+/**
+ * Takes a snapshot if needed, then streams changes from the WAL. After a failure it resumes after the last record that
+ * `poll` returned.
+ */
 export class CdcTask implements SourceTask {
   readonly #settings: CdcSettings
   readonly #context: SourceContext
@@ -38,13 +41,13 @@ export class CdcTask implements SourceTask {
   readonly #safe = new SafePosition()
   #offset: CdcOffset | undefined
   #needsSnapshot = false
-  /** Whether changes would be lost if the slot were gone. */
+  /** Whether changes would be lost if the replication slot were dropped. */
   #reliesOnSlot = false
   #session: Session | undefined
   #failures = 0
   #heartbeatAtMs = 0
 
-  /** A failure at the start is not retried, so that a wrong setting shows in the task's status. */
+  /** Starts the task. A failure here is not retried, so that a wrong setting appears in the task's status. */
   static async start(settings: CdcSettings, context: SourceContext): Promise<CdcTask> {
     const task = new CdcTask(settings, context)
     const stored = await context.offsetOf(task.#events.partition)
@@ -77,7 +80,7 @@ export class CdcTask implements SourceTask {
       const events = await (session.snapshot === undefined ? this.#readChanges(session) : this.#readSnapshot(session))
       const last = events.at(-1)
       if (last !== undefined) this.#offset = parseCdcOffset(last.sourceOffset!)
-      this.#safe.handOn(events.length, session.changes?.readLsn ?? 0n)
+      this.#safe.markReturned(events.length, session.changes?.readLsn ?? 0n)
       this.#failures = 0
       return events
     } catch (error) {
@@ -121,7 +124,7 @@ export class CdcTask implements SourceTask {
   async #prepareSlot({ client, snapshot }: Session): Promise<void> {
     const settings = this.#settings
     const slot = new ReplicationSlot(client, settings)
-    await slot.refuseWrongLevel()
+    await slot.checkWalLevel()
     const exists = await slot.exists(this.#context)
     if (!exists && this.#reliesOnSlot) {
       throw new ConnectError(
@@ -130,7 +133,7 @@ export class CdcTask implements SourceTask {
     }
     // A new slot, or a new snapshot, starts at the slot's position.
     if (!exists || snapshot !== undefined) this.#offset = undefined
-    await slot.refuseAhead(this.#offset?.commitLsn ?? 0n)
+    await slot.checkNotAhead(this.#offset?.commitLsn ?? 0n)
     await ensurePublication(client, settings)
     if ((await publishedTables(client, settings)).length === 0) {
       this.#context.logger.warn(
@@ -138,7 +141,8 @@ export class CdcTask implements SourceTask {
         'the publication has no table that the settings capture',
       )
     }
-    // An existing slot is kept. Its changes repeat some of the snapshot, but only they tell of rows deleted since.
+    // Keep an existing slot. Its changes overlap with the snapshot, but they are the only record of rows deleted in the
+    // meantime.
     if (exists) await snapshot?.begin()
     else await slot.create(this.#options, this.#context.signal, async (exported) => snapshot?.begin(exported))
     this.#reliesOnSlot = true

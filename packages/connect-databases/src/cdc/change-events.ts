@@ -12,24 +12,24 @@ import { type CdcSettings, DEBEZIUM_VERSION } from './cdc-settings.ts'
 import { heartbeatKeySchema, heartbeatSchema } from './envelope.ts'
 import type { RowChange, Tuple } from './pgoutput.ts'
 
-/** Where in the log, or in a snapshot, an event comes from. */
+/** The position in the WAL or the snapshot from which an event comes. */
 export interface Origin {
   readonly snapshot: 'true' | 'last' | 'false'
   readonly timeUs: number
   readonly transactionId: number | null
   readonly lsn: bigint
-  /** The end of the transaction before. */
+  /** The end LSN of the previous transaction. */
   readonly previousLsn: bigint | undefined
 }
 
-/** A record that still lacks its offset. */
+/** A source record whose offset is set later. */
 export type ChangeEvent = SourceRecordInput & { sourceOffset: SourcePosition | null }
 
 type Content = { readonly op: string } & Partial<Record<'key' | 'before' | 'after', RowValue | null>>
 
 const NO_HEADERS: readonly ConnectHeader[] = []
 
-/** Makes Debezium's records from rows and changes. */
+/** Builds records in Debezium's envelope format from snapshot rows and changes. */
 export class ChangeEvents {
   readonly partition: SourcePosition
   readonly #settings: CdcSettings
@@ -52,7 +52,7 @@ export class ChangeEvents {
   ofChange(table: CapturedTable, change: RowChange, origin: Origin): ChangeEvent[] {
     if (this.#settings['skipped.operations'].includes(change.kind)) return []
     const before = change.before && table.knownPart(change.before)
-    // A large value that did not change is only in the old row.
+    // An unchanged TOAST value is present only in the old row.
     const after =
       before === undefined
         ? change.after
@@ -84,7 +84,7 @@ export class ChangeEvents {
     }
   }
 
-  /** A row that gets another key is deleted under the old one and created under the new one. */
+  /** Emits a key change as a delete with the old key, followed by a create with the new key. */
   #move(table: CapturedTable, before: Tuple, after: Tuple, origin: Origin): ChangeEvent[] {
     const header = (key: string, tuple: Tuple) => [{ key, value: table.key(tuple), schema: table.keySchema }]
     const content = { op: 'c', key: table.key(after), after: table.rowAfter(after) }
@@ -101,7 +101,7 @@ export class ChangeEvents {
       origin,
       headers,
     )
-    // A compacted topic refuses a record without a key, and a tombstone without one would delete nothing.
+    // Skip the tombstone if there is no key: it would delete nothing, and a compacted topic would reject it.
     const hasTombstone = this.#settings['tombstones.on.delete'] && event.key !== null
     return hasTombstone ? [event, { ...event, valueSchema: null, value: null }] : [event]
   }

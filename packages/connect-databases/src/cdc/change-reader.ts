@@ -10,7 +10,7 @@ type Begin = Extract<Message, { kind: 'begin' }>
 /** How long a poll waits for a change. */
 const WAIT_MS = 300
 
-/** Turns the messages of a stream into records with offsets, and leaves out those that are already in Kafka. */
+/** Converts replication messages to records with offsets, and skips those already written to Kafka. */
 export class ChangeReader {
   readonly stream: ReplicationStream
   /** All transactions that committed before this position have been read. */
@@ -18,14 +18,14 @@ export class ChangeReader {
   readonly #options: CaptureOptions
   readonly #events: ChangeEvents
   readonly #from: CdcOffset | undefined
-  /** Null for a table that is not captured. */
+  /** The known tables, keyed by OID. The value is null for a table that is not captured. */
   readonly #tables = new Map<number, CapturedTable | null>()
   #messages: readonly Message[] = []
   #next = 0
   #transaction: Begin | undefined
   #previousLsn: bigint | undefined
-  /** Several rows can share a position: those of a COPY do. */
-  #place = { lsn: 0n, count: 0 }
+  /** The current LSN and the number of records emitted at it. Several rows can share an LSN, as those of a COPY do. */
+  #position = { lsn: 0n, count: 0 }
 
   constructor(stream: ReplicationStream, options: CaptureOptions, events: ChangeEvents, from: CdcOffset | undefined) {
     this.stream = stream
@@ -34,7 +34,10 @@ export class ChangeReader {
     this.#from = from
   }
 
-  /** The offset for a heartbeat. There is none within a transaction, or before the stream has passed its start. */
+  /**
+   * The offset for a heartbeat record. It is undefined inside a transaction, and until the stream has advanced past its
+   * starting LSN.
+   */
   get offsetBetweenTransactions(): SourcePosition | undefined {
     if (this.#transaction !== undefined || this.readLsn <= (this.#from?.commitLsn ?? 0n)) return undefined
     return { lsn: int64(this.readLsn), lsn_commit: int64(this.readLsn) }
@@ -48,13 +51,13 @@ export class ChangeReader {
     const events: ChangeEvent[] = []
     while (this.#next < this.#messages.length && events.length < this.#options.settings['max.batch.size']) {
       const message = this.#messages[this.#next++]!
-      if (message.kind === 'relation') await this.#learn(message.relation)
+      if (message.kind === 'relation') await this.#addRelation(message.relation)
       else this.#apply(message, events)
     }
     return events
   }
 
-  async #learn(relation: Relation): Promise<void> {
+  async #addRelation(relation: Relation): Promise<void> {
     const isCaptured = captureFilter(this.#options.settings)(relation)
     this.#tables.set(relation.oid, isCaptured ? await CapturedTable.of(relation, this.#options) : null)
   }
@@ -63,7 +66,7 @@ export class ChangeReader {
     switch (message.kind) {
       case 'begin':
         this.#transaction = message
-        this.#place = { lsn: 0n, count: 0 }
+        this.#position = { lsn: 0n, count: 0 }
         break
       case 'commit':
         this.#transaction = undefined
@@ -71,7 +74,7 @@ export class ChangeReader {
         this.readLsn = message.endLsn
         break
       case 'keepalive':
-        // Changes to other tables and databases move this too, so that they do not pile up in the slot.
+        // Advance on keepalives too, so that the slot does not retain WAL for changes to other tables and databases.
         if (this.#transaction === undefined && message.lsn > this.readLsn) this.readLsn = message.lsn
         break
       case 't':
@@ -97,7 +100,7 @@ export class ChangeReader {
     const { commitLsn, commitUs, id } = this.#transaction
     const done = commitLsn === this.#from?.commitLsn ? this.#from.partial : undefined
     if (done !== undefined && lsn < done.lsn) return
-    if (lsn !== this.#place.lsn) this.#place = { lsn, count: 0 }
+    if (lsn !== this.#position.lsn) this.#position = { lsn, count: 0 }
     const origin = {
       snapshot: 'false',
       timeUs: commitUs,
@@ -106,7 +109,7 @@ export class ChangeReader {
       previousLsn: this.#previousLsn,
     } as const
     for (const event of make(table, origin)) {
-      const count = ++this.#place.count
+      const count = ++this.#position.count
       if (lsn === done?.lsn && count <= done.count) continue
       event.sourceOffset = {
         lsn: int64(lsn),

@@ -1,4 +1,4 @@
-/** The schemas and values that Debezium gives for PostgreSQL's types. */
+/** Maps PostgreSQL types to schemas and values, modelled on Debezium's mapping. */
 import { type ConnectSchema, type ConnectValue, Decimal, dateOf, int64, type SchemaType, schemas } from '@ottla/connect'
 import { TimeZone } from '@ottla/java-compat/time-zone'
 import { numericLimits, type PostgresType } from '../postgres/postgres-catalog.ts'
@@ -23,7 +23,7 @@ function named(type: SchemaType, name: string, parameters?: Record<string, strin
   return { type, name: `io.debezium.${name}`, version: 1, ...(parameters && { parameters }) }
 }
 
-/** PostgreSQL sends each value as text. */
+/** Creates a field reader that parses a string. PostgreSQL sends every value in text format. */
 function reader(schema: ConnectSchema, read: (text: string) => ConnectValue = String): FieldReader {
   return { schema, read: read as FieldReader['read'] }
 }
@@ -55,7 +55,7 @@ function numberReader({ name, modifier }: PostgresType, settings: CdcSettings): 
     case 'money': {
       const scale = settings['money.fraction.digits']
       const { schema, read } = decimalReader({ scale }, settings)
-      // The text has the signs and separators of the server's locale.
+      // Money is formatted with the symbols and separators of the server's locale.
       const amount = (text: string) =>
         new Decimal(BigInt(text.replace(/\D/g, '')) * (/[-(]/.test(text) ? -1n : 1n), scale)
       return reader(schema, (text) => read(amount(text).toPlainString()))
@@ -189,7 +189,7 @@ function parseHstore(text: string): Record<string, string | null> {
   return Object.fromEntries(pairs.map(([, key, value]) => [plain(key!), value === undefined ? null : plain(value)]))
 }
 
-/** Big-endian. */
+/** Encodes an unsigned integer as big-endian bytes. */
 function bytesOf(value: bigint, length: number): Buffer {
   return Buffer.from(value.toString(16).padStart(length * 2, '0'), 'hex')
 }

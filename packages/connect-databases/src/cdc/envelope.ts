@@ -1,4 +1,4 @@
-/** The schemas around the rows of a change event, field for field as Debezium has them. */
+/** The schemas of a change event's envelope, with Debezium's field names. */
 import { type ConnectSchema, schemas } from '@ottla/connect'
 
 const optional = { optional: true }

@@ -57,7 +57,7 @@ it('adds fields and headers of the event, and routes by a field, with or without
   expect(transform.apply({ ...created, valueSchema: null })).toMatchObject({ ...expected, valueSchema: null })
 })
 
-it('drops truncations, passes other records, and names a field that events do not have', () => {
+it('drops truncate events, passes other records through, and reports an unknown field', () => {
   const other = sourceRecord({ topic: 'heartbeats', value: { ts_ms: 1 } })
   expect(extractNewRecordState.create({}).apply(event('t', null, null))).toBeNull()
   expect(extractNewRecordState.create({}).apply(other)).toBe(other)

@@ -19,30 +19,30 @@ const settings = {
     ['', 'drop', 'tombstone', 'delete-to-tombstone', 'rewrite', 'rewrite-with-tombstone'],
     '',
   ).describe(
-    'What becomes of a delete event and its tombstone. Empty means tombstone, unless one of the two older settings is set.',
+    'How to handle a delete event and its tombstone. Empty means tombstone, unless delete.handling.mode or drop.tombstones is set.',
   ),
   'delete.handling.mode': choice(['', 'drop', 'none', 'rewrite'], '').describe(
-    'The older setting for delete events. Empty means drop.',
+    'The legacy setting for delete events. Empty means drop.',
   ),
-  'drop.tombstones': z.boolean().optional().describe('The older setting for tombstones. Empty means true.'),
+  'drop.tombstones': z.boolean().optional().describe('The legacy setting for tombstones. Empty means true.'),
   'add.fields': list().describe('Fields of the event to add to the value, such as op, table or source.ts_ms:changed.'),
-  'add.fields.prefix': z.string().default('__').describe('What precedes their names.'),
+  'add.fields.prefix': z.string().default('__').describe('The prefix for the names of added fields.'),
   'add.headers': list().describe('Fields of the event to add as headers.'),
-  'add.headers.prefix': z.string().default('__').describe('What precedes their names.'),
-  'route.by.field': z.string().default('').describe('A field of the row that names the topic.'),
+  'add.headers.prefix': z.string().default('__').describe('The prefix for the names of added headers.'),
+  'route.by.field': z.string().default('').describe('A field of the row whose value becomes the topic name.'),
   'drop.fields.header.name': z.string().default('').describe('Not supported. Use ReplaceField.'),
 }
 
 type Settings = SettingsOf<typeof settings>
 type Struct = Readonly<Record<string, ConnectValue>>
 
-/** A field of the event, and its name in the result. */
+/** An event field to add to the result: its new name and its path in the event. */
 interface Addition {
   readonly name: string
   readonly path: readonly string[]
 }
 
-/** Replaces a change event by the row that it describes. Other records pass unchanged. */
+/** A transform that replaces a change event with the row that it contains. Other records pass through unchanged. */
 export const extractNewRecordState = defineTransform({
   name: 'io.debezium.transforms.ExtractNewRecordState',
   version: DEBEZIUM_VERSION,
@@ -85,7 +85,7 @@ class Unwrapper {
     const event = value as Struct
     const isDelete = event.op === 'd'
     const row = (isDelete ? event.before : event.after) as Struct | null | undefined
-    // A truncation has no row.
+    // A truncate event has no row.
     if (isDelete ? this.#deletes === 'drop' : !row) return null
     const headers = this.#headers.length === 0 ? record.headers : [...record.headers, ...this.#headersOf(event, schema)]
     const routed = { ...record, headers, topic: this.#topicOf(row) ?? record.topic }
@@ -138,7 +138,10 @@ class Unwrapper {
   }
 }
 
-/** Without a schema, as behind a JsonConverter with schemas.enable=false, the fields tell. */
+/**
+ * Whether a record is a change event. A schemaless value, as from JsonConverter with schemas.enable=false, is
+ * recognized by its fields.
+ */
 function isEnvelope({ value, valueSchema }: ConnectRecord): boolean {
   if (valueSchema !== null) return valueSchema.name?.endsWith('.Envelope') ?? false
   return (
@@ -148,7 +151,7 @@ function isEnvelope({ value, valueSchema }: ConnectRecord): boolean {
   )
 }
 
-/** Reads `op`, `lsn`, `source.ts_ms` and `source.ts_ms:changed`. */
+/** Parses an entry of `add.fields` or `add.headers`, such as `op`, `lsn`, `source.ts_ms` or `source.ts_ms:changed`. */
 function additionOf(entry: string, prefix: string): Addition {
   const [field = '', name = field.replace('.', '_')] = entry.split(':').map((part) => part.trim())
   if (field.includes('.') || /^(op|ts_[mun]s)$/.test(field)) return { name: prefix + name, path: field.split('.') }

@@ -1,23 +1,23 @@
-/** The messages of logical replication, in version 1 of pgoutput's protocol. */
+/** Logical replication messages, in version 1 of the pgoutput protocol. */
 import { ConnectError } from '@ottla/connect'
 
-/** A row as text. `undefined` stands for a large value that an update did not change, which the log does not have. */
+/** A row in text format. `undefined` marks a TOAST value that an update did not change, which the WAL omits. */
 export type Tuple = (string | null | undefined)[]
 
 export interface RelationColumn {
   readonly name: string
   readonly typeOid: number
   readonly modifier: number
-  /** Whether updates and deletes tell its old value. */
+  /** Whether the column is part of the replica identity, so that updates and deletes include its old value. */
   readonly isIdentity: boolean
 }
 
-/** A table as it was when the changes that follow were made. */
+/** A table's definition at the time of the changes that follow this message. */
 export interface Relation {
   readonly oid: number
   readonly schema: string
   readonly name: string
-  /** Whether its replica identity is its primary key. */
+  /** Whether the table's replica identity is its primary key. */
   readonly hasDefaultIdentity: boolean
   readonly columns: readonly RelationColumn[]
 }
@@ -39,10 +39,12 @@ export type Message =
   /** The server has sent all transactions that committed before `lsn`. */
   | { readonly kind: 'keepalive'; readonly lsn: bigint; readonly wantsReply: boolean }
 
-/** PostgreSQL counts time from the year 2000. */
+/** PostgreSQL's epoch, 2000-01-01, in microseconds since the Unix epoch. */
 const EPOCH_US = 946_684_800_000_000
 
-/** Reads the content of one CopyData message. It gives `undefined` for types and origins, which tell nothing needed. */
+/**
+ * Decodes the payload of one CopyData message. Returns undefined for Type and Origin messages, which are not needed.
+ */
 export function decodeMessage(bytes: Buffer): Message | undefined {
   const input = new Input(bytes)
   const frame = input.letter()
@@ -77,7 +79,9 @@ export function decodeMessage(bytes: Buffer): Message | undefined {
   }
 }
 
-/** Tells the server that it may forget the log before `lsn`, and asks for a keepalive if `wantsReply` is set. */
+/**
+ * Encodes a standby status update, which lets the server discard WAL before `lsn`. `wantsReply` requests a keepalive.
+ */
 export function encodeStatus(lsn: bigint, nowMs: number, wantsReply: boolean): Buffer {
   const bytes = Buffer.alloc(34)
   bytes.write('r')
@@ -87,7 +91,7 @@ export function encodeStatus(lsn: bigint, nowMs: number, wantsReply: boolean): B
   return bytes
 }
 
-/** Reads `16/B374D848`. */
+/** Parses an LSN such as `16/B374D848`. */
 export function parseLsn(text: string): bigint {
   const [high, low] = text.split('/')
   return (BigInt(`0x${high}`) << 32n) | BigInt(`0x${low}`)
@@ -112,7 +116,7 @@ function relationOf(input: Input): Relation {
   }
 }
 
-/** Each read throws a RangeError beyond the end of the message. */
+/** A cursor over a message's bytes. Reading past the end throws a RangeError. */
 class Input {
   readonly #bytes: Buffer
   #position = 0

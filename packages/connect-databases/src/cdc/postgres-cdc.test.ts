@@ -19,12 +19,12 @@ const PATIENCE_MS = 120_000
 const json = converters.get('org.apache.kafka.connect.json.JsonConverter')!.create({})
 const eventOf = ({ value }: SourceRecord) => value as unknown as Envelope
 
-/** As `u 7`: the operation and the key. A tombstone has a dash. */
+/** Summarizes each record as its operation and key, such as `u 7`. A tombstone's operation is a dash. */
 function summaryOf(records: readonly SourceRecord[]): string[] {
   return records.map((record) => `${eventOf(record)?.op ?? '-'} ${Object.values(record.key ?? {})}`.trim())
 }
 
-/** Polls until it has so many records. Each has to pass a converter, which checks it against its schema. */
+/** Polls until `count` records have arrived, and validates each against its schema with a converter. */
 async function take(task: SourceTask, count: number): Promise<SourceRecord[]> {
   const records: SourceRecord[] = []
   for (const endMs = performance.now() + PATIENCE_MS; records.length < count && performance.now() < endMs; ) {
@@ -53,7 +53,7 @@ describe.skipIf(isMissing('PostgreSQL'))('change data capture', () => {
   afterEach(stopAll)
   afterAll(() => database.stop())
 
-  /** Each test has its own slot. */
+  /** Starts a task. Each test uses its own replication slot. */
   async function start(
     tables: string,
     settings: Record<string, string> = {},
@@ -76,7 +76,7 @@ describe.skipIf(isMissing('PostgreSQL'))('change data capture', () => {
     return tasks.at(-1)!
   }
 
-  it("gives a snapshot and then each change once, in Debezium's envelope", async () => {
+  it("emits a snapshot and then each change once, in Debezium's envelope", async () => {
     await sql(`CREATE TABLE "My Users" (id int PRIMARY KEY, "Name" text NOT NULL, note text, twice int GENERATED ALWAYS AS (id * 2) STORED);
       CREATE TABLE ignored (id int); INSERT INTO "My Users" VALUES (1, 'a'), (2, 'b')`)
     const task = await start('my users', { 'snapshot.fetch.size': '1', 'skipped.operations': 'none' })
@@ -103,7 +103,7 @@ describe.skipIf(isMissing('PostgreSQL'))('change data capture', () => {
     expect(summaryOf(await take(task, 1))).toEqual(['t'])
   })
 
-  it('gives the same values in the snapshot and from the log, for each type and mode', async () => {
+  it('emits the same values from the snapshot and from the WAL, for each type and mode', async () => {
     const columns: Record<string, [literal: string, value: unknown]> = {
       int8: ['9223372036854775807', 9223372036854775807n],
       'numeric(12,2)': ['-12.3', new Decimal(-1230n, 2)],
@@ -153,7 +153,7 @@ describe.skipIf(isMissing('PostgreSQL'))('change data capture', () => {
     })
   })
 
-  it('resumes behind any record, also within a COPY and between a delete and its tombstone', async () => {
+  it('resumes after any record, including within a COPY and between a delete and its tombstone', async () => {
     await sql('CREATE TABLE resumed (id int PRIMARY KEY); INSERT INTO resumed VALUES (0)')
     const task = await start('resumed')
     // The first transaction writes first and commits last.
@@ -168,7 +168,7 @@ describe.skipIf(isMissing('PostgreSQL'))('change data capture', () => {
     }
   })
 
-  it('repeats an unfinished snapshot, and still tells of a row that was deleted meanwhile', async () => {
+  it('repeats an unfinished snapshot, and still reports a row deleted in the meantime', async () => {
     await sql('CREATE TABLE halfway (id int PRIMARY KEY); INSERT INTO halfway VALUES (1), (2), (3)')
     const [first] = await take(await start('halfway', { 'snapshot.fetch.size': '1' }), 1)
     await stopAll()
@@ -203,12 +203,12 @@ describe.skipIf(isMissing('PostgreSQL'))('change data capture', () => {
     await untilConfirmed(await logEnd('INSERT INTO busy VALUES (1)'))
   })
 
-  it('goes on without gap or repeat when the server crashes within a large transaction', async () => {
+  it('continues without gaps or duplicates when the server crashes within a large transaction', async () => {
     await sql(
       'CREATE TABLE large (id int PRIMARY KEY, filling text); ALTER TABLE large ALTER filling SET STORAGE EXTERNAL',
     )
     const task = await start('large', { 'max.batch.size': '10' })
-    // More than the task and the buffers of a socket hold.
+    // Insert more data than the task and the socket buffers can hold.
     await sql(`INSERT INTO large SELECT id, repeat('x', 100000) FROM generate_series(1, 300) id`)
     const ids: unknown[] = []
     const readUntil = async (count: number) => {
@@ -221,7 +221,7 @@ describe.skipIf(isMissing('PostgreSQL'))('change data capture', () => {
     expect(ids).toEqual(Array.from({ length: 300 }, (_, index) => index + 1))
   })
 
-  it('follows columns that come and go, also when it reads the changes only later', async () => {
+  it('handles added and dropped columns, even when it reads the changes later', async () => {
     await sql('CREATE TABLE shifting (id int PRIMARY KEY, old text)')
     const task = await start('shifting', { 'snapshot.mode': 'never' })
     await sql(`INSERT INTO shifting VALUES (1, 'a'); ALTER TABLE shifting ADD new int, DROP old; INSERT INTO shifting VALUES (2, NULL);
@@ -246,7 +246,7 @@ describe.skipIf(isMissing('PostgreSQL'))('change data capture', () => {
     ])
   })
 
-  it('chooses keys, columns, masks and partitions as the settings say, with heartbeats', async () => {
+  it('applies the settings for keys, columns, masks, partitions and heartbeats', async () => {
     await sql(`CREATE TABLE people (id int, mail text, card text, pin text, bio text) PARTITION BY RANGE (id);
       CREATE TABLE people_low PARTITION OF people FOR VALUES FROM (0) TO (10); INSERT INTO people VALUES (1, 'm', '4111', '0000', '😀😀😀')`)
     const task = await start('people', {
@@ -267,7 +267,7 @@ describe.skipIf(isMissing('PostgreSQL'))('change data capture', () => {
     expect(await sql(`SELECT tablename FROM pg_publication_tables WHERE pubname LIKE 'It%'`)).toEqual(['people'])
   })
 
-  it('names the row and column of a value that no schema holds, and skips it only if told to', async () => {
+  it('reports the row and column of an unrepresentable value, and skips it only if configured to', async () => {
     await sql('CREATE TABLE unfit (id int PRIMARY KEY, sum numeric(5,2))')
     const task = await start('unfit', { 'snapshot.mode': 'never' })
     await sql(`INSERT INTO unfit VALUES (1, 1), (2, 'NaN'), (3, 3)`)
@@ -281,7 +281,7 @@ describe.skipIf(isMissing('PostgreSQL'))('change data capture', () => {
     expect(summaryOf(await take(tolerant, 2))).toEqual(['c 1', 'c 3'])
   })
 
-  it('refuses to start where it would lose changes or share a slot', async () => {
+  it('fails to start if it would lose changes or share a slot', async () => {
     await sql('CREATE TABLE guarded (id int PRIMARY KEY)')
     await expect(start('guarded', {}, { lsn: 1, lsn_commit: 1 })).rejects.toThrow(/slot .* is gone/)
     await expect(start('guarded', { 'database.password': '' })).rejects.toThrow('asks for a password')

@@ -1,10 +1,13 @@
 import { ConnectError, defineSource } from '@ottla/connect'
-import { refuseProblems } from '../sql/settings.ts'
+import { throwIfProblems } from '../sql/settings.ts'
 import { parseCdcOffset } from './cdc-offset.ts'
 import { cdcProblems, cdcSettings, DEBEZIUM_VERSION } from './cdc-settings.ts'
 import { CdcTask } from './cdc-task.ts'
 
-/** Reads the rows of PostgreSQL's tables, and then each change to them from the write-ahead log. */
+/**
+ * A source connector that takes a snapshot of PostgreSQL tables and then streams their changes from the write-ahead
+ * log.
+ */
 export const postgresCdc = defineSource({
   name: 'io.debezium.connector.postgresql.PostgresConnector',
   taskClassName: 'io.debezium.connector.postgresql.PostgresConnectorTask',
@@ -19,11 +22,11 @@ export const postgresCdc = defineSource({
         throw new ConnectError('the server of a partition has to be topic.prefix')
       parseCdcOffset(offset)
     }
-    // The slot keeps its own position.
+    // The replication slot keeps its own position, which this change does not move.
     return false
   },
   start: (settings, context) => {
-    refuseProblems(cdcProblems(settings, context.properties))
+    throwIfProblems(cdcProblems(settings, context.properties))
     return CdcTask.start(settings, context)
   },
 })

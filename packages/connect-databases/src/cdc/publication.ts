@@ -9,12 +9,15 @@ export interface PublishedTable {
   readonly schema: string
   readonly name: string
   readonly isPartitioned: boolean
-  /** The publication's list of columns and its condition on rows, if it has them. */
+  /** The publication's column list for this table, if it has one. */
   readonly columns: readonly string[] | undefined
   readonly rowFilter: string | undefined
 }
 
-/** The last two columns exist since PostgreSQL 15. */
+/**
+ * Lists a publication's tables. `attnames` and `rowfilter` are read through JSON because they exist only since
+ * PostgreSQL 15.
+ */
 const PUBLISHED = `SELECT c.oid, n.nspname, c.relname, c.relkind, to_jsonb(p)->>'attnames', to_jsonb(p)->>'rowfilter'
   FROM pg_publication_tables p
   JOIN pg_namespace n ON n.nspname = p.schemaname JOIN pg_class c ON c.relnamespace = n.oid AND c.relname = p.tablename
@@ -25,7 +28,7 @@ const ALL = `SELECT c.oid, n.nspname, c.relname, c.relkind, NULL, NULL FROM pg_c
     AND CASE WHEN $1 THEN NOT c.relispartition ELSE c.relkind = 'r' END
   ORDER BY 2, 3`
 
-/** The tables of the database that the settings capture, whatever the publication has. */
+/** Returns the database's tables that match the settings, whether or not the publication includes them. */
 export function capturedTables(client: PostgresClient, settings: CdcSettings): Promise<PublishedTable[]> {
   return tablesOf(client, settings, ALL, String(settings['publish.via.partition.root']))
 }
@@ -34,7 +37,10 @@ export function publishedTables(client: PostgresClient, settings: CdcSettings): 
   return tablesOf(client, settings, PUBLISHED, settings['publication.name'])
 }
 
-/** It has to exist before the slot does, because the server looks it up as of each change. */
+/**
+ * Creates or updates the publication. It must exist before the slot does, because the server looks it up as of the time
+ * of each change.
+ */
 export async function ensurePublication(client: PostgresClient, settings: CdcSettings): Promise<void> {
   const { 'publication.name': name, 'publication.autocreate.mode': mode } = settings
   const [found] = await client.rows('SELECT puballtables FROM pg_publication WHERE pubname = $1', [name])
@@ -54,7 +60,7 @@ export async function ensurePublication(client: PostgresClient, settings: CdcSet
     : client.query(`ALTER PUBLICATION ${doubleQuoted(name)} SET TABLE ${tables}`))
 }
 
-/** With ONLY, because a table that inherits from this one is captured under its own name. */
+/** Quotes a table name. ONLY excludes inheriting tables, which are captured under their own names. */
 export function quotedTable({ schema, name, isPartitioned }: PublishedTable): string {
   return `${isPartitioned ? '' : 'ONLY '}${doubleQuoted(schema)}.${doubleQuoted(name)}`
 }

@@ -12,7 +12,7 @@ export const LOG_END = 'CASE WHEN pg_is_in_recovery() THEN pg_last_wal_replay_ls
 const SLOT = `SELECT plugin, database, active_pid FROM pg_replication_slots WHERE slot_name = $1`
 const LOOK_EVERY_MS = 100
 
-/** The connector's slot, in which the server keeps the changes that the connector has not confirmed. */
+/** The connector's replication slot, in which the server retains changes until the connector confirms them. */
 export class ReplicationSlot {
   readonly #client: PostgresClient
   readonly #name: string
@@ -24,7 +24,10 @@ export class ReplicationSlot {
     this.#settings = settings
   }
 
-  /** Whether it exists. It first waits while another connection uses it, as that of a task that has just stopped may. */
+  /**
+   * Whether the slot exists. Waits first while another connection is using it, such as that of a task that has just
+   * stopped.
+   */
   async exists(context: SourceContext): Promise<boolean> {
     const patienceMs = this.#settings['slot.max.retries'] * this.#settings['slot.retry.delay.ms']
     for (let waitedMs = 0; ; waitedMs += LOOK_EVERY_MS) {
@@ -47,14 +50,17 @@ export class ReplicationSlot {
     }
   }
 
-  /** `use` gets the name of a snapshot that shows the tables exactly as they are before the slot's first change. */
+  /**
+   * Creates the slot. `use` receives the name of an exported snapshot that shows the tables exactly as they were before
+   * the slot's first change.
+   */
   async create(
     options: ConnectionOptions,
     signal: AbortSignal,
     use: (snapshot: string) => Promise<void>,
   ): Promise<void> {
     const replication = await PostgresClient.open(options, { isReplication: true })
-    // The server waits for all open transactions first, which can take long.
+    // Creating a slot waits for all open transactions, which can take a long time, so it must be abortable.
     const close = () => replication.close()
     signal.addEventListener('abort', close)
     try {
@@ -68,14 +74,17 @@ export class ReplicationSlot {
     }
   }
 
-  async refuseWrongLevel(): Promise<void> {
+  async checkWalLevel(): Promise<void> {
     const level = (await this.#client.rows('SHOW wal_level'))[0]![0]
     if (level !== 'logical')
       throw new ConfigError(`the server has wal_level=${level}. Set wal_level=logical, and restart it`)
   }
 
-  /** The server would accept such a position, and skip all changes until its log gets there. */
-  async refuseAhead(lsn: bigint): Promise<void> {
+  /**
+   * Rejects an LSN beyond the end of the WAL. The server would accept it and skip all changes until its WAL reached
+   * that position.
+   */
+  async checkNotAhead(lsn: bigint): Promise<void> {
     const end = parseLsn((await this.#client.rows(`SELECT ${LOG_END}`))[0]![0]!)
     if (lsn <= end) return
     throw new ConnectError(
@@ -84,7 +93,7 @@ export class ReplicationSlot {
   }
 }
 
-/** It waits until the server has noticed that the stream's connection is closed. */
+/** Drops the slot, waiting until the server has noticed that the replication connection is closed. */
 export async function dropSlot(options: ConnectionOptions, settings: CdcSettings): Promise<void> {
   const replication = await PostgresClient.open(options, { isReplication: true })
   await replication

@@ -6,9 +6,11 @@ import type { CdcSettings } from './cdc-settings.ts'
 import { decodeMessage, encodeStatus, formatLsn, type Message } from './pgoutput.ts'
 import type { SafePosition } from './safe-position.ts'
 
-/** The socket is paused while the waiting messages have more bytes than this. */
+/** The socket is paused while the queued messages exceed this size. */
 const WAITING_BYTES_MAX = 4 * 2 ** 20
-/** The server answers each status. After this long without a message, the connection counts as broken. */
+/**
+ * The server replies to each status update, so after this long without a message the connection is considered broken.
+ */
 const SILENCE_MS_MAX = 180_000
 
 /** A replication connection that receives the changes of a slot. */
@@ -22,7 +24,10 @@ export class ReplicationStream {
   #failure: unknown
   #wake: (() => void) | undefined
 
-  /** The server starts with the first transaction that commits at `from.lsn` or later, but not before the slot's position. */
+  /**
+   * Starts replication at the first transaction that commits at or after `from.lsn`, but not before the slot's
+   * position.
+   */
   static async open(
     options: ConnectionOptions,
     settings: CdcSettings,
@@ -52,7 +57,7 @@ export class ReplicationStream {
     driver.query(query)
   }
 
-  /** All messages that have arrived. If there are none, it waits for one, but no longer than `waitMs`. */
+  /** Returns all queued messages. If there are none, waits up to `waitMs` for one. */
   async read(waitMs: number): Promise<Message[]> {
     if (this.#waiting.length === 0 && this.#failure === undefined) {
       const timer = setTimeout(() => this.#wake?.(), waitMs)
@@ -69,7 +74,7 @@ export class ReplicationStream {
     return messages
   }
 
-  /** Lets the server forget the log that is safe in Kafka. */
+  /** Sends a status update, which lets the server discard WAL whose changes have been written to Kafka. */
   sendStatus(wantsReply = false): void {
     if (this.#failure !== undefined) return
     const connection = this.#client.driver.connection as unknown as { sendCopyFromChunk(chunk: Buffer): void }
@@ -99,7 +104,10 @@ export class ReplicationStream {
     }
   }
 
-  /** Statuses also go out while the task is paused, or the server would end the connection. */
+  /**
+   * Sends a periodic status update and detects a silent server. Updates continue while the task is paused, or the
+   * server would close the connection.
+   */
   #tick(intervalMs: number): void {
     const isListening = this.#waitingBytes <= WAITING_BYTES_MAX
     if (this.#silentMs > SILENCE_MS_MAX)

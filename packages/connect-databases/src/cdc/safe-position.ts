@@ -1,15 +1,21 @@
-/** Tells up to where the log is safe in Kafka. The worker acknowledges each record once, in the order of the polls. */
+/**
+ * Tracks the LSN up to which all changes have been written to Kafka. The worker acknowledges each record once, in poll
+ * order.
+ */
 export class SafePosition {
   lsn = 0n
   readonly #marks: { readonly recordCount: number; lsn: bigint }[] = []
-  #handedOn = 0
+  #returnedCount = 0
   #acknowledged = 0
 
-  /** With these records, all transactions that committed before `lsn` have been handed to the worker. */
-  handOn(recordCount: number, lsn: bigint): void {
-    this.#handedOn += recordCount
+  /**
+   * Records that `recordCount` more records were returned to the worker, completing all transactions that committed
+   * before `lsn`.
+   */
+  markReturned(recordCount: number, lsn: bigint): void {
+    this.#returnedCount += recordCount
     const last = this.#marks.at(-1)
-    if (last?.recordCount !== this.#handedOn) this.#marks.push({ recordCount: this.#handedOn, lsn })
+    if (last?.recordCount !== this.#returnedCount) this.#marks.push({ recordCount: this.#returnedCount, lsn })
     else if (lsn > last.lsn) last.lsn = lsn
     this.#advance()
   }

@@ -21,7 +21,7 @@ export class SnapshotReader {
   #origin!: Origin
   #tables: PublishedTable[] = []
   #current: CapturedTable | undefined
-  /** The last event so far. It is handed on when it is known whether it ends the snapshot. */
+  /** The latest event. It is held back until it is known whether it is the last one of the snapshot. */
   #held: ChangeEvent | undefined
 
   constructor(client: PostgresClient, options: CaptureOptions, events: ChangeEvents) {
@@ -30,7 +30,7 @@ export class SnapshotReader {
     this.#events = events
   }
 
-  /** Without an exported snapshot, the transaction sees the tables as they are now. */
+  /** Begins the snapshot transaction. Without an exported snapshot, it sees the current state of the tables. */
   async begin(exported?: string): Promise<void> {
     const client = this.#client
     const { settings } = this.#options
@@ -51,7 +51,8 @@ export class SnapshotReader {
       settings,
     )
     this.#tables = all.filter((table) => isWanted(qualifiedName(table)))
-    // A table that is rewritten meanwhile would look empty. Reading from it takes the lock that prevents that.
+    // A table that is rewritten during the snapshot would appear empty. Reading from it now takes a lock that prevents
+    // the rewrite.
     for (const table of this.#tables) await client.query(`SELECT FROM ${quotedTable(table)} LIMIT 0`)
   }
 
@@ -87,7 +88,10 @@ export class SnapshotReader {
     this.#current = undefined
   }
 
-  /** It selects the columns that the log has: those of the publication, without generated ones. */
+  /**
+   * Opens a cursor on the next table. It selects the columns that the WAL would contain: published columns that are not
+   * generated.
+   */
   async #openNext(): Promise<CapturedTable | undefined> {
     const table = this.#tables.shift()
     if (table === undefined) return undefined
@@ -100,7 +104,7 @@ export class SnapshotReader {
     return CapturedTable.of({ ...table, hasDefaultIdentity: false, columns }, this.#options)
   }
 
-  /** It has no `lsn_commit`, so the changes after it start at the slot's position. */
+  /** Returns a snapshot offset. It has no `lsn_commit`, so streaming starts at the slot's position. */
   #offset(isLast: boolean) {
     return { last_snapshot_record: isLast, lsn: int64(this.#origin.lsn), ts_usec: this.#origin.timeUs, snapshot: true }
   }

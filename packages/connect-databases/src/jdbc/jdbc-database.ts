@@ -7,26 +7,26 @@ import { choice, timeZone } from '../sql/settings.ts'
 import { isTransient, SqlError } from '../sql/sql-error.ts'
 import { parseJdbcUrl } from './jdbc-url.ts'
 
-/** The release of Confluent's connectors whose settings these follow. */
+/** The release of Confluent's JDBC connectors whose settings these connectors follow. */
 export const JDBC_VERSION = '10.9.0'
 
 export const connectionSettings = {
   'connection.url': z.string().describe('A JDBC URL for PostgreSQL, MySQL, MariaDB or SQLite.'),
-  'connection.user': z.string().optional().describe('The user in the database.'),
+  'connection.user': z.string().optional().describe('The database user.'),
   'connection.password': z.string().optional().meta({ description: "The user's password.", isSecret: true }),
   'connection.attempts': z
     .int32()
     .min(1)
     .default(3)
-    .describe('How often to try to connect before reporting a failure.'),
-  'connection.backoff.ms': z.int().min(0).default(10_000).describe('The wait between attempts to connect.'),
+    .describe('The number of connection attempts before a failure is reported.'),
+  'connection.backoff.ms': z.int().min(0).default(10_000).describe('The delay between connection attempts.'),
   'dialect.name': choice(
     ['', 'GenericDatabaseDialect', 'PostgreSqlDatabaseDialect', 'MySqlDatabaseDialect', 'SqliteDatabaseDialect'],
     '',
-  ).describe('Accepted for compatibility. The URL decides the dialect.'),
-  'db.timezone': timeZone().describe('The time zone of timestamp columns that have none of their own.'),
+  ).describe('Accepted for compatibility. The URL determines the dialect.'),
+  'db.timezone': timeZone().describe('The time zone for timestamp columns that do not store one.'),
   'quote.sql.identifiers': choice(['always', 'never'], 'always').describe(
-    'With never, names mean what they mean without quotes: PostgreSQL folds them to lower case.',
+    'Whether table and column names are treated as quoted. With never, PostgreSQL folds them to lower case.',
   ),
 }
 
@@ -42,7 +42,10 @@ export function urlProblems(settings: ConnectionSettings): SettingProblems {
   }
 }
 
-/** The database that a connector's settings name. It connects when it is needed, and again after `disconnect`. */
+/**
+ * The database that a connector's settings refer to. It connects lazily, and reconnects on first use after
+ * `disconnect`.
+ */
 export class JdbcDatabase {
   readonly dialect: Dialect
   readonly zone: TimeZone
@@ -72,7 +75,7 @@ export class JdbcDatabase {
     this.#context = context
   }
 
-  /** The name under which the database stores a table or column of the settings or of a record. */
+  /** Converts a table or column name from the settings or a record to the name that the database stores. */
   storedName(name: string): string {
     return this.dialect.storedName(name, this.#settings['quote.sql.identifiers'] === 'always')
   }

@@ -9,12 +9,12 @@ it.each([
   ['JDBC:MariaDB://db/shop?user=a@b', 'MySQL db 3306 shop'],
   ['jdbc:sqlite:data/100% a.db', 'SQLite  0 data/100% a.db'],
   ['jdbc:sqlite:file:///data/a%20b.db?busy_timeout=1', 'SQLite  0 /data/a b.db'],
-])('reads %s', (url, expected) => {
+])('parses %s', (url, expected) => {
   const { dialect, host, port, database } = parseJdbcUrl(url)
   expect(`${dialect.name} ${host} ${port} ${database}`).toBe(expected)
 })
 
-it('decodes parameters, and ignores the letter case of their names', () => {
+it('decodes parameters and ignores the case of their names', () => {
   expect([...parseJdbcUrl('jdbc:mysql://db/?sslMode=REQUIRED&password=a%26b=c+d').parameters]).toEqual([
     ['sslmode', 'REQUIRED'],
     ['password', 'a&b=c d'],
@@ -30,6 +30,6 @@ it.each([
   ['jdbc:mysql://db/shop?password=100%', '%25'],
   ['jdbc:sqlite::memory:', 'name a file'],
   ['jdbc:sqlite:libsql://db', 'local file'],
-])('refuses %s', (url, words) => {
+])('rejects %s', (url, words) => {
   expect(() => parseJdbcUrl(url)).toThrow(words)
 })

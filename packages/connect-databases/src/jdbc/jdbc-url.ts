@@ -9,7 +9,7 @@ export interface JdbcUrl {
   readonly host: string
   readonly port: number
   readonly database: string
-  /** By their names in lower case. */
+  /** The URL's query parameters, keyed by lower-case name. */
   readonly parameters: ReadonlyMap<string, string>
 }
 
@@ -19,7 +19,7 @@ const servers: ReadonlyMap<string, { readonly dialect: Dialect; readonly port: n
   ['mariadb', { dialect: mysql, port: 3306 }],
 ])
 
-/** Throws a ConfigError that never quotes the URL, because it may hold a password. */
+/** Parses a JDBC URL. A ConfigError never quotes the URL, because it may contain a password. */
 export function parseJdbcUrl(url: string): JdbcUrl {
   const [, scheme = '', place = '', query = ''] = /^jdbc:(\w+):([^?]*)(?:\?(.*))?$/is.exec(url) ?? []
   const parameters = new Map(query.split('&').filter(Boolean).map(parameterOf))
@@ -29,7 +29,7 @@ export function parseJdbcUrl(url: string): JdbcUrl {
   if (server === undefined)
     throw invalid('it has to start with jdbc:postgresql:, jdbc:mysql:, jdbc:mariadb: or jdbc:sqlite:')
   const [, address = '', database = place] = /^\/\/([^/]*)\/?(.*)$/s.exec(place)?.slice() ?? []
-  if (address.includes('@')) throw invalid('a user belongs into connection.user, or behind it as ?user=')
+  if (address.includes('@')) throw invalid('set the user in connection.user or in the ?user= parameter')
   if (address.includes(',') || /^\w+:\/\//.test(place)) throw invalid('it can name only one host')
   const [whole, bracketed, named, port] = /^(?:\[([^\]]+)\]|([^:]*))(?::(\d{1,5}))?$/.exec(address) ?? []
   if (whole === undefined || Number(port) > 65_535) throw invalid('its port has to be a number up to 65535')

@@ -6,7 +6,7 @@ const UNSIGNED = 32
 const AUTO_INCREMENT = 512
 const BINARY_CHARSET = 63
 
-/** By the protocol's type number: the signed type, then the unsigned one if it differs. */
+/** Column types by MySQL protocol type number: the signed type, followed by the unsigned type if it differs. */
 const types: Readonly<Record<number, readonly ColumnType[]>> = {
   1: [{ kind: 'int8' }, { kind: 'int16' }],
   2: [{ kind: 'int16' }, { kind: 'int32' }],
@@ -27,7 +27,10 @@ const types: Readonly<Record<number, readonly ColumnType[]>> = {
 const BIT = 16
 const DECIMALS = [0, 246]
 
-/** `areZeroDatesNull` makes all dates optional, because `0000-00-00` can stand in a NOT NULL column. */
+/**
+ * Converts a column definition. `areZeroDatesNull` makes all dates optional, because a NOT NULL column can contain
+ * `0000-00-00`.
+ */
 export function columnOf(field: FieldPacket, areZeroDatesNull: boolean): Column {
   const flags = Number(field.flags)
   const type = typeOf(field, (flags & UNSIGNED) !== 0)
@@ -43,14 +46,14 @@ export function columnOf(field: FieldPacket, areZeroDatesNull: boolean): Column 
 function typeOf(field: FieldPacket, isUnsigned: boolean): ColumnType {
   const { columnType = 0, columnLength = 0, decimals, characterSet } = field
   if (DECIMALS.includes(columnType)) {
-    // The length counts the sign and the point.
+    // The column length includes the sign and the decimal point.
     return { kind: 'decimal', precision: columnLength - (isUnsigned ? 0 : 1) - (decimals > 0 ? 1 : 0), scale: decimals }
   }
   if (columnType === BIT) return { kind: columnLength === 1 ? 'int8' : 'bytes' }
   return types[columnType]?.at(isUnsigned ? -1 : 0) ?? { kind: characterSet === BINARY_CHARSET ? 'bytes' : 'string' }
 }
 
-/** Makes the value of a column from the bytes of the text protocol. */
+/** Creates a function that decodes a column's value from the text protocol. */
 export function cellReader(field: FieldPacket, areZeroDatesNull: boolean): (bytes: Buffer) => Buffer | string | null {
   const { kind } = typeOf(field, false)
   if (kind === 'bytes') return (bytes) => Buffer.from(bytes)

@@ -17,8 +17,8 @@ import { backQuoted } from './mysql-text.ts'
 type RawRow = readonly (Buffer | null)[]
 
 /**
- * Strict mode makes the server refuse a value that it would otherwise cut. In UTC, TIMESTAMP columns have no ambiguous hour.
- * The write timeout lets a cursor wait while its task is paused.
+ * Session setup. Strict mode makes the server reject values that it would otherwise truncate. In UTC, TIMESTAMP columns
+ * have no ambiguous hour. The long write timeout lets a cursor stay open while its task is paused.
  */
 const SESSION = `SET NAMES utf8mb4, time_zone = '+00:00', net_write_timeout = 86400,
   sql_mode = CONCAT(REPLACE(@@sql_mode, 'NO_BACKSLASH_ESCAPES', 'STRICT_ALL_TABLES'), ',STRICT_ALL_TABLES'), autocommit = 1`
@@ -32,7 +32,7 @@ export class MysqlConnection implements Connection {
   readonly #driver: Driver
   readonly #areZeroDatesNull: boolean
   #failure: SqlError | undefined
-  /** Ends the call that is waiting. The driver does not call back after `destroy`. */
+  /** Wakes the pending call. It is needed because the driver does not invoke callbacks after `destroy`. */
   #interrupt: (() => void) | undefined
 
   static async open(options: ConnectionOptions): Promise<Connection> {
@@ -118,7 +118,7 @@ export class MysqlConnection implements Connection {
     }
   }
 
-  /** The server sends the whole result. The socket is paused while enough rows wait. */
+  /** Opens a cursor. The server streams the whole result, so the socket is paused while enough rows are buffered. */
   async openCursor(sql: string): Promise<Cursor> {
     if (this.#failure !== undefined) throw this.#failure
     const waiting: SqlRow[] = []
@@ -163,7 +163,7 @@ export class MysqlConnection implements Connection {
   close(): Promise<void> {
     if (this.#failure === undefined && this.#interrupt === undefined) this.#driver.end(() => {})
     this.#driver.destroy()
-    // `destroy` only half-closes the socket, and the server would go on sending a result to it.
+    // `destroy` only half-closes the socket, and the server would keep sending the result.
     ;(this.#driver as unknown as { stream: { destroy(): void } }).stream.destroy()
     this.#fail(new SqlError('the connection is closed', { kind: 'transient' }))
     return Promise.resolve()
@@ -206,15 +206,21 @@ function modeOf(parameters: ReadonlyMap<string, string>): TlsMode {
   return is('usessl', 'true') || is('requiressl', 'true') ? 'require' : 'prefer'
 }
 
-/** Disk or table full, too many connections, lock timeout, deadlock, read-only, and a killed query or connection. */
+/**
+ * Retriable MySQL errors: disk or table full, too many connections, lock timeout, deadlock, read-only, and a killed
+ * query or connection.
+ */
 const TRANSIENT = [1021, 1040, 1114, 1203, 1205, 1213, 1290, 1317, 1836, 1927, 4031]
-/** Truncated, wrong value, no default, raised by a trigger, and a failed CHECK. */
+/**
+ * MySQL errors caused by one row: truncation, invalid value, missing default, an error raised by a trigger, and a
+ * failed CHECK.
+ */
 const ROW = [1265, 1292, 1364, 1366, 1644, 3819, 4025]
 const MISSING_PARENT = [1216, 1452]
 
 function mysqlError(cause: unknown): SqlError {
   const { code, errno = 0, sqlState } = cause as { code?: string; errno?: number; sqlState?: string }
-  // The driver's error is not kept as the cause: it carries the statement, with all its rows.
+  // The driver's error is not attached as the cause, because it contains the statement with all its rows.
   return new SqlError(messageOf(cause), { kind: kindOf(errno, sqlState), code })
 }
 

@@ -22,13 +22,16 @@ const types: Readonly<Partial<Record<ColumnKind, string>>> = {
   timestamp: 'DATETIME(3)',
 }
 
-/** An index needs a length. The binary collation keeps the keys `a` and `A` apart. */
+/**
+ * Types for key columns. An indexed column needs a length, and the binary collation keeps the keys `a` and `A`
+ * distinct.
+ */
 const keyTypes: Readonly<Partial<Record<ColumnKind, string>>> = {
   string: 'VARCHAR(256) CHARACTER SET utf8mb4 COLLATE utf8mb4_bin',
   bytes: 'VARBINARY(1024)',
 }
 
-/** MySQL and MariaDB. */
+/** The dialect for MySQL and MariaDB. */
 export const mysql: Dialect = {
   name: 'MySQL',
   valuesMax: 65_535,
@@ -36,7 +39,7 @@ export const mysql: Dialect = {
   quote: backQuoted,
   storedName: (name) => name,
   literal: mysqlLiteral,
-  // As in the JDBC drivers: the server would have to prepare a statement for each number of rows.
+  // Values are inlined, as in the JDBC drivers. Otherwise the server would prepare a statement for each row count.
   bind: mysqlLiteral,
   timestamp: (instant, zone) => formatTimestamp(instant, zone),
   typeFor,

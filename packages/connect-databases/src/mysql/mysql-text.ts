@@ -5,7 +5,7 @@ export function backQuoted(name: string): string {
   return `\`${name.replaceAll('`', '``')}\``
 }
 
-/** It relies on the session that MysqlConnection sets up: UTF-8, with backslash escapes. */
+/** Formats a SQL literal. It relies on the session settings of MysqlConnection: UTF-8, with backslash escapes. */
 export function mysqlLiteral(value: SqlValue): string {
   if (value === null) return 'NULL'
   if (typeof value === 'string') return singleQuoted(value.replaceAll('\\', '\\\\'))

@@ -1,10 +1,10 @@
 import type { PostgresClient } from './postgres-client.ts'
 
-/** A type with its domains resolved. */
+/** A PostgreSQL type, with domains resolved to their base types. */
 export interface PostgresType {
-  /** As in `pg_type`: `int4`, `timestamptz`. */
+  /** The name in `pg_type`, such as `int4` or `timestamptz`. */
   readonly name: string
-  /** What the declaration has in parentheses, encoded; -1 without it. */
+  /** The type modifier, which encodes the declared length or precision, or -1 if there is none. */
   readonly modifier: number
   readonly item?: PostgresType
   readonly labels?: readonly string[]
@@ -18,7 +18,7 @@ export interface CatalogColumn {
   readonly isNullable: boolean
   readonly isAutoIncrement: boolean
   readonly isGenerated: boolean
-  /** Its place in the primary key, or else in the index of the replica identity. */
+  /** The column's position in the primary key, or else in the replica identity index. */
   readonly keyIndex: number | undefined
 }
 
@@ -62,14 +62,14 @@ export class PostgresCatalog {
   async type(oid: number, modifier: number): Promise<PostgresType> {
     const id = `${oid}/${modifier}`
     const type = this.#types.get(id) ?? (await this.#lookUp(oid, modifier))
-    // An enum can gain labels.
+    // Do not cache enums, because they can gain labels.
     if ((type.item ?? type).labels === undefined) this.#types.set(id, type)
     return type
   }
 
   async #lookUp(oid: number, modifier: number): Promise<PostgresType> {
     const [row] = await this.#client.rows(TYPE, [oid])
-    // The log can name a type that has been dropped since.
+    // The WAL can refer to a type that has since been dropped.
     if (row === undefined) return { name: 'text', modifier: -1 }
     const [name, baseOid, baseModifier, itemOid, labels] = row
     if (baseOid !== '0') return this.type(Number(baseOid), Number(baseModifier))
@@ -82,7 +82,7 @@ export class PostgresCatalog {
   }
 }
 
-/** The precision and scale of a `numeric`, if it declares them. The scale has 11 bits and a sign. */
+/** Decodes the precision and scale of a `numeric` from its type modifier. The scale is a signed 11-bit number. */
 export function numericLimits(modifier: number): { precision: number; scale: number } | undefined {
   if (modifier < 4) return undefined
   return { precision: (modifier - 4) >> 16, scale: (((modifier - 4) & 0x7ff) ^ 1024) - 1024 }

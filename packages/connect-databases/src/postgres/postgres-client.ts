@@ -5,12 +5,12 @@ import { tlsModeOf, tlsOptions } from '../sql/tls-options.ts'
 
 export type TextRow = (string | null)[]
 
-/** The parsers depend on these forms, whatever the server or the role has as defaults. */
+/** Fixes the output formats that the parsers expect, regardless of the server's or role's defaults. */
 const SESSION = `SET datestyle = ISO; SET intervalstyle = iso_8601; SET bytea_output = hex; SET extra_float_digits = 3`
 
 const asText = { getTypeParser: () => (text: string) => text }
 
-/** A connection that gives every value as text, and throws SqlErrors. */
+/** A PostgreSQL connection that returns every value as a string and throws SqlErrors. */
 export class PostgresClient {
   readonly driver: Client
   #failure: unknown
@@ -48,13 +48,13 @@ export class PostgresClient {
 
   private constructor(driver: Client) {
     this.driver = driver
-    // An idle connection that breaks emits this. The next query reports it.
+    // The driver emits this event when an idle connection breaks. The next query reports the error.
     driver.on('error', (error) => {
       this.#failure ??= error
     })
   }
 
-  /** With a `name`, the server keeps the parsed statement for the next call. */
+  /** Runs a query. With a `name`, the server keeps it as a prepared statement. */
   async query(text: string, values?: readonly SqlValue[], name?: string): Promise<QueryArrayResult<TextRow>> {
     if (this.#failure !== undefined) throw postgresError(this.#failure)
     try {
@@ -68,7 +68,7 @@ export class PostgresClient {
     return (await this.query(text, values)).rows
   }
 
-  /** It does not wait for the server, which may be unreachable. */
+  /** Closes the connection without waiting for the server, which may be unreachable. */
   close(): Promise<void> {
     void this.driver.end()
     this.driver.connection.stream.destroy()
@@ -82,7 +82,7 @@ function configOf({ host, port, database, user, password, parameters }: Connecti
     port,
     database: database || user,
     user,
-    // A function, so that the driver never falls back to the worker's own PGPASSWORD or .pgpass.
+    // Pass a function, so that the driver never falls back to the worker's own PGPASSWORD or .pgpass.
     password: () => {
       if (password) return password
       throw new SqlError('the server asks for a password, and none is set', { kind: 'other' })
@@ -120,8 +120,10 @@ export function postgresError(cause: unknown, prefix = ''): SqlError {
 
 function kindOf(state: string): FailureKind {
   if (state === '23503') return 'reference'
-  // Cardinality, data, constraints, check options, a value too large for an index, and what a trigger raises.
+  // SQLSTATEs caused by one row: cardinality, data, constraints, check options, a value too large for an index, and
+  // trigger exceptions.
   if (/^(21|22|23|44|54000|P0001)/.test(state)) return 'row'
-  // Connection, read-only after a failover, rollback, resources, locks and objects in use, shutdown, I/O.
+  // Retriable SQLSTATEs: connection, read-only after a failover, rollback, resources, locks and objects in use,
+  // shutdown, and I/O.
   return /^(08|25006|25P03|40|53|55P03|55006|57|58030)/.test(state) ? 'transient' : 'other'
 }

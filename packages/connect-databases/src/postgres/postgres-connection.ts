@@ -28,7 +28,10 @@ export class PostgresConnection implements Connection {
   readonly #client: PostgresClient
   readonly #catalog: PostgresCatalog
   readonly #isolation: string
-  /** As in the JDBC driver: the use at which a statement is prepared. 0 is for poolers that cannot keep them. */
+  /**
+   * The number of uses after which a statement is prepared, as in the JDBC driver. 0 disables this, for poolers that
+   * cannot keep prepared statements.
+   */
   readonly #prepareThreshold: number
   readonly #uses = new Map<string, number>()
   readonly #prepared = new Map<string, string>()
@@ -79,7 +82,7 @@ export class PostgresConnection implements Connection {
 
   async openCursor(sql: string): Promise<Cursor> {
     await this.#client.query(`BEGIN${this.#isolation}`)
-    // The cursor is read to its end, so the plan should be the best for all rows.
+    // The cursor is read to the end, so ask the planner to optimize for all rows.
     await this.#client.query('SET LOCAL cursor_tuple_fraction = 1')
     await this.#client.query(`DECLARE ottla NO SCROLL CURSOR FOR ${sql}`)
     const { fields } = await this.#client.query('FETCH 0 FROM ottla')
@@ -105,7 +108,10 @@ export class PostgresConnection implements Connection {
     await this.#client.query(sql, values, values === undefined ? undefined : this.#preparedName(sql))
   }
 
-  /** Parsing and planning a statement of many rows costs the server about as much as running it. */
+  /**
+   * Returns the name under which to prepare a frequently used statement. Parsing and planning a multi-row statement
+   * costs the server about as much as running it.
+   */
   #preparedName(sql: string): string | undefined {
     const name = this.#prepared.get(sql)
     if (name !== undefined || this.#prepareThreshold === 0 || this.#prepared.size >= PREPARED_MAX) return name

@@ -33,11 +33,11 @@ export const postgres: Dialect = {
   literal: (value) => {
     if (value === null) return 'NULL'
     const text = value instanceof Uint8Array ? formatBytes(value) : String(value)
-    // An E string means the same whatever standard_conforming_strings is.
+    // An E'...' string is interpreted the same way regardless of standard_conforming_strings.
     return text.includes('\\') ? `E${singleQuoted(text.replaceAll('\\', '\\\\'))}` : singleQuoted(text)
   },
   bind: (value, values) => `$${values.push(value)}`,
-  // A column with a zone takes the offset into account, and one without keeps the wall-clock time.
+  // A timestamptz column applies the offset, and a timestamp column ignores it and keeps the wall-clock time.
   timestamp: (instant, zone) => formatTimestamp(instant, zone, { hasOffset: true }),
   typeFor,
   onConflict: onConflictUpdate,

@@ -1,9 +1,12 @@
-/** PostgreSQL's text forms of arrays and bytes. */
+/** PostgreSQL's text formats for arrays and bytea. */
 import { DataError } from '@ottla/connect'
 import type { SqlValue } from '../sql/database.ts'
 import { hexOf } from '../sql/standard-sql.ts'
 
-/** Reads `{1,NULL,"a b"}`. Connect's schema of a column has one dimension, so an array of arrays is an error. */
+/**
+ * Parses an array such as `{1,NULL,"a b"}`. A multidimensional array is an error, because the column's Connect schema
+ * has one dimension.
+ */
 export function parseArray(text: string): (string | null)[] {
   const items: (string | null)[] = []
   let position = text.indexOf('{') + 1

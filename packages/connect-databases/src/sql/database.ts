@@ -1,9 +1,9 @@
-/** What the connectors ask of a database. Each dialect's folder implements it. */
+/** The database interface that the connectors use. Each dialect's folder implements it. */
 import type { ConnectSchema } from '@ottla/connect'
 import type { TimeZone } from '@ottla/java-compat/time-zone'
 import type { Instant } from './sql-time.ts'
 
-/** A value as a driver takes or gives it. Exact numbers and times travel as text. */
+/** A value passed to or from a driver. Exact numbers and times are passed as strings. */
 export type SqlValue = null | string | number | bigint | Uint8Array
 
 export type SqlRow = readonly SqlValue[]
@@ -26,12 +26,12 @@ export type ColumnKind =
 
 export interface ColumnType {
   readonly kind: ColumnKind
-  /** The digits of a decimal, or the characters of a string, where the type limits them. */
+  /** The maximum number of digits of a decimal or characters of a string, if the type has a limit. */
   readonly precision?: number
   readonly scale?: number
-  /** Whether JDBC calls this decimal NUMERIC. `numeric.mapping` applies only to those. */
+  /** Whether JDBC reports this decimal type as NUMERIC. `numeric.mapping` applies only to such columns. */
   readonly isNumeric?: boolean
-  /** Whether the connection shows this timestamp in UTC, whatever `db.timezone` says. */
+  /** Whether the connection returns this timestamp in UTC, regardless of `db.timezone`. */
   readonly isUtc?: boolean
   readonly item?: ColumnType
 }
@@ -49,10 +49,10 @@ export interface TableName {
 }
 
 export interface ListedTable extends TableName {
-  /** In JDBC's words: `TABLE`, `VIEW`, `PARTITIONED TABLE`. */
+  /** The JDBC table type, such as `TABLE`, `VIEW` or `PARTITIONED TABLE`. */
   readonly type: string
   readonly catalog?: string
-  /** Whether it is in another of MySQL's databases than the one that the URL names. */
+  /** Whether the table is in a MySQL database other than the one in the URL. */
   readonly isElsewhere?: boolean
 }
 
@@ -61,10 +61,12 @@ export interface Statement {
   readonly values?: readonly SqlValue[]
 }
 
-/** A result that is read in parts, so that a table need not fit into memory. */
+/** A query result that is read in batches, so that a table need not fit in memory. */
 export interface Cursor {
   readonly columns: readonly Column[]
-  /** Gives fewer than `count` rows only at the end. The connection is free for other work from then on. */
+  /**
+   * Returns fewer than `count` rows only at the end of the result. After that, the connection is free for other work.
+   */
   read(count: number): Promise<SqlRow[]>
 }
 
@@ -73,12 +75,12 @@ export interface Connection {
   listTables(): Promise<ListedTable[]>
   /** The columns of a table, or `undefined` if it does not exist. */
   describe(table: TableName): Promise<Column[] | undefined>
-  /** Runs all of the statements or none. */
+  /** Runs the statements atomically. */
   write(statements: readonly Statement[]): Promise<void>
   openCursor(sql: string): Promise<Cursor>
-  /** The time by the database's clock. */
+  /** Returns the current time according to the database's clock. */
   nowMs(): Promise<number>
-  /** Also ends a call that is waiting. It never rejects. */
+  /** Closes the connection and aborts any pending call. It never rejects. */
   close(): Promise<void>
 }
 
@@ -89,9 +91,9 @@ export interface ConnectionOptions {
   readonly database: string
   readonly user: string | undefined
   readonly password: string | undefined
-  /** The driver's properties, by their names in lower case. */
+  /** Driver properties, keyed by lower-case name. */
   readonly parameters: ReadonlyMap<string, string>
-  /** For cursors, in SQL's words: `READ COMMITTED`. */
+  /** The SQL isolation level for cursors, such as `READ COMMITTED`. */
   readonly isolation?: string | undefined
   /** Whether SQLite may create a file that is missing. */
   readonly mayCreate?: boolean
@@ -99,20 +101,20 @@ export interface ConnectionOptions {
 
 export interface Dialect {
   readonly name: 'PostgreSQL' | 'MySQL' | 'SQLite'
-  /** How many values one statement can take. */
+  /** The maximum number of values in one statement. */
   readonly valuesMax: number
   /** Loads the driver on first use. */
   connect(options: ConnectionOptions): Promise<Connection>
   quote(name: string): string
-  /** The name as the database stores it when it is written with or without quotes. */
+  /** Returns the name that the database stores for a quoted or unquoted identifier. */
   storedName(name: string, isQuoted: boolean): string
   literal(value: SqlValue): string
-  /** The SQL that stands for a value in a statement. It adds the value to `values` if it is sent apart. */
+  /** Returns the SQL for a value: either a literal, or a placeholder after appending the value to `values`. */
   bind(value: SqlValue, values: SqlValue[]): string
   timestamp(instant: Instant, zone: TimeZone): SqlValue
-  /** The type of a new column for a field; `undefined` if the database has none. */
+  /** Returns the SQL type of a new column for a field, or undefined if the database has no suitable type. */
   typeFor(schema: ConnectSchema, isKey: boolean): string | undefined
-  /** What follows an INSERT to make it an upsert. The names are quoted. */
+  /** Returns the clause that turns an INSERT into an upsert. The given names are already quoted. */
   onConflict(keys: readonly string[], others: readonly string[]): string
 }
 
@@ -124,7 +126,7 @@ export function qualifiedName({ schema, name }: TableName): string {
   return schema === undefined ? name : `${schema}.${name}`
 }
 
-/** The column of exactly this name, or else one that differs only in letter case. */
+/** Finds a column by its exact name, or else case-insensitively. */
 export function findColumn<C extends { readonly name: string }>(columns: readonly C[], name: string): C | undefined {
   const lower = name.toLowerCase()
   return columns.find((one) => one.name === name) ?? columns.find((one) => one.name.toLowerCase() === lower)

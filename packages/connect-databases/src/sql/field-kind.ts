@@ -9,7 +9,7 @@ const logicalKinds: ReadonlyMap<string | undefined, ColumnKind> = new Map([
   ['io.debezium.data.VariableScaleDecimal', 'decimal'],
 ])
 
-/** The kind of column that holds a field; `undefined` for structs and maps. */
+/** Returns the kind of column that can store a field, or undefined for structs and maps. */
 export function kindOfField({ name, type }: ConnectSchema): ColumnKind | undefined {
   return logicalKinds.get(name) ?? (type === 'struct' || type === 'map' ? undefined : type)
 }

@@ -1,6 +1,6 @@
 import type { ConnectorContext } from '@ottla/connect'
 
-/** Waits for a time, or until the task stops. */
+/** Sleeps for `delayMs`, or until the task stops. */
 export async function pause({ platform, signal }: ConnectorContext, delayMs: number): Promise<void> {
   try {
     await platform.clock.sleep(delayMs, signal)

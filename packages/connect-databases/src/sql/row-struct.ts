@@ -3,22 +3,22 @@ import { parseArray } from '../postgres/postgres-text.ts'
 import type { SqlValue } from './database.ts'
 import { shown } from './sql-time.ts'
 
-/** How the values of a column become those of a field. */
+/** Converts a column's values to Connect values of one schema. */
 export interface FieldReader {
   readonly schema: ConnectSchema
-  /** It is never called with null. It throws a DataError for a value that the schema cannot hold. */
+  /** Converts a non-null value. Throws a DataError if the schema cannot represent it. */
   readonly read: (value: NonNullable<SqlValue>) => ConnectValue
 }
 
 export interface RowField extends FieldReader {
   readonly name: string
-  /** Where the row has its value. */
+  /** The index of the field's value in the row. */
   readonly index: number
 }
 
 export type RowValue = Record<string, ConnectValue>
 
-/** Makes structs of rows. */
+/** Converts SQL rows to Connect structs. */
 export class RowStruct {
   readonly #fields: readonly RowField[]
   readonly #required: boolean[]
@@ -34,12 +34,17 @@ export class RowStruct {
     this.#schema = { type: 'struct', ...options, fields: fields.map(({ name, schema }) => ({ name, schema })) }
   }
 
-  /** It fits all structs made so far. A field becomes optional when a NOT NULL column gives null, as in an outer join. */
+  /**
+   * The schema, which is valid for all structs read so far. A field becomes optional when a NOT NULL column returns
+   * null, as in an outer join.
+   */
   get schema(): ConnectSchema {
     return this.#schema
   }
 
-  /** `absent` gives the value of a field for which the row has `undefined`. A DataError names the column. */
+  /**
+   * Converts a row. `absent` supplies the value for a cell that is undefined. A DataError names the column at fault.
+   */
   read(row: readonly (SqlValue | undefined)[], absent?: (field: RowField) => ConnectValue): RowValue {
     const struct: RowValue = this.#isPlain ? {} : Object.create(null)
     let position = 0
@@ -72,7 +77,7 @@ export function optional(schema: ConnectSchema, isOptional = true): ConnectSchem
   return isOptional ? { ...schema, optional: true } : schema
 }
 
-/** For one of PostgreSQL's arrays. */
+/** Creates a reader for a PostgreSQL array from the reader for its elements. */
 export function arrayReader({ schema, read }: FieldReader): FieldReader {
   return {
     schema: { type: 'array', valueSchema: optional(schema) },
@@ -88,7 +93,7 @@ export function readInt64(value: NonNullable<SqlValue>): number | bigint {
   throw new DataError(`${shown(value)} is not a valid int64`)
 }
 
-/** With a scale, the value has to fit it without rounding. */
+/** Parses a decimal. If `scale` is given, the value must fit it without rounding. */
 export function readDecimal(value: NonNullable<SqlValue>, scale?: number): Decimal {
   const decimal = Decimal.parse(String(value))
   if (decimal === undefined) throw new DataError(`${shown(value)} is not a valid decimal`)

@@ -1,11 +1,11 @@
-/** Kinds of settings that several connectors have. */
+/** Setting types that several connectors share. */
 
 import { ConfigError, type SettingProblems } from '@ottla/connect'
 import { JavaFormatError, JavaPattern } from '@ottla/java-compat/regex'
 import { TimeZone } from '@ottla/java-compat/time-zone'
 import { z } from 'zod'
 
-/** One of some words, in any letter case. */
+/** A setting that accepts one of the given words, ignoring case. */
 export function choice<const Word extends string>(words: readonly Word[], fallback: NoInfer<Word>) {
   return z
     .string()
@@ -19,7 +19,7 @@ export function list(fallback: readonly string[] = []) {
   return z.array(z.string()).default([...fallback])
 }
 
-/** Regular expressions, each of which has to match a whole name. */
+/** A setting that lists regular expressions, each of which must match a whole name. */
 export function patterns() {
   const isValid = (texts: readonly string[]) => texts.every((text) => compiled(text) !== undefined)
   return list().refine(isValid, 'each entry has to be a valid regular expression')
@@ -30,7 +30,7 @@ export function timeZone() {
   return z.string().default('UTC').refine(isKnown, 'it has to be a time zone, such as UTC or Europe/Berlin')
 }
 
-/** A pattern for a whole name, in any letter case; `undefined` if it is not valid. */
+/** Compiles a case-insensitive pattern that matches a whole name. Returns undefined if the pattern is invalid. */
 export function compiled(pattern: string): RegExp | undefined {
   try {
     return new JavaPattern(pattern, { ignoresCase: true }).whole
@@ -40,7 +40,7 @@ export function compiled(pattern: string): RegExp | undefined {
   }
 }
 
-/** Whether a name passes a list to include, if it has entries, and a list to exclude. */
+/** Creates a filter from include and exclude patterns. An empty include list includes every name. */
 export function nameFilter(include: readonly string[], exclude: readonly string[]): (...names: string[]) => boolean {
   const [wanted, unwanted] = [include.map((text) => compiled(text)!), exclude.map((text) => compiled(text)!)]
   const hasMatch = (all: readonly RegExp[], names: readonly string[]) =>
@@ -48,8 +48,8 @@ export function nameFilter(include: readonly string[], exclude: readonly string[
   return (...names) => (wanted.length === 0 || hasMatch(wanted, names)) && !hasMatch(unwanted, names)
 }
 
-/** For a task that starts with settings that no worker has validated. */
-export function refuseProblems(problems: SettingProblems): void {
+/** Throws a ConfigError if there are any problems. A task may start with settings that no worker has validated. */
+export function throwIfProblems(problems: SettingProblems): void {
   const messages = Object.values(problems).filter(Boolean)
   if (messages.length > 0) throw new ConfigError(messages.join('; '))
 }

@@ -1,12 +1,12 @@
 import { ConnectError } from '@ottla/connect'
 
 /**
- * What a caller can do about a failure:
+ * How a caller should handle a database failure:
  *
- *   transient   retry: the connection broke, a lock timed out, the server is full or starting
- *   row         skip the row: a value or a constraint is at fault
- *   reference   retry, then skip the row: a foreign key's parent row may still arrive
- *   other       fix the settings, the rights or the table
+ * - `transient`: retry. The connection broke, a lock timed out, or the server is full or starting.
+ * - `row`: skip the row. A value or a constraint is at fault.
+ * - `reference`: retry, then skip the row. A foreign key's parent row may still arrive.
+ * - `other`: fail. The settings, the permissions or the table must be fixed.
  */
 export type FailureKind = 'transient' | 'row' | 'reference' | 'other'
 
@@ -14,7 +14,7 @@ interface SqlErrorOptions extends ErrorOptions {
   readonly kind: FailureKind
   /** The SQLSTATE or the driver's own code. */
   readonly code?: string | undefined
-  /** The index of the statement's value that the database refused. */
+  /** The index of the bind parameter that the database rejected. */
   readonly valueIndex?: number | undefined
 }
 
@@ -36,7 +36,7 @@ export function isTransient(error: unknown): error is SqlError {
 }
 
 export function messageOf(error: unknown): string {
-  // Node reports a host with several addresses this way, with an empty message.
+  // When all addresses of a host fail, Node throws an AggregateError with an empty message.
   if (error instanceof AggregateError) return error.errors.map(messageOf).join('; ')
   return error instanceof Error ? error.message : String(error)
 }

@@ -18,14 +18,14 @@ it.each([
   expect(new Date(parseTimestamp(text, berlin).ms).toISOString()).toBe(expected)
 })
 
-it('reads back what it writes, with microseconds, in all centuries', () => {
+it('round-trips timestamps with microseconds across many centuries', () => {
   for (let ms = -70e12; ms < 300e12; ms += 1_234_567_890_123) {
     const instant = { ms, nanos: 456_000 }
     expect(parseTimestamp(formatTimestamp(instant, berlin, { hasOffset: true }), TimeZone.utc)).toEqual(instant)
   }
 })
 
-it('refuses what is not a date or a time of day', () => {
+it('rejects invalid dates and times of day', () => {
   for (const text of ['2023-02-29', '0000-00-00', '2024-01-01 25:00', '01.02.2024']) {
     expect(() => parseTimestamp(text, berlin)).toThrow('not a valid date')
   }

@@ -1,16 +1,16 @@
-/** Dates and times as SQL writes them, in the Gregorian calendar for all years. */
+/** Parses and formats SQL dates and times in the proleptic Gregorian calendar. */
 import { DataError } from '@ottla/connect'
 import type { TimeZone } from '@ottla/java-compat/time-zone'
 
 export const DAY_MS = 86_400_000
 
-/** What JDBC drivers give for PostgreSQL's `infinity` and `-infinity`. */
+/** The millisecond values that JDBC drivers return for PostgreSQL's `infinity` and `-infinity`. */
 export const INFINITIES: ReadonlyMap<unknown, bigint> = new Map([
   ['infinity', 9223372036825200000n],
   ['-infinity', -9223372036832400000n],
 ])
 
-/** The same for dates, which count days in 32 bits. */
+/** The 32-bit day counts that represent the dates `infinity` and `-infinity`. */
 export const INFINITE_DAYS: ReadonlyMap<unknown, number> = new Map([
   ['infinity', 2 ** 31 - 1],
   ['-infinity', -(2 ** 31)],
@@ -18,7 +18,7 @@ export const INFINITE_DAYS: ReadonlyMap<unknown, number> = new Map([
 
 export interface Instant {
   readonly ms: number
-  /** Beyond `ms`: from 0 to 999,999. */
+  /** Nanoseconds within the millisecond, from 0 to 999,999. */
   readonly nanos: number
 }
 
@@ -41,7 +41,7 @@ export function parseTimestamp(text: string, zone: TimeZone): Instant {
   return { ms: offset === undefined ? zone.toInstant(wallMs, 'later') : wallMs - offsetMs(offset), nanos }
 }
 
-/** Reads a time of day, as the time since midnight. One with an offset is moved to UTC. */
+/** Parses a time of day as the time since midnight. A time with an offset is converted to UTC. */
 export function parseTime(text: string): Instant {
   const [, hours, minutes, seconds, fraction, offset] = TIME.exec(text) ?? []
   const { ms, nanos } = clockOf(hours, minutes, seconds, fraction)
@@ -61,7 +61,7 @@ function offsetMs(offset: string): number {
   return (offset.startsWith('-') ? -1000 : 1000) * (hours * 3600 + minutes * 60 + seconds)
 }
 
-/** `2024-03-01`, with `rest` behind it, and ` BC` behind that for years before 1. */
+/** Formats a date such as `2024-03-01`, followed by `rest`, and then by ` BC` for years before 1. */
 export function formatDate(ms: number, rest = ''): string {
   const date = new Date(ms)
   const year = date.getUTCFullYear()
@@ -69,13 +69,13 @@ export function formatDate(ms: number, rest = ''): string {
   return year < 1 ? `${day}${rest} BC` : day + rest
 }
 
-/** `13:05:09.120`, with six digits where the value has microseconds. */
+/** Formats a time such as `13:05:09.120`, with six fractional digits if the value has microseconds. */
 export function formatTime({ ms, nanos }: Instant): string {
   const micros = nanos < 1000 ? '' : pad(Math.floor(nanos / 1000), 3)
   return `${formatClock(Math.floor(ms / 1000))}.${pad(ms % 1000, 3)}${micros}`
 }
 
-/** The wall-clock time in a zone, as `2024-03-01 13:05:09.120`. */
+/** Formats the wall-clock time in a zone, such as `2024-03-01 13:05:09.120`. */
 export function formatTimestamp({ ms, nanos }: Instant, zone: TimeZone, { hasOffset = false } = {}): string {
   const offset = zone.offsetAt(ms)
   const wallMs = ms + offset
@@ -83,7 +83,7 @@ export function formatTimestamp({ ms, nanos }: Instant, zone: TimeZone, { hasOff
   return formatDate(wallMs, hasOffset ? ` ${time}${formatOffset(offset)}` : ` ${time}`)
 }
 
-/** ISO 8601 in UTC without the `Z`, with so many digits of the second. */
+/** Formats an instant as ISO 8601 in UTC, without the `Z` and with `digits` fractional digits. */
 export function formatIso({ ms, nanos }: Instant, digits: number): string {
   const whole = new Date(ms).toISOString().slice(0, -1) + pad(nanos, 6)
   return whole.slice(0, whole.length - (digits === 0 ? 10 : 9 - digits))
@@ -101,7 +101,7 @@ function pad(value: number, length: number): string {
   return String(value).padStart(length, '0')
 }
 
-/** An instant from a count of units since 1970, of which `perMs` make a millisecond. */
+/** Converts a count of units since the Unix epoch to an instant. `perMs` is the number of units per millisecond. */
 export function instantOfUnits(count: number | bigint, perMs: bigint): Instant {
   const units = BigInt(count)
   const rest = ((units % perMs) + perMs) % perMs
@@ -112,7 +112,7 @@ export function unitsOfInstant({ ms, nanos }: Instant, perMs: bigint): bigint {
   return BigInt(ms) * perMs + BigInt(nanos) / (1_000_000n / perMs)
 }
 
-/** A value for an error message. */
+/** Quotes and truncates a value for an error message. */
 export function shown(value: unknown): string {
   const text = String(value)
   return JSON.stringify(text.length > 60 ? `${text.slice(0, 60)}...` : text)

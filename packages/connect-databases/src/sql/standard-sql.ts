@@ -1,4 +1,4 @@
-/** SQL that PostgreSQL and SQLite spell alike. */
+/** SQL syntax that PostgreSQL and SQLite have in common. */
 
 export function doubleQuoted(name: string): string {
   return `"${name.replaceAll('"', '""')}"`

@@ -19,14 +19,14 @@ const modes: ReadonlyMap<string, TlsMode> = new Map([
   ['verify-identity', 'verify-full'],
 ])
 
-/** Reads `sslmode` in the words of PostgreSQL's, MySQL's or MariaDB's driver. */
+/** Parses `sslmode`, accepting the values of the PostgreSQL, MySQL and MariaDB drivers. */
 export function tlsModeOf(text: string): TlsMode {
   const mode = modes.get(text.toLowerCase().replace('_', '-'))
   if (mode !== undefined) return mode
   throw new ConfigError(`sslmode is ${text}, but it has to be disable, prefer, require, verify-ca or verify-full`)
 }
 
-/** The options of a TLS socket. Certificates and keys are PEM files. */
+/** Builds the options for a TLS socket. Certificates and keys are read from PEM files. */
 export function tlsOptions(mode: TlsMode, parameters: ReadonlyMap<string, string>): ConnectionOptions {
   const ca = fileOf(parameters, 'sslrootcert') ?? fileOf(parameters, 'serversslcert')
   return {

@@ -15,7 +15,9 @@ import type {
 } from '../sql/database.ts'
 import { type FailureKind, messageOf, SqlError } from '../sql/sql-error.ts'
 
-/** The part of `libsql` that is used here. The package is optional, so the build must not need its types. */
+/**
+ * The subset of the `libsql` API that is used here. The package is optional, so the build cannot depend on its types.
+ */
 interface Driver {
   readonly inTransaction: boolean
   exec(sql: string): void
@@ -51,7 +53,10 @@ export class SqliteConnection implements Connection {
     try {
       return new SqliteConnection(new Database(path), Number(parameters.get('busy_timeout') ?? 10_000))
     } catch (cause) {
-      throw new SqlError(`cannot open the SQLite file ${path}: check its folder and rights`, { kind: 'other', cause })
+      throw new SqlError(`cannot open the SQLite file ${path}: check its directory and permissions`, {
+        kind: 'other',
+        cause,
+      })
     }
   }
 
@@ -61,17 +66,17 @@ export class SqliteConnection implements Connection {
   }
 
   async listTables(): Promise<ListedTable[]> {
-    const rows = await this.#whenFree(() => this.#rows(TABLES))
+    const rows = await this.#retryWhileBusy(() => this.#rows(TABLES))
     return rows.map(([name, type]) => ({ name: String(name), type: String(type) }))
   }
 
   async describe({ name }: TableName): Promise<Column[] | undefined> {
-    const columns = await this.#whenFree(() => this.#tableColumns(name))
+    const columns = await this.#retryWhileBusy(() => this.#tableColumns(name))
     return columns.length === 0 ? undefined : columns
   }
 
   write(statements: readonly Statement[]): Promise<void> {
-    return this.#whenFree(() => {
+    return this.#retryWhileBusy(() => {
       this.#driver.exec('BEGIN IMMEDIATE')
       try {
         for (const { sql, values = [] } of statements) this.#prepare(sql).run(values)
@@ -84,14 +89,17 @@ export class SqliteConnection implements Connection {
     })
   }
 
-  /** The result is copied to a temporary table. An open statement would lock writers out for as long as the task takes. */
+  /**
+   * Copies the result to a temporary table and reads from that. An open statement would block writers until the task
+   * had read every row.
+   */
   async openCursor(sql: string): Promise<Cursor> {
-    const { columns, page } = await this.#whenFree(() => this.#copyResult(sql))
+    const { columns, page } = await this.#retryWhileBusy(() => this.#copyResult(sql))
     let position = 0
     const read = async (count: number) => {
-      const rows = await this.#whenFree(() => page.all([BigInt(position), BigInt(count)]))
+      const rows = await this.#retryWhileBusy(() => page.all([BigInt(position), BigInt(count)]))
       position += rows.length
-      return rows.map(withTexts)
+      return rows.map(decodeStrings)
     }
     return { columns, read }
   }
@@ -108,7 +116,7 @@ export class SqliteConnection implements Connection {
   }
 
   #copyResult(sql: string): { columns: Column[]; page: Prepared } {
-    // This read makes the connection notice a schema that another program has changed.
+    // Reading sqlite_master makes the connection notice schema changes made by another process.
     const [[encoding] = []] = this.#rows('SELECT encoding, (SELECT count(*) FROM sqlite_master) FROM pragma_encoding')
     const described = this.#driver.prepare(sql).columns()
     const names = described.map((_, index) => `c${index}`)
@@ -119,7 +127,7 @@ export class SqliteConnection implements Connection {
       const { isNullable = true, isAutoIncrement = false } = origin ?? {}
       return { ...(type ? declaredType(type) : this.#storedType(names[index]!)), name, isNullable, isAutoIncrement }
     })
-    // The driver cuts a text at its first NUL and cannot read invalid UTF-8, so texts are fetched as bytes.
+    // Fetch strings as bytes, because the driver truncates them at the first NUL and cannot read invalid UTF-8.
     const cells = names.map((name) => {
       const isText = encoding === 'UTF-8' ? `typeof(${name}) = 'text'` : '0'
       return `${isText}, iif(${isText}, CAST(${name} AS BLOB), ${name})`
@@ -127,7 +135,7 @@ export class SqliteConnection implements Connection {
     return { columns, page: this.#reader(`SELECT ${cells} FROM temp.ottla_result WHERE rowid > ? LIMIT ?`) }
   }
 
-  /** An expression has no declared type, so its values decide. */
+  /** Infers a column's type from its values. An expression has no declared type. */
   #storedType(name: string): ColumnType {
     const found = this.#rows(`SELECT DISTINCT typeof(${name}) FROM temp.ottla_result`).flat()
     if (found.includes('blob')) return { kind: 'bytes' }
@@ -162,7 +170,7 @@ export class SqliteConnection implements Connection {
   }
 
   /** Retries while another connection holds the lock. SQLite's own busy timeout would block the worker's thread. */
-  async #whenFree<T>(work: () => T): Promise<T> {
+  async #retryWhileBusy<T>(work: () => T): Promise<T> {
     for (let waitedMs = 0; ; waitedMs += BUSY_RETRY_MS) {
       if (this.#isClosed) throw new SqlError('the connection is closed', { kind: 'transient' })
       try {
@@ -178,8 +186,8 @@ export class SqliteConnection implements Connection {
   }
 }
 
-/** Each value comes behind a flag that says whether its bytes are a text. */
-function withTexts(cells: readonly SqlValue[]): SqlRow {
+/** Decodes a fetched row, in which each value follows a flag that says whether its bytes are a string. */
+function decodeStrings(cells: readonly SqlValue[]): SqlRow {
   const row: SqlValue[] = []
   for (let index = 0; index < cells.length; index += 2) {
     const value = cells[index + 1] as SqlValue | ArrayBuffer
@@ -189,7 +197,7 @@ function withTexts(cells: readonly SqlValue[]): SqlRow {
   return row
 }
 
-/** SQLite's rules for affinity, and the customary names for what it has no type for. Each integer has 64 bits. */
+/** SQLite's type affinity rules, plus the customary names for types that SQLite lacks. All integers are 64-bit. */
 const declaredTypes: readonly (readonly [RegExp, ColumnType])[] = [
   [/INT/i, { kind: 'int64' }],
   [/CHAR|CLOB|TEXT/i, { kind: 'string' }],

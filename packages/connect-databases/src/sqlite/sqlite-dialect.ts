@@ -4,7 +4,10 @@ import { formatTimestamp } from '../sql/sql-time.ts'
 import { doubleQuoted, hexOf, onConflictUpdate, singleQuoted } from '../sql/standard-sql.ts'
 import { SqliteConnection } from './sqlite-connection.ts'
 
-/** Dates and times are stored as milliseconds, as the JDBC driver does. The names let a source read them back as what they are. */
+/**
+ * Column types for new tables. Dates and times are stored as milliseconds, as the JDBC driver does. Their declared
+ * types let a source read them back as dates and times.
+ */
 const types: Readonly<Partial<Record<ColumnKind, string>>> = {
   boolean: 'INTEGER',
   int8: 'INTEGER',
@@ -45,7 +48,7 @@ export const sqlite: Dialect = {
   onConflict: onConflictUpdate,
 }
 
-/** The SQL for a column's time in milliseconds, whether the row holds milliseconds, a Julian day or text. */
+/** Returns SQL that converts a column to milliseconds, whether a row stores milliseconds, a Julian day or a string. */
 export function sqliteMilliseconds(column: string): string {
   return `iif(typeof(${column}) = 'integer', ${column}, CAST(round((julianday(${column}) - 2440587.5) * 86400000) AS INTEGER))`
 }

@@ -1,4 +1,4 @@
-/** Real servers in a temporary folder, for tests and benchmarks. */
+/** Runs real database servers in a temporary directory, for tests and benchmarks. */
 import { type ChildProcess, execFile, execFileSync, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { chownSync, existsSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
@@ -12,20 +12,20 @@ export interface DatabaseServer {
   readonly port: number
   readonly user: string
   readonly password: string
-  /** The JDBC URL of one of its databases. */
+  /** Returns the JDBC URL of a database on this server. */
   url(database: string): string
-  /** Runs SQL with the database's own command-line client, and gives the rows as it prints them, with `|` between columns. */
+  /** Runs SQL with the database's command-line client. Returns the printed rows, with `|` between columns. */
   sql(database: string, text: string): Promise<string[]>
   /** Stops the server without a clean shutdown, and starts it again on the same port. */
   crash(): Promise<void>
-  /** Stops the server and removes its folder. */
+  /** Stops the server and removes its directory. */
   stop(): Promise<void>
 }
 
 interface Launch {
   readonly file: string
   readonly args: (port: number) => string[]
-  /** What the server prints when it takes connections. */
+  /** Matches the output with which the server reports that it accepts connections. */
   readonly ready: RegExp
   readonly killSignal: NodeJS.Signals
 }
@@ -35,7 +35,7 @@ const PASSWORD = 'pass word'
 const PORT_ATTEMPTS = 5
 const run = promisify(execFile)
 
-/** The folder with PostgreSQL's programs, if it is installed. */
+/** Returns the directory of the PostgreSQL binaries, if they are installed. */
 export function findPostgres(): string | undefined {
   const debian = '/usr/lib/postgresql'
   const versions = existsSync(debian) ? readdirSync(debian).sort((one, other) => Number(other) - Number(one)) : []
@@ -46,12 +46,12 @@ export function findPostgres(): string | undefined {
   return initdb && dirname(initdb)
 }
 
-/** The path of MariaDB's server, if it is installed with its client. */
+/** Returns the path of the MariaDB server, if both the server and the client are installed. */
 export function findMariadb(): string | undefined {
   return findProgram('mariadb') && findProgram('mariadbd', ['/usr/sbin'])
 }
 
-/** The server allows logical replication. `settings` are those of postgresql.conf. */
+/** Starts PostgreSQL with logical replication enabled. `settings` are postgresql.conf parameters. */
 export async function startPostgres(settings: Readonly<Record<string, string>> = {}): Promise<DatabaseServer> {
   const bin = findPostgres()
   if (bin === undefined) throw new Error('PostgreSQL is not installed')
@@ -160,13 +160,13 @@ export async function startMariadb(): Promise<DatabaseServer> {
 class ServerProcess {
   readonly folder: string
   port = 0
-  /** Neither server runs as root. */
+  /** The user to run the server as when the tests run as root, because neither server runs as root. */
   readonly #owner = process.getuid?.() === 0 ? { uid: idOfNobody('-u'), gid: idOfNobody('-g') } : undefined
   #child: ChildProcess | undefined
   #launch!: Launch
 
   constructor() {
-    // Root's own temporary folder may be closed to other users.
+    // Root's own temporary directory may be inaccessible to other users.
     this.folder = mkdtempSync(join(this.#owner === undefined ? tmpdir() : '/tmp', 'ottla-database-'))
     if (this.#owner !== undefined) chownSync(this.folder, this.#owner.uid, this.#owner.gid)
   }
@@ -187,7 +187,7 @@ class ServerProcess {
     }
   }
 
-  /** Another program can take a free port first, so a failed start is tried again on another. */
+  /** Starts the server. Another process can take the free port first, so a failed start is retried on a new port. */
   async start(launch: Launch): Promise<void> {
     this.#launch = launch
     process.once('exit', this.#kill)
@@ -259,7 +259,7 @@ async function runClient(
   env: NodeJS.ProcessEnv,
 ): Promise<string[]> {
   const running = run(file, args, { env, maxBuffer: 256 * 2 ** 20 })
-  // A client that ends early closes its input. Its exit code tells why.
+  // Ignore write errors from a client that exits early. Its exit code reports the failure.
   running.child.stdin!.on('error', () => {}).end(input)
   return (await running).stdout.split('\n').slice(0, -1)
 }

@@ -1,4 +1,4 @@
-/** The three databases behind one interface, for the tests of this package. */
+/** A common interface to the three databases, for this package's tests. */
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -9,7 +9,7 @@ export type DatabaseKind = 'PostgreSQL' | 'MariaDB' | 'SQLite'
 export interface TestDatabase {
   readonly settings: Readonly<Record<string, string>>
   readonly server?: DatabaseServer
-  /** Names may be in double quotes for all three. */
+  /** Runs SQL. Double-quoted identifiers work in all three databases. */
   sql(text: string): Promise<string[]>
   stop(): Promise<void>
 }
@@ -25,7 +25,7 @@ const sqlite = (await import(SQLITE_DRIVER).catch(() => undefined)) as
   | { default: new (path: string) => SqliteDriver }
   | undefined
 
-/** Says so on standard error if it is. */
+/** Whether a database is not installed. If so, also prints a notice to standard error. */
 export function isMissing(kind: DatabaseKind): boolean {
   const found = { PostgreSQL: findPostgres, MariaDB: findMariadb, SQLite: () => sqlite }[kind]()
   if (found === undefined) process.stderr.write(`${kind} is not installed: the tests that need it are skipped\n`)
@@ -34,7 +34,7 @@ export function isMissing(kind: DatabaseKind): boolean {
 
 export async function openTestDatabase(kind: DatabaseKind): Promise<TestDatabase> {
   if (kind === 'SQLite') return openSqlite()
-  // A zone and a date style that no test expects, so that the connectors cannot depend on the server's defaults.
+  // Use an unusual time zone and date style, so that the connectors cannot depend on the server's defaults.
   const server =
     kind === 'MariaDB'
       ? await startMariadb()
@@ -68,7 +68,7 @@ function openSqlite(): TestDatabase {
     settings: { 'connection.url': `jdbc:sqlite:${path}` },
     sql: async (text) => {
       const isQuery = text.startsWith('SELECT')
-      // A query first lets the connection notice a changed schema.
+      // Before a query, read sqlite_master so that the connection notices schema changes.
       driver.exec(isQuery ? 'SELECT count(*) FROM sqlite_master' : text)
       if (!isQuery) return []
       const rows = driver.prepare(text).raw(true).safeIntegers(true).all()

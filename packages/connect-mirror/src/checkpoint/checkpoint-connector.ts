@@ -1,6 +1,6 @@
 import type { SourcePlugin } from '@ottla/connect'
 import type { Flow } from '../flow.ts'
-import { dealOut, mirrorConnector } from '../mirror-connector.ts'
+import { distribute, mirrorConnector } from '../mirror-connector.ts'
 import { nameFilter } from '../name-filter.ts'
 import { type CheckpointConfig, checkpointConfig, intervalMsOf } from '../settings.ts'
 import { ASSIGNED_GROUPS, CheckpointTask, sourceOffsets } from './checkpoint-task.ts'
@@ -11,18 +11,19 @@ const connector = mirrorConnector(checkpointConfig, {
     config.enabled && intervalMsOf(config, 'emit.checkpoints') !== undefined ? ['source', 'target'] : [],
   partitionFields: { group: 'string', topic: 'string', partition: 'number' },
   async plan(flow, tasksMax) {
-    await flow.ensureOwnTopic('target', flow.policy.checkpointsTopic, 'checkpoints.topic.replication.factor')
-    // Any client can name a group. A comma would split the name, and the worker would resolve a `${...}` in it.
+    await flow.ensureInternalTopic('target', flow.policy.checkpointsTopic, 'checkpoints.topic.replication.factor')
+    // Group IDs are untrusted, so encode them. A comma would split the list, and the worker would resolve a `${...}`
+    // reference.
     const names = (await followedGroups(flow)).map(encodeURIComponent)
-    return dealOut(names, tasksMax).map((list) => ({ [ASSIGNED_GROUPS]: list }))
+    return distribute(names, tasksMax).map((list) => ({ [ASSIGNED_GROUPS]: list }))
   },
-  chores: ({ config }, replan) => [
+  periodicJobs: ({ config }, replan) => [
     { name: 'group refresh', intervalMs: intervalMsOf(config, 'refresh.groups'), isDelayed: true, run: replan },
   ],
   start: (flow, context) => new CheckpointTask(flow, context),
 })
 
-/** Translates the offsets of consumer groups, so that they can continue in the target cluster. */
+/** Translates consumer group offsets, so that the groups can continue in the target cluster. */
 export const mirrorCheckpointConnector: SourcePlugin = {
   ...connector,
   async validate(properties) {
@@ -38,7 +39,7 @@ export const mirrorCheckpointConnector: SourcePlugin = {
   },
 }
 
-/** The chosen groups that have an offset in a chosen topic. */
+/** Returns the groups that match the filter and have a committed offset in a replicated topic. */
 async function followedGroups(flow: Flow<CheckpointConfig>): Promise<string[]> {
   const { config } = flow
   const client = flow.client('source')
@@ -50,6 +51,6 @@ async function followedGroups(flow: Flow<CheckpointConfig>): Promise<string[]> {
     )
     .map(({ groupId }) => groupId)
   const offsets = await sourceOffsets(flow, groupIds)
-  // A group whose offsets could not be read stays, or a passing error would drop it until the next refresh.
+  // Keep a group whose offsets could not be read. Otherwise a transient error would drop it until the next refresh.
   return [...new Set(groupIds)].filter((groupId) => offsets.get(groupId)?.length !== 0).sort()
 }

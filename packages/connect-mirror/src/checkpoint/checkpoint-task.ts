@@ -11,10 +11,10 @@ import {
 import { listOf, pause } from '@ottla/connect/parts'
 import { KafkaError } from '@ottla/protocol'
 import { type Flow, offsetSyncsPlace } from '../flow.ts'
+import { followInternalTopic, readInternalTopic } from '../internal-topic-reader.ts'
 import { type GroupMeasures, groupMetrics, publish, Timing } from '../metrics.ts'
 import { repeat } from '../mirror-connector.ts'
 import { topicFilter } from '../name-filter.ts'
-import { followOwnTopic, readOwnTopic } from '../own-topic-reader.ts'
 import { type Checkpoint, decodeCheckpoint, decodeOffsetSync, encodeCheckpoint } from '../records.ts'
 import { type CheckpointConfig, intervalMsOf } from '../settings.ts'
 import { syncGroupOffsets } from './group-sync.ts'
@@ -23,18 +23,18 @@ import { idOf, OffsetTranslator } from './offset-translator.ts'
 export const ASSIGNED_GROUPS = 'task.assigned.groups'
 
 const bytesSchema = schemas.bytes()
-/** A poll waits this long at most, so that a long interval does not look like a blocked task. */
+/** The longest wait in one poll, so that a long checkpoint interval does not look like a blocked task. */
 const POLL_MS = 1_000
 
-/** Writes a checkpoint whenever the translated offset of one of its groups has moved. */
+/** Writes a checkpoint whenever the translated offset of an assigned group changes. */
 export class CheckpointTask implements SourceTask {
   readonly #flow: Flow<CheckpointConfig>
   readonly #translator = new OffsetTranslator()
-  /** The last checkpoints, by group and then by partition of the target. */
+  /** The latest checkpoints, keyed by group and then by target partition. */
   readonly #checkpoints: ReadonlyMap<string, Map<string, Checkpoint>>
   readonly #measures = new Map<string, GroupMeasures>()
   readonly #unpublish: () => void
-  /** It stops when the flow closes its clients. */
+  /** The reader of the offset syncs topic. It stops when the flow closes its clients. */
   #syncs: CompactedTopicReader | undefined
   #isRestored = false
   #dueAtMs = 0
@@ -83,7 +83,7 @@ export class CheckpointTask implements SourceTask {
     if (!this.#isRestored) await this.#restore()
     const offsets = await sourceOffsets(flow, [...this.#checkpoints.keys()])
     const { side, topic } = offsetSyncsPlace(flow)
-    this.#syncs ??= await followOwnTopic(flow.client(side, 'consumer'), topic, (record) =>
+    this.#syncs ??= await followInternalTopic(flow.client(side, 'consumer'), topic, (record) =>
       this.#translator.add(decodeOffsetSync(record)),
     )
     if (this.#syncs !== undefined) await this.#syncs.readToEnd()
@@ -92,11 +92,14 @@ export class CheckpointTask implements SourceTask {
     return [...offsets].flatMap(([groupId, committed]) => committed.flatMap((one) => this.#advance(groupId, one) ?? []))
   }
 
-  /** Compaction removes old syncs. Without its earlier checkpoints, a restarted task could move a group back. */
+  /**
+   * Loads earlier checkpoints. Compaction removes old offset syncs, so without them a restarted task could move a group
+   * backwards.
+   */
   async #restore(): Promise<void> {
     const { policy, logger } = this.#flow
     try {
-      await readOwnTopic(this.#flow.client('target', 'consumer'), policy.checkpointsTopic, (record) => {
+      await readInternalTopic(this.#flow.client('target', 'consumer'), policy.checkpointsTopic, (record) => {
         const checkpoint = decodeCheckpoint(record)
         this.#checkpoints.get(checkpoint.groupId)?.set(idOf(checkpoint), checkpoint)
       })
@@ -115,7 +118,7 @@ export class CheckpointTask implements SourceTask {
     const checkpoint = { groupId, topic, partition, upstreamOffset, downstreamOffset, metadata }
     const known = this.#checkpoints.get(groupId)!
     const last = known.get(idOf(checkpoint))
-    // A checkpoint goes back only where the group itself went back.
+    // A checkpoint moves backwards only if the group's source offset moved backwards.
     if (last !== undefined && upstreamOffset >= last.upstreamOffset && downstreamOffset <= last.downstreamOffset)
       return undefined
     known.set(idOf(checkpoint), checkpoint)
@@ -137,7 +140,10 @@ export class CheckpointTask implements SourceTask {
   }
 }
 
-/** What groups have committed for the chosen topics of the source. A group that cannot be read is logged and left out. */
+/**
+ * Fetches the groups' committed offsets for the replicated source topics. A group that cannot be read is logged and
+ * omitted.
+ */
 export async function sourceOffsets(
   flow: Flow<CheckpointConfig>,
   groupIds: readonly string[],
@@ -159,7 +165,7 @@ export async function sourceOffsets(
   return found
 }
 
-/** A task config that a Java connector has written holds the names as they are. */
+/** Decodes a group ID from a task config. A config written by a Java connector has unencoded IDs. */
 function groupIdOf(text: string): string {
   try {
     return decodeURIComponent(text)

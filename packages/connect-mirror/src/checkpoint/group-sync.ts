@@ -3,10 +3,13 @@ import type { Flow } from '../flow.ts'
 import type { Checkpoint } from '../records.ts'
 import { idOf } from './offset-translator.ts'
 
-/** How a coordinator refuses offsets for a group that has members. */
+/** The errors with which a coordinator rejects an offset commit for a group that has members. */
 const GROUP_IS_ACTIVE = ['UNKNOWN_MEMBER_ID', 'REBALANCE_IN_PROGRESS', 'ILLEGAL_GENERATION', 'NON_EMPTY_GROUP']
 
-/** Commits checkpoints in the target. It never moves an offset back, and leaves groups with members alone. */
+/**
+ * Commits translated offsets in the target cluster. It never moves an offset backwards, and skips groups that have
+ * members.
+ */
 export async function syncGroupOffsets(
   flow: Flow,
   checkpoints: ReadonlyMap<string, ReadonlyMap<string, Checkpoint>>,

@@ -4,7 +4,7 @@ import { OffsetTranslator } from './offset-translator.ts'
 
 const partition = { topic: 't', partition: 0 }
 
-test('a group skips no record, whatever gaps and repeats the two logs have', () => {
+test('a group skips no record, regardless of gaps and duplicates in the two logs', () => {
   const step = fc.record({ upstream: fc.integer({ min: -20, max: 30 }), gap: fc.nat(2), isSynced: fc.boolean() })
   fc.assert(
     fc.property(fc.array(step, { maxLength: 600, size: 'max' }), (steps) => {
@@ -35,7 +35,7 @@ test('a group skips no record, whatever gaps and repeats the two logs have', () 
   )
 })
 
-test('a long partition keeps few syncs, and a group repeats an eighth of its lag at most', () => {
+test('keeps few syncs for a long partition, and a group repeats at most an eighth of its lag', () => {
   const translator = new OffsetTranslator()
   const end = 10_000_000
   for (let offset = 0; offset <= end; offset += 100)
@@ -45,7 +45,7 @@ test('a long partition keeps few syncs, and a group repeats an eighth of its lag
     expect(end - lag - translator.translate(partition, end - lag)!).toBeLessThanOrEqual(Math.max(100, lag / 8))
 })
 
-test('syncs into a copy that was created again replace all earlier ones', () => {
+test('discards earlier syncs when the remote topic is recreated', () => {
   const translator = new OffsetTranslator()
   translator.add({ ...partition, upstreamOffset: 10, downstreamOffset: 10 })
   translator.add({ ...partition, upstreamOffset: 50, downstreamOffset: 0 })

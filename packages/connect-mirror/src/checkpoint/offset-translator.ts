@@ -2,20 +2,20 @@ import type { TopicPartition } from '@ottla/client'
 import type { OffsetSync } from '../records.ts'
 
 interface History {
-  /** Both offsets ascend. */
+  /** The syncs, in ascending order of both offsets. */
   syncs: OffsetSync[]
   thinAt: number
 }
 
 const THIN_AT_MIN = 128
-/** The gap between two kept syncs is at most this share of their distance from the newest. */
+/** The largest gap between two retained syncs, as a fraction of their distance from the newest sync. */
 const GAP_SHARE = 1 / 8
 
 /**
- * Translates offsets of the source to offsets of the target, by the offset syncs that it was given.
+ * Translates source offsets to target offsets using offset syncs.
  *
- * The result is never behind a record that the group has not read, so a consumer that fails over may repeat records but skips none.
- * Old syncs are thinned out, so memory grows with the logarithm of a partition's length.
+ * A translated offset is never past a record that the group has not read, so a consumer that fails over may repeat
+ * records but skips none. Old syncs are thinned out, so memory grows logarithmically with the length of a partition.
  */
 export class OffsetTranslator {
   readonly #histories = new Map<string, History>()
@@ -24,7 +24,7 @@ export class OffsetTranslator {
     const history = this.#histories.get(idOf(sync)) ?? { syncs: [], thinAt: THIN_AT_MIN }
     this.#histories.set(idOf(sync), history)
     const { syncs } = history
-    // The copy was truncated or created again, so the older syncs point at other records now.
+    // The remote topic was truncated or recreated, so the older syncs now point at different records.
     if (sync.downstreamOffset < (syncs.at(-1)?.downstreamOffset ?? -1)) syncs.length = 0
     while (syncs.length > 0 && syncs.at(-1)!.upstreamOffset >= sync.upstreamOffset) syncs.pop()
     syncs.push(sync)
@@ -33,11 +33,12 @@ export class OffsetTranslator {
     history.thinAt = Math.max(THIN_AT_MIN, history.syncs.length * 2)
   }
 
-  /** `undefined` where the offset lies before all known syncs. */
+  /** Returns the target offset, or undefined if the source offset is before all known syncs. */
   translate(partition: TopicPartition, upstreamOffset: number): number | undefined {
     const sync = this.#histories.get(idOf(partition))?.syncs.findLast((one) => one.upstreamOffset <= upstreamOffset)
     if (sync === undefined) return undefined
-    // Compaction and transaction markers leave gaps in both logs, so the distance from the sync cannot be carried over.
+    // Compaction and transaction markers leave gaps in both logs, so the distance from the sync cannot be added to the
+    // target offset.
     return sync.downstreamOffset + (upstreamOffset === sync.upstreamOffset ? 0 : 1)
   }
 

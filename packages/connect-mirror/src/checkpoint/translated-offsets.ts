@@ -1,15 +1,18 @@
 import type { Client, OffsetToSet } from '@ottla/client'
 import { ConnectError } from '@ottla/connect'
-import { readOwnTopic } from '../own-topic-reader.ts'
+import { readInternalTopic } from '../internal-topic-reader.ts'
 import { decodeCheckpoint } from '../records.ts'
 import { type PolicyOptions, ReplicationPolicy } from '../replication-policy.ts'
 import { idOf } from './offset-translator.ts'
 
 /**
- * Where a group of the source cluster continues in the target, by its last checkpoints. The source may be down.
+ * Returns the offsets at which a source cluster's group can continue in the target, from its latest checkpoints. It
+ * works while the source cluster is down.
  *
- *     const offsets = await translatedOffsets(backup, { sourceAlias: 'main', groupId: 'billing' })
- *     await backup.admin.groups.commit('billing', offsets)
+ * ```ts
+ * const offsets = await translatedOffsets(backup, { sourceAlias: 'main', groupId: 'billing' })
+ * await backup.admin.groups.commit('billing', offsets)
+ * ```
  */
 export async function translatedOffsets(
   target: Client,
@@ -17,7 +20,7 @@ export async function translatedOffsets(
 ): Promise<OffsetToSet[]> {
   const { checkpointsTopic } = new ReplicationPolicy(options)
   const offsets = new Map<string, OffsetToSet>()
-  const exists = await readOwnTopic(target, checkpointsTopic, (record) => {
+  const exists = await readInternalTopic(target, checkpointsTopic, (record) => {
     const checkpoint = decodeCheckpoint(record)
     const { groupId, topic, partition, downstreamOffset: offset, metadata } = checkpoint
     if (groupId === options.groupId) offsets.set(idOf(checkpoint), { topic, partition, offset, metadata })

@@ -93,7 +93,7 @@ async function ownConfigs({ admin }: Client, name: string) {
   )
 }
 
-test('records arrive unchanged, and new topics, partitions and configs follow', () =>
+test('replicates records unchanged, and picks up new topics, partitions and configs', () =>
   twoClusters(async ({ world, a, b, start, eventually }) => {
     const configs = { 'retention.ms': '-1', 'segment.ms': '7000000', 'min.insync.replicas': '1' }
     await a.admin.createTopic({ name: 'orders', partitions: 2, configs })
@@ -137,7 +137,7 @@ test('records arrive unchanged, and new topics, partitions and configs follow', 
     ])
   }))
 
-test('two clusters that copy each other send nothing in a circle, and heartbeats cross', () =>
+test('bidirectional replication creates no cycles, and replicates heartbeats', () =>
   twoClusters(async ({ world, a, b, start, eventually }) => {
     for (const client of [a, b]) await client.admin.createTopic({ name: 't' })
     await start('one', { 'b->a.enabled': 'true', 'emit.heartbeats.enabled': 'true', topics: '.*t' })
@@ -235,7 +235,7 @@ test.each([
   }),
 )
 
-test('a source topic that is deleted holds up no other, and is copied from its start when it returns', () =>
+test('a deleted source topic blocks no other topic, and is copied from the start when recreated', () =>
   twoClusters(async ({ world, a, b, start, eventually }) => {
     for (const name of ['gone', 't']) await a.admin.createTopic({ name })
     await write(a, 'gone', 0, 5)
@@ -256,7 +256,7 @@ test('a source topic that is deleted holds up no other, and is copied from its s
     await eventually(async () => expect(await numbersIn(b, 'a.gone')).toEqual(range(0, 12)))
   }))
 
-test('ACLs follow without the right to write', () =>
+test('replicates ACLs except write permissions', () =>
   twoClusters(
     async ({ a, b, start, eventually }) => {
       const rule = (
@@ -287,7 +287,7 @@ test('ACLs follow without the right to write', () =>
     },
   ))
 
-test('a topic that the target refuses holds up no other, and the status says why none is copied', () =>
+test('a topic that the target rejects blocks no other topic, and the status explains why none is copied', () =>
   twoClusters(async ({ a, b, start, eventually }) => {
     for (const name of ['t', 'x'.repeat(249)]) {
       await a.admin.createTopic({ name })
@@ -304,7 +304,7 @@ test('a topic that the target refuses holds up no other, and the status says why
     await eventually(async () => expect(await numbersIn(b, 'a.t')).toEqual([0, 1]))
   }))
 
-test('invalid settings of a connector end the start', () =>
+test('fails to start with invalid connector settings', () =>
   twoClusters(async ({ start }) => {
     await expect(start('one', { topics: '(' })).rejects.toThrow(/^a->b: topics is .*not a valid pattern/)
     await expect(start('one', { 'replication.policy.class': 'com.example.Own' })).rejects.toThrow(

@@ -10,19 +10,19 @@ export interface MirrorMakerOptions extends Pick<WorkerOptions, 'platform' | 'gu
   readonly properties: Properties
   /** Runs only the flows into these clusters. */
   readonly clusters?: readonly string[] | undefined
-  /** Transforms and converters beside the built-in ones. */
+  /** Additional transforms and converters. */
   readonly plugins?: WorkerOptions['plugins'] | undefined
 }
 
 export interface RunningFlow extends Pick<FlowPlan, 'source' | 'target' | 'isEnabled'> {
   readonly worker: RunningWorker
-  /** The connectors that have reported a status. */
+  /** Returns the statuses that the flow's connectors have reported. */
   statuses(): ConnectorStatus[]
 }
 
 export interface RunningMirrorMaker extends AsyncDisposable {
   readonly flows: readonly RunningFlow[]
-  /** Resolves with the cause if a cluster refuses a flow for good. */
+  /** Resolves with the error if a cluster permanently rejects a flow's worker. */
   readonly failed: Promise<unknown>
   /** Stores the offsets of all tasks, and leaves the groups. */
   stop(): Promise<void>
@@ -64,7 +64,7 @@ async function startFlow(
   const { source, target, isEnabled } = plan
   const name = `${source}->${target}`
   const platform = { ...options.platform, logger: options.platform.logger.child({ flow: name }) }
-  // Statuses name a worker without a REST API by its client id, so each node needs its own.
+  // A worker without a REST API is identified in statuses by its client ID, so each node needs a unique one.
   const clientId = `${plan.worker['client.id'] ?? name}-${platform.random.integer(2 ** 32).toString(16)}`
   let worker: RunningWorker | undefined
   try {
@@ -93,8 +93,9 @@ async function startFlow(
 }
 
 /**
- * A node stores its settings when it becomes the leader, so new settings apply once the old leader has restarted.
- * The leader also restarts what has failed, because no REST API lets an operator do so.
+ * Performs a flow leader's duties. A node stores its connector configs when it becomes the leader, so new settings
+ * apply once the old leader has restarted. The leader also restarts failed connectors and tasks, because there is no
+ * REST API for an operator to use.
  */
 async function lead(
   { herder }: RunningWorker,

@@ -7,7 +7,7 @@ const flowsOf = (more: object, targets?: string[]) =>
     ({ source, target, isEnabled }) => `${source}${target} ${isEnabled}`,
   )
 
-test('settings reach the workers and connectors that they reach in Kafka', () => {
+test('routes settings to the same workers and connectors as Kafka does', () => {
   const { flows, ignored } = planMirrorMaker({
     ...file,
     'security.protocol': 'SASL_SSL',
@@ -45,7 +45,7 @@ test('settings reach the workers and connectors that they reach in Kafka', () =>
   expect(JSON.stringify(flows[1])).not.toContain('B:1')
 })
 
-test('a flow that is not enabled writes heartbeats, unless those are off', () => {
+test('a disabled flow writes heartbeats, unless heartbeats are disabled too', () => {
   expect(flowsOf({})).toEqual(['ab true', 'ba false'])
   expect(flowsOf({}, ['a'])).toEqual(['ba false'])
   expect(flowsOf({ 'emit.heartbeats.enabled': 'false' })).toEqual(['ab true'])
@@ -59,6 +59,6 @@ test.each([
   [{ 'a->b.enabled': 'yes' }, 'enabled of a->b is "yes"'],
   [{ 'b.bootstrap.servers': '' }, 'b.bootstrap.servers has to be set'],
   [{ 'a->b.enabled': 'false', 'emit.heartbeats.enabled': 'false' }, 'no flow would run'],
-])('%o is refused', (more, message) => {
+])('rejects %o', (more, message) => {
   expect(() => flowsOf(more)).toThrow(message)
 })

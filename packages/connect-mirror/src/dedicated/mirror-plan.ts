@@ -4,20 +4,22 @@ import { definedEntries, listOf, settingsOf, withPrefix } from '@ottla/connect/p
 import { mirrorConnectors } from '../connectors.ts'
 import { mirrorHeartbeatConnector } from '../heartbeat-connector.ts'
 
-/** One direction between two clusters. It runs as a Connect cluster of its own, on the target's brokers. */
+/**
+ * Replication in one direction between two clusters. Each flow runs as its own Connect cluster on the target's brokers.
+ */
 export interface FlowPlan {
   readonly source: string
   readonly target: string
   /** False for a flow that only writes heartbeats. */
   readonly isEnabled: boolean
   readonly worker: Properties
-  /** Each has its `name`. */
+  /** The connector configs, each including its `name`. */
   readonly connectors: readonly Properties[]
 }
 
 export interface MirrorPlan {
   readonly flows: readonly FlowPlan[]
-  /** The settings of the file that have no effect. */
+  /** The names of settings in the file that have no effect. */
   readonly ignored: readonly string[]
 }
 
@@ -27,10 +29,16 @@ const OF_ALL_CLUSTERS = /^(bootstrap\.servers$|security\.protocol$|ssl\.|sasl\.)
 const OF_ALL_WORKERS =
   /^((offset|config|status)\.storage\.|(key|value|header)\.converter|task\.|worker\.|config\.providers|plugin\.path$)/
 const NESTED_IN_CONNECTORS = /^(transforms|predicates|topic\.creation)\./
-/** Nodes need no REST API here: each writes its task configs itself. */
+/**
+ * Settings that are accepted without a warning. Nodes need no internal REST API, because each writes its own task
+ * configs.
+ */
 const ACCEPTED = ['clusters', 'dedicated.mode.enable.internal.rest']
 
-/** Turns the settings of an `mm2.properties` into those of workers and connectors. `targets` keeps the flows into these clusters. */
+/**
+ * Converts the settings of an `mm2.properties` to worker and connector configs. `targets` limits the plan to flows into
+ * these clusters.
+ */
 export function planMirrorMaker(properties: Properties, targets: readonly string[] = []): MirrorPlan {
   const aliases = [...new Set(listOf(properties.clusters))]
   checkAliases(properties, aliases, targets)
@@ -72,7 +80,8 @@ function planFlow(properties: Properties, source: string, target: string): FlowP
   const isEnabled = flagOf(own, 'enabled', `${source}->${target}`) ?? false
   if (!isEnabled && flagOf(own, 'emit.heartbeats.enabled', `${source}->${target}`) === false) return undefined
   const connectorOf = (plugin: SourcePlugin): Properties => ({
-    // The config topic is in the target, so it gets the logins of the source only where they are needed.
+    // The config topic is in the target cluster, so include the source's credentials only for connectors that need
+    // them.
     ...(isEnabled && plugin !== mirrorHeartbeatConnector && ofSide('source', clusterSettings(properties, source))),
     ...ofSide('target', clusterSettings(properties, target)),
     ...own,
@@ -117,13 +126,19 @@ function clusterSettings(properties: Properties, alias: string): Properties {
   return settings
 }
 
-/** `consumer.x` of a cluster becomes `source.consumer.x` of a connector, and any other `x` becomes `source.cluster.x`. */
+/**
+ * Prefixes a cluster's settings for a connector: `consumer.x` becomes `source.consumer.x`, and any other `x` becomes
+ * `source.cluster.x`.
+ */
 function ofSide(side: string, cluster: Properties): Properties {
   const nameOf = (name: string) => (ROLES.includes(name.split('.')[0]!) ? `${side}.${name}` : `${side}.cluster.${name}`)
   return Object.fromEntries(definedEntries(cluster).map(([name, value]) => [nameOf(name), value]))
 }
 
-/** The worker's own `group.id` and its like must not reach the consumers of its connectors. */
+/**
+ * Whether a setting is a connection setting. Worker settings such as `group.id` must not reach the connectors'
+ * consumers.
+ */
 function isClientSetting(name: string): boolean {
   return name !== 'client.id' && name in settingsByOwner([[name, '']]).client
 }

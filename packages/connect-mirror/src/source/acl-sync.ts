@@ -4,7 +4,10 @@ import type { Flow } from '../flow.ts'
 import type { SourceConfig } from '../settings.ts'
 import { replicatedTopics } from './replicated-topics.ts'
 
-/** Adds the literal ACLs of source topics to their copies. As in Kafka, it removes none and never allows writing to a copy. */
+/**
+ * Copies the literal ACLs of source topics to their remote topics. As in Kafka, it never removes ACLs and never grants
+ * write access.
+ */
 export async function syncAcls(flow: Flow<SourceConfig>): Promise<void> {
   const { policy, logger } = flow
   const isReplicated = replicatedTopics(flow)
@@ -29,7 +32,7 @@ export async function syncAcls(flow: Flow<SourceConfig>): Promise<void> {
   }
 }
 
-/** `undefined` for a cluster without an authorizer. */
+/** Lists literal topic ACLs. Returns undefined if the cluster has no authorizer. */
 async function topicAcls({ admin }: Client): Promise<Acl[] | undefined> {
   try {
     return await admin.acls.list({ resourceType: 'topic', patternType: 'literal' })

@@ -4,10 +4,10 @@ import { nameFilter } from '../name-filter.ts'
 import type { SourceConfig } from '../settings.ts'
 import { partitionCounts, replicatedTopics } from './replicated-topics.ts'
 
-/** Values by the name of the config. Null leaves it to the target's default. */
+/** Topic config values by name. Null means that the target's default applies. */
 type TopicConfigs = ReadonlyMap<string, string | null>
 
-/** The configs that the copies of these topics should have, by source topic. */
+/** Returns the configs that the remote topics should have, keyed by source topic. */
 export async function wantedConfigs(flow: Flow<SourceConfig>, topics: readonly string[]) {
   const { config } = flow
   const isCopied = nameFilter(['.*'], config['config.properties.blacklist'] ?? config['config.properties.exclude'])
@@ -30,7 +30,7 @@ export async function wantedConfigs(flow: Flow<SourceConfig>, topics: readonly s
   return { found, errors }
 }
 
-/** Changes the configs of the copies that differ from their sources. */
+/** Updates remote topics whose configs differ from their source topics. */
 export async function syncConfigs(flow: Flow<SourceConfig>): Promise<void> {
   const { policy, logger } = flow
   const { configs } = flow.client('target').admin
@@ -55,7 +55,10 @@ export async function syncConfigs(flow: Flow<SourceConfig>): Promise<void> {
   }
 }
 
-/** Only the configs that the target knows are compared, because the clusters may run different releases. */
+/**
+ * Computes config changes. Only configs that the target knows are compared, because the clusters may run different
+ * releases.
+ */
 function changesOf(wanted: TopicConfigs, present: readonly ConfigSetting[]): ConfigChange[] {
   return present.flatMap(({ name, value: presentValue, source }): ConfigChange[] => {
     const value = wanted.get(name)

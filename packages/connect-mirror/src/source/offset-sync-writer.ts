@@ -3,14 +3,16 @@ import { type Flow, offsetSyncsPlace } from '../flow.ts'
 import { encodeOffsetSync, type OffsetSync } from '../records.ts'
 import type { SourceConfig } from '../settings.ts'
 
-/** Where the last record of a partition was copied to, and the downstream offset of its last sync. */
+/** The source and target offsets of a partition's last copied record, and the target offset of its last offset sync. */
 export interface CopyProgress extends TopicPartition {
   upstreamOffset: number
   downstreamOffset: number
   syncedOffset: number | undefined
 }
 
-/** While this many syncs wait for their cluster, further ones are left out. That only makes translated offsets coarser. */
+/**
+ * The maximum number of queued offset syncs. Further syncs are dropped, which only makes offset translation coarser.
+ */
 const QUEUE_MAX = 10_000
 const CLOSE_MS = 2_000
 
@@ -33,14 +35,17 @@ export class OffsetSyncWriter {
 
   copied(progress: CopyProgress, upstreamOffset: number, downstreamOffset: number): void {
     const { syncedOffset } = progress
-    // Either topic was truncated or created again, so earlier syncs no longer hold.
+    // One of the topics was truncated or recreated, so earlier syncs are no longer valid.
     const hasRewound = upstreamOffset <= progress.upstreamOffset || downstreamOffset <= progress.downstreamOffset
     progress.upstreamOffset = upstreamOffset
     progress.downstreamOffset = downstreamOffset
     if (hasRewound || syncedOffset === undefined || downstreamOffset - syncedOffset > this.#lagMax) this.#add(progress)
   }
 
-  /** A group that has read a whole partition then gets an exact translation. */
+  /**
+   * Emits a sync for the last copied record of each partition, so that a group that has read to the end is translated
+   * exactly.
+   */
   syncLatest(partitions: Iterable<CopyProgress>): void {
     for (const progress of partitions) {
       if (progress.downstreamOffset >= 0 && progress.downstreamOffset !== progress.syncedOffset) this.#add(progress)
@@ -64,7 +69,7 @@ export class OffsetSyncWriter {
   }
 
   async #drain(): Promise<void> {
-    // The syncs of one acknowledged batch go in one request.
+    // Yield once, so that the syncs for one acknowledged batch are sent in one request.
     await Promise.resolve()
     while (this.#queue.length > 0) await this.#send(this.#queue.splice(0))
     this.#sending = undefined

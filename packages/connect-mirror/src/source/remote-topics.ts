@@ -5,12 +5,13 @@ import type { SourceConfig } from '../settings.ts'
 import { wantedConfigs } from './config-sync.ts'
 import { partitionCounts, replicatedTopics } from './replicated-topics.ts'
 
-/** Requests stay far below the 10,000 records that a controller writes for one. */
+/** Keeps each request far below the controller's limit of 10,000 metadata records per request. */
 const TOPICS_PER_REQUEST = 20
 
 /**
- * Creates the topics and partitions that the target lacks, and returns the source partitions that have a copy now.
- * A topic that the target refuses is left out, because one record for it would block the other topics of its task.
+ * Creates the topics and partitions that the target lacks, and returns the source partitions that now have a remote
+ * partition. A topic that the target rejects is omitted, because its records would block the other topics of the same
+ * task.
  */
 export async function prepareRemoteTopics(flow: Flow<SourceConfig>, retrySoon: () => void): Promise<TopicPartition[]> {
   const [all, remote] = await Promise.all([partitionCounts(flow, 'source'), partitionCounts(flow, 'target')])
@@ -33,9 +34,9 @@ export async function prepareRemoteTopics(flow: Flow<SourceConfig>, retrySoon: (
 class RemoteTopics {
   readonly problems: string[] = []
   readonly #flow: Flow<SourceConfig>
-  /** Partitions by the name of the source topic. */
+  /** Partition counts, keyed by source topic name. */
   readonly #wanted: ReadonlyMap<string, number>
-  /** Partitions by the name of the copy. */
+  /** Partition counts, keyed by remote topic name. */
   readonly #present: Map<string, number>
 
   constructor(flow: Flow<SourceConfig>, wanted: ReadonlyMap<string, number>, present: Map<string, number>) {

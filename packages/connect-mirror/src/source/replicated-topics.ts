@@ -2,7 +2,7 @@ import type { Flow, Side } from '../flow.ts'
 import { type NameFilter, topicFilter } from '../name-filter.ts'
 import type { SourceConfig } from '../settings.ts'
 
-/** Accepts the source topics that the flow copies. */
+/** Creates a filter for the source topics that the flow replicates. */
 export function replicatedTopics({ config, policy, aliases }: Flow<SourceConfig>): NameFilter {
   const isChosen = topicFilter(config)
   const isWanted = (topic: string) =>
@@ -10,7 +10,7 @@ export function replicatedTopics({ config, policy, aliases }: Flow<SourceConfig>
   return (topic) => isWanted(topic) && !policy.isInternal(topic) && !policy.cameFrom(topic, aliases.target)
 }
 
-/** The topics of a cluster with their numbers of partitions, in the order of their names. */
+/** Returns the partition count of each topic in a cluster, ordered by name. */
 export async function partitionCounts(flow: Flow, side: Side): Promise<Map<string, number>> {
   const client = flow.client(side)
   const topics = await client.retrying(() => client.admin.topics.list())

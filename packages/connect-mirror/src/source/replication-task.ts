@@ -28,14 +28,17 @@ export const ASSIGNED_PARTITIONS = 'task.assigned.partitions'
 interface CopiedPartition extends CopyProgress, PartitionMeasures {
   readonly remoteTopic: string
   readonly sourcePartition: SourcePosition
-  /** The id of the topic that the position belongs to. Kafka's MirrorMaker stores none, and ignores ours. */
+  /**
+   * The ID of the topic to which the stored offset belongs. Kafka's MirrorMaker does not store this field and ignores
+   * it.
+   */
   topicId: string | undefined
 }
 
 const bytesSchema = schemas.bytes({ optional: true })
 const NO_HEADERS: readonly ConnectHeader[] = []
 
-/** Reads partitions of the source. Each record keeps its partition, key, value, headers and timestamp. */
+/** Reads source partitions for replication. Each record keeps its partition, key, value, headers and timestamp. */
 export class ReplicationTask implements SourceTask {
   readonly #flow: Flow<SourceConfig>
   readonly #consumer: Consumer
@@ -88,7 +91,7 @@ export class ReplicationTask implements SourceTask {
   }
 
   commitRecord({ sourcePartition, sourceOffset, timestamp }: SourceRecord, written?: RecordMetadata | null): void {
-    // With acks=0 the target does not tell the offset.
+    // With acks=0 the target does not return an offset.
     if (!written || written.offset < 0) return
     const partition = this.#byPosition.get(sourcePartition)!
     partition.recordCount += 1
@@ -107,7 +110,10 @@ export class ReplicationTask implements SourceTask {
     await this.#flow.close()
   }
 
-  /** A topic that was deleted and created again is copied from its start. The old position would skip its first records. */
+  /**
+   * Polls the source. A topic that was deleted and recreated is copied from the start, because the old position would
+   * skip its first records.
+   */
   async #read(): Promise<readonly ConsumedRecord[]> {
     const { config, logger } = this.#flow
     const consumed = await this.#consumer.poll({ timeoutMs: config['consumer.poll.timeout.ms'] })
@@ -118,7 +124,7 @@ export class ReplicationTask implements SourceTask {
     for (const one of this.#byName.values()) {
       const id = metadata.topic(one.topic)?.id
       if (id === undefined) continue
-      // No request is needed for offset 0. If it is gone already, `auto.offset.reset` decides.
+      // Seeking to offset 0 needs no request. If that offset has been deleted, `auto.offset.reset` applies.
       if (id !== (one.topicId ?? id)) {
         await this.#consumer.seek(one, 0)
         recreated.add(one.topic)
@@ -136,7 +142,7 @@ export class ReplicationTask implements SourceTask {
       topic,
       partition,
       remoteTopic,
-      // The fields stand in the order in which Java writes them, because Java finds an offset by the bytes of its key.
+      // Keep Java's field order, because Java looks up an offset by the bytes of its key.
       sourcePartition: { cluster: aliases.source, partition, topic },
       topicId: undefined,
       upstreamOffset: -1,

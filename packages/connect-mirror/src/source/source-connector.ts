@@ -1,6 +1,6 @@
 import type { SourcePlugin } from '@ottla/connect'
 import { clientSettings, offsetSyncsPlace } from '../flow.ts'
-import { dealOut, mirrorConnector } from '../mirror-connector.ts'
+import { distribute, mirrorConnector } from '../mirror-connector.ts'
 import { intervalMsOf, sourceConfig } from '../settings.ts'
 import { syncAcls } from './acl-sync.ts'
 import { syncConfigs } from './config-sync.ts'
@@ -14,12 +14,12 @@ const connector = mirrorConnector(sourceConfig, {
   async plan(flow, tasksMax, retrySoon) {
     const { side, topic } = offsetSyncsPlace(flow)
     if (flow.config['emit.offset-syncs.enabled'])
-      await flow.ensureOwnTopic(side, topic, 'offset-syncs.topic.replication.factor')
+      await flow.ensureInternalTopic(side, topic, 'offset-syncs.topic.replication.factor')
     const partitions = await prepareRemoteTopics(flow, retrySoon)
     const names = partitions.map(({ topic, partition }) => `${topic}-${partition}`)
-    return dealOut(names, tasksMax).map((list) => ({ [ASSIGNED_PARTITIONS]: list }))
+    return distribute(names, tasksMax).map((list) => ({ [ASSIGNED_PARTITIONS]: list }))
   },
-  chores: (flow, replan) => [
+  periodicJobs: (flow, replan) => [
     { name: 'topic refresh', intervalMs: intervalMsOf(flow.config, 'refresh.topics'), isDelayed: true, run: replan },
     { name: 'config sync', intervalMs: intervalMsOf(flow.config, 'sync.topic.configs'), run: () => syncConfigs(flow) },
     { name: 'ACL sync', intervalMs: intervalMsOf(flow.config, 'sync.topic.acls'), run: () => syncAcls(flow) },
@@ -30,7 +30,7 @@ const connector = mirrorConnector(sourceConfig, {
 /** Copies topics with their records, partitions, configs and ACLs. */
 export const mirrorSourceConnector: SourcePlugin = {
   ...connector,
-  // Otherwise the records of aborted transactions would be copied.
+  // Exactly-once needs read_committed, or records of aborted transactions would be copied.
   supportsExactlyOnce: (properties) =>
     clientSettings(properties, 'source', 'consumer').consumer['isolation.level'] === 'read_committed',
 }

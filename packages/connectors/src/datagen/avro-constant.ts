@@ -2,7 +2,7 @@ import { ConfigError } from '@ottla/connect'
 import type { AvroOutput } from '@ottla/connect/formats'
 import { type AvroType, type Json, JsonNumber } from '@ottla/serdes/formats'
 
-/** Writes a value that a schema spells out in JSON, such as one of its `options`. */
+/** Encodes a JSON literal from a schema, such as one of its `options`, as Avro. */
 export function writeConstant(type: AvroType, json: Json, output: AvroOutput): void {
   if (!fits(type, json)) throw new ConfigError(`an option is not a valid ${type.kind}`)
   switch (type.kind) {

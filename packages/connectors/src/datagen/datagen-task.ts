@@ -14,7 +14,10 @@ import { generatorOf, newDraw } from './generator.ts'
 import { quickstarts } from './quickstarts.ts'
 import type { DatagenSettings } from './settings.ts'
 
-/** Records that are due within this time leave together, so that a short `max.interval` is not held up by timers. */
+/**
+ * Records due within this time are returned in one batch, so that timer resolution does not limit a short
+ * `max.interval`.
+ */
 const BATCH_MS = 20
 const BATCH_MAX = 500
 const SCHEMA_BYTES_MAX = 16 * 1024 * 1024
@@ -39,7 +42,10 @@ export async function startDatagen(settings: DatagenSettings, context: SourceCon
   }
 }
 
-/** A record depends on the seed and its number alone, so a task that restarts goes on with the same sequence. */
+/**
+ * Creates the record generator. A record depends only on the seed and its index, so a restarted task continues the same
+ * sequence.
+ */
 export async function recordMaker(
   settings: DatagenSettings,
   seed: string,
@@ -68,7 +74,7 @@ async function readSchema(path: string): Promise<string> {
   const stats = await stat(path)
   if (!stats.isFile() || stats.size > SCHEMA_BYTES_MAX) throw new ConfigError(`${path} is not a file of up to 16 MiB`)
   const { text } = decodeText(await readFile(path))
-  // The parser's errors quote the text, and a caller of the REST API may name any file.
+  // Check the content before parsing, because parser errors quote it and a REST client may name any file.
   if (!/"type"\s*:\s*"record"/.test(text)) throw new ConfigError(`${path} does not hold the Avro schema of a record`)
   return text
 }

@@ -1,4 +1,6 @@
-/** Random data in Avro's binary form, by the `arg.properties` of Confluent's Avro Random Generator. */
+/**
+ * Generates random data in Avro's binary format, following the `arg.properties` of Confluent's Avro Random Generator.
+ */
 import { ConfigError } from '@ottla/connect'
 import { AvroOutput } from '@ottla/connect/formats'
 import type { Random } from '@ottla/platform'
@@ -7,12 +9,12 @@ import RandExp from 'randexp'
 import { messageOf } from '../settings/setting.ts'
 import { writeConstant } from './avro-constant.ts'
 
-/** The state of one record while it is made. */
+/** The state used while generating one record. */
 export interface Draw {
   readonly random: Random
-  /** The number of the record. */
+  /** The record's index in the sequence. */
   readonly index: number
-  /** How many characters and items it may still get. */
+  /** The remaining number of characters and items that the record may contain. */
   budget: number
 }
 
@@ -142,7 +144,7 @@ function decimalGenerator(type: Exclude<AvroType, { kind: 'union' }>, given: Arg
   }
 }
 
-/** The end of the values of a type without a `range`. Dates stay before 2030. */
+/** Returns the upper bound for values of a type that has no `range`. Dates stay before 2030. */
 function limitOf(kind: string, logicalType: Json | undefined): number {
   const limits: Record<string, number> = { date: 21_900, 'time-millis': 86_400_000, 'timestamp-millis': 1.89e12 }
   return limits[String(logicalType)] ?? (kind === 'int' ? 2 ** 31 - 1 : kind === 'long' ? Number.MAX_SAFE_INTEGER : 1)
@@ -213,7 +215,7 @@ function regexMaker(pattern: string, given: Arguments): (draw: Draw) => string {
   strings.max = 10
   return (draw) => {
     strings.randInt = (from, to) => {
-      // A count of repeats comes from here too, so this also bounds `(a{9999}){9999}`.
+      // RandExp also draws repeat counts from this function, so the budget bounds patterns such as `(a{9999}){9999}`.
       const drawn = from + draw.random.integer(to - from + 1)
       spend(draw, from > 0 ? drawn : Math.max(1, drawn >> 8))
       return drawn

@@ -19,7 +19,7 @@ const schemaOf = (fields: Record<string, unknown>) => ({
 const typed = (type: string, properties: object, more = {}) => ({ type, 'arg.properties': properties, ...more })
 
 test.each(Object.keys(quickstarts))(
-  'the quickstart %s gives records with a key that a converter accepts',
+  'the quickstart %s generates keyed records that a converter accepts',
   async (quickstart) => {
     const json = converters.get('org.apache.kafka.connect.json.JsonConverter')!.create({})
     const records = await generate({ quickstart })
@@ -62,7 +62,7 @@ test('follows arg.properties', async () => {
   expect(column('price').join(' ')).toMatch(/^(1\.\d\d ?)+$/)
 })
 
-test('goes on with the same sequence after a restart', async () => {
+test('continues the same sequence after a restart', async () => {
   const all = await generate({ quickstart: 'orders' })
   expect(await generate({ quickstart: 'ORDERS' }, all[29]!.sourceOffset)).toEqual(all.slice(30))
   expect(await generate({ quickstart: 'orders', 'random.seed': '8' })).not.toEqual(all)
@@ -77,6 +77,6 @@ test.each<[Properties, string]>([
   [schemaOf({ a: typed('string', { length: 1e9 }) }), 'a record would have more than'],
   [schemaOf({ a: typed('string', { regex: '(a{99999}){99999}' }) }), 'a record would have more than'],
   [schemaOf({ next: ['null', 'Row'] }), 'schema.string is not valid'],
-])('refuses %j', async (settings, message) => {
+])('rejects %j', async (settings, message) => {
   await expect(generate(settings)).rejects.toThrow(message)
 })

@@ -2,7 +2,7 @@ import { checkedSource } from '../settings/checked.ts'
 import { messageOf } from '../settings/setting.ts'
 import { datagenSettings } from './settings.ts'
 
-/** Makes up records from an Avro schema. */
+/** A source connector that generates random records from an Avro schema. */
 export const datagenSource = checkedSource({
   name: 'io.confluent.kafka.connect.datagen.DatagenConnector',
   settings: datagenSettings,

@@ -1,4 +1,4 @@
-/** The schemas that tutorials name by `quickstart`, with the fields and the keys that their queries expect. */
+/** The built-in `quickstart` schemas, with the fields and keys that tutorials' queries expect. */
 
 const typed = (type: string, properties: object) => ({ type, 'arg.properties': properties })
 const range = (type: string, min: number, max: number) => typed(type, { range: { min, max } })

@@ -11,12 +11,14 @@ import type { ElasticsearchSettings } from './settings.ts'
 
 const ID_BYTES_MAX = 512
 
-/** An index name has no capitals, and does not begin with a dash or an underscore. */
+/**
+ * Derives an index name from a topic. Index names must be lower case and must not begin with a dash or an underscore.
+ */
 export function indexOf(topic: string): string {
   return topic.toLowerCase().replace(/^[-_]/, '')
 }
 
-/** The lines of a bulk request for a record; undefined for a tombstone that is ignored. */
+/** Returns a record's lines for a bulk request, or undefined for an ignored tombstone. */
 export function bulkLines(record: SinkRecord, settings: ElasticsearchSettings): string | undefined {
   const { value, originalTopic, originalPartition, originalOffset } = record
   const onNull = settings['behavior.on.null.values']
@@ -26,7 +28,8 @@ export function bulkLines(record: SinkRecord, settings: ElasticsearchSettings): 
   const id = ignoresKey ? `${originalTopic}+${originalPartition}+${originalOffset}` : idOf(record.key)
   const target = `"_index":${JSON.stringify(indexOf(record.topic))},"_id":${JSON.stringify(id)}`
   const isUpsert = settings['write.method'] === 'UPSERT'
-  // With a version, a repeated record cannot replace a newer one. An update cannot have one, and raises it by itself.
+  // An external version keeps a redelivered record from replacing a newer document. Updates cannot have one, and
+  // increment the version themselves.
   const version = ignoresKey || isUpsert ? '' : `,"version_type":"external","version":${versionOf(record, settings)}`
   if (value === null) return `{"delete":{${target}${version}}}\n`
   if (!isPlainObject(value))
@@ -51,11 +54,14 @@ function versionOf({ headers, originalOffset }: SinkRecord, settings: Elasticsea
   throw new DataError(`the header ${name} does not hold a valid version`)
 }
 
-/** Unlike JsonConverter's: a day is in milliseconds, as the server reads it, and a decimal is a number. */
+/**
+ * Serializes a document. Unlike in JsonConverter, a date is in milliseconds, as the server expects, and a decimal is a
+ * number.
+ */
 function jsonOf(value: ConnectValue): string {
   if (typeof value === 'bigint' || value instanceof Decimal) return String(value)
   if (value instanceof Date) return String(millisecondsOf(value))
-  // The server maps a field by its first value, and 1 would make it an integer.
+  // Write 1.0 rather than 1, because the server infers a field's type from its first value.
   if (
     value instanceof Number &&
     Number.isSafeInteger(Number(value)) &&
@@ -82,7 +88,7 @@ const fieldTypes = {
   bytes: 'binary',
 }
 
-/** The mapping of a schema; undefined where the server has to infer it. */
+/** Returns the index mapping for a schema, or undefined if the server must infer it. */
 export function mappingOf(schema: ConnectSchema | null | undefined): object | undefined {
   if (!schema || schema.type === 'map') return undefined
   const logical = logicalTypeOf(schema)

@@ -1,7 +1,7 @@
 import { ConnectError, DataError, type SinkContext, type SinkRecord, type SinkTask } from '@ottla/connect'
 import { recordError, reportBadRecord } from '../records/bad-record.ts'
 import { bulkLines, indexOf, mappingOf } from './document.ts'
-import { type BulkItem, mayPass, SearchClient } from './search-client.ts'
+import { type BulkItem, isRetriable, SearchClient } from './search-client.ts'
 import type { ElasticsearchSettings } from './settings.ts'
 
 interface Action {
@@ -13,7 +13,7 @@ export async function startElasticsearchSink(settings: ElasticsearchSettings, co
   return new ElasticsearchTask(settings, context, await SearchClient.open(settings, context))
 }
 
-/** When `put` returns, the server has accepted its records. */
+/** Writes synchronously: when `put` returns, the server has accepted all of its records. */
 class ElasticsearchTask implements SinkTask {
   readonly #settings: ElasticsearchSettings
   readonly #context: SinkContext
@@ -58,13 +58,16 @@ class ElasticsearchTask implements SinkTask {
     this.#knownTopics.add(topic)
   }
 
-  /** A retry repeats all actions from the first that the server had no room for, so that updates keep their order. */
+  /**
+   * Sends a bulk request. A retry repeats all actions from the first retriable failure onwards, so that updates stay in
+   * order.
+   */
   async #write(actions: readonly Action[]): Promise<void> {
     let rest = actions
     for (let attempt = 0; rest.length > 0; attempt += 1) {
       const items = await this.#client.bulk(rest.map(({ lines }) => lines))
       const isUpsert = this.#settings['write.method'] === 'UPSERT'
-      const retryAt = items.findIndex(({ status }) => mayPass(status) || (isUpsert && status === 409))
+      const retryAt = items.findIndex(({ status }) => isRetriable(status) || (isUpsert && status === 409))
       for (const [index, item] of (retryAt < 0 ? items : items.slice(0, retryAt)).entries())
         if (isRefused(item, rest[index]!.record)) await this.#refused(rest[index]!.record, item)
       if (retryAt < 0) return
@@ -81,7 +84,7 @@ class ElasticsearchTask implements SinkTask {
 
   async #refused(record: SinkRecord, item: BulkItem): Promise<void> {
     const error = new DataError(reasonOf(item))
-    // A closed or blocked index refuses every document.
+    // A closed or blocked index rejects every document, so fail the task instead of skipping them all.
     if (item.status !== 400 || /index_closed|invalid_index_name/.test(item.error!.type))
       throw new ConnectError(recordError(record, error).message)
     const behavior = this.#settings['behavior.on.malformed.documents']
@@ -89,7 +92,7 @@ class ElasticsearchTask implements SinkTask {
     else await this.#skip(record, error, behavior === 'WARN' ? 'warn' : 'debug')
   }
 
-  /** A dead letter queue gets a skipped record too, if the worker tolerates errors. */
+  /** Logs a skipped record, and also sends it to the dead letter queue if the worker tolerates errors. */
   async #skip(record: SinkRecord, error: DataError, level: 'warn' | 'debug'): Promise<void> {
     const { logger, properties } = this.#context
     logger[level]({ error: recordError(record, error) }, 'skipped a record')
@@ -98,7 +101,10 @@ class ElasticsearchTask implements SinkTask {
   }
 }
 
-/** A version conflict says that the document is newer than a repeated record. A missing index has nothing to delete. */
+/**
+ * Whether a bulk item failed. A version conflict only means that the record is a duplicate, and a delete in a missing
+ * index has nothing to do.
+ */
 function isRefused({ status, error }: BulkItem, record: SinkRecord): boolean {
   return error !== undefined && status !== 409 && !(status === 404 && record.value === null)
 }

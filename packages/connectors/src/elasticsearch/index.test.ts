@@ -24,8 +24,8 @@ async function start(
 
 const documents = (...ids: string[]) => ids.map((key, offset) => sinkRecord(offset, { key, value: { offset } }))
 
-describe('with scripted answers', () => {
-  /** Answers each bulk request with the next list of statuses. */
+describe('with scripted responses', () => {
+  /** Starts a server that responds to each bulk request with the next list of statuses. */
   async function scripted(...answers: (number | number[])[]) {
     const bulks: string[] = []
     const endpoint = await httpEndpoint(({ method, body }) => {
@@ -45,7 +45,7 @@ describe('with scripted answers', () => {
     }
   }
 
-  test('versions a document by its offset, and takes a conflict for a repeat', async () => {
+  test('versions a document by its offset, and treats a conflict as a duplicate', async () => {
     const { url, bulks } = await scripted([409, 404])
     const task = await start(url, { 'behavior.on.null.values': 'delete' })
     const value = { day: new Date(86_400_000), total: Decimal.parse('1.50'), rate: float64(1) }
@@ -58,7 +58,7 @@ describe('with scripted answers', () => {
     ])
   })
 
-  test('retries from the first action that the server had no room for, and reports a malformed one once', async () => {
+  test('retries from the first throttled action, and reports a malformed one once', async () => {
     const { url, ids } = await scripted(503, [400, 429, 201], [201, 201], [201])
     const errors: string[] = []
     const task = await start(
@@ -71,7 +71,7 @@ describe('with scripted answers', () => {
     expect(errors).toEqual(['orders-0 at offset 0: the server answered 400 some_exception: why'])
   })
 
-  test('goes on to the next node', async () => {
+  test('fails over to the next node', async () => {
     const [down, up] = [await scripted(503), await scripted([201])]
     await (await start(`${down.url},${up.url}/`)).put(documents('a'))
     expect([down.ids(), up.ids()]).toEqual([['a'], ['a']])
@@ -82,7 +82,7 @@ describe('with scripted answers', () => {
     [[401], '401 Unauthorized'],
     [[[403]], 'offset 0: the server answered 403'],
     [[200], 'did not answer as Elasticsearch does'],
-  ])('fails at %j, even where malformed documents are ignored', async (answers, message) => {
+  ])('fails on %j, even if malformed documents are ignored', async (answers, message) => {
     const task = await start((await scripted(...answers)).url, {
       'max.retries': '1',
       'behavior.on.malformed.documents': 'ignore',

@@ -25,7 +25,7 @@ async function start(settings: ElasticsearchSettings, context: SinkContext) {
   return (await import('./elasticsearch-task.ts')).startElasticsearchSink(settings, context)
 }
 
-/** Writes each record as a document into the index of its topic. */
+/** A sink connector that writes each record as a document to the Elasticsearch index for its topic. */
 export const elasticsearchSink = checkedSink({
   name: 'io.confluent.connect.elasticsearch.ElasticsearchSinkConnector',
   settings: elasticsearchSettings,
@@ -34,7 +34,7 @@ export const elasticsearchSink = checkedSink({
   start,
 })
 
-/** The same under the name and with the defaults of Aiven's connector. */
+/** The Elasticsearch sink under the class name and with the defaults of Aiven's OpenSearch connector. */
 export const openSearchSink = checkedSink({
   name: 'io.aiven.kafka.connect.opensearch.OpensearchSinkConnector',
   aliases: ['io.aiven.kafka.connect.opensearch.OpenSearchSinkConnector'],

@@ -12,11 +12,14 @@ export interface BulkItem {
 
 const BACKOFF_MAX_MS = 60_000
 
-export function mayPass(status: number): boolean {
+export function isRetriable(status: number): boolean {
   return status === 429 || status >= 500
 }
 
-/** The requests that Elasticsearch and OpenSearch have in common. Their own clients each refuse the other server. */
+/**
+ * A client for the requests that Elasticsearch and OpenSearch have in common. Each product's official client rejects
+ * the other server.
+ */
 export class SearchClient {
   readonly #client: RetryingClient
   readonly #settings: ElasticsearchSettings
@@ -28,7 +31,7 @@ export class SearchClient {
       requestTimeoutMs: settings['read.timeout.ms'],
       tlsPrefix: 'elastic.https.',
       retriesMax: settings['max.retries'],
-      isRetried: mayPass,
+      isRetried: isRetriable,
       pauseMs: (attempt) =>
         backoffAfter(attempt + 1, { backoffMs: settings['retry.backoff.ms'], backoffMaxMs: BACKOFF_MAX_MS }),
       exhaustedText: (reason) => `${reason} (after ${settings['max.retries']} of max.retries)`,
@@ -42,7 +45,7 @@ export class SearchClient {
     this.#node = firstNode
   }
 
-  /** An index, an alias or a data stream that exists stays as it is. */
+  /** Creates an index, unless an index, alias or data stream of that name exists. */
   async ensureIndex(index: string, mappings: object | undefined): Promise<void> {
     const path = encodeURIComponent(index)
     const found = await this.#send('HEAD', path, undefined, ({ status }) => status === 404)
@@ -51,7 +54,7 @@ export class SearchClient {
     await this.#send('PUT', path, JSON.stringify({ mappings }), isCreatedMeanwhile)
   }
 
-  /** One item for each action, in their order. */
+  /** Sends a bulk request and returns one result per action, in order. */
   async bulk(actions: readonly string[]): Promise<BulkItem[]> {
     const response = await this.#send('POST', '_bulk?filter_path=items.*.status,items.*.error', actions.join(''))
     const items = itemsOf(response)
@@ -59,7 +62,7 @@ export class SearchClient {
     throw new ConnectError(`connection.url did not answer as Elasticsearch does: ${responseText(response)}`)
   }
 
-  /** Waits before a retry, or throws when none is left. */
+  /** Waits before a retry, or throws if no retries are left. */
   backOff(attempt: number, reason: string): Promise<void> {
     return this.#client.backOff(attempt, reason)
   }
@@ -95,7 +98,7 @@ function itemsOf({ body }: HttpResponse): BulkItem[] | undefined {
   try {
     return (JSON.parse(body.toString()) as { items: object[] }).items.map((item) => Object.values(item)[0] as BulkItem)
   } catch {
-    // The caller shows the response.
+    // The caller reports the unparsable response.
     return undefined
   }
 }

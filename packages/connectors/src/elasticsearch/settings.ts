@@ -11,15 +11,15 @@ export const elasticsearchSettings = {
   'connection.url': z
     .array(parsable('', httpUrl, 'A node.'))
     .min(1)
-    .describe('The nodes. A retry goes to the next one.'),
+    .describe('The URLs of the nodes. A retry goes to the next node.'),
   'connection.username': text('', 'The user.'),
   'connection.password': secret('The password.'),
   'connection.compression': flag(false, 'Whether requests are compressed with gzip.'),
   'connection.timeout.ms': duration(1000, 1, 'The longest wait for a connection.'),
   'read.timeout.ms': duration(3000, 1, 'The longest wait for a response.'),
-  'max.retries': integer(5, 0, 'How often a request is retried before the task fails.'),
+  'max.retries': integer(5, 0, 'The number of times to retry a request before the task fails.'),
   'retry.backoff.ms': duration(100, 0, 'The wait before the first retry. It doubles each time.'),
-  'batch.size': integer(2000, 1, 'The most records in a bulk request.'),
+  'batch.size': integer(2000, 1, 'The maximum number of records in a bulk request.'),
   'bulk.size.bytes': integer(5 * 1024 * 1024, -1, 'The size at which a bulk request is sent; -1 is unlimited.'),
   'max.in.flight.requests': integer(5, 1, synchronous),
   'max.buffered.records': integer(20_000, 1, synchronous),
@@ -28,25 +28,28 @@ export const elasticsearchSettings = {
   'flush.synchronously': flag(false, synchronous),
   'max.connection.idle.time.ms': integer(60_000, -1, 'Has no effect: a request on a closed connection is retried.'),
   'type.name': text('', 'Has no effect: indexes have no types since Elasticsearch 7.'),
-  'key.ignore': flag(false, 'Whether the id of a document is topic+partition+offset, and not the key.'),
+  'key.ignore': flag(false, 'Whether to use topic+partition+offset as the document ID instead of the key.'),
   'topic.key.ignore': list([], 'The topics for which key.ignore is true.'),
-  'schema.ignore': flag(false, 'Whether the server infers the mapping of a new index, and not the connector.'),
+  'schema.ignore': flag(false, 'Whether the server, instead of the connector, infers the mapping of a new index.'),
   'topic.schema.ignore': list([], 'The topics for which schema.ignore is true.'),
   'compact.map.entries': only('true'),
   'write.method': writeMethod,
-  'external.version.header': text('', 'A header that holds the version of a document. Without it, the offset does.'),
+  'external.version.header': text(
+    '',
+    "A header that holds the document's version. By default the offset is the version.",
+  ),
   'drop.invalid.message': flag(false, 'Whether a record that cannot become a document is skipped.'),
   'behavior.on.null.values': choice(['FAIL', 'IGNORE', 'DELETE'], 'What happens to a tombstone.'),
   'behavior.on.malformed.documents': choice(
     ['FAIL', 'WARN', 'IGNORE'],
-    'What happens to a document that the server refuses.',
+    'How to handle a document that the server rejects.',
   ),
   'data.stream.type': only('NONE'),
   'elastic.security.protocol': choice(['PLAINTEXT', 'SSL'], 'Whether the elastic.https.ssl settings are used.'),
   ...tlsSettings('elastic.https.'),
 }
 
-/** Aiven's connector began as a copy of Confluent's, and differs in these. */
+/** The settings of Aiven's connector, which began as a fork of Confluent's and differs only in these. */
 export const openSearchSettings = {
   ...elasticsearchSettings,
   'index.write.method': writeMethod,

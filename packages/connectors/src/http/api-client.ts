@@ -5,7 +5,7 @@ import { type ApiSettings, statusRanges } from './settings.ts'
 
 const RETRY_AFTER_MAX_MS = 60_000
 
-/** Requests with authentication and retries. */
+/** An HTTP API client with authentication and retries. */
 export class ApiClient {
   readonly #client: RetryingClient
   readonly #settings: ApiSettings
@@ -32,7 +32,7 @@ export class ApiClient {
     this.#settings = settings
   }
 
-  /** Resolves for a status of 2xx. It throws a RetriableError when the task stops. */
+  /** Sends a request and resolves with a 2xx response. Throws a RetriableError if the task stops. */
   send(request: HttpRequest): Promise<HttpResponse> {
     return this.#client.send({ request: () => request, send: (one) => this.#authorized(one) })
   }
@@ -41,7 +41,7 @@ export class ApiClient {
     this.#client.http.close()
   }
 
-  /** A token is used until the API refuses it. */
+  /** Sends a request with credentials. An OAuth token is reused until the API rejects it. */
   async #authorized(request: HttpRequest): Promise<HttpResponse> {
     const hadToken = this.#token !== undefined
     const authorization = await this.#authorization()
@@ -98,12 +98,15 @@ function tokenIn(json: string, property: string): unknown {
   try {
     return JSON.parse(json)[property]
   } catch {
-    // The parser's message would quote the token.
+    // Discard the parser's error, because it would quote the token.
     return undefined
   }
 }
 
-/** Text from data as one part of a URL. A URL resolves a part of dots, even an escaped one. */
+/**
+ * Escapes record data as one URL segment. `.` and `..` are rejected, because URL parsing resolves them even when
+ * escaped.
+ */
 export function urlPart(text: string): string {
   if (text === '.' || text === '..') throw new DataError(`${JSON.stringify(text)} cannot be a part of a URL`)
   return encodeURIComponent(Buffer.from(text).toString())

@@ -6,7 +6,7 @@ import { ConnectError } from '@ottla/connect'
 export interface HttpRequest {
   readonly method: string
   readonly url: URL
-  /** Their names are in lower case. */
+  /** The request headers, with lower-case names. */
   readonly headers?: Readonly<Record<string, string>>
   readonly body?: string | Uint8Array | undefined
 }
@@ -20,7 +20,7 @@ export interface HttpResponse {
 
 export interface HttpClientOptions {
   readonly connectTimeoutMs: number
-  /** From the connection to the end of the response. */
+  /** The time limit from establishing the connection to the end of the response. */
   readonly requestTimeoutMs: number
   readonly tls: ConnectionOptions
   readonly signal: AbortSignal
@@ -29,7 +29,10 @@ export interface HttpClientOptions {
 const RESPONSE_BYTES_MAX = 64 * 1024 * 1024
 const SHOWN_BYTES_MAX = 500
 
-/** Requests over kept connections. It is not `fetch`, which takes no trust store, and it follows no redirect. */
+/**
+ * An HTTP client with keep-alive connections that does not follow redirects. It avoids `fetch`, which cannot be given a
+ * trust store.
+ */
 export class HttpClient {
   readonly #options: HttpClientOptions
   readonly #plain = new http.Agent({ keepAlive: true })
@@ -40,7 +43,7 @@ export class HttpClient {
     this.#secure = new https.Agent({ keepAlive: true, ...options.tls })
   }
 
-  /** Resolves for any status. Of its errors, only a ConnectError is not worth a retry. */
+  /** Sends a request and resolves for any status. Every error except a ConnectError is retriable. */
   send({ method, url, headers, body }: HttpRequest): Promise<HttpResponse> {
     const { connectTimeoutMs, requestTimeoutMs, signal } = this.#options
     const isSecure = url.protocol === 'https:'
@@ -94,7 +97,7 @@ export function isSuccess({ status }: HttpResponse): boolean {
   return status >= 200 && status < 300
 }
 
-/** For a message. It leaves out the query, which often holds a key. */
+/** Describes a request for an error message. The query is omitted, because it often contains an API key. */
 export function requestText({ method, url }: HttpRequest): string {
   return `${method} ${url.origin}${url.pathname}`
 }

@@ -6,10 +6,10 @@ import { RequestError } from './retrying-client.ts'
 import type { HttpSinkSettings } from './settings.ts'
 import { type Entry, SinkRequests } from './sink-requests.ts'
 
-/** A response becomes the value of a report, which has to fit into a record. */
+/** Limits the response body that is copied into a report, which must fit in a Kafka record. */
 const REPORT_BYTES_MAX = 256 * 1024
 
-/** Sends one request at a time. When `put` returns, the API has accepted its records. */
+/** Sends one request at a time. When `put` returns, the API has accepted all of its records. */
 export class HttpSinkTask implements SinkTask {
   readonly #settings: HttpSinkSettings
   readonly #context: SinkContext
@@ -82,7 +82,7 @@ export class HttpSinkTask implements SinkTask {
     const placed = recordError(records[0]!, error)
     if (behavior === 'log') this.#context.logger.error({ error: placed, count: records.length }, 'skipped records')
     if (behavior !== 'fail') return
-    // An API that is down, or refuses the credentials, must not send the whole topic to a dead letter queue.
+    // An outage or rejected credentials must not send the whole topic to the dead letter queue.
     const isAboutData = response !== undefined && [400, 404, 409, 410, 413, 422].includes(response.status)
     if (!isAboutData || !this.#context.canReportErrors) throw new ConnectError(placed.message)
     for (const record of records) await this.#context.reportError(record, recordError(record, error))

@@ -12,7 +12,7 @@ import { ApiClient, urlPart } from './api-client.ts'
 import { type HttpRequest, type HttpResponse, requestText } from './http-client.ts'
 import { fillTemplate, type HttpSourceSettings, parseHeaders } from './settings.ts'
 
-/** `skip` counts the records of a cursor's page that are already in the topic. */
+/** A source offset. `skip` counts the records of the cursor's current page that were already written. */
 type Position = { readonly offset: string; readonly skip?: number }
 
 interface Entity {
@@ -73,19 +73,22 @@ function requestOf(settings: HttpSourceSettings, { name, position }: Entity): Ht
   return { method: settings['http.request.method'], url, headers, body: body || undefined }
 }
 
-/** It moves the entity behind the response. */
+/** Converts a response to records, and advances the entity's position past them. */
 function recordsOf(settings: HttpSourceSettings, entity: Entity, response: ConnectValue): SourceRecordInput[] {
   const { offset, skip = 0 } = entity.position
   const mode = settings['http.offset.mode']
-  const data = pointed(response, settings['http.response.data.json.pointer']) ?? []
+  const data = resolvePointer(response, settings['http.response.data.json.pointer']) ?? []
   const items: readonly ConnectValue[] = Array.isArray(data) ? data : [data]
-  const cursor = mode === 'CURSOR_PAGINATION' ? pointed(response, settings['http.next.page.json.pointer']) : null
+  const cursor = mode === 'CURSOR_PAGINATION' ? resolvePointer(response, settings['http.next.page.json.pointer']) : null
   const next = cursor ? offsetText(cursor, 'http.next.page.json.pointer') : offset
   const positionAfter = (index: number): Position => {
     if (mode === 'SIMPLE_INCREMENTING') return { offset: String(BigInt(offset) + BigInt(index + 1)) }
     if (mode === 'CHAINING')
       return {
-        offset: offsetText(pointed(items[index], settings['http.offset.json.pointer']), 'http.offset.json.pointer'),
+        offset: offsetText(
+          resolvePointer(items[index], settings['http.offset.json.pointer']),
+          'http.offset.json.pointer',
+        ),
       }
     return next !== offset && index === items.length - 1 ? { offset: next } : { offset, skip: index + 1 }
   }
@@ -103,8 +106,8 @@ function offsetText(value: ConnectValue, setting: string): string {
   throw new DataError(`${setting} points to ${described(value)}, and not to a string or a number`)
 }
 
-/** RFC 6901. */
-function pointed(document: ConnectValue, pointer: string): ConnectValue {
+/** Resolves a JSON Pointer (RFC 6901). */
+function resolvePointer(document: ConnectValue, pointer: string): ConnectValue {
   const steps = pointer.split('/').slice(1)
   return steps.reduce<ConnectValue>((value, step) => {
     if (Array.isArray(value)) return value[Number(step)]

@@ -18,7 +18,7 @@ import { httpEndpoint } from '../testing/http-endpoint.ts'
 import { sinkRecord } from '../testing/sink-record.ts'
 import { httpSink, httpSource } from './index.ts'
 
-/** `${name}`, which the linter takes for a mistake in a plain string. */
+/** Builds the placeholder `${name}`, which the linter would flag in a plain string. */
 const slot = (name: string) => `\${${name}}`
 
 async function api(...given: Parameters<typeof httpEndpoint>) {
@@ -39,7 +39,7 @@ describe('the sink', () => {
   }
   const texts = (...values: string[]) => values.map((value, offset) => sinkRecord(offset, { value }))
 
-  test('batches neighbours with the same URL, keeps their order, and escapes keys', async () => {
+  test('batches consecutive records with the same URL in order, and escapes keys', async () => {
     const { url, seen, requests } = await api(() => ({}))
     const task = await start(`${url}/${slot('topic')}/${slot('key')}`, {
       'request.body.format': 'json',
@@ -84,7 +84,7 @@ describe('the sink', () => {
     expect(seen()).toEqual(['POST / <orders:[1]a[2];orders:b>'])
   })
 
-  test('retries a reset and the listed statuses, and fails at another status', async () => {
+  test('retries after a connection reset and the listed statuses, and fails on other statuses', async () => {
     const answers = ['reset', { status: 503 }, {}, { status: 400, body: 'bad\n' }] as const
     const { url, requests } = await api(() => answers[requests.length - 1]!)
     const task = await start(`${url}/?key=secret`, { 'retry.on.status.codes': '429,500-' })
@@ -94,7 +94,7 @@ describe('the sink', () => {
     expect(requests.map(({ body }) => String(body))).toEqual(['a', 'a', 'a', 'b'])
   })
 
-  test('sends a refused record to the dead letter queue, but not those of an outage', async () => {
+  test('sends a rejected record to the dead letter queue, but not records that fail in an outage', async () => {
     const { url } = await api(({ body }) => ({ status: Number(body) }))
     const reported: number[] = []
     const task = await start(
@@ -106,7 +106,7 @@ describe('the sink', () => {
     expect(reported).toEqual([0])
   })
 
-  test('gives up on an API that never answers, and keeps the records when the task stops', async () => {
+  test('times out if the API never responds, and keeps the records when the task stops', async () => {
     const stopping = new AbortController()
     const { url } = await api(({ body }) => new Promise(() => String(body) === 'stop' && stopping.abort()))
     const impatient = await start(url, { 'max.retries': '0', 'http.request.timeout.ms': '20' })
@@ -115,7 +115,7 @@ describe('the sink', () => {
     await expect(task.put(texts('stop'))).rejects.toThrow(RetriableError)
   })
 
-  test('gets a new token when the API refuses the old one', async () => {
+  test('gets a new token when the API rejects the old one', async () => {
     let issued = 0
     const { url, seen } = await api(({ url: path, headers, body }) => {
       if (path === '/token') return { body: JSON.stringify({ access_token: `t${++issued}` }) }
@@ -167,13 +167,13 @@ describe('the sink', () => {
     [{ 'http.api.url': 'file:///a' }, 'http.api.url is not valid'],
     [{ headers: 'secret' }, 'headers is not valid: header 1 is not of the form Name:value'],
     [{ 'auth.type': 'oauth2' }, 'oauth2.token.url has to be set'],
-  ])('refuses %j', async (settings, message) => {
+  ])('rejects %j', async (settings, message) => {
     await expect(start('http://api.invalid', settings)).rejects.toThrow(message)
   })
 })
 
 describe('the source', () => {
-  /** Polls until it has this many records. */
+  /** Polls until `count` records have arrived. */
   async function read(settings: Properties, count: number, stored: SourcePosition | null = null) {
     const properties = { 'topic.name.pattern': 'in', 'request.interval.ms': '1', ...settings }
     const task = await httpSource.startTask(properties, sourceContext({ properties, offsetOf: async () => stored }))
@@ -201,7 +201,7 @@ describe('the source', () => {
     })
   })
 
-  test('chains exact ids, and resumes at the stored one', async () => {
+  test('chains 64-bit IDs exactly, and resumes at the stored one', async () => {
     const { url } = await api((request) => ({
       body: `{"data": [{"id": ${BigInt(query(request.url, 'after')!) + 1n}}]}`,
     }))
@@ -216,7 +216,7 @@ describe('the source', () => {
     expect(records.map(({ value }) => value)).toEqual([{ id: 9007199254740993n }, { id: 9007199254740994n }])
   })
 
-  test('follows cursors, and repeats no record of the last page, also after a restart', async () => {
+  test('follows cursors without repeating records of the last page, even after a restart', async () => {
     const last = [3]
     const { url } = await api((request) => {
       const page = query(request.url, 'page')
@@ -239,7 +239,7 @@ describe('the source', () => {
     expect((await read(settings, 1, records[3]!.sourceOffset))[0]!.value).toBe(5)
   })
 
-  test('fails at a response that is not JSON', async () => {
+  test('fails on a response that is not JSON', async () => {
     const { url } = await api(() => ({ body: '<html>' }))
     await expect(read({ url }, 1)).rejects.toThrow(`the response to GET ${url}/ is not valid`)
   })

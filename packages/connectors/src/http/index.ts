@@ -3,7 +3,7 @@ import { httpSinkProblems, httpSinkSettings, httpSourceProblems, httpSourceSetti
 
 const prefixes = ['http.', 'https.', 'auth.', 'oauth2.', 'connection.', 'request.', 'retry.', 'batch.', 'behavior.']
 
-/** Sends records to an HTTP API, in their order. */
+/** A sink connector that sends records to an HTTP API in order. */
 export const httpSink = checkedSink({
   name: 'io.confluent.connect.http.HttpSinkConnector',
   settings: httpSinkSettings,
@@ -13,7 +13,7 @@ export const httpSink = checkedSink({
   start: async (settings, context) => (await import('./http-sink-task.ts')).HttpSinkTask.start(settings, context),
 })
 
-/** Polls a JSON API. */
+/** A source connector that polls a JSON API over HTTP. */
 export const httpSource = checkedSource({
   name: 'io.confluent.connect.http.HttpSourceConnector',
   settings: httpSourceSettings,

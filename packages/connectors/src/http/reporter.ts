@@ -6,7 +6,7 @@ import { textOf } from './sink-requests.ts'
 
 type Kind = 'result' | 'error'
 
-/** Writes the API's answer for each record to a topic, as Confluent's Connect Reporter does. */
+/** Writes the API's response for each record to a topic, as Confluent's Connect Reporter does. */
 export class Reporter {
   readonly #settings: Readonly<Record<string, unknown>>
   readonly #context: SinkContext

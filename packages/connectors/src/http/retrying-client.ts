@@ -4,9 +4,9 @@ import { messageOf } from '../settings/setting.ts'
 import { HttpClient, type HttpRequest, type HttpResponse, isSuccess, requestText, responseText } from './http-client.ts'
 import { tlsOptions } from './tls-options.ts'
 
-/** A request that has failed after all of its retries. */
+/** Thrown when a request has failed and will not be retried. */
 export class RequestError extends ConnectError {
-  /** Undefined where the server has not answered. */
+  /** The last response, or undefined if the server did not respond. */
   readonly response: HttpResponse | undefined
 
   constructor(message: string, response?: HttpResponse) {
@@ -18,25 +18,25 @@ export class RequestError extends ConnectError {
 export interface RetryingClientOptions {
   readonly connectTimeoutMs: number
   readonly requestTimeoutMs: number
-  /** What the connector's `ssl.*` settings begin with. */
+  /** The prefix of the connector's `ssl.*` settings. */
   readonly tlsPrefix: string
   readonly retriesMax: number
   readonly isRetried: (status: number) => boolean
   readonly pauseMs: (attempt: number, response: HttpResponse | undefined) => number
-  /** The message when no retry is left; the reason of the last failure where it is left out. */
+  /** Builds the error message when the retries are exhausted. Defaults to the reason of the last failure. */
   readonly exhaustedText?: (reason: string) => string
 }
 
 export interface Exchange {
-  /** Called for each attempt, which may go to another server. */
+  /** Builds the request for each attempt, which may go to a different server. */
   readonly request: (attempt: number) => HttpRequest
-  /** In place of one plain request. */
+  /** Overrides how each attempt is sent, for example to add credentials. */
   readonly send?: (request: HttpRequest) => Promise<HttpResponse>
-  /** An answer that is not a failure, although its status is not 2xx. */
+  /** Whether a response counts as a success although its status is not 2xx. */
   readonly isExpected?: ((response: HttpResponse) => boolean) | undefined
 }
 
-/** The HTTP client of a task, with the retries that its connector has. */
+/** A task's HTTP client, which retries according to its connector's settings. */
 export class RetryingClient {
   readonly http: HttpClient
   readonly #options: RetryingClientOptions
@@ -55,7 +55,10 @@ export class RetryingClient {
     this.#context = context
   }
 
-  /** Throws a `RequestError` for a request that has failed for good, and a `RetriableError` when the task stops. */
+  /**
+   * Sends a request with retries. Throws a `RequestError` if it fails permanently, and a `RetriableError` if the task
+   * stops.
+   */
   async send({ request: requestOf, send = (one) => this.http.send(one), isExpected }: Exchange): Promise<HttpResponse> {
     for (let attempt = 0; ; attempt += 1) {
       const request = requestOf(attempt)
@@ -63,14 +66,14 @@ export class RetryingClient {
       const response = outcome instanceof Error ? undefined : outcome
       if (response !== undefined && (isSuccess(response) || isExpected?.(response))) return response
       const reason = `${requestText(request)} failed: ${response === undefined ? messageOf(outcome) : responseText(response)}`
-      const mayPass =
+      const isRetriable =
         response === undefined ? !(outcome instanceof ConnectError) : this.#options.isRetried(response.status)
-      if (!mayPass && !this.#context.signal.aborted) throw new RequestError(reason, response)
+      if (!isRetriable && !this.#context.signal.aborted) throw new RequestError(reason, response)
       await this.backOff(attempt, reason, response)
     }
   }
 
-  /** Waits before a retry, or throws when none is left. */
+  /** Waits before a retry, or throws if no retries are left. */
   async backOff(attempt: number, reason: string, response?: HttpResponse): Promise<void> {
     const { platform, signal, logger } = this.#context
     const { retriesMax, pauseMs, exhaustedText = (text) => text } = this.#options

@@ -24,13 +24,13 @@ const apiSettings = {
   'connection.user': text('', 'The user for BASIC.'),
   'connection.password': secret('The password for BASIC.'),
   'bearer.token': secret('The token for BEARER.'),
-  'oauth2.token.url': parsable('', httpUrl, 'Where OAUTH2 gets tokens, with the client credentials grant.'),
-  'oauth2.client.id': text('', 'The client for OAUTH2.'),
+  'oauth2.token.url': parsable('', httpUrl, 'The token endpoint for OAUTH2, which uses the client credentials grant.'),
+  'oauth2.client.id': text('', 'The client ID for OAUTH2.'),
   'oauth2.client.secret': secret('The secret of the client.'),
   'oauth2.client.scope': text('any', 'The scope of the token.'),
   'oauth2.client.auth.mode': choice(['header', 'url'], 'Whether the secret goes into a header, or into the form.'),
   'oauth2.token.property': text('access_token', 'The field of the response that holds the token.'),
-  'max.retries': integer(10, 0, 'How often a request is retried.'),
+  'max.retries': integer(10, 0, 'The number of times to retry a request.'),
   'retry.backoff.ms': duration(3000, 0, 'The wait before a retry, unless Retry-After asks for more.'),
   'retry.on.status.codes': parsable('400-', statusRanges, 'The statuses to retry, such as 408,429,500-.'),
   'http.connect.timeout.ms': duration(30_000, 1, 'The longest wait for a connection.'),
@@ -40,11 +40,22 @@ const apiSettings = {
 }
 
 const reportTopic = <Kind extends 'result' | 'error'>(kind: Kind, suffix: string) => ({
-  [`reporter.${kind}.topic.name`]: text(`\${connector}-${suffix}`, `The topic for ${kind}s. Empty turns it off.`),
-  [`reporter.${kind}.topic.replication.factor`]: integer(3, -1, 'Its replicas, if it has to be created.'),
-  [`reporter.${kind}.topic.partitions`]: integer(1, -1, 'Its partitions, if it has to be created.'),
-  [`reporter.${kind}.topic.key.format`]: choice(['json', 'string'], 'The format of its keys.'),
-  [`reporter.${kind}.topic.value.format`]: choice(['json', 'string'], 'The format of its values.'),
+  [`reporter.${kind}.topic.name`]: text(
+    `\${connector}-${suffix}`,
+    `The topic for ${kind} reports. Empty disables them.`,
+  ),
+  [`reporter.${kind}.topic.replication.factor`]: integer(
+    3,
+    -1,
+    'The replication factor of the report topic, if it has to be created.',
+  ),
+  [`reporter.${kind}.topic.partitions`]: integer(
+    1,
+    -1,
+    'The partition count of the report topic, if it has to be created.',
+  ),
+  [`reporter.${kind}.topic.key.format`]: choice(['json', 'string'], 'The format of the report keys.'),
+  [`reporter.${kind}.topic.value.format`]: choice(['json', 'string'], 'The format of the report values.'),
 })
 
 export const httpSinkSettings = {
@@ -52,21 +63,28 @@ export const httpSinkSettings = {
   'http.api.url': required('The URL. It may hold the placeholders topic, key, and fields of the value.'),
   'request.method': choice(['POST', 'PUT', 'PATCH'], 'The method.'),
   headers: secret('The headers, such as Content-Type:application/json|Accept:application/json.'),
-  'header.separator': separator('What separates the headers.'),
+  'header.separator': separator('The separator between headers.'),
   'request.body.format': choice(['string', 'json'], 'How a value is written.'),
-  'batch.max.size': integer(1, 1, 'The most records in one request.'),
+  'batch.max.size': integer(1, 1, 'The maximum number of records in one request.'),
   'batch.json.as.array': flag(true, 'Whether even a single JSON value is sent in an array.'),
-  'batch.prefix': text('', 'What comes before the strings of a batch.'),
-  'batch.suffix': text('', 'What comes after the strings of a batch.'),
-  'batch.separator': text(',', 'What stands between the strings of a batch.'),
-  'batch.key.pattern': text('', 'Records share a request only if this template gives the same text for them.'),
+  'batch.prefix': text('', 'The string that precedes a batch of string values.'),
+  'batch.suffix': text('', 'The string that follows a batch of string values.'),
+  'batch.separator': text(',', 'The separator between the string values of a batch.'),
+  'batch.key.pattern': text('', 'Records share a request only if this template produces the same string for them.'),
   'regex.patterns': text('', 'Regular expressions to replace in each value.'),
-  'regex.replacements': text('', 'Their replacements. They may hold the placeholders topic and key.'),
-  'regex.separator': z.string().min(1).default('~').describe('What separates the expressions, and the replacements.'),
+  'regex.replacements': text(
+    '',
+    'The replacements for regex.patterns. They may contain the placeholders topic and key.',
+  ),
+  'regex.separator': z
+    .string()
+    .min(1)
+    .default('~')
+    .describe('The separator within regex.patterns and regex.replacements.'),
   'behavior.on.null.values': choice(['ignore', 'delete', 'log', 'fail'], 'What happens to a tombstone.'),
-  'behavior.on.error': choice(['fail', 'log', 'ignore'], 'What happens when a request has failed for good.'),
+  'behavior.on.error': choice(['fail', 'log', 'ignore'], 'What happens when a request has failed permanently.'),
   'report.errors.as': only('error_string'),
-  'reporter.bootstrap.servers': text('', 'The brokers that get the responses. Empty turns the reports off.'),
+  'reporter.bootstrap.servers': text('', 'The brokers to which reports are written. Empty disables the reports.'),
   ...(reportTopic('result', 'success') as Record<never, never>),
   ...(reportTopic('error', 'error') as Record<never, never>),
 }
@@ -82,22 +100,28 @@ export const httpSourceSettings = {
   ...apiSettings,
   url: required('The URL. It may hold the placeholders offset and entityName.'),
   'topic.name.pattern': required('The topic. It may hold the placeholder entityName.'),
-  'entity.names': list([], 'The values of entityName. The tasks share them.'),
+  'entity.names': list([], 'The values of entityName. They are divided among the tasks.'),
   'http.request.method': choice(['GET', 'POST'], 'The method.'),
   'http.request.headers': secret('The headers, such as Accept:application/json|X-Key:abc.'),
-  'http.request.headers.separator': separator('What separates the headers.'),
+  'http.request.headers.separator': separator('The separator between headers.'),
   'http.request.parameters': text('', 'The query, as name=value pairs with placeholders.'),
-  'http.request.parameters.separator': z.string().min(1).default('&').describe('What separates the parameters.'),
+  'http.request.parameters.separator': z.string().min(1).default('&').describe('The separator between parameters.'),
   'http.request.body': text('', 'The body of a POST, with placeholders.'),
   'http.offset.mode': choice(
     ['SIMPLE_INCREMENTING', 'CHAINING', 'CURSOR_PAGINATION'],
     'Where the next offset comes from.',
   ),
   'http.initial.offset': text('', 'The offset of the first request.'),
-  'http.response.data.json.pointer': pointer('Where the records are in a response. Empty is the whole response.'),
-  'http.offset.json.pointer': pointer('Where the offset is in a record, for CHAINING.'),
-  'http.next.page.json.pointer': pointer('Where the next cursor is in a response, for CURSOR_PAGINATION.'),
-  'request.interval.ms': duration(15_000, 1, 'The wait between two requests. The next page of a cursor does not wait.'),
+  'http.response.data.json.pointer': pointer(
+    'A JSON Pointer to the records in a response. Empty means the whole response.',
+  ),
+  'http.offset.json.pointer': pointer('A JSON Pointer to the offset in a record, for CHAINING.'),
+  'http.next.page.json.pointer': pointer('A JSON Pointer to the next cursor in a response, for CURSOR_PAGINATION.'),
+  'request.interval.ms': duration(
+    15_000,
+    1,
+    'The delay between two requests. The next page of a cursor is requested without delay.',
+  ),
 }
 
 export type ApiSettings = SettingsOf<typeof apiSettings>
@@ -131,7 +155,7 @@ export function replacementsOf(settings: HttpSinkSettings): [pattern: JavaPatter
   return patterns.map((pattern, index) => [new JavaPattern(pattern), replacements[index]!])
 }
 
-/** Replaces each `${name}`. */
+/** Replaces each `${name}` placeholder in a template. */
 export function fillTemplate(template: string, valueFor: (name: string) => string): string {
   return template.replace(/\$\{([^}]+)\}/g, (_whole, name: string) => valueFor(name))
 }
@@ -202,7 +226,7 @@ export function httpSourceProblems(settings: HttpSourceSettings): SettingProblem
     }),
     ...(mode === 'SIMPLE_INCREMENTING' &&
       !/^(-?\d+)?$/.test(settings['http.initial.offset']) && {
-        'http.initial.offset': `http.initial.offset has to be a whole number for ${mode}`,
+        'http.initial.offset': `http.initial.offset has to be an integer for ${mode}`,
       }),
   }
 }

@@ -6,17 +6,17 @@ import { urlPart } from './api-client.ts'
 import type { HttpRequest } from './http-client.ts'
 import { fillTemplate, type HttpSinkSettings, parseHeaders, replacementsOf } from './settings.ts'
 
-/** One record on its way into a request. */
+/** A record that has been prepared for a request. */
 export interface Entry {
   readonly record: SinkRecord
   readonly url: string
-  /** Neighbours with the same group may share a request. */
+  /** The batching key. Consecutive entries with the same group may share a request. */
   readonly group: string
-  /** Undefined for a delete. */
+  /** The serialized value, or undefined for a delete. */
   readonly body: Buffer | undefined
 }
 
-/** Makes the requests of the HTTP sink. */
+/** Builds the HTTP sink's requests from records. */
 export class SinkRequests {
   readonly #settings: HttpSinkSettings
   readonly #json = new JsonWriter({ writesNumericDecimals: true, replacesNull: true })
@@ -42,7 +42,7 @@ export class SinkRequests {
     return { record, url, group, body: record.value === null ? undefined : this.#bodyOf(record) }
   }
 
-  /** A delete is a request of its own. */
+  /** Whether an entry can be added to a batch. A delete always gets its own request. */
   mayJoin(batch: readonly Entry[], next: Entry): boolean {
     const [first] = batch
     return batch.length < this.#settings['batch.max.size'] && first?.group === next.group && !!first.body && !!next.body
@@ -74,7 +74,7 @@ export class SinkRequests {
   }
 }
 
-/** StringConverter gives a JSON document as a string. */
+/** Whether a value is a string that holds a JSON object or array, as StringConverter produces for JSON data. */
 function isJsonText(value: ConnectValue): boolean {
   return typeof value === 'string' && /^\s*[[{]/.test(value) && problemOf(() => JSON.parse(value)) === undefined
 }

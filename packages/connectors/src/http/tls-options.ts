@@ -2,7 +2,7 @@ import type { ConnectionOptions } from 'node:tls'
 import type { ConnectorContext, Properties } from '@ottla/connect'
 import { tlsSource } from '@ottla/connect/formats'
 
-/** Node's options for Kafka's `ssl.*` settings. */
+/** Converts Kafka's `ssl.*` settings to Node's TLS options. */
 export async function tlsOptions(settings: Properties, { platform }: ConnectorContext): Promise<ConnectionOptions> {
   const given = Object.entries(settings).filter(([name, value]) => value !== '' || name.endsWith('.algorithm'))
   const options = await tlsSource(Object.fromEntries(given), platform.disk).options()

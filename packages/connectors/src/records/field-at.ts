@@ -1,7 +1,7 @@
 import type { ConnectValue } from '@ottla/connect'
 import { getOwn, isPlainObject } from '@ottla/connect/formats'
 
-/** A field of a struct or an entry of a map. `a.b` is the field of that name, or else `b` within `a`. */
+/** Looks up a struct field or map entry. `a.b` is the field with exactly that name, or else `b` within `a`. */
 export function fieldAt(value: ConnectValue, path: string): ConnectValue {
   if (isPlainObject(value) && Object.hasOwn(value, path)) return value[path]
   return path

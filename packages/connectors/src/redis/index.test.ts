@@ -19,7 +19,10 @@ async function unusedPort(): Promise<string> {
   return new URL(url).port
 }
 
-/** Redis cannot choose its port. If another process takes the port first, it starts again on another. */
+/**
+ * Starts Redis on a free port. Redis cannot pick one itself, so the start is retried if another process takes the port
+ * first.
+ */
 async function redisServer(isCluster = false) {
   const folder = mkdtempSync(join(tmpdir(), 'redis-'))
   onTestFinished(() => rmSync(folder, { recursive: true }))
@@ -77,7 +80,7 @@ const changes = (...pairs: [key: string, value: string | Buffer | null][]) =>
 const history = changes(['a', '1'], ['b', '1'], ['c', null], ['a', Buffer.from('2')], ['b', null], ['c', 'Köln'])
 
 describe.skipIf(!hasRedis)('the Redis sink', () => {
-  test('leaves the last value of each key in database 1, and deletes at a tombstone', async () => {
+  test('stores the last value of each key in database 1, and deletes a key on a tombstone', async () => {
     const { cli, start } = await redisServer()
     await cli('-n', '1', 'set', 'b', 'old')
     const task = await start()
@@ -86,7 +89,7 @@ describe.skipIf(!hasRedis)('the Redis sink', () => {
     await expect(task.put([sinkRecord(9, { key: 'a', value: { id: 1 } })])).rejects.toThrow('offset 9: the value is')
   })
 
-  test('has the worker retry while the server is full, and connects again', async () => {
+  test('makes the worker retry while the server is full, and reconnects', async () => {
     const { cli, start } = await redisServer()
     const task = await start({ 'redis.database': '0' })
     await cli('config', 'set', 'maxmemory', '1')

@@ -1,7 +1,7 @@
 import { checkedSink } from '../settings/checked.ts'
 import { redisSettings } from './settings.ts'
 
-/** Sets each key to its latest value. A tombstone deletes the key. */
+/** A sink connector that sets each Redis key to its latest value. A tombstone deletes the key. */
 export const redisSink = checkedSink({
   name: 'com.github.jcustenborder.kafka.connect.redis.RedisSinkConnector',
   settings: redisSettings,

@@ -15,8 +15,8 @@ import type { RedisSettings } from './settings.ts'
 
 type Change = readonly [key: Buffer, value: Buffer | null]
 
-/** Answers of a server that is starting, full, or failing over. */
-const passing = /^(LOADING|BUSY|OOM|READONLY|MASTERDOWN|CLUSTERDOWN|TRYAGAIN|NOREPLICAS|MISCONF|ERR max number)/
+/** Retriable error replies, from a server that is starting, full or failing over. */
+const retriableReply = /^(LOADING|BUSY|OOM|READONLY|MASTERDOWN|CLUSTERDOWN|TRYAGAIN|NOREPLICAS|MISCONF|ERR max number)/
 
 export async function startRedisSink(settings: RedisSettings, context: SinkContext): Promise<SinkTask> {
   let client: Redis | Cluster | undefined
@@ -26,7 +26,7 @@ export async function startRedisSink(settings: RedisSettings, context: SinkConte
   }
   return {
     put: async (records) => {
-      // Only the last change of a key counts, so the commands of a batch may arrive in any order.
+      // Keep only the last change of each key, so that the commands of a batch can arrive in any order.
       const changes = new Map<string, Change>()
       for (const record of records) {
         try {
@@ -43,7 +43,7 @@ export async function startRedisSink(settings: RedisSettings, context: SinkConte
       } catch (cause) {
         disconnect()
         const message = `could not write to ${settings['redis.hosts'].join(', ')}: ${messageOf(cause)}`
-        if (isRefusal(cause)) throw new ConnectError(message)
+        if (isPermanentFailure(cause)) throw new ConnectError(message)
         context.timeout(settings['redis.connection.retry.delay.ms'])
         throw new RetriableError(message)
       }
@@ -58,14 +58,14 @@ function bytesFrom(data: ConnectValue, part: 'key' | 'value'): Buffer {
   throw new DataError(`the ${part} is ${described(data)}; Redis takes the strings of StringConverter, or bytes`)
 }
 
-function isRefusal(reason: unknown): boolean {
+function isPermanentFailure(reason: unknown): boolean {
   return (
     reason instanceof ConnectError ||
-    (reason instanceof Error && reason.name === 'ReplyError' && !passing.test(reason.message))
+    (reason instanceof Error && reason.name === 'ReplyError' && !retriableReply.test(reason.message))
   )
 }
 
-/** The keys of one command have to be in one slot of a cluster. */
+/** Writes a batch. A cluster gets one command per key, because all keys of a command must be in the same slot. */
 async function write(client: Redis | Cluster, changes: readonly Change[]): Promise<void> {
   if (client instanceof Cluster) {
     await Promise.all(changes.map(([key, value]) => (value === null ? client.del(key) : client.set(key, value))))
@@ -76,7 +76,7 @@ async function write(client: Redis | Cluster, changes: readonly Change[]): Promi
   await Promise.all([set.length > 0 && client.call('MSET', set), deleted.length > 0 && client.del(deleted)])
 }
 
-/** The client neither reconnects nor queues: the worker retries the batch, on a new connection. */
+/** Connects with reconnection disabled. After a failure the worker retries the batch on a new connection. */
 async function connect(settings: RedisSettings, context: SinkContext): Promise<Redis | Cluster> {
   const nodes = settings['redis.hosts'].map((address) => {
     const { hostname, port } = new URL(`redis://${address}`)
@@ -99,7 +99,7 @@ async function connect(settings: RedisSettings, context: SinkContext): Promise<R
           clusterRetryStrategy: () => null,
         })
       : new Redis({ ...nodes[0], ...options, lazyConnect: true, retryStrategy: () => null })
-  // A failed `connect` only says that the connection is closed. The event tells why.
+  // A failed `connect` reports only that the connection closed. The error event has the cause.
   let reason: unknown
   client.on('error', (error: Error & { lastNodeError?: Error }) => {
     reason ??= error.lastNodeError ?? error

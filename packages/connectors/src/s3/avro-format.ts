@@ -20,14 +20,14 @@ const codecs: Record<S3Settings['avro.codec'], (block: Buffer) => Uint8Array> = 
   },
 }
 
-/** Avro's object container files, with the schema that AvroConverter would register. */
+/** Writes Avro object container files, with the schema that AvroConverter would register. */
 export function avroFormat(settings: S3Settings): ObjectFormat<Uint8Array> {
   const codec = settings['avro.codec']
   const options = { hasMetadata: settings['connect.meta.data'], keepsEnums: settings['enhanced.avro.schema.support'] }
   const output = new AvroOutput()
   const compiled = bySchema((schema) => {
     const text = avroText(schema, options)
-    // The marker is not random, so that the same records give the same object.
+    // Derive the sync marker from the schema, so that the same records always produce the same object.
     const marker = createHash('sha256').update(text).digest().subarray(0, 16)
     return { text, marker, write: avroWriter(parse(text), schema) }
   })

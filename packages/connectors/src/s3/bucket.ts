@@ -21,9 +21,10 @@ const BACKOFF_MAX_MS = 20_000
 const ABORT_TIMEOUT_MS = 3000
 
 /**
- * The requests to one bucket. An error that may pass is a RetriableError.
+ * Sends requests to one S3 bucket. A transient failure throws a RetriableError.
  *
- * It must not be named `Bucket`: TypeScript 7.0 then rewrites the SDK's property of that name to an alias of the class.
+ * The class must not be named `Bucket`: TypeScript 7.0 would then rewrite the SDK's property of that name to an alias
+ * of the class.
  */
 export class S3Bucket {
   readonly #client: S3Client
@@ -49,7 +50,7 @@ export class S3Bucket {
       followRegionRedirects: endpoint === '',
       // The mode `auto`, from an AWS profile, would ask the instance metadata service for the region.
       defaultsMode: 'standard',
-      // Many compatible stores refuse the SDK's trailing checksums. All of them check Content-MD5.
+      // Many S3-compatible stores reject the SDK's trailing checksums, but all of them check Content-MD5.
       requestChecksumCalculation: 'WHEN_REQUIRED',
       responseChecksumValidation: 'WHEN_REQUIRED',
       ...(!settings['s3.http.send.expect.continue'] && { expectContinueHeader: false }),
@@ -58,7 +59,10 @@ export class S3Bucket {
     })
   }
 
-  /** Fails if the bucket does not exist. A role that may only write cannot ask, and the store may be down for now. */
+  /**
+   * Throws if the bucket does not exist. Other errors are only logged, because a write-only role cannot check and the
+   * store may be temporarily down.
+   */
   async check(): Promise<void> {
     const Bucket = this.#settings['s3.bucket.name']
     try {
@@ -74,14 +78,14 @@ export class S3Bucket {
     await this.#retried(key, () => this.#client.send(new PutObjectCommand(input), this.#options))
   }
 
-  /** Returns the id of the upload. */
+  /** Starts a multipart upload and returns its ID. */
   async begin(key: string): Promise<string> {
     const input = this.#newObject(key)
     return (await this.#retried(key, () => this.#client.send(new CreateMultipartUploadCommand(input), this.#options)))
       .UploadId!
   }
 
-  /** Returns the ETag of the part. */
+  /** Uploads one part and returns its ETag. */
   async putPart(key: string, UploadId: string, PartNumber: number, body: Buffer): Promise<string> {
     const input = { ...this.#object(key), ...this.#customerKey(), UploadId, PartNumber, ...checkedBody(body) }
     return (await this.#retried(key, () => this.#client.send(new UploadPartCommand(input), this.#options))).ETag!
@@ -99,7 +103,7 @@ export class S3Bucket {
     await this.#retried(key, () => this.#client.send(new PutObjectTaggingCommand(input), this.#options))
   }
 
-  /** It also runs while the task stops, and never rejects. */
+  /** Aborts a multipart upload. It works while the task is stopping, and never rejects. */
   async abort(key: string, UploadId: string): Promise<void> {
     const command = new AbortMultipartUploadCommand({ ...this.#object(key), UploadId })
     await this.#client.send(command, { abortSignal: AbortSignal.timeout(ABORT_TIMEOUT_MS) }).catch((error: unknown) => {
@@ -137,7 +141,7 @@ export class S3Bucket {
         return await request()
       } catch (cause) {
         const message = `could not write s3://${bucket}/${key}: ${String(cause)}`
-        if (!signal.aborted && !mayPass(cause)) throw new ConnectError(message, { cause })
+        if (!signal.aborted && !isRetriable(cause)) throw new ConnectError(message, { cause })
         if (signal.aborted || attempt >= retries) throw new RetriableError(message, { cause })
         await pause(platform.clock, backoffAfter(attempt + 1, { backoffMs, backoffMaxMs: BACKOFF_MAX_MS }), signal)
       }
@@ -153,8 +157,11 @@ function statusOf(error: unknown): number | undefined {
   return (error as Partial<S3ServiceException>).$metadata?.httpStatusCode
 }
 
-/** S3 reports some failures of a completion with the status 200. */
-function mayPass(error: unknown): boolean {
+/**
+ * Whether an S3 error is retriable. The name is checked first, because S3 reports some failed completions with status
+ * 200.
+ */
+function isRetriable(error: unknown): boolean {
   const { name, code } = error as NodeJS.ErrnoException
   const status = statusOf(error)
   if (/Timeout|SlowDown|InternalError|BadDigest|ExpiredToken/.test(name)) return true

@@ -78,7 +78,7 @@ async function newBucket(settings: Properties) {
   }
 }
 
-/** Stands before the store. It drops a request, or its answer, where `fault` says so. */
+/** Starts a proxy in front of the store that drops a request or its response when `fault` says so. */
 async function faultyStore(fault: (request: SeenRequest) => 'request' | 'answer' | undefined) {
   const endpoint = await httpEndpoint(async (request) => {
     const lost = fault(request)
@@ -141,7 +141,7 @@ test('writes Parquet with logical and nested types', async () => {
   ])
 })
 
-test('writes keys and headers beside the values, with gzip', async () => {
+test('writes keys and headers next to the values, with gzip', async () => {
   const bucket = await newBucket({
     'format.class': BYTES,
     'format.bytearray.separator': '\\t',
@@ -164,7 +164,7 @@ test('writes keys and headers beside the values, with gzip', async () => {
   ])
 })
 
-test('chooses folders by the local time of a field, and by fields whose text cannot leave its folder', async () => {
+test("partitions by a field's local time and by field values, which cannot escape their directory", async () => {
   const records = ['2024-12-30T22:59:00Z', '2024-12-30T23:00:00Z'].map((at, offset) =>
     sinkRecord(offset, { value: { at, place: { city: `../${offset}` } } }),
   )
@@ -189,7 +189,7 @@ test('chooses folders by the local time of a field, and by fields whose text can
 test.each([
   ['NONE', ['{"a":1,"b":2}\n', '{"a":1}\n']],
   ['BACKWARD', ['{"a":1,"b":2}\n{"a":1,"b":7}\n']],
-])('follows a change of schema with schema.compatibility=%s', async (compatibility, expected) => {
+])('handles a schema change with schema.compatibility=%s', async (compatibility, expected) => {
   const older = schemas.struct({ a: schemas.int32() }, { version: 1 })
   const newer = schemas.struct({ a: schemas.int64(), b: schemas.int32({ default: 7 }) }, { version: 2 })
   const bucket = await newBucket({ 'schema.compatibility': compatibility })
@@ -200,7 +200,7 @@ test.each([
   expect(Object.values(await bucket.texts())).toEqual(expected)
 })
 
-test('completes an object by the clock when no more records come', async () => {
+test('completes an object on schedule when no more records arrive', async () => {
   const bucket = await newBucket({ 'rotate.schedule.interval.ms': '60000', timezone: 'UTC' })
   const { platform } = sinkContext()
   let nowMs = 119_000
@@ -258,7 +258,7 @@ test('uploads a large object in parts, and repeats only the part that failed', a
   expect(store.requests.flatMap(({ url }) => /partNumber=(\d)/.exec(url)?.[1] ?? [])).toEqual(['1', '2', '2'])
 })
 
-test('asks for encryption, an ACL and tags, and aborts the upload of a partition that it loses', async () => {
+test('requests encryption, an ACL and tags, and aborts the upload of a lost partition', async () => {
   const store = await faultyStore(() => undefined)
   const bucket = await newBucket({
     ...store.settings,
@@ -278,7 +278,7 @@ test('asks for encryption, an ACL and tags, and aborts the upload of a partition
   expect(await bucket.keys()).toHaveLength(1)
 })
 
-test.each([1, 2])('gives the same objects through crashes and lost requests as without them, seed %i', async (seed) => {
+test.each([1, 2])('writes the same objects with and without crashes and lost requests, seed %i', async (seed) => {
   const random = new SeededRandom(seed)
   const records: SinkRecord[] = Array.from({ length: 60 }, (_, id) =>
     sinkRecord(id, {
@@ -309,7 +309,7 @@ test.each([1, 2])('gives the same objects through crashes and lost requests as w
         next += batch.length
       } catch (error) {
         if (!(error instanceof RetriableError)) throw error
-        // A worker would put the same batch again. Here the task crashes, and the test of parts covers the other way.
+        // A worker would retry the batch, which the multipart test covers. Here the task crashes instead.
         break
       } finally {
         if (random.chance(0.6)) committed = (await task.preCommit!(taken(next)))[0]?.offset ?? committed
@@ -326,11 +326,11 @@ test.each<[Properties, string]>([
   [{ 'avro.codec': 'bzip2' }, 'avro.codec is "bzip2", but only these are supported'],
   [partitioner('Daily'), 'timezone has to be set for DailyPartitioner'],
   [{ 'path.format': 'year=YYYY' }, 'put literal text in quotes'],
-])('refuses %j', async (settings, message) => {
+])('rejects %j', async (settings, message) => {
   await expect((await newBucket(settings)).start()).rejects.toThrow(message)
 })
 
-test('fails without a retry when the store refuses the key', async () => {
+test('fails without a retry when the store rejects the access key', async () => {
   const task = await (await newBucket({ 'aws.access.key.id': 'UNKNOWN' })).start()
   const error = await Promise.resolve(task.put(numbered(2))).catch((thrown: unknown) => thrown)
   expect(error).not.toBeInstanceOf(RetriableError)

@@ -1,7 +1,7 @@
 import { checkedSink } from '../settings/checked.ts'
 import { s3Problems, s3Settings } from './settings.ts'
 
-/** Writes the records of each partition into objects of S3 or a compatible store. */
+/** A sink connector that writes each partition's records to objects in S3 or a compatible store. */
 export const s3Sink = checkedSink({
   name: 'io.confluent.connect.s3.S3SinkConnector',
   settings: s3Settings,

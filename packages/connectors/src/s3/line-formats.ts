@@ -30,7 +30,7 @@ export function byteArrayFormat(settings: S3Settings): ObjectFormat<Uint8Array> 
   }
 }
 
-/** Each block is a gzip member of its own, and readers take them as one stream. */
+/** Writes lines in blocks. With gzip, each block is a separate gzip member, and readers treat them as one stream. */
 function container(extension: string, settings: S3Settings): Omit<ObjectFormat<Uint8Array>, 'encode'> {
   const isGzip = settings['s3.compression.type'] === 'gzip'
   const level = settings['s3.compression.level']

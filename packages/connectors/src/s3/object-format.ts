@@ -1,11 +1,14 @@
 import type { ConnectSchema, ConnectValue } from '@ottla/connect'
 
-/** A file format. Encoding and appending are two steps, so that a bad record leaves nothing behind in any object. */
+/**
+ * A file format for objects. Encoding and appending are separate steps, so that a bad record leaves no partial data in
+ * any object.
+ */
 export interface ObjectFormat<Item = unknown> {
   readonly extension: string
-  /** Throws a DataError where the format cannot hold the value. */
+  /** Encodes a value. Throws a DataError if the format cannot represent it. */
   encode(schema: ConnectSchema | null, value: ConnectValue): Item
-  /** Begins a file, whose bytes go to `write`. All of its items have this schema. */
+  /** Starts a file whose bytes are passed to `write`. All of its items must have this schema. */
   open(schema: ConnectSchema | null, write: (bytes: Uint8Array) => void): ObjectWriter<Item>
 }
 
@@ -14,7 +17,7 @@ export interface ObjectWriter<Item = unknown> {
   end(): void
 }
 
-/** Collects bytes into blocks of about this size. */
+/** Creates a writer that collects items into blocks of about `blockBytes` bytes. */
 export function blockWriter(
   blockBytes: number,
   writeBlock: (block: Buffer, count: number) => void,
@@ -36,7 +39,7 @@ export function blockWriter(
   }
 }
 
-/** Compiles each schema once. The records of a converter share their schema object. */
+/** Memoizes a compilation by schema identity. Records from one converter share their schema object. */
 export function bySchema<T>(compile: (schema: ConnectSchema | null) => T): (schema: ConnectSchema | null) => T {
   const compiled = new WeakMap<object, T>()
   return (schema) => {

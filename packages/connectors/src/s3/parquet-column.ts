@@ -12,14 +12,16 @@ import {
 } from '@ottla/connect/formats'
 import type { SchemaElement } from 'hyparquet-writer'
 
-/** A Connect schema as Parquet's schema elements, and what turns its values into those of the Parquet writer. */
+/** The Parquet schema elements for a Connect schema, and the conversion of its values for the Parquet writer. */
 export interface ParquetColumn {
   readonly elements: readonly SchemaElement[]
-  /** Undefined for a value of another type. `size` gains about what the value takes in memory. */
+  /**
+   * Converts a value, or returns undefined if it has the wrong type. Adds the value's approximate memory use to `size`.
+   */
   convert(value: ConnectValue, size: { bytes: number }): unknown
 }
 
-/** The most digits that Spark, Athena and DuckDB read. They fit into 16 bytes. */
+/** The largest decimal precision that Spark, Athena and DuckDB can read. It fits in 16 bytes. */
 const PRECISION_MAX = 38
 
 export function parquetColumn(name: string, schema: ConnectSchema | null | undefined): ParquetColumn {
@@ -55,7 +57,10 @@ function logicalColumn(name: string, schema: ConnectSchema): ParquetColumn | und
   }
 }
 
-/** Of fixed length, because the writer gives a zero of variable length no bytes, which other readers refuse. */
+/**
+ * Decimals have a fixed length, because the writer encodes a variable-length zero as no bytes, which other readers
+ * reject.
+ */
 function decimalColumn(name: string, schema: ConnectSchema): ParquetColumn {
   const scale = Math.max(0, scaleOf(schema))
   if (scale > PRECISION_MAX) throw new DataError(`${name} has more than ${PRECISION_MAX} decimal places`)
@@ -97,7 +102,7 @@ function plainColumn(name: string, schema: ConnectSchema): ParquetColumn {
         elements: [{ name, type: 'BYTE_ARRAY' }],
         convert: (value, size) => {
           const bytes = bytesOf(value)
-          // A copy, because a view would keep the whole fetched batch in memory.
+          // Copy the bytes, because a view would keep the whole fetched batch in memory.
           return bytes && counted(new Uint8Array(bytes), size)
         },
       }

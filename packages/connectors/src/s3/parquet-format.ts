@@ -11,7 +11,7 @@ interface ParquetRow {
   readonly bytes: number
 }
 
-/** The rows of a group wait in memory, for each open object. */
+/** The size of a row group. Each open object buffers one row group in memory. */
 const ROW_GROUP_BYTES = 16 * 1024 * 1024
 
 const codecs = {
@@ -57,11 +57,11 @@ export async function parquetFormat(settings: S3Settings): Promise<ObjectFormat<
       let bytes = 0
       const writeGroup = (isLast: boolean) => {
         const columnData = names.map((name) => ({ name, data: rows.map(({ cells }) => cells[name]) }))
-        // Both calls are synchronous with a writer in memory.
+        // Both calls are synchronous with an in-memory writer.
         if (rows.length > 0) void writer.write({ columnData, rowGroupSize: rows.length })
         if (isLast) void writer.finish()
         write(output.getBytes().slice())
-        // The writer's offset in the file stays, and its memory is used again.
+        // Reuse the writer's buffer. Its offset in the file is tracked separately and is unaffected.
         output.index = 0
         rows = []
         bytes = 0

@@ -17,7 +17,7 @@ export interface WriterParts {
   readonly clock: Clock
 }
 
-/** The open objects of one folder: one for each part of the records. */
+/** The open objects of one directory: one each for values, keys and headers, as configured. */
 interface Folder {
   readonly objects: readonly { readonly upload: Upload; readonly writer: ObjectWriter }[]
   readonly tags: { readonly startOffset: number; endOffset: number; recordCount: number }
@@ -39,15 +39,16 @@ const UPLOADS_AT_ONCE = 8
 /**
  * Writes the records of one topic partition.
  *
- * Offsets are committed only at the end of a span, and a span depends on nothing before it. So a task that starts again builds
- * the same objects under the same keys, and overwrites those that were completed before a crash.
+ * Offsets are committed only at the end of a span (the records between two rotations), and a span does not depend on
+ * earlier records. A restarted task therefore builds the same objects under the same keys, and overwrites any that were
+ * completed before a crash.
  */
 export class PartitionWriter {
   readonly #parts: WriterParts
   readonly #ended: Span[] = []
   #span: Span | undefined
   #hasFullPart = false
-  /** The offset after the last record that it has taken. A retried `put` brings earlier ones again. */
+  /** The offset after the last accepted record. It is used to skip records that a retried `put` delivers again. */
   nextOffset = 0
   /** All records before this offset are in the bucket. */
   storedOffset: number | undefined
@@ -64,7 +65,7 @@ export class PartitionWriter {
     return this.#hasFullPart || this.#ended.length > 0
   }
 
-  /** Throws a DataError for a bad record, and is then as it was before. */
+  /** Adds a record. For a bad record it throws a DataError and leaves the writer unchanged. */
   add(record: SinkRecord): void {
     const { settings, partitioner, parts } = this.#parts
     if (record.value === null || record.value === undefined) {
@@ -89,7 +90,10 @@ export class PartitionWriter {
     if (++span.count >= settings['flush.size']) this.#rotate()
   }
 
-  /** Ends a span that the clock has made due. Timestamps of records end one only through the next record. */
+  /**
+   * Rotates the span if it is due by the wall clock. Rotation by record timestamp happens only when the next record
+   * arrives.
+   */
   rotateIfDue(): void {
     if (this.#span !== undefined && this.#parts.clock.now() >= this.#span.dueAtMs) this.#rotate()
   }
@@ -106,7 +110,7 @@ export class PartitionWriter {
     this.#hasFullPart = false
   }
 
-  /** The next owner of the partition writes these records again. */
+  /** Aborts all open uploads. The partition's next owner writes these records again. */
   async discard(): Promise<void> {
     await Promise.all([...this.#ended, this.#span].flatMap(uploadsOf).map((upload) => upload.abort()))
   }
@@ -124,7 +128,7 @@ export class PartitionWriter {
     const intervalMs = settings['rotate.interval.ms']
     const isLater = timeMs - span.firstTimeMs >= intervalMs || (partitioner.isByTime && !span.folders.has(path))
     if (intervalMs > 0 && isLater) return false
-    // Keys have versions of their own, and are never projected.
+    // Keys have their own schema versions and are never projected.
     return parts.every((part, index) =>
       fitsInto(span.schemas[index]!, part.schemaOf(record), index === 0 ? settings['schema.compatibility'] : 'NONE'),
     )
@@ -143,7 +147,7 @@ export class PartitionWriter {
     }
   }
 
-  /** The schedule starts again at each midnight. */
+  /** Returns the time of the next scheduled rotation. The schedule restarts at each midnight. */
   #nextScheduledMs(): number {
     const { settings, partitioner, clock } = this.#parts
     const intervalMs = settings['rotate.schedule.interval.ms']
@@ -153,7 +157,10 @@ export class PartitionWriter {
     return nowMs + Math.min(intervalMs - (sinceMidnightMs % intervalMs), DAY_MS - sinceMidnightMs)
   }
 
-  /** The name holds the original topic: two topics that a transform routes to one folder have the same offsets. */
+  /**
+   * Opens a directory's objects. Names use the original topic, because two topics routed to one directory can have the
+   * same offsets.
+   */
   #newFolder(span: Span, path: string, record: SinkRecord): Folder {
     const { settings, bucket, parts } = this.#parts
     const { originalTopic, originalPartition, originalOffset: offset } = record
@@ -191,7 +198,10 @@ function uploadsOf(span: Span | undefined): Upload[] {
   return [...(span?.folders.values() ?? [])].flatMap(({ objects }) => objects.map(({ upload }) => upload))
 }
 
-/** Rejects only when all have ended, so that a retry never runs beside an earlier attempt. */
+/**
+ * Like Promise.all, but rejects only after all promises have settled, so that a retry never overlaps an earlier
+ * attempt.
+ */
 export async function allSettled(work: readonly Promise<void>[]): Promise<void> {
   for (const result of await Promise.allSettled(work)) if (result.status === 'rejected') throw result.reason
 }

@@ -10,12 +10,12 @@ import { partitionerName, type S3Settings } from './settings.ts'
 export interface Partitioner {
   readonly zone: TimeZone
   readonly isByTime: boolean
-  /** The time for folders and rotation; 0 where neither needs it. */
+  /** Returns the record's time for partitioning and rotation, or 0 if neither needs it. */
   timeOf(record: SinkRecord): number
   folderOf(record: SinkRecord, timeMs: number): string
 }
 
-/** The range of a Date. */
+/** The largest time that a Date can hold, with a margin for time zone offsets. */
 const TIME_MS_MAX = 8.64e15 - 2 * DAY_MS
 
 export function partitionerOf(settings: S3Settings, clock: Clock): Partitioner {
@@ -71,7 +71,7 @@ function fieldFolders(settings: S3Settings): Partitioner['folderOf'] {
     if (value === undefined) throw new DataError(`the value does not have the field ${name} of partition.field.name`)
     if (typeof value === 'object' && value !== null && !(value instanceof Number))
       throw new DataError(`the field ${name} is ${described(value)}; a folder needs a string, a number or a boolean`)
-    // As Hive escapes them: a slash in the data must not choose another folder.
+    // Escape as Hive does, so that a slash in the data cannot select another directory.
     return `${name}=${String(value).replace(/[/\\\p{Cc}]/gu, encodeURIComponent)}`
   }
   const names = settings['partition.field.name']

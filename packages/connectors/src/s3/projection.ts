@@ -2,7 +2,7 @@ import { type ConnectSchema, type ConnectValue, DataError } from '@ottla/connect
 import { getOwn, isPlainObject, isSameSchema, logicalTypeOf, setOwn } from '@ottla/connect/formats'
 import type { S3Settings } from './settings.ts'
 
-/** Whether a record with the schema `next` is written with the schema of the open objects, or needs new ones. */
+/** Whether a record with the schema `next` can be written to the open objects. Otherwise new objects are needed. */
 export function fitsInto(
   open: ConnectSchema | null,
   next: ConnectSchema | null,
@@ -16,7 +16,10 @@ export function fitsInto(
 
 const widening = ['int8', 'int16', 'int32', 'int64', 'float32', 'float64']
 
-/** The value under another version of its schema. Missing fields get their defaults, and unknown ones are dropped. */
+/**
+ * Projects a value onto another version of its schema. Missing fields get their defaults, and unknown fields are
+ * dropped.
+ */
 export function project(value: ConnectValue, from: ConnectSchema, to: ConnectSchema): ConnectValue {
   if (value === null || value === undefined) return null
   const isWidened = widening.includes(from.type) && widening.indexOf(from.type) < widening.indexOf(to.type)

@@ -4,7 +4,7 @@ import { byteArrayFormat, jsonLinesFormat } from './line-formats.ts'
 import type { ObjectFormat } from './object-format.ts'
 import { AVRO, type FormatClass, JSON_LINES, PARQUET, type S3Settings } from './settings.ts'
 
-/** The values, the keys or the headers of records. Each goes into objects of its own. */
+/** One part of a record (value, key or headers). Each part is written to separate objects. */
 export interface RecordPart {
   readonly suffix: string
   readonly format: ObjectFormat

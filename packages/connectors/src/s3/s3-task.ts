@@ -34,7 +34,7 @@ export class S3Task implements SinkTask {
     this.#context = context
   }
 
-  /** A record is never taken while uploads are behind by more than one batch, which bounds the memory. */
+  /** Pending uploads are finished before new records are accepted, which bounds memory use. */
   async put(records: readonly SinkRecord[]): Promise<void> {
     for (const writer of this.#writers.values()) writer.rotateIfDue()
     await this.#upload()
@@ -54,7 +54,8 @@ export class S3Task implements SinkTask {
   preCommit(offsets: readonly PartitionOffset[]): PartitionOffset[] {
     return offsets.flatMap((taken) => {
       const writer = this.#writers.get(idOf(taken))
-      // The worker counts a batch as taken only when its `put` has succeeded, and part of a span must not be committed.
+      // Commit nothing if the writer is ahead of the worker after a failed `put`, because part of a span must not be
+      // committed.
       if (writer === undefined || writer.nextOffset > taken.offset) return []
       const offset = writer.isEmpty ? taken.offset : writer.storedOffset
       return offset === undefined ? [] : [{ ...taken, offset }]

@@ -19,7 +19,7 @@ export const s3Settings = {
   's3.bucket.name': required('The bucket.'),
   's3.region': text('us-west-2', 'The region of the bucket.'),
   'store.url': parsable('', httpUrl, 'The endpoint of a store other than AWS, such as MinIO.'),
-  's3.path.style.access.enabled': flag(true, 'Whether the bucket is part of the path, and not of the host name.'),
+  's3.path.style.access.enabled': flag(true, 'Whether the bucket name goes in the URL path instead of the host name.'),
   's3.wan.mode': flag(false, 'Whether the accelerated endpoint is used.'),
   'aws.access.key.id': text('', "The access key. Without it, the AWS SDK looks up the worker's credentials."),
   'aws.secret.access.key': secret('The secret of the access key.'),
@@ -32,12 +32,16 @@ export const s3Settings = {
     .min(5 * MIB)
     .default(25 * MIB)
     .describe('The size of the parts of a large object.'),
-  's3.part.retries': integer(3, 0, 'How often a request is retried before the task waits for retry.backoff.ms.'),
+  's3.part.retries': integer(
+    3,
+    0,
+    'The number of times to retry a request before the task waits for retry.backoff.ms.',
+  ),
   's3.retry.backoff.ms': duration(200, 0, 'The wait before the first retry of a request. It doubles each time.'),
   'retry.backoff.ms': duration(5000, 0, 'The wait before the task tries again to reach the store.'),
   's3.ssea.name': choice(['', 'AES256', 'aws:kms'], 'The server-side encryption.'),
   's3.sse.kms.key.id': text('', 'The key for aws:kms.'),
-  's3.sse.customer.key': secret('A key in Base64 that the store encrypts with.'),
+  's3.sse.customer.key': secret('A Base64-encoded customer key for server-side encryption.'),
   's3.acl.canned': choice(
     [
       '',
@@ -67,21 +71,28 @@ export const s3Settings = {
   ),
   'json.decimal.format': choice(['BASE64', 'NUMERIC'], 'How decimals are written in JSON.'),
   'format.bytearray.extension': text('.bin', 'The extension of byte array objects.'),
-  'format.bytearray.separator': text('\\n', 'What follows each byte array. It may hold \\n, \\r, \\t and \\uXXXX.'),
+  'format.bytearray.separator': text(
+    '\\n',
+    'The separator after each byte array. It may contain \\n, \\r, \\t and \\uXXXX.',
+  ),
   'connect.meta.data': flag(true, "Whether Avro schemas keep Connect's names and parameters."),
   'enhanced.avro.schema.support': flag(true, 'Whether enums stay enums in Avro.'),
-  'schemas.cache.config': integer(1000, 0, 'Has no effect: a compiled schema lives as long as it is used.'),
+  'schemas.cache.config': integer(1000, 0, 'Has no effect: a compiled schema is cached for as long as it is in use.'),
   'allow.optional.map.keys': only('false'),
   'schema.compatibility': choice(['NONE', 'BACKWARD', 'FORWARD', 'FULL'], 'Which schema changes start a new object.'),
-  'store.kafka.keys': flag(false, 'Whether the keys go into an object beside that of the values.'),
+  'store.kafka.keys': flag(false, 'Whether keys are written to a separate object next to the values.'),
   'keys.format.class': choice(formats, 'The format of the keys.'),
-  'store.kafka.headers': flag(false, 'Whether the headers go into an object beside that of the values.'),
+  'store.kafka.headers': flag(false, 'Whether headers are written to a separate object next to the values.'),
   'headers.format.class': choice(formats, 'The format of the headers, whose values become strings.'),
   'behavior.on.null.values': choice(['fail', 'ignore'], 'What happens to a tombstone.'),
 
-  'flush.size': z.int().min(1).describe('After how many records of a partition its objects are completed.'),
+  'flush.size': z.int().min(1).describe('The number of records of a partition after which its objects are completed.'),
   'rotate.interval.ms': integer(-1, -1, 'The longest span of timestamps in an object; -1 is unlimited.'),
-  'rotate.schedule.interval.ms': integer(-1, -1, 'Completes objects by the clock, at these intervals after midnight.'),
+  'rotate.schedule.interval.ms': integer(
+    -1,
+    -1,
+    'Completes objects by wall-clock time, at this interval counted from midnight.',
+  ),
   'partitioner.class': choice(
     [
       `${partitioners}.DefaultPartitioner`,
@@ -90,23 +101,32 @@ export const s3Settings = {
       `${partitioners}.HourlyPartitioner`,
       `${partitioners}.DailyPartitioner`,
     ],
-    'What chooses the folder of a record.',
+    'The partitioner, which chooses the directory for each record.',
   ),
   'partition.field.name': list([], 'The fields for the FieldPartitioner.'),
-  'partition.duration.ms': integer(-1, -1, 'The span of one folder for the TimeBasedPartitioner.'),
+  'partition.duration.ms': integer(-1, -1, 'The time span of one directory for the TimeBasedPartitioner.'),
   'path.format': parsable(
     '',
     (pattern) => new JodaDateFormat(pattern),
-    'The Joda-Time pattern of the folders for the TimeBasedPartitioner.',
+    'The Joda-Time pattern of the directories for the TimeBasedPartitioner.',
   ),
   locale: parsable('', (name) => new Intl.Locale(name.replace('_', '-')), 'The language of month and day names.'),
-  timezone: parsable('', (name) => TimeZone.of(name), 'The zone of time folders and of the schedule.'),
+  timezone: parsable(
+    '',
+    (name) => TimeZone.of(name),
+    'The time zone for time-based directories and scheduled rotation.',
+  ),
   'timestamp.extractor': choice(['Wallclock', 'Record', 'RecordField'], 'Where the time of a record comes from.'),
   'timestamp.field': text('timestamp', 'The field for RecordField.'),
   'topics.dir': text('topics', 'The prefix of all keys.'),
-  'directory.delim': text('/', 'What separates folders in a key.'),
-  'file.delim': text('+', 'What separates topic, partition and offset in a name.'),
-  'filename.offset.zero.pad.width': z.int().min(0).max(100).default(10).describe('The digits of the offset in a name.'),
+  'directory.delim': text('/', 'The separator between directories in an object key.'),
+  'file.delim': text('+', 'The separator between topic, partition and offset in an object name.'),
+  'filename.offset.zero.pad.width': z
+    .int()
+    .min(0)
+    .max(100)
+    .default(10)
+    .describe('The number of digits to which the offset in an object name is padded.'),
   'schema.generator.class': text('', 'Has no effect, as in current versions of the Java connector.'),
 }
 

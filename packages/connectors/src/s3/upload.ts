@@ -1,6 +1,6 @@
 import type { S3Bucket } from './bucket.ts'
 
-/** One object on its way into the bucket. It is not visible before `complete`. Each step may be retried after an error. */
+/** Uploads one object, which is not visible before `complete`. Each step can be retried after an error. */
 export class Upload {
   readonly key: string
   readonly #bucket: S3Bucket
@@ -44,7 +44,10 @@ export class Upload {
     if (this.#id !== undefined && !this.#isComplete) await this.#bucket.abort(this.key, this.#id)
   }
 
-  /** Some stores demand that all parts but the last have the same size. */
+  /**
+   * Sends one part of exactly the part size, or the remainder. Some stores require all parts except the last to have
+   * the same size.
+   */
   async #sendPart(): Promise<void> {
     const bytes = Buffer.concat(this.#chunks)
     const part = bytes.subarray(0, this.#partBytes)

@@ -14,9 +14,12 @@ import {
 
 interface Checks<Shape extends SettingsShape> {
   readonly settings: Shape
-  /** How the settings of the Java connector begin. Such a setting is refused unless `settings` declares it. */
+  /**
+   * The prefixes of the Java connector's settings. A setting with one of them is rejected unless `settings` declares
+   * it.
+   */
   readonly prefixes: readonly string[]
-  /** Settings that the connector hands to a client as they are. */
+  /** Matches settings that the connector passes unchanged to a client. */
   readonly passedOn?: RegExp
   validate?(
     settings: SettingsOf<Shape>,
@@ -26,18 +29,18 @@ interface Checks<Shape extends SettingsShape> {
 
 const version = '0.1.0'
 
-/** The settings that the worker reads, and those of Confluent's license, which has no effect on data. */
+/** Matches settings that the worker reads, and Confluent's license settings, which do not affect data. */
 const foreign =
   /^(name$|topics(\.regex)?$|(connector|tasks?|errors|confluent|topic\.creation|offsets\.storage)\.|(key|value|header)\.converter|transforms|predicates|(producer|consumer|admin)\.override\.|exactly\.once\.|transaction\.boundary|config\.action\.)/
 
-/** A source that ignores no setting silently. */
+/** Defines a source that rejects or logs every setting that it does not support. */
 export function checkedSource<Shape extends SettingsShape>(
   definition: Omit<SourceDefinition<Shape>, 'version'> & Checks<Shape>,
 ): SourcePlugin {
   return defineSource({ ...definition, ...checksOf(definition, definition.start) })
 }
 
-/** A sink that ignores no setting silently. It runs as many tasks as `tasks.max` allows. */
+/** Defines a sink that rejects or logs every setting that it does not support. It runs `tasks.max` tasks. */
 export function checkedSink<Shape extends SettingsShape>(
   definition: Omit<SinkDefinition<Shape>, 'version'> & Checks<Shape>,
 ): SinkPlugin {
@@ -49,7 +52,10 @@ export function checkedSink<Shape extends SettingsShape>(
   })
 }
 
-/** A task checks its settings too: a Java worker may have stored them, and then `validate` has never run. */
+/**
+ * Builds `validate` and `start`. Tasks validate their settings too, because a config stored by a Java worker never
+ * passed this `validate`.
+ */
 function checksOf<Shape extends SettingsShape, Context extends ConnectorContext, Task>(
   checks: Checks<Shape>,
   start: (settings: SettingsOf<Shape>, context: Context) => Task | Promise<Task>,

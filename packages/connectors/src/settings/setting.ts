@@ -1,4 +1,4 @@
-/** The kinds of settings that the connectors share. */
+/** Setting types that the connectors share. */
 import { z } from 'zod'
 
 export function required(doc: string) {
@@ -28,12 +28,12 @@ export function integer(fallback: number, minimum: number, doc: string) {
   return z.int().min(minimum, `it has to be ${minimum} or more`).default(fallback).describe(doc)
 }
 
-/** A wait in milliseconds. Node's timers take 31 bits. */
+/** A duration in milliseconds. It is an int32, because Node's timers are limited to 31 bits. */
 export function duration(fallback: number, minimum: number, doc: string) {
   return z.int32().min(minimum, `it has to be ${minimum} or more`).default(fallback).describe(doc)
 }
 
-/** One of some words, in any letter case. The first is the default. */
+/** A setting that accepts one of the given words, ignoring case. The first is the default. */
 export function choice<const Word extends string>(words: readonly [Word, ...Word[]], doc: string): z.ZodType<Word> {
   return z
     .string()
@@ -43,12 +43,12 @@ export function choice<const Word extends string>(words: readonly [Word, ...Word
     .meta({ description: doc, enum: [...words] }) as unknown as z.ZodType<Word>
 }
 
-/** A setting of the Java connector whose other values are not supported. */
+/** A setting of the Java connector for which only the given values are supported. */
 export function only(...values: readonly [string, ...string[]]) {
   return choice(values, `Only ${values.map((value) => value || 'an empty value').join(' or ')} is supported.`)
 }
 
-/** Text that `parse` accepts. Its error becomes the problem of the setting. */
+/** A string setting that `parse` must accept. The parser's error becomes the validation message. */
 export function parsable(fallback: string, parse: (given: string) => unknown, doc: string) {
   return z
     .string()

@@ -1,6 +1,6 @@
 import { ConfigError } from '@ottla/connect'
 
-/** Throws unless the text is an HTTP or HTTPS URL without a password, which logs would show. */
+/** Parses an HTTP or HTTPS URL. Credentials in it are rejected, because logs would show them. */
 export function httpUrl(text: string): URL {
   const url = URL.canParse(text) ? new URL(text) : undefined
   if (url === undefined || !/^https?:$/.test(url.protocol)) throw new ConfigError('it has to be an http or https URL')

@@ -6,7 +6,7 @@ import type { FileFormat, Row, RowData } from './file-format.ts'
 import { type FieldReader, RowSchemas } from './row-schemas.ts'
 import type { CsvSettings } from './settings.ts'
 
-/** More than a spreadsheet has. */
+/** The column limit, which is above that of spreadsheets. */
 const COLUMNS_MAX = 20_000
 
 export function csvFormat(settings: CsvSettings, context: SourceContext): FileFormat {
@@ -38,7 +38,7 @@ class Table {
   readonly #names: readonly string[]
   readonly #read: (row: CsvRow) => RowData
   #matchCount = 0
-  /** Optional fields without a column. */
+  /** The optional fields for which the file has no column. */
   readonly absent = new Set<string>()
 
   constructor(first: CsvRow, schemas: RowSchemas, settings: CsvSettings) {
@@ -104,7 +104,10 @@ class Table {
   }
 }
 
-/** A spreadsheet often ends each row with separators. Those columns have no name, and do not count. */
+/**
+ * Returns the column names. Trailing unnamed columns are ignored, because spreadsheets often end rows with extra
+ * separators.
+ */
 function headerNames({ cells, line }: CsvRow): string[] {
   const given = cells.map((cell) => cell?.trim() ?? '')
   const names = given

@@ -6,16 +6,18 @@ import type { CsvSettings } from './settings.ts'
 
 export interface CsvRow {
   readonly cells: readonly (string | null)[]
-  /** A quoted cell may span lines. */
+  /** The row's first line. A quoted cell can span several lines. */
   readonly line: number
   readonly lastLine: number
 }
 
 const separators = [',', ';', '\t', '|']
-/** The first line that Excel understands, and that some programs write for it. */
+/** Matches a first line such as `sep=;`, which some programs write to tell Excel the separator. */
 const separatorLine = /^sep=(.)\n/i
 
-/** The rows of a file, without the empty ones. `columnCount` helps to detect the separator of a file without a header. */
+/**
+ * Yields a file's non-empty rows in batches. `columnCount` helps to detect the separator of a file without a header.
+ */
 export async function* csvRows(
   file: TextFile,
   settings: CsvSettings,
@@ -31,7 +33,7 @@ export async function* csvRows(
     relax_quotes: true,
     max_record_size: ROW_LENGTH_MAX,
   })
-  // A stream drops its buffered rows at an error, and the option `on_record` halves the speed.
+  // Intercept `push`, because a stream drops its buffered rows on an error and the `on_record` option is much slower.
   parser.push = (cells: (string | null)[] | null) => {
     if (cells === null) return false
     let lastLine = line
@@ -40,7 +42,7 @@ export async function* csvRows(
     line = lastLine + 1
     return true
   }
-  // The callbacks of `write` and `end` get the error.
+  // Errors are handled through the callbacks of `write` and `end`.
   parser.on('error', () => {})
   let error: unknown
   for await (const piece of afterLines(file, skippedLines)) {
@@ -86,7 +88,8 @@ async function dialectOf(file: TextFile, settings: CsvSettings, columnCount: num
   // As in SpoolDir, a separator of 0 selects the strict parser.
   const mayEscape = !settings['csv.rfc.4180.parser.enabled'] && settings['csv.separator.char'] !== 0
   const [q, d, e] = [quote, delimiter, escapeChar].map((char = '\0') => `\\u{${char.charCodeAt(0).toString(16)}}`)
-  // Where quotes are doubled, a quote after a backslash ends its cell or precedes another quote.
+  // Detect backslash escapes. In a file that doubles quotes instead, a quote after a backslash always ends its cell or
+  // precedes another quote.
   const isEscaped = mayEscape && escapeChar !== quote && (await contains(file, `${e}${q}[^${q}${d}\\n]`))
   const isPadded = settings['csv.ignore.leading.whitespace'] && (await contains(file, `${d} {1,40}${q}[^${q}${d}\\n]`))
   const options: Options = {
@@ -116,14 +119,17 @@ async function startOf(pieces: AsyncGenerator<string>): Promise<string> {
   return start
 }
 
-/** The separator that gives the first row its expected number of columns, or else the most. A comma wins a tie. */
+/**
+ * Picks the separator that splits the first row into the expected number of columns, or else into the most. A comma
+ * wins a tie.
+ */
 function detectSeparator(start: string, columnCount: number | undefined): string {
   const [first = ''] = /\S.*/.exec(start.replace(/"[^"]*"/g, 'x')) ?? []
   const counts = separators.map((separator) => first.split(separator).length)
   return separators[counts.indexOf(columnCount ?? -1)] ?? separators[counts.indexOf(Math.max(...counts))]!
 }
 
-/** `id, name, total`: the spaces belong to the separators, in all rows. */
+/** Whether the header looks like `id, name, total`. If so, spaces after separators are trimmed in all rows. */
 function isSpacedHeader(start: string, delimiter: string): boolean {
   const [, ...others] = (/\S.*/.exec(start)?.[0] ?? '').split(delimiter)
   return others.length > 0 && others.every((name) => name.startsWith(' '))

@@ -1,7 +1,7 @@
 import type { ConnectSchema, ConnectValue } from '@ottla/connect'
 import type { TextFile } from '../text/text-file.ts'
 
-/** The longest row in characters. It stops a file with an unclosed quote from filling the memory. */
+/** The maximum row length in characters. It keeps a file with an unclosed quote from exhausting memory. */
 export const ROW_LENGTH_MAX = 32 * 1024 * 1024
 
 export interface RowData {
@@ -13,17 +13,17 @@ export interface RowData {
 }
 
 export interface Row {
-  /** Its place in the file, from 1. */
+  /** The row's position in the file, starting at 1. */
   readonly offset: number
-  /** What the checksum of the file counts. */
+  /** The row's content for the file checksum. */
   readonly text: string
-  /** Throws a DataError that names the line and the column. */
+  /** Converts the row. Throws a DataError that names the line and the column. */
   read(): RowData
 }
 
 export interface FileFormat {
-  /** The encoding of the files, where the format has a setting of its own for it. */
+  /** The file encoding, if the format has its own setting for it. */
   readonly charset?: { readonly setting: string; readonly value: string }
-  /** The rows in batches. It gives all rows before an error, and then throws. */
+  /** Yields the rows in batches. On an error, it yields all earlier rows and then throws. */
   rowsOf(file: TextFile): AsyncGenerator<readonly Row[]>
 }

@@ -15,7 +15,7 @@ import type { FolderSettings } from './settings.ts'
 export interface FileJob {
   readonly file: InputFile
   readonly partition: SourcePosition
-  /** The offset of an earlier file of this name. */
+  /** The stored offset for a file of this name, if any. */
   readonly stored: SourcePosition | null
   readonly format: FileFormat
   readonly settings: FolderSettings
@@ -25,10 +25,10 @@ export interface FileJob {
 const [string, int64, timestamp] = [schemas.string(), schemas.int64(), schemas.timestamp()]
 
 /**
- * The records of a file in batches. It gives all records before an error, and then throws.
+ * Yields a file's records in batches. On an error, it yields all earlier records and then throws.
  *
- * An offset holds a checksum of all rows up to it. So a repaired or grown file resumes, and a different file under the same name
- * starts at its beginning.
+ * Each offset includes a checksum of all rows up to it. A repaired or extended file therefore resumes, and a different
+ * file with the same name is read from the beginning.
  */
 export async function* fileRecords(job: FileJob): AsyncGenerator<SourceRecordInput[]> {
   const { file, partition, format, settings } = job
@@ -58,7 +58,7 @@ export async function* fileRecords(job: FileJob): AsyncGenerator<SourceRecordInp
         })
         if (records.length >= settings['batch.size']) yield records.splice(0)
       }
-      // Long rows must not wait for a full batch.
+      // Yield after each chunk, so that long rows do not accumulate while waiting for a full batch.
       if (records.length > 0) yield records
       records = []
     }

@@ -11,10 +11,10 @@ import { fileRecords } from './file-records.ts'
 import { type InputFile, InputFolder } from './input-folder.ts'
 import type { FolderSettings } from './settings.ts'
 
-/** A file whose records are being read, or are on their way to the brokers. */
+/** A file whose records are being read or are not yet acknowledged. */
 interface OpenFile {
   readonly file: InputFile
-  /** Undefined after the last record. */
+  /** The remaining record batches, or undefined after the last record. */
   batches: AsyncGenerator<SourceRecordInput[]> | undefined
   unacknowledged: number
   error?: DataError
@@ -22,18 +22,21 @@ interface OpenFile {
 
 const RECENT_OFFSETS_MAX = 10_000
 
-/** Reads the files of a folder one by one. A file leaves the folder only when the brokers have all of its records. */
+/**
+ * Reads a directory's files one by one. A file is moved or deleted only after the brokers have acknowledged all of its
+ * records.
+ */
 export class FolderTask implements SourceTask {
   readonly #settings: FolderSettings
   readonly #context: SourceContext
   readonly #format: FileFormat
   readonly #folder: InputFolder
   readonly #open = new Map<string, OpenFile>()
-  /** Offsets that the worker may not have stored yet. */
+  /** The latest offsets by file name, which the worker may not have stored yet. */
   readonly #recent = new Map<string, SourcePosition>()
-  /** The stamps of finished files that stay in the folder. */
+  /** The stamps of finished files that stay in the directory, so that they are not read again. */
   readonly #kept = new Map<string, string>()
-  /** The next file is the last. */
+  /** The files waiting to be read, in reverse order. */
   #queue: InputFile[] = []
   #current: OpenFile | undefined
   #listAtMs = 0
@@ -99,7 +102,7 @@ export class FolderTask implements SourceTask {
     return this.#current
   }
 
-  /** Undefined at the end of the file, or at its error. */
+  /** Reads the next batch. Returns undefined at the end of the file or after a data error. */
   async #read(open: OpenFile): Promise<SourceRecordInput[] | undefined> {
     try {
       const { done, value: records } = await open.batches!.next()
@@ -123,7 +126,10 @@ export class FolderTask implements SourceTask {
     this.#recent.set(name, offset)
   }
 
-  /** Cleans up the files whose records are all acknowledged. A file that has changed meanwhile stays, and is read again. */
+  /**
+   * Cleans up the files whose records are all acknowledged. A file that has changed in the meantime stays and is read
+   * again.
+   */
   async #settle(): Promise<void> {
     const { logger } = this.#context
     for (const open of this.#open.values()) {

@@ -37,7 +37,7 @@ const orders = [
   { id: 9007199254740993n, city: 'a "b"\nc', total: null, at: null },
 ]
 
-/** Three folders and the offsets that a worker would store. */
+/** Creates the input, finished and error directories, and a fake offset store. */
 function spool(settings: Properties, plugin: SourcePlugin = csvFolderSource) {
   const root = mkdtempSync(join(tmpdir(), 'spool-'))
   const tasks: SourceTask[] = []
@@ -78,7 +78,7 @@ function spool(settings: Properties, plugin: SourcePlugin = csvFolderSource) {
       writeFileSync(path, content)
       utimesSync(path, 1e9, 1e9 + fileCount++)
     },
-    /** Starts a task, and gives the values that it reads. */
+    /** Starts a task and returns the values that it reads. */
     run: async (own?: Properties) => {
       const task = await start(own)
       const before = records.length
@@ -128,7 +128,7 @@ describe('CSV', () => {
     expect(await read(content, { ...typed, ...settings })).toEqual(orders)
   })
 
-  test('reads gzip, and characters and line ends that lie across two reads', async () => {
+  test('reads gzip, and characters and line endings that span two reads', async () => {
     const rows = Array.from({ length: 200 }, (_, index) => ({ name: `é😀\n${index}` }))
     const text = `name\r\n${rows.map(({ name }) => `"${name}"\r\n`).join('')}`
     const settings = { ...generated, 'file.buffer.size.bytes': '67' }
@@ -152,7 +152,7 @@ describe('CSV', () => {
     [Buffer.from('id,city\n1,\xcc\xee\xf1\xea\xe2\xe0\n', 'latin1'), 'line 2 is not valid utf-8; set csv.file.charset'],
     [`${'a,'.repeat(20_000)}a\n`, 'line 1 has more than 20000 columns'],
     ['PK\x03\x04', 'an Excel workbook'],
-  ])('names the place of error %#', async (content, message) => {
+  ])('reports the position of error %#', async (content, message) => {
     await expect(read(content, typed)).rejects.toThrow(message)
   })
 
@@ -200,7 +200,7 @@ describe('JSON and lines', () => {
     ['{"id": 1}\nnot json\n', 'line 2: '],
     ['[{"id": 1}]\n[{"id": 2}]', 'line 2: a value follows the array'],
     ['[{"id": 1},\n', 'never closed'],
-  ])('names the place of error %#', async (text, message) => {
+  ])('reports the position of error %#', async (text, message) => {
     await expect(read(text, { 'value.schema': orderSchema }, jsonFolderSource)).rejects.toThrow(message)
   })
 
@@ -210,13 +210,13 @@ describe('JSON and lines', () => {
     ).toEqual([{ a: '1.50' }, { a: null, b: '{"c":[1.0]}' }])
   })
 
-  test('without a schema, values and lines stay text', async () => {
+  test('without a schema, values and lines stay strings', async () => {
     expect(await read('{"a b": 1.0}\n"x"\n7', {}, schemalessJsonFolderSource)).toEqual(['{"a b":1.0}', '"x"', '7'])
     expect(await read('a\r\n\r\nb', {}, lineFolderSource)).toEqual(['a', '', 'b'])
   })
 })
 
-describe('the folder', () => {
+describe('the input directory', () => {
   test('keeps a file until its records are acknowledged, and resumes after a crash', async () => {
     const folder = spool({ 'batch.size': '2' }, lineFolderSource)
     folder.drop('a', '1\n2\n3\n4\n')
@@ -238,7 +238,7 @@ describe('the folder', () => {
     expect(await folder.run()).toMatchObject([{ id: 3 }, { id: 4 }])
   })
 
-  test('reads another file under a known name from its start, and overwrites no finished file', async () => {
+  test('reads a different file with a known name from the start, and overwrites no finished file', async () => {
     const folder = spool({}, lineFolderSource)
     folder.drop('a.txt', '1\n2\n')
     await folder.run()
@@ -247,7 +247,7 @@ describe('the folder', () => {
     expect(folder.files('done')).toEqual(['a.1.txt', 'a.txt'])
   })
 
-  test('reads on in a file that has grown before it was moved', async () => {
+  test('continues reading a file that grew before it was moved', async () => {
     const folder = spool({}, lineFolderSource)
     folder.drop('a', '1\n')
     const task = await folder.start()
@@ -258,14 +258,14 @@ describe('the folder', () => {
     expect(folder.records.map(({ value }) => value)).toEqual(['1', '2'])
   })
 
-  test("takes over an offset of Java's connector", async () => {
+  test('resumes from an offset stored by the Java connector', async () => {
     const folder = spool(generated)
     folder.offsets.set('a.csv', { offset: 2 })
     folder.drop('a.csv', 'id\n1\n2\n')
     expect(await folder.run()).toEqual([{ id: '2' }])
   })
 
-  test('goes on after a bad file with halt.on.error=false', async () => {
+  test('continues after a bad file with halt.on.error=false', async () => {
     const folder = spool({ ...typed, 'halt.on.error': 'false', 'cleanup.policy': 'DELETE' })
     folder.drop('1.csv', 'id\nx\n')
     folder.drop('2.csv', clean)
@@ -279,7 +279,7 @@ describe('the folder', () => {
     expect([await folder.run(), await folder.run(), folder.files('in')]).toEqual([['b', 'a'], [], ['a', 'b']])
   })
 
-  test('gives each file of each subfolder to one task', async () => {
+  test('assigns each file in each subdirectory to one task', async () => {
     const folder = spool({ 'input.path.walk.recursively': 'true', 'cleanup.policy': 'MOVEBYDATE' }, lineFolderSource)
     for (const name of 'abcdefgh') folder.drop(`${name}/x`, name)
     const shares = []
@@ -298,7 +298,7 @@ describe('the folder', () => {
     [{ 'parser.timestamp.timezone': 'Europe/Nowhere' }, 'is not a known time zone'],
     [{ 'timestamp.mode': 'FIELD', 'timestamp.field': 'at' }, 'timestamp.field has to name a Timestamp'],
     [{ 'value.schema': '{"type": "TABLE"}' }, 'needs a type'],
-  ])('refuses %j', async (settings, message) => {
+  ])('rejects %j', async (settings, message) => {
     await expect(spool({ ...typed, ...settings }).start()).rejects.toThrow(message)
   })
 })

@@ -27,7 +27,7 @@ const folderSource = {
   alterOffsets: (_settings: unknown, offsets: readonly PlaceOffset[]) => {
     for (const { partition, offset } of offsets) {
       if (offset !== null && (typeof partition.fileName !== 'string' || !Number.isSafeInteger(offset.offset)))
-        throw new ConnectError('a partition needs a fileName, and its offset a whole number named offset')
+        throw new ConnectError('a partition needs a fileName, and its offset an integer named offset')
     }
     return true
   },
@@ -35,7 +35,7 @@ const folderSource = {
     Array.from({ length: count }, (_, index) => ({ 'task.index': index, 'task.count': count })),
 }
 
-/** Each row of the CSV files in a folder becomes a struct. */
+/** A source connector that produces a struct for each row of the CSV files in a directory. */
 export const csvFolderSource = checkedSource({
   ...folderSource,
   name: `${javaPackage}.SpoolDirCsvSourceConnector`,
@@ -47,7 +47,7 @@ export const csvFolderSource = checkedSource({
   },
 })
 
-/** Each object of the JSON files in a folder becomes a struct. */
+/** A source connector that produces a struct for each object in the JSON files in a directory. */
 export const jsonFolderSource = checkedSource({
   ...folderSource,
   name: `${javaPackage}.SpoolDirJsonSourceConnector`,
@@ -59,7 +59,7 @@ export const jsonFolderSource = checkedSource({
   },
 })
 
-/** Each value of the JSON files in a folder becomes a string of JSON. */
+/** A source connector that produces a JSON string for each value in the JSON files in a directory. */
 export const schemalessJsonFolderSource = checkedSource({
   ...folderSource,
   name: `${javaPackage}.SpoolDirSchemaLessJsonSourceConnector`,
@@ -68,7 +68,7 @@ export const schemalessJsonFolderSource = checkedSource({
   start: async (settings, context) => startTask(settings, context, (await import('./json-format.ts')).schemalessJson),
 })
 
-/** Each line of the files in a folder becomes a string. */
+/** A source connector that produces a string for each line of the files in a directory. */
 export const lineFolderSource = checkedSource({
   ...folderSource,
   name: `${javaPackage}.SpoolDirLineDelimitedSourceConnector`,

@@ -6,19 +6,19 @@ import { JavaPattern } from '@ottla/connect/formats'
 import type { FolderSettings } from './settings.ts'
 
 export interface InputFile {
-  /** Relative to `input.path`, with slashes. */
+  /** The path relative to `input.path`, with forward slashes. */
   readonly name: string
   readonly path: string
   readonly size: number
   readonly modifiedMs: number
-  /** Differs once the file is changed or replaced. */
+  /** A fingerprint that changes when the file is modified or replaced. */
   readonly stamp: string
 }
 
-/** A younger file is probably still being copied. */
+/** The minimum age of a file. A younger file is probably still being copied. */
 const AGE_MIN_MS = 500
 
-/** The files of one task in `input.path`, and what happens to them afterwards. */
+/** Lists one task's files in `input.path`, and moves or deletes them once they are processed. */
 export class InputFolder {
   readonly #settings: FolderSettings
   readonly #root: string
@@ -32,7 +32,7 @@ export class InputFolder {
     this.#targets = [settings['finished.path'], settings['error.path']].filter(Boolean).map((path) => resolve(path))
   }
 
-  /** The files that are old enough, in the order of `files.sort.attributes`. */
+  /** Lists the files that are old enough, ordered by `files.sort.attributes`. */
   async list(nowMs: number): Promise<InputFile[]> {
     const ageMinMs = this.#settings['file.minimum.age.ms']
     const files = await Promise.all((await this.#namesIn('')).map((name) => this.find(name)))
@@ -73,7 +73,7 @@ export class InputFolder {
     }
   }
 
-  /** Returns where the file is now. */
+  /** Moves a file to `error.path` and returns its new path. */
   reject(file: InputFile): Promise<string> {
     return move(file.path, join(this.#settings['error.path'], file.name))
   }
@@ -81,7 +81,7 @@ export class InputFolder {
   async #namesIn(folder: string): Promise<string[]> {
     const settings = this.#settings
     const reading = readdir(join(this.#root, folder), { withFileTypes: true })
-    // Another task may remove a subfolder that it has emptied.
+    // Another task may remove a subdirectory that it has emptied.
     const entries = (await (folder === '' ? reading : reading.catch(unless('ENOENT')))) ?? []
     let names: string[] = []
     for (const entry of entries) {
@@ -109,7 +109,7 @@ export class InputFolder {
   }
 }
 
-/** It never overwrites: the second `orders.csv` becomes `orders.1.csv`. */
+/** Moves a file without overwriting: a second `orders.csv` becomes `orders.1.csv`. */
 async function move(from: string, wanted: string): Promise<string> {
   const { dir, name, ext } = parse(wanted)
   await mkdir(dir, { recursive: true })

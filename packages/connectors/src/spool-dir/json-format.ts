@@ -10,11 +10,13 @@ import type { SchemaSettings } from './settings.ts'
 type JsonObject = Readonly<Record<string, JsonNode>>
 type ReadNode = (node: JsonNode | undefined) => ConnectValue
 
-/** Each new field makes a new schema, so objects with ids as their keys would take ever longer. */
+/**
+ * Limits a generated schema. Each new field creates a new schema, so objects keyed by IDs would get slower and slower.
+ */
 const GENERATED_FIELDS_MAX = 2000
 const stringSchema = schemas.string()
 
-/** The values stay JSON, without the white space between their tokens. */
+/** The format that emits each value as a JSON string, with whitespace between tokens removed. */
 export const schemalessJson = formatOf(() => (text) => {
   parseWhole(text)
   return { valueSchema: stringSchema, value: text.replace(/("[^"\\]*(?:\\.[^"\\]*)*")|\s+/g, '$1') }
@@ -130,7 +132,7 @@ function objectOf(node: JsonNode): JsonObject {
   throw new DataError(`${quoted(jsonOf(node))} is not a JSON object`)
 }
 
-/** Numbers keep their digits. */
+/** Serializes a JSON node, keeping the original digits of numbers. */
 function jsonOf(node: JsonNode): string {
   if (node instanceof Numeral) return node.text
   if (Array.isArray(node)) return `[${node.map(jsonOf).join(',')}]`

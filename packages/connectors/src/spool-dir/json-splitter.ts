@@ -3,18 +3,18 @@ import { ROW_LENGTH_MAX } from './file-format.ts'
 
 export interface JsonText {
   readonly text: string
-  /** Where it begins. */
+  /** The line on which the value begins. */
   readonly line: number
 }
 
 /**
- * Cuts a stream of text into its JSON values: one in each line, spread over lines, or in one array around all. It only finds
- * their ends; a parser checks them.
+ * Splits a text stream into JSON values, which may be one per line, span several lines, or be wrapped in one array. It
+ * only finds their boundaries and does not validate them.
  */
 export class JsonSplitter {
   #line = 1
   #startLine = 0
-  /** The beginning of the value, from earlier pieces. */
+  /** The start of the current value, carried over from earlier chunks. */
   #held = ''
   #depth = 0
   #isInValue = false
@@ -23,7 +23,7 @@ export class JsonSplitter {
   #isFirst = true
   #isInArray = false
   #isWrapped = false
-  /** The line of a value after the array that seemed to hold all of them. */
+  /** The line of a value that follows the wrapping array, which is an error. */
   #strayLine: number | undefined
 
   push(piece: string): JsonText[] {
@@ -35,7 +35,7 @@ export class JsonSplitter {
       const char = piece[index]!
       if (!this.#isInValue && this.#begins(char)) start = index
       if (this.#isInValue && this.#endsWith(char)) {
-        // A number or a word ends only at the character after it.
+        // A number or a literal such as `true` is terminated by the character after it.
         const isBare = this.#depth === 0 && char !== '"'
         texts.push({ text: this.#held + piece.slice(start, isBare ? index : index + 1), line: this.#startLine })
         if (isBare && char === ']') this.#isInArray = false
@@ -48,7 +48,7 @@ export class JsonSplitter {
     return texts
   }
 
-  /** Call it after a last line end. */
+  /** Checks that the input is complete. Push a final line ending before calling it. */
   end(): void {
     if (this.#strayLine !== undefined)
       throw new DataError(`line ${this.#strayLine}: a value follows the array that the file begins with`)

@@ -7,14 +7,14 @@ import type { RowData } from './file-format.ts'
 import { parseSchemaSetting } from './schema-setting.ts'
 import type { SchemaSettings } from './settings.ts'
 
-/** What reads one field from a row of some format. */
+/** Reads one field from a row of a file format. */
 export type FieldReader<Source> = (row: Source) => ConnectValue
 
 const optionalString = schemas.string({ optional: true })
 
-/** The schemas of keys and values: those of the settings, or those generated from the names in a file. */
+/** The key and value schemas, either from the settings or generated from the names in a file. */
 export class RowSchemas {
-  /** Undefined where it is generated. */
+  /** The configured value schema, or undefined if it is generated. */
   readonly value: ConnectSchema | undefined
   readonly spelling: Spelling
   readonly #key: ConnectSchema | undefined
@@ -32,7 +32,7 @@ export class RowSchemas {
     }
   }
 
-  /** What turns the rows with these names into keys and values. */
+  /** Creates a function that converts rows with these column names to keys and values. */
   readerOf<Source>(
     names: readonly string[],
     fieldReader: (name: string, schema: ConnectSchema) => FieldReader<Source>,

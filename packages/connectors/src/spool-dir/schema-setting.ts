@@ -13,9 +13,10 @@ import { TimeZone } from '@ottla/java-compat/time-zone'
 import { DateReader } from '../text/date-reader.ts'
 import { textReader } from '../text/value-reader.ts'
 
-/** Reads `key.schema` or `value.schema`: `{"type": "STRUCT", "fieldSchemas": {"id": {"type": "INT64"}}}`. */
+/** Parses `key.schema` or `value.schema`, such as `{"type": "STRUCT", "fieldSchemas": {"id": {"type": "INT64"}}}`. */
 export function parseSchemaSetting(text: string): ConnectSchema {
-  // An object sorts keys such as "2024" to its front, and the order of the fields is that of the columns.
+  // Mark numeric keys such as "2024". JavaScript objects would move them to the front, but field order must match
+  // column order.
   const marked = text.replace(/"(\d+"\s*:\s*\{)/g, '"\\u0000$1')
   const schema = schemaOf(new JsonParser(marked).parseWhole(), 'the schema')
   if (schema.type !== 'struct') throw new ConfigError('the schema has to be a STRUCT')

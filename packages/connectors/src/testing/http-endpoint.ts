@@ -17,7 +17,7 @@ export interface Answer {
   readonly body?: string | Uint8Array
 }
 
-/** A server on a free port of this machine, for the tests of this package. `reset` closes the connection without an answer. */
+/** Starts a local test server on a free port. Returning `reset` closes the connection without a response. */
 export async function httpEndpoint(
   answer: (request: SeenRequest) => Answer | 'reset' | Promise<Answer | 'reset'>,
   tls?: ServerOptions,

@@ -1,6 +1,6 @@
 import type { SinkRecord } from '@ottla/connect'
 
-/** A record of the topic `orders`, for the tests of this package. */
+/** Creates a test record for the topic `orders`. */
 export function sinkRecord(offset: number, given: Partial<SinkRecord> = {}): SinkRecord {
   const { topic = 'orders', partition = 0 } = given
   return {

@@ -28,9 +28,9 @@ test.each([
   '2024-01-01 25:00',
   '2024-01-01 10:00 XYZ',
   '1 Foo 2024',
-])('refuses %s', (text) => expect(reader().timestamp(text)).toBeUndefined())
+])('rejects %s', (text) => expect(reader().timestamp(text)).toBeUndefined())
 
-test('a pattern has to match the whole text, and a day or a time stays as it is written', () => {
+test('a pattern must match the whole string, and dates and times of day are not shifted', () => {
   const dates = reader(['dd/MM/yy', "yyyy-MM-dd'T'HH:mm:ss"])
   expect(dates.timestamp('2024-07-01T10:00:00Z')).toBe(Date.UTC(2024, 6, 1, 10))
   expect([dates.day('01/02/44'), dates.day('01/02/45')]).toEqual([Date.UTC(2044, 1, 1), Date.UTC(1945, 1, 1)])

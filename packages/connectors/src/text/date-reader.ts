@@ -2,7 +2,10 @@ import { ConfigError } from '@ottla/connect'
 import { DAY_MS, monthNames, type PatternField, parseDatePattern, parseZoneAt } from '@ottla/java-compat/dates'
 import { parseOffsetMs, type TimeZone } from '@ottla/java-compat/time-zone'
 
-/** What a text says: the time on a clock, as milliseconds since 1970, and the clock's offset if the text names it. */
+/**
+ * A parsed timestamp: the wall-clock time in milliseconds since the Unix epoch, and the UTC offset if the string has
+ * one.
+ */
 interface Reading {
   readonly wallMs: number
   readonly offsetMs: number | undefined
@@ -11,7 +14,7 @@ interface Reading {
 const ZONE = String.raw`(?<zone>(?:GMT|UTC)?[+-]\d{1,2}(?::?\d\d)?|[a-z]{1,4})`
 const TIME = String.raw`(?<hour>\d{1,2}):(?<minute>\d\d)(?::(?<second>\d\d)(?:[.,](?<fraction>\d+))?)?\s?(?<half>[ap]m)?\s?${ZONE}?`
 
-/** Spellings that can be read in one way only. 01/02/2024 is not among them, and neither is a year of two digits. */
+/** Date formats with only one interpretation. They exclude 01/02/2024 and two-digit years. */
 const unambiguous = [
   String.raw`(?<year>\d{4})[-/.](?<month>\d{1,2})[-/.](?<day>\d{1,2})`,
   String.raw`(?<year>[12]\d{3})(?<month>\d\d)(?<day>\d\d)`,
@@ -23,8 +26,8 @@ const unambiguous = [
 const timeAlone = new RegExp(`^${TIME}$`, 'i')
 
 /**
- * Reads dates by Java's patterns first, and then by the unambiguous spellings. Unlike SimpleDateFormat, it refuses the 31st of
- * February, and never drops the end of a text, which often holds the zone.
+ * Parses dates with the configured Java patterns first, then with the unambiguous formats. Unlike SimpleDateFormat, it
+ * rejects February 31 and never ignores the end of a string, which often holds the time zone.
  */
 export class DateReader {
   readonly #forms: readonly RegExp[]
@@ -45,13 +48,13 @@ export class DateReader {
       : reading.wallMs - reading.offsetMs
   }
 
-  /** The day as it is written, at midnight UTC. */
+  /** Parses a date without time zone conversion, and returns it at midnight UTC. */
   day(text: string): number | undefined {
     const reading = this.#read(text, this.#forms)
     return reading && Math.floor(reading.wallMs / DAY_MS) * DAY_MS
   }
 
-  /** The time of day as it is written. */
+  /** Parses a time of day without time zone conversion. */
   time(text: string): number | undefined {
     const reading = this.#read(text, [...this.#forms, timeAlone])
     return reading && ((reading.wallMs % DAY_MS) + DAY_MS) % DAY_MS
@@ -78,14 +81,14 @@ export class DateReader {
     return date.getUTCMonth() === monthIndex ? date.getTime() : Number.NaN
   }
 
-  /** As in Java, two digits stand for a year between 80 years ago and 20 years ahead. */
+  /** Expands a two-digit year, as Java does, to a year between 80 years ago and 20 years ahead. */
   #fullYear(digits: string): number {
     const first = this.#thisYear - 80
     return digits.length > 2 ? Number(digits) : first + ((Number(digits) - (first % 100) + 100) % 100)
   }
 }
 
-/** The offset of `+02`, `-0800`, `GMT+5:30` or `CEST` in milliseconds. */
+/** Returns the UTC offset of `+02`, `-0800`, `GMT+5:30` or `CEST` in milliseconds. */
 function offsetOfZone(text: string): number | undefined {
   return /^z$/i.test(text) ? 0 : (parseOffsetMs(text) ?? parseZoneAt(text, 0, 0)?.value)
 }
@@ -98,7 +101,7 @@ function timeOf(fields: Record<string, string | undefined>): number {
   return ((hours * 60 + Number(minute)) * 60 + Number(second)) * 1000 + milliseconds
 }
 
-/** Throws where the pattern is not valid, or not supported. */
+/** Compiles a SimpleDateFormat pattern to a regular expression. Throws if the pattern is invalid or unsupported. */
 export function formOf(pattern: string): RegExp {
   const parts = parseDatePattern(pattern).map((part) =>
     'text' in part ? part.text.replace(/[^\w\s]/g, String.raw`\$&`) : fieldForm(part, pattern),

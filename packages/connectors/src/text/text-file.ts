@@ -4,22 +4,22 @@ import { createGunzip } from 'node:zlib'
 import { DataError } from '@ottla/connect'
 
 export interface TextFileOptions {
-  /** A byte-order mark overrides it. Without either, the encoding is detected. */
+  /** The configured encoding. A byte-order mark overrides it. Without either, the encoding is detected. */
   readonly charset: string
-  /** The setting that an error points to. */
+  /** The name of the encoding setting, for error messages. */
   readonly charsetSetting: string
   readonly bufferBytes: number
   readonly signal: AbortSignal
 }
 
-/** A text file, perhaps compressed with gzip, that is read in pieces. All line ends become `\n`. */
+/** A text file, optionally compressed with gzip, that is read in chunks. All line endings become `\n`. */
 export class TextFile {
   readonly path: string
   readonly #options: TextFileOptions
   #encoding = 'utf-8'
   #isGuess = false
 
-  /** Reads the file once to find its encoding, so that a wrong one fails before the first record. */
+  /** Reads the file once to determine its encoding, so that a wrong encoding fails before the first record. */
   static async open(path: string, options: TextFileOptions): Promise<TextFile> {
     const file = new TextFile(path, options)
     await file.#findEncoding()
@@ -31,7 +31,7 @@ export class TextFile {
     this.#options = options
   }
 
-  /** The encoding, if neither the file nor a setting has named it and it is not UTF-8. */
+  /** The encoding if it was guessed: the file is not UTF-8, and neither a byte-order mark nor a setting names one. */
   get guessedEncoding(): string | undefined {
     return this.#isGuess ? this.#encoding : undefined
   }
@@ -40,7 +40,7 @@ export class TextFile {
     let held = ''
     for await (const decoded of this.#decoded(true)) {
       const text = held + decoded
-      // The next piece may begin with the other half of this line end.
+      // Hold back a trailing CR, because the next chunk may begin with its LF.
       held = text.endsWith('\r') ? '\r' : ''
       yield text.slice(0, text.length - held.length).replace(/\r\n?/g, '\n')
     }
@@ -56,7 +56,7 @@ export class TextFile {
     }
     this.#encoding = marked ?? (charset === '' ? 'utf-8' : encodingOf(charset))
     if (await this.#isValid()) return
-    const { line, looksWestern } = await this.#damage()
+    const { line, looksWestern } = await this.#findInvalidLine()
     if (marked !== undefined || charset !== '' || !looksWestern)
       throw new DataError(`line ${line} is not valid ${this.#encoding}; set ${charsetSetting} to the file's encoding`)
     this.#encoding = 'windows-1252'
@@ -73,8 +73,11 @@ export class TextFile {
     }
   }
 
-  /** Western text has single accented letters between plain ones. Cyrillic, Greek and Asian encodings have long runs. */
-  async #damage(): Promise<{ line: number; looksWestern: boolean }> {
+  /**
+   * Finds the first invalid line and guesses whether the text is Western. Western text has isolated accented letters,
+   * whereas Cyrillic, Greek and Asian encodings have long non-ASCII runs.
+   */
+  async #findInvalidLine(): Promise<{ line: number; looksWestern: boolean }> {
     let line = 1
     let isFound = false
     let isMixed = false
@@ -111,7 +114,7 @@ export class TextFile {
   }
 }
 
-/** The standard name of an encoding that Java or the WHATWG names. It throws for an unknown one. */
+/** Returns the standard name of an encoding given by its Java or WHATWG name. Throws if it is unknown. */
 export function encodingOf(charset: string): string {
   return new TextDecoder(charset.replace(/^ISO8859_/i, 'iso-8859-').replace(/^MacRoman$/i, 'macintosh')).encoding
 }
@@ -130,7 +133,10 @@ const notText: readonly [start: RegExp, what: string][] = [
   [/^(fffe0000|0000feff)/, 'UTF-32'],
 ]
 
-/** UTF-16 without a mark shows in the zero byte of its first letter. */
+/**
+ * Detects the encoding from the first bytes. UTF-16 without a byte-order mark is recognized by the zero byte of its
+ * first character.
+ */
 function markedEncoding(bytes: Buffer): string | undefined {
   const start = bytes.toString('hex', 0, 5)
   const what = notText.find(([form]) => form.test(start))?.[1]

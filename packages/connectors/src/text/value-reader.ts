@@ -4,7 +4,7 @@ import type { DateReader } from './date-reader.ts'
 
 export interface Spelling {
   readonly dates: DateReader
-  /** Without it, a point is the decimal separator, and `1,234` is refused as ambiguous. */
+  /** If empty, a point is the decimal separator and `1,234` is rejected as ambiguous. */
   readonly decimalSeparator: '' | '.' | ','
 }
 
@@ -12,10 +12,12 @@ export type ReadText = (text: string | null) => ConnectValue
 
 const SEPARATOR_HINT = "; set parser.decimal.separator to the file's decimal separator"
 const SHOWN_MAX = 80
-/** Bounds the digits and the exponent of an exact number, which cost memory and time. */
+/** Limits the digits and the exponent of an exact number, to bound memory and time. */
 const DIGITS_MAX = 1000
 
-/** What reads the text of a cell as a value of the schema. An empty cell is null, unless it is a string. */
+/**
+ * Creates a function that parses a cell as a value of the schema. An empty cell is null unless the schema is a string.
+ */
 export function textReader(schema: ConnectSchema, spelling: Spelling): ReadText {
   if (schema.type === 'string') return (text) => text ?? absentValue(schema)
   const read = typedReader(schema, spelling)
@@ -61,9 +63,9 @@ function integerReader(bits: number, separator: Spelling['decimalSeparator']): (
   const limit = 2 ** (bits - 1)
   return (text) => {
     if (/^\d{1,15}$/.test(text) && Number(text) < limit) return Number(text)
-    // A spreadsheet writes a long id as 1.23457E+12, and its last digits are lost.
+    // Reject exponents: a spreadsheet writes a long ID as 1.23457E+12, which has lost its last digits.
     if (/e/i.test(text)) refuse(text, `is not a valid int${bits}`)
-    const whole = exactNumber(text, separator, 0)?.unscaled ?? refuse(text, 'is not a whole number')
+    const whole = exactNumber(text, separator, 0)?.unscaled ?? refuse(text, 'is not an integer')
     return BigInt.asIntN(bits, whole) === whole ? int64(whole) : refuse(text, `does not fit into an int${bits}`)
   }
 }
@@ -76,9 +78,9 @@ function floatReader(round: (value: number) => number, separator: Spelling['deci
   }
 }
 
-/** Undefined where digits would be lost. */
+/** Parses a decimal with the given scale. Returns undefined if digits would be lost. */
 function exactNumber(text: string, separator: Spelling['decimalSeparator'], scale: number): Decimal | undefined {
-  // In a column without three decimal places, 1.500 is more likely fifteen hundred.
+  // In a column with fewer than three decimal places, 1.500 probably means 1500.
   if (separator === '' && scale < 3 && /^[+-]?[1-9]\d{0,2}\.\d\d0$/.test(text))
     refuse(text, `is ambiguous${SEPARATOR_HINT}`)
   const number = Decimal.parse(plainNumber(text, separator))
@@ -89,7 +91,7 @@ function exactNumber(text: string, separator: Spelling['decimalSeparator'], scal
 const plain = /^[+-]?(\d+(\.\d*)?|\.\d+)(e[+-]?\d+)?$/i
 const grouped = /^[+-]?[1-9]\d{0,2}([,' \u00a0\u202f\u2019])(\d{2,3}\1)*\d{3}(\.\d*)?$/
 
-/** The number with a decimal point, and without separators between thousands. */
+/** Normalizes a number to use a decimal point and no thousands separators. */
 function plainNumber(text: string, separator: Spelling['decimalSeparator']): string {
   if (text.length > DIGITS_MAX) refuse(text, 'has too many digits')
   const pointed = separator === ',' ? text.replace(/[.,]/g, (mark) => (mark === ',' ? '.' : ',')) : text

@@ -1,4 +1,4 @@
-/** Makes the value for a column from the value of a field. */
+/** Converts Connect field values to SQL column values. */
 
 import { type ConnectSchema, type ConnectValue, DataError, Decimal, FarDate } from '@ottla/connect'
 import { bigintFromBytes } from '@ottla/java-compat/decimal'
@@ -16,7 +16,7 @@ import {
   shown,
 } from '../../sql/sql-time.ts'
 
-/** It is never called with null. It throws a DataError for a value that the column would not keep as it is. */
+/** Converts a non-null value. Throws a DataError if the column would not store the value unchanged. */
 export type ColumnWriter = (value: ConnectValue) => SqlValue
 
 export interface WriterTarget {
@@ -27,7 +27,7 @@ export interface WriterTarget {
 
 type TimeKind = 'date' | 'time' | 'timestamp'
 
-/** Debezium's types for times, with the kind of column that takes each, and how many of its units make a millisecond. */
+/** Debezium's numeric time types, each with its column kind and its number of units per millisecond. */
 const countedTimes: ReadonlyMap<string | undefined, readonly [TimeKind, bigint]> = new Map([
   ['io.debezium.time.Time', ['time', 1n]],
   ['io.debezium.time.MicroTime', ['time', 1000n]],
@@ -37,7 +37,10 @@ const countedTimes: ReadonlyMap<string | undefined, readonly [TimeKind, bigint]>
   ['io.debezium.time.NanoTimestamp', ['timestamp', 1_000_000n]],
 ] as const)
 
-/** No database stores more digits. Without a limit, an exponent of a few bytes could ask for gigabytes. */
+/**
+ * The largest scale that any supported database stores. Without a limit, a large exponent could expand to gigabytes of
+ * digits.
+ */
 const SCALE_MAX = 131_072
 /** SQLite stores a decimal that is not a 64-bit integer as a double. */
 const SQLITE_DIGITS_MAX = 15
@@ -85,7 +88,10 @@ export function unsupported({ type, name }: ConnectSchema, dialect: Dialect): Da
   return new DataError(`${dialect.name} has no column type for this ${type}. ${advice}`)
 }
 
-/** For `timestamp.fields.list`: a count of units since 1970, or a text. */
+/**
+ * Creates a writer for a field in `timestamp.fields.list`, whose value is a string or a count of units since the Unix
+ * epoch.
+ */
 export function listedTimestampWriter(schema: ConnectSchema, perMs: bigint, target: WriterTarget): ColumnWriter {
   if (schema.type === 'string') return textTimestampWriter(target)
   const write = timeWriter('timestamp', target)
@@ -101,7 +107,10 @@ function textTimestampWriter(target: WriterTarget): ColumnWriter {
   }
 }
 
-/** Debezium's numbers go into a date or time column as what they mean, and into any other column as numbers. */
+/**
+ * Writes Debezium's numeric time types to a matching date or time column. Returns undefined for other columns, which
+ * receive the plain number.
+ */
 function countedTimeWriter({ name }: ConnectSchema, target: WriterTarget): ColumnWriter | undefined {
   if (name === 'io.debezium.time.Date' && target.column.kind === 'date') {
     const write = timeWriter('date', target)
@@ -110,7 +119,7 @@ function countedTimeWriter({ name }: ConnectSchema, target: WriterTarget): Colum
   }
   const [kind, perMs] = countedTimes.get(name) ?? []
   if (kind !== target.column.kind) return undefined
-  // These count a wall-clock time as if it were UTC.
+  // These types encode a wall-clock time as if it were UTC.
   const write = timeWriter(kind, { ...target, zone: TimeZone.utc })
   return (value) => {
     const isInfinite = Math.abs(Number(value)) >= 9.223372036e18
@@ -132,7 +141,7 @@ function timeWriter(kind: TimeKind, { dialect, zone, column }: WriterTarget): (i
   return (instant) => {
     const { ms } = instant
     if (!(Math.abs(ms) <= DATE_MS_MAX)) {
-      // These are the values that sources give for PostgreSQL's infinities.
+      // Source connectors use these extreme values to represent PostgreSQL's infinities.
       if (dialect.name === 'PostgreSQL' && Math.abs(ms) > 1e17) return ms > 0 ? 'infinity' : '-infinity'
       throw new DataError(`the ${kind} is outside the range of ${dialect.name}`)
     }
@@ -166,7 +175,7 @@ function decimalValue(decimal: Decimal, { dialect, column }: WriterTarget): SqlV
   const fitted = scale === undefined ? decimal : decimal.withScale(scale)
   if (fitted === undefined)
     throw new DataError(`${shown(trimmed(decimal))} would be rounded: the column has the scale ${scale}`)
-  // A source gives the scale 127 to a numeric that declares none. Those zeros are not part of the value.
+  // The JDBC source uses scale 127 for a numeric without a declared scale. The padding zeros are not part of the value.
   const text = scale === undefined && decimal.scale === 127 ? trimmed(decimal) : fitted.toPlainString()
   if (dialect.name !== 'SQLite' || column.kind === 'string') return text
   const whole = fitted.withScale(0)?.unscaled

@@ -18,7 +18,7 @@ const optional = { optional: true }
 const item = schemas.struct({ id: schemas.int64(), name: schemas.string(optional) })
 const keyed = { 'pk.mode': 'record_key', 'pk.fields': 'id' }
 
-/** Records with offsets from 0, whose key is the `id` of their value. A number stands for the tombstone of that key. */
+/** Builds records with offsets from 0, keyed by the `id` of their value. A number produces a tombstone for that key. */
 function recordsOf(topic: string, schema: ConnectSchema | null, values: readonly ConnectValue[]): SinkRecord[] {
   return values.map((value, offset) => ({
     kind: 'sink',
@@ -60,7 +60,7 @@ function sinkTests(kind: DatabaseKind): void {
     return { reportError: async (_record, { message }) => void reported.push(message) }
   }
 
-  it('creates a table that keeps every type exactly, under names with quotes and capitals', async () => {
+  it('creates a table that stores every type exactly, with quotes and capitals in names', async () => {
     const schema = schemas.struct({
       id: schemas.int64(),
       'Net "Total"': schemas.decimal(4),
@@ -89,7 +89,7 @@ function sinkTests(kind: DatabaseKind): void {
     ).toEqual([`9223372036854775807|-12345678.0501|${text}|-128|0.1|NULL|00275cff`])
   })
 
-  it('writes timestamps in db.timezone, and leaves days and times of day alone', async () => {
+  it('writes timestamps in db.timezone, and does not shift dates or times of day', async () => {
     const schema = schemas.struct({ at: schemas.timestamp(), day: schemas.date(), clock: schemas.time() })
     const value = { at: new Date('2024-07-01T02:30:00.123Z'), day: new Date('2024-02-29'), clock: new Date(45_296_789) }
     await (await start({ 'db.timezone': 'America/New_York' })).put(recordsOf('times', schema, [value]))
@@ -99,7 +99,7 @@ function sinkTests(kind: DatabaseKind): void {
   })
 
   if (kind !== 'SQLite')
-    it("keeps the instant in a column with a zone, and takes Debezium's times", async () => {
+    it("preserves the instant in a column with a time zone, and accepts Debezium's time types", async () => {
       const [zoned, plain] = kind === 'PostgreSQL' ? ['timestamptz', 'timestamp'] : ['timestamp(3)', 'datetime(6)']
       await database.sql(`CREATE TABLE zoned (at ${zoned}, wall ${plain}, day date)`)
       const schema = schemas.struct({
@@ -114,7 +114,7 @@ function sinkTests(kind: DatabaseKind): void {
       )
     })
 
-  it('applies upserts and deletes in their order, also of one key in one batch', async () => {
+  it('applies upserts and deletes in order, even for one key within a batch', async () => {
     const task = await start({ ...keyed, 'insert.mode': 'UPSERT', 'delete.enabled': 'true', 'batch.size': '3' })
     const named = (id: number, name: string) => ({ id, name })
     await task.put(
@@ -127,7 +127,7 @@ function sinkTests(kind: DatabaseKind): void {
     expect(await database.sql('SELECT * FROM stock ORDER BY id')).toEqual(['1|b', '3|f'])
   })
 
-  it('takes keys from a struct, from the value, or from the place in the topic', async () => {
+  it('takes keys from a struct, from the value, or from the topic, partition and offset', async () => {
     const keySchema = schemas.struct({ shop: schemas.string(), id: schemas.int64() })
     const inShops = recordsOf('shops', item, [{ id: 1, name: 'x' }, { id: 1, name: 'y' }, { id: 1, name: 'z' }, 1]).map(
       (record, index) => ({
@@ -201,7 +201,7 @@ function sinkTests(kind: DatabaseKind): void {
     const values = changes.map((change, ID) => ({ ID, name: 'ok', price: Decimal.parse('1.250'), n: 1, ...change }))
     const reported: string[] = []
     await (await start({}, reportingTo(reported))).put(recordsOf('picky', schema, values))
-    // SQLite does not hold values to the sizes of their types.
+    // SQLite does not enforce the declared sizes of column types.
     const expected = [
       /offset 1 .* to picky: column price: "1.005" would be rounded/,
       /offset 2 .*name/,
@@ -215,7 +215,7 @@ function sinkTests(kind: DatabaseKind): void {
     )
   })
 
-  it('says what to change when a record cannot become a row', async () => {
+  it('explains what to change when a record cannot be converted to a row', async () => {
     const task = await start()
     const refusal = (records: SinkRecord[], sink = task) => expect(sink.put(records)).rejects
     await refusal(recordsOf('t', null, [{ id: 1 }])).toThrow('schemas.enable=true')
@@ -232,7 +232,7 @@ function sinkTests(kind: DatabaseKind): void {
     ).toThrow('names nr, but the value has only id, name')
   })
 
-  it('keeps a decimal of 40 digits, or refuses it', async () => {
+  it('stores a 40-digit decimal exactly or rejects it', async () => {
     const digits = '123456789012345678901234567890.1234567891'
     const put = (await start()).put(
       recordsOf('wide', schemas.struct({ sum: schemas.decimal(10) }), [{ sum: Decimal.parse(digits) }]),
@@ -242,7 +242,7 @@ function sinkTests(kind: DatabaseKind): void {
     expect(await database.sql('SELECT * FROM wide')).toEqual([digits])
   })
 
-  it('splits batches that exceed the limits of a statement, and follows a table that is replaced', async () => {
+  it('splits batches that exceed statement limits, and handles a table that is dropped', async () => {
     const task = await start({ 'batch.size': '100000' })
     const many = Array.from({ length: 17_000 }, (_, id) => ({ id, name: id < 3 ? 'x'.repeat(600_000) : 'x' }))
     await task.put(recordsOf('many', item, many))
@@ -268,7 +268,7 @@ function sinkTests(kind: DatabaseKind): void {
   })
 
   if (kind !== 'SQLite')
-    it('goes on after a crash of the server, and names a wrong password', async () => {
+    it('continues after a server crash, and reports a wrong password', async () => {
       const task = await start()
       await task.put(recordsOf('lasting', item, [{ id: 1 }]))
       await database.server!.crash()
@@ -285,7 +285,7 @@ function sinkTests(kind: DatabaseKind): void {
     })
 
   if (kind === 'PostgreSQL')
-    it('folds names without quotes, and writes arrays, UUIDs and JSON', async () => {
+    it('folds unquoted names, and writes arrays, UUIDs and JSON', async () => {
       await database.sql('CREATE SCHEMA sales; CREATE TABLE sales.tagged (id uuid, body jsonb)')
       const schema = schemas.struct({
         id: schemas.string(),
@@ -313,7 +313,7 @@ function sinkTests(kind: DatabaseKind): void {
     })
 }
 
-it('refuses settings that contradict each other, without showing the URL', async () => {
+it('rejects contradictory settings without revealing the URL', async () => {
   const url = { 'connection.url': 'jdbc:oracle:thin:scott/tiger@db' }
   expect(await jdbcSink.validate!({ ...url, 'insert.mode': 'upsert', 'delete.enabled': 'true' })).toEqual({
     'connection.url': expect.stringMatching(/^(?!.*tiger).*jdbc:postgresql:/),

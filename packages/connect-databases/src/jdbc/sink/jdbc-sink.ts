@@ -1,10 +1,10 @@
 import { defineSink } from '@ottla/connect'
-import { refuseProblems } from '../../sql/settings.ts'
+import { throwIfProblems } from '../../sql/settings.ts'
 import { JDBC_VERSION } from '../jdbc-database.ts'
 import { sinkProblems, sinkSettings } from './sink-settings.ts'
 import { JdbcSinkTask } from './sink-task.ts'
 
-/** Writes records to the tables of PostgreSQL, MySQL, MariaDB or SQLite. */
+/** A sink connector that writes records to PostgreSQL, MySQL, MariaDB or SQLite tables. */
 export const jdbcSink = defineSink({
   name: 'io.confluent.connect.jdbc.JdbcSinkConnector',
   taskClassName: 'io.confluent.connect.jdbc.sink.JdbcSinkTask',
@@ -14,7 +14,7 @@ export const jdbcSink = defineSink({
   tasks: (_settings, tasksMax) => Array.from({ length: tasksMax }, () => ({})),
   alterOffsets: () => true,
   start: (settings, context) => {
-    refuseProblems(sinkProblems(settings))
+    throwIfProblems(sinkProblems(settings))
     return new JdbcSinkTask(settings, context)
   },
 })

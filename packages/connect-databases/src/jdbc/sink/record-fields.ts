@@ -2,7 +2,7 @@ import { type ConnectSchema, type ConnectValue, DataError, type SinkRecord, sche
 import { kindOfField } from '../../sql/field-kind.ts'
 import type { SinkSettings } from './sink-settings.ts'
 
-/** A part of a record that goes into one column. */
+/** The part of a record that is written to one column. */
 export interface RecordField {
   readonly name: string
   readonly schema: ConnectSchema
@@ -15,7 +15,10 @@ type Struct = Readonly<Record<string, ConnectValue>>
 const KAFKA_COLUMNS = ['__connect_topic', '__connect_partition', '__connect_offset']
 const SCHEMA_HINT = 'Use Avro, Protobuf, JSON Schema, or JsonConverter with schemas.enable=true or schema.content'
 
-/** The fields of all records with the schemas of this one, keys first. A tombstone has only keys. */
+/**
+ * Returns the fields to write for records with this record's schemas, key fields first. A tombstone has only key
+ * fields.
+ */
 export function fieldsOf(record: SinkRecord, settings: SinkSettings): RecordField[] {
   if (record.value === null || record.value === undefined) {
     if (settings['delete.enabled']) return keyFields(record, settings)

@@ -16,18 +16,18 @@ import { type ColumnWriter, columnWriter, listedTimestampWriter, unsupported } f
 import { fieldsOf, type RecordField } from './record-fields.ts'
 import type { SinkSettings } from './sink-settings.ts'
 
-/** How records of one pair of schemas become rows of one table. */
+/** Describes how records with one key schema and value schema are written to one table. */
 export interface RowPlan {
   readonly table: TableName
   readonly operation: SinkSettings['insert.mode'] | 'delete'
-  /** The keys come first. */
+  /** The target columns, key columns first. */
   readonly columns: readonly Column[]
   readonly keyCount: number
-  /** Throws a DataError that names the column. */
+  /** Converts a record to a row. Throws a DataError that names the column at fault. */
   rowOf(record: SinkRecord): SqlRow
 }
 
-/** Makes plans, and first creates or alters the table where the settings allow it. */
+/** Creates row plans. It first creates or alters the table if the settings allow that. */
 export class RowPlanner {
   readonly #settings: SinkSettings
   readonly #database: JdbcDatabase
@@ -37,7 +37,10 @@ export class RowPlanner {
     this.#database = database
   }
 
-  /** A tombstone that comes before the table is created needs no plan. A table made from it would have only keys. */
+  /**
+   * Returns undefined for a tombstone whose table has not been auto-created yet, because a table created from it would
+   * have only key columns.
+   */
   async plan(table: TableName, record: SinkRecord): Promise<RowPlan | undefined> {
     const fields = fieldsOf(record, this.#settings)
     const connection = await this.#database.connection()
@@ -58,7 +61,7 @@ export class RowPlanner {
   #cellReader(field: RecordField, column: Column): (record: SinkRecord) => SqlValue {
     const write = inColumn(column.name, () => this.#writer(field, column))
     const fallback = this.#settings['replace.null.with.default'] ? (field.schema.default ?? null) : null
-    // An upsert or delete with a null key would match no row, or make the database invent a key.
+    // An upsert or delete with a null key would match no row, or make the database generate a key.
     const needsValue = field.isKey && this.#settings['insert.mode'] !== 'insert'
     return (record) => {
       const value: ConnectValue = field.read(record) ?? fallback
@@ -83,7 +86,10 @@ export class RowPlanner {
     return (kind === 'int64' || kind === 'string') && this.#settings['timestamp.fields.list'].includes(name)
   }
 
-  /** The column of each field. Another task may change the table at the same time, so a failed change gets a second look. */
+  /**
+   * Returns each field's column, creating or altering the table if needed. After a failed DDL statement the table is
+   * checked again, because another task may have changed it concurrently.
+   */
   async #ensureColumns(connection: Connection, table: TableName, fields: readonly RecordField[]): Promise<Column[]> {
     const failures = new Map<string, unknown>()
     for (;;) {
@@ -101,7 +107,10 @@ export class RowPlanner {
     }
   }
 
-  /** A field takes a column that differs in letter case, unless another field has exactly that name. */
+  /**
+   * Matches fields to columns. A field can match a column whose name differs in case, unless another field has exactly
+   * that name.
+   */
   #match(fields: readonly RecordField[], existing: readonly Column[]): (Column | undefined)[] {
     const names = fields.map(({ name }) => this.#database.storedName(name))
     const twice = names.find((name, index) => names.indexOf(name) !== index)
@@ -123,7 +132,10 @@ export class RowPlanner {
     return `CREATE TABLE ${quoteTable(this.#database.dialect, table)} (${parts.join(', ')})`
   }
 
-  /** A new column allows null, because the rows that exist have no value for it. */
+  /**
+   * Builds the statement that adds the first missing column. The column is nullable, because existing rows have no
+   * value for it.
+   */
   #addColumn(table: TableName, missing: readonly RecordField[]): string {
     const problem = `the table has no column for ${missing.map(({ name }) => name).join(', ')}`
     if (missing.some(({ isKey }) => isKey))
@@ -143,8 +155,8 @@ export class RowPlanner {
       if (fallback === null) return definition
       const value = this.#writer(field, { kind: kindOfField(schema)! })(fallback)
       if (!type.startsWith('LONG')) return `${definition} DEFAULT ${dialect.literal(value)}`
-      // MySQL takes a default for a long text only as an expression. It parses that again in each session's own
-      // SQL mode, so a text that needs escapes goes as bytes.
+      // MySQL accepts a default for a LONG column only as an expression, which it parses again in each session's SQL
+      // mode. A string that needs escaping is therefore written as bytes.
       const needsEscapes = typeof value === 'string' && /[^ -~]|['\\]/.test(value)
       return `${definition} DEFAULT (${dialect.literal(needsEscapes ? Buffer.from(value) : value)})`
     })

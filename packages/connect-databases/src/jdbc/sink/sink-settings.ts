@@ -5,22 +5,28 @@ import { connectionSettings, urlProblems } from '../jdbc-database.ts'
 
 export const sinkSettings = {
   ...connectionSettings,
-  'insert.mode': choice(['insert', 'upsert', 'update'], 'insert').describe('The statement that writes a record.'),
-  'batch.size': z.int32().min(0).default(3000).describe('The most rows in one statement.'),
-  'delete.enabled': z.boolean().default(false).describe('Whether a record without a value deletes the row of its key.'),
+  'insert.mode': choice(['insert', 'upsert', 'update'], 'insert').describe(
+    'The kind of statement used to write a record.',
+  ),
+  'batch.size': z.int32().min(0).default(3000).describe('The maximum number of rows in one statement.'),
+  'delete.enabled': z.boolean().default(false).describe('Whether a tombstone deletes the row with its key.'),
   'table.name.format': z
     .string()
     .min(1)
     // biome-ignore lint/suspicious/noTemplateCurlyInString: the setting has this placeholder
     .default('${topic}')
-    .describe('The table of a topic, with or without a schema. The placeholder of the default stands for the topic.'),
+    .describe(
+      'The target table, with or without a schema. The placeholder in the default value is replaced with the topic name.',
+    ),
   'table.types': list(['TABLE']).describe(
     'Accepted for compatibility. The sink writes to any table or view that allows it.',
   ),
   'pk.mode': choice(['none', 'kafka', 'record_key', 'record_value'], 'none').describe(
     'Where the primary key comes from.',
   ),
-  'pk.fields': list().describe('The fields of the primary key, or the names of its columns where it has no fields.'),
+  'pk.fields': list().describe(
+    'The fields that form the primary key. For a primitive key or pk.mode=kafka, the column names to use.',
+  ),
   'fields.whitelist': list().describe('The fields of the value to write. Empty means all.'),
   'auto.create': z.boolean().default(false).describe('Whether to create a table that is missing.'),
   'auto.evolve': z.boolean().default(false).describe('Whether to add columns that are missing.'),
@@ -32,8 +38,8 @@ export const sinkSettings = {
   'timestamp.precision.mode': choice(['microseconds', 'nanoseconds'], 'microseconds').describe(
     'The unit of the int64 fields in timestamp.fields.list.',
   ),
-  'max.retries': z.int32().min(0).default(10).describe('How often to retry a write before the task fails.'),
-  'retry.backoff.ms': z.int32().min(0).default(3000).describe('The wait before a write is retried.'),
+  'max.retries': z.int32().min(0).default(10).describe('The number of times to retry a write before the task fails.'),
+  'retry.backoff.ms': z.int32().min(0).default(3000).describe('The delay before a write is retried.'),
 }
 
 export type SinkSettings = SettingsOf<typeof sinkSettings>

@@ -25,17 +25,23 @@ interface KnownPlan {
 
 const PLANS_PER_TOPIC_MAX = 32
 
-/** Writes each `put` in one transaction. If the database refuses a row, it writes the others and reports that one. */
+/**
+ * Writes each `put` batch in one transaction. If the database rejects a row, the task writes the other rows and reports
+ * the rejected one.
+ */
 export class JdbcSinkTask implements SinkTask {
   readonly #settings: SinkSettings
   readonly #context: SinkContext
   readonly #database: JdbcDatabase
   readonly #planner: RowPlanner
   readonly #plans = new Map<string, KnownPlan[]>()
-  /** What an unfinished `put` has already committed or reported. The worker puts those records again. */
+  /**
+   * Records of an unfinished `put` that are already committed or reported. They are skipped when the worker retries the
+   * batch.
+   */
   readonly #settled = new Set<SinkRecord>()
   #retries = 0
-  /** Whether the connection and the plans were made for this `put`, and so cannot be out of date. */
+  /** Whether the connection and the row plans were created during this `put`, and therefore cannot be stale. */
   #isFresh = true
 
   constructor(settings: SinkSettings, context: SinkContext) {
@@ -81,7 +87,10 @@ export class JdbcSinkTask implements SinkTask {
     return new RetriableError(cause.message, { cause })
   }
 
-  /** The rows of each table stay in their order, and the tables in the order of their first records. */
+  /**
+   * Converts records to rows grouped by table. Rows keep their order within a table, and tables are ordered by their
+   * first record.
+   */
   async #rowsOf(records: readonly SinkRecord[]): Promise<PlannedRow[]> {
     const tables = new Map<string, PlannedRow[]>()
     let last: { readonly plan: RowPlan; readonly rows: PlannedRow[] } | undefined
@@ -120,7 +129,7 @@ export class JdbcSinkTask implements SinkTask {
             isSame(known.valueSchema, valueSchema) &&
             (!hasKeys || isSame(known.keySchema, keySchema)),
         )
-    // Converters give the same object for the same schema, but a transform may make a new one for each record.
+    // Converters reuse one object per schema, but a transform may create a new one for each record.
     return (find(Object.is) ?? find(isDeepStrictEqual))?.plan
   }
 
@@ -155,7 +164,10 @@ export class JdbcSinkTask implements SinkTask {
     return this.#isFresh && (kind === 'row' || (kind === 'reference' && this.#retries >= this.#settings['max.retries']))
   }
 
-  /** Without a dead letter queue or an error log, skipping the record would lose it without a trace. */
+  /**
+   * Reports a record that cannot be written. Throws if there is no dead letter queue or error log, because the record
+   * would be lost silently.
+   */
   async #report(record: SinkRecord, plan: RowPlan | undefined, problem: string): Promise<void> {
     const place = `${record.originalTopic}-${record.originalPartition}, offset ${record.originalOffset}`
     const target = plan === undefined ? '' : ` to ${qualifiedName(plan.table)}`
@@ -166,7 +178,10 @@ export class JdbcSinkTask implements SinkTask {
   }
 }
 
-/** PostgreSQL names no column when it cannot parse a value, or when a value is too long for its type. */
+/**
+ * Adds the column name to an error message. PostgreSQL omits it when a value cannot be parsed or is too long for its
+ * type.
+ */
 function withColumn({ message, code, valueIndex }: SqlError, { plan, values }: PlannedRow): string {
   const isTooLong = code === '22001' || code === '22003'
   const column =

@@ -16,12 +16,12 @@ export interface PlannedRow {
   readonly values: SqlRow
 }
 
-/** Well below MySQL's smallest default for max_allowed_packet, also after escaping. A larger row goes alone. */
+/** Well below MySQL's smallest default max_allowed_packet, even after escaping. A larger row gets its own statement. */
 const STATEMENT_LENGTH_MAX = 1_000_000
-/** The conditions of a DELETE nest, and SQLite allows a depth of 1,000. */
+/** The maximum number of rows in one DELETE. Its conditions nest, and SQLite limits the expression depth to 1,000. */
 const DELETED_MAX = 500
 
-/** The statements that write these rows in their order, with as many rows in each as its limits allow. */
+/** Builds the statements that write these rows in order, with as many rows per statement as the limits allow. */
 export function statementsOf(rows: readonly PlannedRow[], dialect: Dialect, batchSize: number): Statement[] {
   const statements: Statement[] = []
   for (let start = 0; start < rows.length; ) {
@@ -44,7 +44,7 @@ function runEnd(rows: readonly PlannedRow[], start: number, dialect: Dialect, ba
     dialect.valuesMax / plan.columns.length,
     plan.operation === 'delete' ? DELETED_MAX : Infinity,
   )
-  // PostgreSQL refuses to upsert the same row twice in one statement.
+  // PostgreSQL rejects a statement that upserts the same row twice.
   const keys = plan.operation === 'upsert' && dialect.name === 'PostgreSQL' ? new Set<unknown>() : undefined
   let length = 0
   for (let end = start; ; end += 1) {
@@ -67,7 +67,7 @@ function keyOf(values: SqlRow, keyCount: number): unknown {
   return keyCount === 1 ? part(values[0]!) : values.slice(0, keyCount).map(part).join('\0')
 }
 
-/** The column of a value in the statement for a single row. An UPDATE has its keys at the end. */
+/** Returns the column for a bind parameter of a single-row statement. An UPDATE binds its keys last. */
 export function columnOfValue({ operation, columns, keyCount }: RowPlan, valueIndex: number): Column | undefined {
   return columns[operation === 'update' ? (valueIndex + keyCount) % columns.length : valueIndex]
 }

@@ -4,7 +4,10 @@ import type { JdbcDatabase } from '../jdbc-database.ts'
 
 const PART = /"((?:[^"]|"")+)"|`((?:[^`]|``)+)`|[^.]+/g
 
-/** The table of a topic. As in Confluent's sink, a dot separates schema and table, also a dot in the topic. */
+/**
+ * Returns the table for a topic. As in Confluent's sink, a dot separates the schema from the table, even if it comes
+ * from the topic name.
+ */
 export function tableOfTopic(format: string, topic: string, database: JdbcDatabase): TableName {
   const { dialect, options } = database
   const text = format.replace(/\$\{topic\}/g, () => topic)

@@ -1,4 +1,4 @@
-/** The schemas and values that Confluent's source gives for the types of columns. */
+/** Maps column types to schemas and values, following Confluent's JDBC source. */
 import { DataError, dateOf, schemas } from '@ottla/connect'
 import { TimeZone } from '@ottla/java-compat/time-zone'
 import { parseBytes } from '../../postgres/postgres-text.ts'
@@ -25,7 +25,7 @@ export interface ReaderOptions {
   readonly settings: SourceSettings
 }
 
-/** For a column that declares no scale, as in Confluent's source. */
+/** The scale used for a column that declares none, as in Confluent's JDBC source. */
 const OPEN_SCALE = 127
 const JULIAN_DAY_OF_1970 = 2_440_587.5
 
@@ -81,7 +81,7 @@ function mappedNumeric(
 
 function decimalReader({ precision, scale = OPEN_SCALE }: ColumnType, dialect: Dialect): FieldReader {
   const parameters = precision === undefined ? {} : { 'connect.decimal.precision': String(precision) }
-  // SQLite keeps a double, of which it promises 15 digits: 0.1 + 0.2 is 0.3.
+  // SQLite stores a double and guarantees 15 digits. Rounding to 15 digits makes 0.1 + 0.2 read as 0.3.
   const exact = (value: Cell) =>
     dialect.name === 'SQLite' && typeof value === 'number' ? Number(value.toPrecision(15)) : value
   return { schema: schemas.decimal(scale, { parameters }), read: (value) => readDecimal(exact(value), scale) }
@@ -106,7 +106,7 @@ function timestampReader(zone: TimeZone, { settings, zone: shownZone }: ReaderOp
   return { schema: schemas.string(), read }
 }
 
-/** SQLite may hold text, milliseconds as an integer, or a Julian day as a float. */
+/** Parses a timestamp cell. SQLite may store a string, milliseconds as an integer, or a Julian day as a float. */
 export function readInstant(value: Cell, zone: TimeZone): Instant {
   if (typeof value === 'string' || typeof value === 'object') return parseTimestamp(String(value), zone)
   const ms = typeof value === 'bigint' ? Number(value) : Math.round((value - JULIAN_DAY_OF_1970) * DAY_MS)

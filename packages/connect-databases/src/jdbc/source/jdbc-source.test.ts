@@ -24,7 +24,7 @@ function typesOf({ valueSchema }: SourceRecordInput): string[] {
   )
 }
 
-/** Each record has to pass a converter, which checks it against its schema. */
+/** Polls once, and validates each record against its schema with a converter. */
 async function poll(task: SourceTask): Promise<readonly SourceRecordInput[]> {
   const records = await task.poll()
   for (const { topic, valueSchema, value } of records as SourceRecord[])
@@ -46,7 +46,7 @@ function sourceTests(kind: DatabaseKind): void {
   afterEach(() => Promise.all(tasks.splice(0).map((task) => task.stop?.())))
   afterAll(() => database.stop())
 
-  /** With `after`, the task starts as if that record's offset had been stored. */
+  /** Starts a task. With `after`, the task starts as if that record's offset had been stored. */
   async function start(settings: Record<string, string>, after?: SourceRecordInput): Promise<SourceTask> {
     const given = {
       ...database.settings,
@@ -62,7 +62,7 @@ function sourceTests(kind: DatabaseKind): void {
     return tasks.at(-1)!
   }
 
-  it('reads every type exactly, under names with quotes and capitals, and again at each bulk poll', async () => {
+  it('reads every type exactly, with quotes and capitals in names, on every bulk poll', async () => {
     const [blob, bytes] = kind === 'PostgreSQL' ? ['bytea', `'\\x00ff'`] : ['blob', `x'00ff'`]
     await database.sql(`CREATE TABLE "Odd, ""One""" (id bigint NOT NULL, "Net Sum" decimal(12,4), "it's" text, ratio double precision,
         data ${blob}, day date, clock time(3), at ${wallTime});
@@ -95,7 +95,7 @@ function sourceTests(kind: DatabaseKind): void {
     expect((await poll(task))[0]!.valueSchema).toBe(full!.valueSchema)
   })
 
-  it('follows an incrementing column beyond 2^53, over a restart and a new column', async () => {
+  it('follows an incrementing column beyond 2^53, across a restart and an added column', async () => {
     await database.sql(
       `CREATE TABLE counted (id ${serial} PRIMARY KEY); INSERT INTO counted VALUES (-5), (9007199254740993), (2), (9007199254740994)`,
     )
@@ -117,7 +117,7 @@ function sourceTests(kind: DatabaseKind): void {
     expect((await poll(task)).map(({ value }) => value)).toEqual([{ id: 9007199254740995n, note: 'new' }])
   })
 
-  it('loses no row of a shared timestamp when it restarts among them', async () => {
+  it('loses no rows when it restarts among rows that share a timestamp', async () => {
     await database.sql(`CREATE TABLE stamped (id int NOT NULL, at ${wallTime} NOT NULL);
       INSERT INTO stamped VALUES (1, '1960-01-01 00:00:00.001'), (2, '2024-01-01 00:00:00.123456'), (3, '2024-01-01 00:00:00.123456'),
         (4, '2024-01-01 00:00:00.123456'), (5, '2999-01-01 00:00:00')`)
@@ -137,7 +137,7 @@ function sourceTests(kind: DatabaseKind): void {
     expect(idsOf(await poll(await start({ ...settings, 'timestamp.delay.interval.ms': '1000000000000' })))).toEqual([1])
   })
 
-  it('finds updates by timestamp and number together, in the first column that is not null', async () => {
+  it('finds updates by timestamp and incrementing column, using the first non-null timestamp column', async () => {
     await database.sql(`CREATE TABLE both_ways (id ${serial} PRIMARY KEY, changed ${wallTime} NULL, created ${wallTime} NOT NULL);
       INSERT INTO both_ways (created) VALUES ('2024-01-01 10:00:00.5'), ('2024-01-01 10:00:00.5'), ('2024-01-01 10:00:00.5')`)
     const settings = {
@@ -180,7 +180,7 @@ function sourceTests(kind: DatabaseKind): void {
     )
   })
 
-  it('maps NUMERIC columns as numeric.mapping says', async () => {
+  it('maps NUMERIC columns according to numeric.mapping', async () => {
     await database.sql(
       'CREATE TABLE sums (a numeric(2), b numeric(9), c numeric(18), d numeric(10,2), e numeric(30,2)); INSERT INTO sums VALUES (1, 2, 3, 4.5, 6)',
     )
@@ -188,7 +188,7 @@ function sourceTests(kind: DatabaseKind): void {
       typesOf(
         (await poll(await start({ mode: 'bulk', 'table.whitelist': 'sums', 'numeric.mapping': mapping })))[0]!,
       ).join(' ')
-    // MySQL has only DECIMAL, which the setting leaves alone.
+    // MySQL has only DECIMAL, which the setting does not affect.
     if (kind === 'MariaDB') return expect(await typesFor('best_fit')).toBe(await typesFor('none'))
     expect(await typesFor('none')).toBe('Decimal? Decimal? Decimal? Decimal? Decimal?')
     expect(await typesFor('precision_only')).toBe('int8? int32? int64? Decimal? Decimal?')
@@ -196,7 +196,7 @@ function sourceTests(kind: DatabaseKind): void {
     expect(await typesFor('best_fit_eager_double')).toBe('int8? int32? int64? float64? float64?')
   })
 
-  it('names the row and the column of a value that no schema holds', async () => {
+  it('reports the row and column of an unrepresentable value', async () => {
     const [type, value] = {
       PostgreSQL: ['numeric(5,1)', `'NaN'`],
       MariaDB: ['bigint unsigned', '18446744073709551615'],
@@ -213,7 +213,7 @@ function sourceTests(kind: DatabaseKind): void {
     )
   })
 
-  it('refuses columns that do not suit the mode', async () => {
+  it('rejects columns that are unsuitable for the mode', async () => {
     await database.sql('CREATE TABLE loose (id int, name text)')
     const refusal = async (settings: Record<string, string>) =>
       (await start({ mode: 'incrementing', 'table.whitelist': 'loose', ...settings })).poll()
@@ -223,7 +223,7 @@ function sourceTests(kind: DatabaseKind): void {
     expect(await refusal({ 'incrementing.column.name': 'id', 'validate.non.null': 'false' })).toEqual([])
   })
 
-  it('shares tables among tasks, asks for new ones, and outlives one that is dropped', async () => {
+  it('divides tables among tasks, discovers new tables, and survives a dropped table', async () => {
     const settings = {
       ...database.settings,
       mode: 'bulk',
@@ -248,12 +248,12 @@ function sourceTests(kind: DatabaseKind): void {
   })
 
   if (kind !== 'SQLite')
-    it('goes on behind its last row when the server crashes during a query', async () => {
+    it('resumes after its last row when the server crashes during a query', async () => {
       const numbers = kind === 'MariaDB' ? 'seq_1_to_3000' : 'generate_series(1, 3000) seq'
       await database.sql(
         `CREATE TABLE large (id int NOT NULL PRIMARY KEY, filling text); INSERT INTO large SELECT seq, 'x' FROM ${numbers}`,
       )
-      // More than the buffers of a socket hold.
+      // The result is larger than the socket buffers.
       const task = await start({
         mode: 'incrementing',
         query: `SELECT id, repeat(filling, 10000) AS filling FROM large`,
@@ -273,7 +273,7 @@ function sourceTests(kind: DatabaseKind): void {
     })
 
   if (kind !== 'SQLite')
-    it('reads a column with a zone as its instant, in each granularity', async () => {
+    it('reads a column with a time zone as an instant, in each granularity', async () => {
       await database.sql(
         `CREATE TABLE instants (at ${kind === 'MariaDB' ? 'timestamp(6)' : 'timestamptz'} NOT NULL); INSERT INTO instants VALUES ('2024-07-01 12:00:00.123456')`,
       )
@@ -292,7 +292,7 @@ function sourceTests(kind: DatabaseKind): void {
     })
 
   if (kind === 'PostgreSQL')
-    it("reads PostgreSQL's own types, and refuses two tables of one name", async () => {
+    it('reads PostgreSQL-specific types, and rejects two tables with the same name', async () => {
       await database.sql(`CREATE DOMAIN cents AS numeric(8,2); CREATE SCHEMA other;
       CREATE TABLE other.own AS SELECT true AS flag, ARRAY['a "b"', NULL] AS tags, '{"a": 1}'::jsonb AS body, 1.5::cents AS price,
         1.25::numeric AS open, 'infinity'::timestamp AS never, '-infinity'::date AS ever, '0044-03-15 BC'::date AS ides;
@@ -315,7 +315,7 @@ function sourceTests(kind: DatabaseKind): void {
     })
 
   if (kind === 'MariaDB')
-    it("reads MySQL's own types, and zero dates as the URL says", async () => {
+    it('reads MySQL-specific types, and handles zero dates according to the URL', async () => {
       await database.sql(`CREATE TABLE own (a tinyint unsigned, b int unsigned, c bit(1), d enum('x'), e year, f varchar(9) CHARACTER SET latin1 COLLATE latin1_bin, g date NOT NULL);
       INSERT INTO own VALUES (255, 4294967295, 1, 'x', 2024, 'Größe', '0000-00-00')`)
       const settings = { mode: 'bulk', 'table.whitelist': 'own' }
@@ -326,7 +326,7 @@ function sourceTests(kind: DatabaseKind): void {
     })
 
   if (kind === 'SQLite')
-    it('orders times in all spellings, reads broken text, and leaves the file unlocked', async () => {
+    it('orders timestamps in every storage format, reads invalid UTF-8, and leaves the file unlocked', async () => {
       await database.sql(`CREATE TABLE spelled (id integer PRIMARY KEY, at datetime NOT NULL, note text);
       INSERT INTO spelled VALUES (1, '2024-01-01T00:00:03Z', CAST(x'6100ff' AS TEXT)), (2, 1704067202000, ''), (3, '2024-01-01 02:00:01+02:00', NULL), (4, 2460310.5, NULL)`)
       const task = await start({
@@ -348,7 +348,7 @@ function sourceTests(kind: DatabaseKind): void {
     })
 }
 
-it('refuses settings that contradict each other', async () => {
+it('rejects contradictory settings', async () => {
   const problems = (settings: Record<string, string>) =>
     jdbcSource.validate!({ 'connection.url': 'jdbc:sqlite:a.db', ...settings })
   expect(Object.keys(await problems({ 'table.whitelist': 'a', 'table.blacklist': 'b' }))).toEqual([

@@ -1,12 +1,12 @@
 import { ConfigError, ConnectError, defineSource } from '@ottla/connect'
-import { refuseProblems } from '../../sql/settings.ts'
+import { throwIfProblems } from '../../sql/settings.ts'
 import { JDBC_VERSION, JdbcDatabase } from '../jdbc-database.ts'
 import { sourceProblems, sourceSettings } from './source-settings.ts'
 import { JdbcSourceTask } from './source-task.ts'
 import { findTables, formatTables } from './table-list.ts'
 import { parseOffset } from './watermark.ts'
 
-/** Polls the tables of PostgreSQL, MySQL, MariaDB or SQLite, or a query. */
+/** A source connector that polls tables, or a query, in PostgreSQL, MySQL, MariaDB or SQLite. */
 export const jdbcSource = defineSource({
   name: 'io.confluent.connect.jdbc.JdbcSourceConnector',
   taskClassName: 'io.confluent.connect.jdbc.source.JdbcSourceTask',
@@ -17,7 +17,7 @@ export const jdbcSource = defineSource({
   tasks: async (settings, tasksMax, context) => {
     if (settings.query !== '') return [{}]
     const tables = await findTables(settings, new JdbcDatabase(settings, context))
-    // The worker shows this in the connector's status, and asks again.
+    // The worker shows this error in the connector's status and retries.
     if (tables.length === 0)
       throw new ConfigError('no table matches the settings; check the lists of tables, table.types and the letter case')
     const count = Math.min(tasksMax, tables.length)
@@ -25,7 +25,7 @@ export const jdbcSource = defineSource({
       tables: formatTables(tables.filter((_table, index) => index % count === task)),
     }))
   },
-  // On each call the worker lists the tables again. It restarts the tasks only if their lists differ.
+  // Each `changed()` call makes the worker list the tables again. Tasks restart only if their table lists differ.
   watch: (settings, changed) => {
     const timer =
       settings.query === '' ? setInterval(() => changed(), settings['table.poll.interval.ms']).unref() : undefined
@@ -41,7 +41,7 @@ export const jdbcSource = defineSource({
     return true
   },
   start: (settings, context) => {
-    refuseProblems(sourceProblems(settings))
+    throwIfProblems(sourceProblems(settings))
     return JdbcSourceTask.start(settings, context)
   },
 })

@@ -15,7 +15,8 @@ function mappings() {
 export const sourceSettings = {
   ...connectionSettings,
   mode: choice(['', 'bulk', 'incrementing', 'timestamp', 'timestamp+incrementing'], '').meta({
-    description: 'How a poll finds rows: all of them, or those with a higher number, a later time, or both.',
+    description:
+      'How each poll selects rows: all rows, or new rows by an incrementing column, a timestamp column, or both.',
     importance: 'HIGH',
   }),
   'topic.prefix': z
@@ -23,34 +24,46 @@ export const sourceSettings = {
     .regex(/^[\w.-]{0,249}$/, 'a topic can have only letters, digits, dots, hyphens and underscores')
     .default('')
     .meta({
-      description: "What precedes a table's name in its topic. With a query, it is the whole topic.",
+      description:
+        "The prefix that is added to a table's name to form the topic name. With a query, it is the whole topic name.",
       importance: 'HIGH',
     }),
   'table.whitelist': list().describe('The tables to copy, with or without their schemas.'),
-  'table.blacklist': list().describe('The tables to leave out.'),
+  'table.blacklist': list().describe('The tables to exclude.'),
   'table.include.list': patterns().describe('Regular expressions for the tables to copy.'),
-  'table.exclude.list': patterns().describe('Regular expressions for the tables to leave out.'),
+  'table.exclude.list': patterns().describe('Regular expressions for the tables to exclude.'),
   'catalog.pattern': z.string().optional().describe('A LIKE pattern for the databases whose tables are copied.'),
-  'schema.pattern': z.string().optional().describe("A LIKE pattern for PostgreSQL's schemas whose tables are copied."),
+  'schema.pattern': z
+    .string()
+    .optional()
+    .describe('A LIKE pattern for the PostgreSQL schemas whose tables are copied.'),
   'table.types': list(['TABLE']).describe(
     'Any of TABLE, VIEW, PARTITIONED TABLE, MATERIALIZED VIEW and FOREIGN TABLE.',
   ),
   'table.poll.interval.ms': z.int32().min(1).default(60_000).describe('How often to look for new and dropped tables.'),
-  query: z.string().default('').describe('A SELECT whose rows are copied in place of tables.'),
+  query: z.string().default('').describe('A SELECT statement whose rows are copied instead of tables.'),
   'query.suffix': z.string().default('').describe('SQL to append to each statement, such as a LIMIT.'),
   'query.retry.attempts': z
     .int32()
     .default(-1)
-    .describe('How often in a row to retry a failed poll. -1 means without end.'),
+    .describe(
+      'The maximum number of consecutive retries of a failed poll. -1 retries transient failures without limit.',
+    ),
   'incrementing.column.name': z
     .string()
     .default('')
-    .describe('The column whose numbers only grow. Empty means the one that counts automatically.'),
-  'incrementing.column.mapping': mappings().describe('The same by table, each entry as pattern:column.'),
-  'timestamp.column.name': list().describe(
-    'The columns with the time of the last change. The first that is not null counts.',
+    .describe(
+      "The strictly increasing column that identifies new rows. Empty means the table's auto-increment column.",
+    ),
+  'incrementing.column.mapping': mappings().describe(
+    'The incrementing column for each table, as pattern:column entries.',
   ),
-  'timestamp.columns.mapping': mappings().describe('The same by table, each entry as pattern:[column|column].'),
+  'timestamp.column.name': list().describe(
+    'The columns that hold the time of the last change. The first non-null one is used.',
+  ),
+  'timestamp.columns.mapping': mappings().describe(
+    'The timestamp columns for each table, as pattern:[column|column] entries.',
+  ),
   'timestamp.initial': z
     .int()
     .min(-1)
@@ -62,7 +75,7 @@ export const sourceSettings = {
     .min(-8e12)
     .max(8e12)
     .default(0)
-    .describe('How old a row has to be, so that earlier transactions have committed.'),
+    .describe('The minimum age of a row before it is read, which gives earlier transactions time to commit.'),
   'timestamp.granularity': choice(
     [
       'connect_logical',
@@ -74,17 +87,20 @@ export const sourceSettings = {
       'nanos_iso_datetime_string',
     ],
     'connect_logical',
-  ).describe("The form of timestamps in records. Connect's own has only milliseconds."),
+  ).describe('How timestamps are represented in records. connect_logical has only millisecond precision.'),
   'validate.non.null': z
     .boolean()
     .default(true)
-    .describe('Whether to refuse an incrementing or timestamp column that allows null.'),
+    .describe('Whether to reject a nullable incrementing or timestamp column.'),
   'numeric.mapping': choice(['none', 'precision_only', 'best_fit', 'best_fit_eager_double'], 'none').describe(
-    'Which NUMERIC columns become integers or floats in place of decimals.',
+    'Which NUMERIC columns are mapped to integers or floats instead of decimals.',
   ),
-  'numeric.precision.mapping': z.boolean().default(false).describe('The older name of numeric.mapping=precision_only.'),
-  'poll.interval.ms': z.int32().min(0).default(5000).describe('The wait between two queries of a table.'),
-  'batch.max.rows': z.int32().min(1).default(100).describe('How many rows are fetched and handed on together.'),
+  'numeric.precision.mapping': z
+    .boolean()
+    .default(false)
+    .describe('The legacy equivalent of numeric.mapping=precision_only.'),
+  'poll.interval.ms': z.int32().min(0).default(5000).describe('The delay between two queries of a table.'),
+  'batch.max.rows': z.int32().min(1).default(100).describe('The maximum number of rows in one batch.'),
   'transaction.isolation.mode': choice(
     ['DEFAULT', 'READ_UNCOMMITTED', 'READ_COMMITTED', 'REPEATABLE_READ', 'SERIALIZABLE'],
     'DEFAULT',

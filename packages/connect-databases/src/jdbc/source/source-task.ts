@@ -11,10 +11,10 @@ import type { SourceSettings } from './source-settings.ts'
 import { parseTables } from './table-list.ts'
 import { TableReader } from './table-reader.ts'
 
-/** The shortest wait after a failure, whatever poll.interval.ms is. */
+/** The minimum backoff after a failure, regardless of poll.interval.ms. */
 const RETRY_MIN_MS = 500
 
-/** Reads its tables in turn on one connection, each when it is due. */
+/** Polls the task's tables in turn over one connection, each when its poll interval has elapsed. */
 export class JdbcSourceTask implements SourceTask {
   readonly #settings: SourceSettings
   readonly #context: SourceContext
@@ -41,13 +41,13 @@ export class JdbcSourceTask implements SourceTask {
     this.#readers = (settings.query === '' ? parseTables(settings.tables) : [undefined]).map(
       (table) => new TableReader(table, options),
     )
-    // A long query must not hold up a rebalance.
+    // Close the connection on abort, so that a long query does not delay a rebalance.
     context.signal.addEventListener('abort', () => void this.stop(), { once: true })
   }
 
   async poll(): Promise<SourceRecordInput[]> {
     const { platform, signal } = this.#context
-    // The reader with an open query keeps its time until it ends, so it stays the first.
+    // A reader with an open query keeps its due time until the query ends, so it stays first in this order.
     const nowMs = platform.clock.monotonicMs()
     for (const reader of this.#readers
       .filter(({ dueAtMs }) => dueAtMs <= nowMs)
@@ -76,7 +76,10 @@ export class JdbcSourceTask implements SourceTask {
     return records
   }
 
-  /** Returns only if the table has been dropped: the connector is about to take it from this task. */
+  /**
+   * Handles a failed query. Throws unless the table was dropped, in which case the connector will soon remove it from
+   * this task.
+   */
   async #recover(reader: TableReader, cause: SqlError): Promise<void> {
     const { logger, platform } = this.#context
     const { 'query.retry.attempts': retriesMax, 'poll.interval.ms': intervalMs } = this.#settings
@@ -95,7 +98,7 @@ export class JdbcSourceTask implements SourceTask {
     try {
       return table !== undefined && (await (await this.#database.connection()).describe(table)) === undefined
     } catch (error) {
-      // The first failure is the one to report.
+      // Ignore this error, so that the caller reports the original failure.
       if (error instanceof SqlError) return false
       throw error
     }

@@ -1,4 +1,4 @@
-/** Which tables a connector copies, and how it tells its tasks. */
+/** Lists the tables that match the connector's settings. */
 import { ConfigError } from '@ottla/connect'
 import { type ListedTable, qualifiedName, type TableName } from '../../sql/database.ts'
 import { nameFilter } from '../../sql/settings.ts'
@@ -52,14 +52,17 @@ function isLike(name: string | undefined, pattern: string | undefined): boolean 
   return new RegExp(`^${source}$`, 's').test(name)
 }
 
-/** As `"public"."orders","public"."users"`. */
+/** Formats a task's table list, as in `"public"."orders","public"."users"`. */
 export function formatTables(tables: readonly TableName[]): string {
   return tables
     .map(({ schema, name }) => (schema === undefined ? [name] : [schema, name]).map(doubleQuoted).join('.'))
     .join(',')
 }
 
-/** It also reads the lists that Java workers write, which may have a catalog and other quotes. */
+/**
+ * Parses a task's table list. Lists written by Java workers, which may have a catalog and other quotes, are accepted
+ * too.
+ */
 export function parseTables(text: string): TableName[] {
   const tables: string[][] = [[]]
   for (const [plain, doubled, backed] of text.matchAll(/"((?:[^"]|"")*)"|`((?:[^`]|``)*)`|,|[^.,]+/g)) {

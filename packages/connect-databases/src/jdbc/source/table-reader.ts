@@ -14,22 +14,22 @@ import { shown } from '../../sql/sql-time.ts'
 import { columnReader, type ReaderOptions } from './column-reader.ts'
 import { type Offset, parseOffset, Watermark } from './watermark.ts'
 
-/** One run of the query. */
+/** The state of one execution of the query. */
 interface Pass {
   readonly cursor: Cursor
   readonly struct: RowStruct
-  /** A row that is read but not handed on, because its offset depends on the next row. */
+  /** A row that has been fetched but not returned yet, because its offset depends on the next row. */
   held: SqlRow[]
   rowCount: number
 }
 
-/** PostgreSQL and SQLite report a column as NOT NULL even where a join gives null for it. */
+/** PostgreSQL and SQLite report a column as NOT NULL even if an outer join can produce null for it. */
 const OUTER_JOIN = /\b(left|right|full)\s+(outer\s+)?join\b/i
 
-/** Reads one table, or the connector's query, again and again from where it stopped. */
+/** Repeatedly reads one table, or the connector's query, continuing from the last offset. */
 export class TableReader {
   readonly table: TableName | undefined
-  /** By the monotonic clock. */
+  /** The monotonic time at which the next query is due. */
   dueAtMs = 0
   readonly #options: ReaderOptions
   readonly #topic: string
@@ -50,12 +50,15 @@ export class TableReader {
     return this.table === undefined ? 'the query' : qualifiedName(this.table)
   }
 
-  /** Whether a query is open. The connection can do nothing else meanwhile. */
+  /** Whether a query is open. The connection cannot be used for anything else until it ends. */
   get isReading(): boolean {
     return this.#pass !== undefined
   }
 
-  /** Also finds the offsets that other releases of Confluent's source and of its drivers have stored. */
+  /**
+   * Loads the stored offset. Also looks under the partition formats used by other releases of Confluent's source and
+   * its drivers.
+   */
   async loadOffset({ offsetOf }: SourceContext, database: string): Promise<void> {
     const { table } = this
     const older =
@@ -70,7 +73,7 @@ export class TableReader {
     }
   }
 
-  /** The connection is gone. The next read starts behind the last offset that was handed on. */
+  /** Discards the open query after the connection is lost. The next read resumes after the last offset returned. */
   abandon(): void {
     this.#pass = undefined
     this.#watermark = undefined
@@ -97,7 +100,7 @@ export class TableReader {
     pass.rowCount += 1
     try {
       const value = pass.struct.read(row)
-      // Rows can share a time. The offset moves only with the last of them, or a restart would skip the others.
+      // Rows can share a timestamp. Advance the offset only at the last of them, or a restart would skip the rest.
       const isTied = this.#options.settings.mode === 'timestamp' && next?.at(-1) === row.at(-1)
       if (watermark !== undefined && !isTied) this.#offset = watermark.offsetOf(row)
       const sourceOffset = watermark === undefined || this.#offset === undefined ? null : this.#offset
@@ -121,7 +124,7 @@ export class TableReader {
     const select = settings.mode === 'bulk' ? this.#selectAll() : await this.#selectNew(connection)
     const cursor = await connection.openCursor(`${select}\n${settings['query.suffix']}`)
     const columns = cursor.columns.slice(0, cursor.columns.length - (this.#watermark?.addedCount ?? 0))
-    // Converters compile a schema once for each object, so it stays the same while the columns do.
+    // Reuse the schema object while the columns are unchanged, because converters cache by schema identity.
     if (!isDeepStrictEqual(this.#shape?.columns, columns)) this.#shape = { columns, struct: this.#structOf(columns) }
     return { cursor, struct: this.#shape!.struct, held: [], rowCount: 0 }
   }

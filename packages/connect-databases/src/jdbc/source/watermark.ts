@@ -7,11 +7,11 @@ import type { Instant } from '../../sql/sql-time.ts'
 import { sqliteMilliseconds } from '../../sqlite/sqlite-dialect.ts'
 import { type ReaderOptions, readInstant } from './column-reader.ts'
 
-/** How far a table has been read, in the form that Confluent's source stores. */
+/** A table's source offset, in the format that Confluent's JDBC source stores. */
 export type Offset = {
   readonly incrementing?: number | bigint
   readonly timestamp?: number
-  /** The whole fraction of the second. */
+  /** The entire fraction of the second, in nanoseconds. */
   readonly timestamp_nanos?: number
 }
 
@@ -20,12 +20,15 @@ export function parseOffset(stored: SourcePosition): Offset {
     const value = stored[name]
     const isValid =
       value === undefined || Number.isSafeInteger(value) || (name === 'incrementing' && typeof value === 'bigint')
-    if (!isValid) throw new ConnectError(`${name} of an offset has to be a whole number`)
+    if (!isValid) throw new ConnectError(`${name} of an offset has to be an integer`)
   }
   return stored as Offset
 }
 
-/** The columns that tell which rows are new, and the SQL that selects the rows behind an offset. */
+/**
+ * Holds the incrementing and timestamp columns that identify new rows, and builds the SQL that selects rows after an
+ * offset.
+ */
 export class Watermark {
   readonly #options: ReaderOptions
   readonly #number: Column | undefined
@@ -40,7 +43,7 @@ export class Watermark {
     this.#times = settings.mode.includes('timestamp') ? choice.timestamps() : []
   }
 
-  /** The columns that `select` adds at the end of each row, from which `offsetOf` reads. */
+  /** The number of columns that `select` appends to each row for `offsetOf` to read. */
   get addedCount(): number {
     return (this.#number === undefined ? 0 : 1) + (this.#times.length === 0 ? 0 : 1)
   }
@@ -52,7 +55,7 @@ export class Watermark {
     const conditions = time === undefined ? [isHigher] : [`${time} < ${this.#upperBound(untilMs)}`]
     if (time !== undefined && after.timestamp !== undefined) {
       const last = this.#literal({ ms: after.timestamp, nanos: (after.timestamp_nanos ?? 0) % 1e6 })
-      // The first condition alone lets the database use an index on the time.
+      // The `>=` condition lets the database use an index on the timestamp column.
       conditions.push(
         number === undefined ? `${time} > ${last}` : `${time} >= ${last} AND (${time} > ${last} OR ${isHigher})`,
       )
@@ -70,7 +73,7 @@ export class Watermark {
     return { timestamp_nanos: (((ms % 1000) + 1000) % 1000) * 1e6 + nanos, ...offset, timestamp: ms }
   }
 
-  /** A row for an error message. */
+  /** Identifies a row in an error message. */
   describe(row: SqlRow): string {
     const column = this.#number ?? this.#times[0]!
     return `the row with ${column.name} = ${row.at(-1)}`
@@ -102,7 +105,10 @@ export class Watermark {
     return this.#isSqlite ? String(instant.ms) : dialect.literal(dialect.timestamp(instant, this.#zone))
   }
 
-  /** SQLite reads a text as UTC, so the bound for a text is the time that the zone's clocks show. */
+  /**
+   * Returns the SQL for the upper time bound. SQLite interprets a timestamp string as UTC, so strings are compared with
+   * the zone's wall-clock time.
+   */
   #upperBound(ms: number): string {
     if (!this.#isSqlite) return this.#literal({ ms, nanos: 0 })
     return `iif(typeof(${this.#firstTime()}) = 'text', ${ms + this.#zone.offsetAt(ms)}, ${ms})`
@@ -125,12 +131,12 @@ class ColumnChoice {
     const name = this.#mapped(settings['incrementing.column.mapping'])?.[0] ?? settings['incrementing.column.name']
     const counting = this.#columns.filter(({ isAutoIncrement }) => isAutoIncrement)
     if (name === '' && counting.length !== 1)
-      throw this.#error('needs exactly one column that counts automatically, or incrementing.column.name')
+      throw this.#error('needs exactly one auto-increment column, or incrementing.column.name')
     const column = name === '' ? counting[0]! : this.#named(name)
     const isWhole = column.kind.startsWith('int') || (column.kind === 'decimal' && !column.scale)
     if (!isWhole && this.#options.dialect.name !== 'SQLite')
       throw this.#error(`has ${column.kind} values in the incrementing column ${column.name}, which needs integers`)
-    this.#refuseNullable([column])
+    this.#checkNotNullable([column])
     return column
   }
 
@@ -141,7 +147,7 @@ class ColumnChoice {
     const columns = names.map((name) => this.#named(name))
     const wrong = dialect.name === 'SQLite' ? undefined : columns.find(({ kind }) => kind !== 'timestamp')
     if (wrong !== undefined) throw this.#error(`has ${wrong.kind} values in the timestamp column ${wrong.name}`)
-    this.#refuseNullable(columns)
+    this.#checkNotNullable(columns)
     return columns
   }
 
@@ -167,8 +173,8 @@ class ColumnChoice {
     throw this.#error(`has no column ${name}; it has ${this.#columns.map((one) => one.name).join(', ')}`)
   }
 
-  /** No poll would ever find a row that has null there. */
-  #refuseNullable(columns: readonly Column[]): void {
+  /** Rejects columns that are all nullable, because no poll would ever find a row in which they are null. */
+  #checkNotNullable(columns: readonly Column[]): void {
     if (this.#table === undefined || !this.#options.settings['validate.non.null']) return
     if (columns.some(({ isNullable }) => !isNullable)) return
     throw this.#error(

@@ -1,8 +1,8 @@
 import type { Client, ConsumedRecord } from '@ottla/client'
 import { CompactedTopicReader } from '@ottla/client/parts'
 
-/** Starts to follow one of MirrorMaker's own topics. Returns `undefined` if the topic does not exist. */
-export async function followOwnTopic(
+/** Starts a reader that follows one of MirrorMaker's internal topics. Returns undefined if the topic does not exist. */
+export async function followInternalTopic(
   client: Client,
   topic: string,
   apply: (record: ConsumedRecord) => void,
@@ -20,13 +20,13 @@ export async function followOwnTopic(
   })
 }
 
-/** Reads such a topic once. Returns whether it exists. */
-export async function readOwnTopic(
+/** Reads one of MirrorMaker's internal topics to the end. Returns whether the topic exists. */
+export async function readInternalTopic(
   client: Client,
   topic: string,
   apply: (record: ConsumedRecord) => void,
 ): Promise<boolean> {
-  const reader = await followOwnTopic(client, topic, apply)
+  const reader = await followInternalTopic(client, topic, apply)
   await reader?.readToEnd().finally(() => reader.close())
   return reader !== undefined
 }
